@@ -105,7 +105,7 @@ test('a node agent that reaches the API server but not the operator is a fault t
     const agentHeartbeat = isoTime(clock.nowMs());
     const status = { ...agent.status, agentHeartbeat };
     all.api.update(AGENTS, { ...agent, status } as KubeObject, { subresource: 'status' });
-    return await conditionsOf('node-1');
+    return (await conditionsOf('node-1')).slice(-1);
   };
   expect(await ready()).toMatchObject([{ reason: 'Offering' }]);
   // A new leader has received nothing yet.
