@@ -10,7 +10,10 @@ import { PlanBook } from './planBook.ts';
 import { childrenOf, drawNext, randomOrder } from './randomOrder.ts';
 import { NONE, ROOT, type RoleTree } from './roleTree.ts';
 
-/** The passes of a run over the agents. */
+/**
+ * The passes of a run over the agents, in their order: unmet guarantees; all roles; and, where offers are capped to fair
+ * shares, what the caps left over.
+ */
 export type Stage = 'guarantees' | 'rest' | 'uncapped';
 
 /**

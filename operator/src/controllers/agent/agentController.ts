@@ -7,7 +7,6 @@ import {
   resources,
   sumOf,
 } from '../../model/resources.ts';
-import type { Clock } from '../../ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../ports/kubeApi.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import { NODES } from '../../schema/kubeKinds.ts';
@@ -25,22 +24,15 @@ import type { AgentFigures } from '../capacity/snapshot.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import { type ConditionValue, isoTime, withCondition } from '../shared/conditions.ts';
 import { writeStatus } from '../shared/statusWriter.ts';
-import { tryEach } from '../shared/tryEach.ts';
-import type { World } from '../shared/world.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY, timeOf } from '../task/taskView.ts';
 import { decideNodeLabels } from './decideNodeLabels.ts';
-import { declareLost, losable, notReadySinceMs } from './declareLost.ts';
+import { type LostOptions, maybeDeclareLost } from './declareLost.ts';
 import { lendingCondition } from './lendingCondition.ts';
 import { otherPodsOn } from './otherPods.ts';
 
-export interface AgentControllerOptions {
-  readonly world: World;
-  readonly kube: KubeApi;
-  readonly clock: Clock;
+export interface AgentControllerOptions extends LostOptions {
   /** The figures of one node. Called for every agent, so all calls together may cost only one pass over the cluster. */
   readonly figuresOf: (node: Node) => AgentFigures;
-  /** Tasks on a node that has not been ready for this long are declared lost and replaced. */
-  readonly lostAfterMs: number;
   /** Write the hardware of nodes as labels. */
   readonly labelNodes: boolean;
   /** What node agents report, so that a missing report is a fault; undefined where none are installed. */
@@ -72,7 +64,7 @@ export function createAgentController(options: AgentControllerOptions): {
       const agent = options.world.agents.get({ name }) ?? (await ensureAgent(options.kube, node));
       await publishRevocable(options.kube, node, revocableOf(options, node, agent));
       await labelNode(options, node, agent);
-      await loseTasks(options, node);
+      await maybeDeclareLost(options, node);
       await writeStatus<AgentObject>(
         options.kube,
         AGENTS,
@@ -105,16 +97,8 @@ async function reportMissingNode(
 }
 
 async function reconcileNodeOnly(options: AgentControllerOptions, node: Node): Promise<WorkResult> {
-  await loseTasks(options, node);
+  await maybeDeclareLost(options, node);
   return { kind: 'requeueAfter', delayMs: REFRESH_MS };
-}
-
-async function loseTasks(options: AgentControllerOptions, node: Node): Promise<void> {
-  const sinceMs = notReadySinceMs(node);
-  const nowMs = options.clock.nowMs();
-  if (sinceMs === undefined || nowMs - sinceMs < options.lostAfterMs) return;
-  const tasks = losable(options.world.pods.byIndex('node', node.metadata.name));
-  await tryEach(tasks, (pod) => declareLost(options.kube, pod, nowMs));
 }
 
 /** The Agent is owned by its Node, and deleted with it. */

@@ -1,10 +1,33 @@
 import { ANNOTATION } from '../../model/labels.ts';
+import type { Clock } from '../../ports/clock.ts';
 import type { KubeApi } from '../../ports/kubeApi.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import type { Node, Pod } from '../../schema/kubeObjects.ts';
 import { isoTime } from '../shared/conditions.ts';
+import { tryEach } from '../shared/tryEach.ts';
+import type { World } from '../shared/world.ts';
 import { hasNode } from '../task/agentOfPod.ts';
 import { isTaskPod, taskViewOf, timeOf } from '../task/taskView.ts';
+
+export interface LostOptions {
+  readonly world: World;
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  /** Tasks on a node that has not been ready for this long are declared lost and replaced. */
+  readonly lostAfterMs: number;
+}
+
+/**
+ * Declares the tasks of a node lost once Kubernetes has reported it not ready for `lostAfterMs`. Jobs then replace them
+ * (`decideSlots`), and frameworks get a status update. New tasks avoid the node earlier (`decideSuspects`).
+ */
+export async function maybeDeclareLost(options: LostOptions, node: Node): Promise<void> {
+  const sinceMs = notReadySinceMs(node);
+  const nowMs = options.clock.nowMs();
+  if (sinceMs === undefined || nowMs - sinceMs < options.lostAfterMs) return;
+  const tasks = losable(options.world.pods.byIndex('node', node.metadata.name));
+  await tryEach(tasks, (pod) => declareLost(options.kube, pod, nowMs));
+}
 
 /** Since when a node has not been ready; undefined while it is. */
 export function notReadySinceMs(node: Node): number | undefined {
@@ -14,7 +37,7 @@ export function notReadySinceMs(node: Node): number | undefined {
 }
 
 /** Live tasks on a node that are not declared lost yet. Omits tasks that are not bound to it, which may still start elsewhere. */
-export function losable(pods: readonly Pod[]): readonly Pod[] {
+function losable(pods: readonly Pod[]): readonly Pod[] {
   return pods.filter((pod) => isTaskPod(pod) && hasNode(pod) && !taskViewOf(pod).terminal);
 }
 
@@ -23,7 +46,7 @@ export function losable(pods: readonly Pod[]): readonly Pod[] {
  * the resourceVersion that was read, so it fails if the node has returned since.
  * Source: Aurora declares a partitioned task LOST after a delay and kills it when it comes back.
  */
-export async function declareLost(kube: KubeApi, pod: Pod, nowMs: number): Promise<void> {
+async function declareLost(kube: KubeApi, pod: Pod, nowMs: number): Promise<void> {
   const { name, namespace, uid, resourceVersion } = pod.metadata;
   await kube.patch(PODS, { name, ...(namespace === undefined ? {} : { namespace }) }, 'merge', {
     metadata: { uid, resourceVersion, annotations: { [ANNOTATION.lost]: isoTime(nowMs) } },
