@@ -44,8 +44,7 @@ export default {
     },
     {
       name: 'allocator-has-one-door',
-      comment:
-        'Its engine is entered through IncrementalAllocator and allocate(); tests may look inside.',
+      comment: 'Its engine is entered through IncrementalAllocator; tests may look inside.',
       severity: 'error',
       from: { pathNot: '^(operator/src/allocator|test/support)/' },
       to: { path: '^operator/src/allocator/engine/' },

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { slowAllocate } from '../../../test/support/slowAllocator/slowAllocate.ts';
+import { allocate } from '../../../test/support/snapshotAllocator/allocate.ts';
 import { agentId, frameworkId, rolePath } from '../model/ids.ts';
 import {
   add,
@@ -13,7 +14,6 @@ import {
   sumOf,
 } from '../model/resources.ts';
 import { isAllocatableTo, pathAndAncestors } from '../model/rolePaths.ts';
-import { allocate } from './allocate.ts';
 import { consumptionOf, wouldExceed } from './quotaCheck.ts';
 import type {
   AllocateOptions,

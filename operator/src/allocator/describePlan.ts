@@ -9,6 +9,7 @@ import {
   type AllocationCount,
   type AllocatorFramework,
   type HeldBack,
+  type PlannedOffer,
   type RoleShare,
 } from './types.ts';
 
@@ -74,4 +75,13 @@ export function countsOf(
     const count = client === undefined ? 0 : (shares.count[client] as number);
     return count === 0 ? [] : [{ ...pair, count }];
   });
+}
+
+/** The order in which a plan lists its offers. */
+export function compareOffers(left: PlannedOffer, right: PlannedOffer): number {
+  return (
+    comparePaths(left.framework, right.framework) ||
+    comparePaths(left.role, right.role) ||
+    comparePaths(left.agent, right.agent)
+  );
 }

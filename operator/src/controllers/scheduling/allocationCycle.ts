@@ -1,4 +1,4 @@
-import { compareOffers } from '../../allocator/allocate.ts';
+import { compareOffers } from '../../allocator/describePlan.ts';
 import type {
   AgentFacts,
   AllocatorAgent,

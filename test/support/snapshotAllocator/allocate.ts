@@ -1,17 +1,22 @@
-import { comparePaths } from '../model/rolePaths.ts';
-import { countsOf, reasonsOf, sharesOf } from './describePlan.ts';
-import { loadSnapshot } from './engine/loadSnapshot.ts';
-import { Run } from './engine/run.ts';
+import {
+  compareOffers,
+  countsOf,
+  reasonsOf,
+  sharesOf,
+} from '../../../operator/src/allocator/describePlan.ts';
+import { Run } from '../../../operator/src/allocator/engine/run.ts';
 import type {
   AllocateOptions,
   AllocationPlan,
   AllocatorSnapshot,
   HeldBack,
   PlannedOffer,
-} from './types.ts';
+} from '../../../operator/src/allocator/types.ts';
+import { loadSnapshot } from './loadSnapshot.ts';
 
 /**
- * Plans the offers of one allocation cycle over a snapshot, with the reasons for what was not offered.
+ * Plans the offers of one allocation cycle over a snapshot, with the reasons for what was not offered. It loads a new engine,
+ * so tests compare with it what `IncrementalAllocator` has reached by changes.
  * Guarantees: allocations and offers together never exceed an agent; no offer takes a role above its limit (`mezzo`:
  * nor above any ancestor's); the same snapshot and seed give the same plan, whatever the order of the snapshot's lists.
  * Does not: revoke or rescind anything; of an over-committed agent, or to such a role, nothing more is offered.
@@ -34,13 +39,4 @@ export function allocate(snapshot: AllocatorSnapshot, options: AllocateOptions):
     shares: sharesOf(core, elsewhere),
     counts: countsOf(core, snapshot.frameworks),
   };
-}
-
-/** The order in which a plan lists its offers. */
-export function compareOffers(left: PlannedOffer, right: PlannedOffer): number {
-  return (
-    comparePaths(left.framework, right.framework) ||
-    comparePaths(left.role, right.role) ||
-    comparePaths(left.agent, right.agent)
-  );
 }

@@ -1,10 +1,17 @@
-import { comparePaths } from '../../model/rolePaths.ts';
-import type { AllocateOptions, AllocatorSnapshot } from '../types.ts';
-import { Core } from './core.ts';
-import { admitAgent, chargeElsewhere, putAgent } from './enterAgent.ts';
-import { enterFilter, putFramework } from './enterFramework.ts';
-import { admitRole, putRole } from './enterRole.ts';
-import { engineOptionsOf } from './options.ts';
+import { Core } from '../../../operator/src/allocator/engine/core.ts';
+import {
+  admitAgent,
+  chargeElsewhere,
+  putAgent,
+} from '../../../operator/src/allocator/engine/enterAgent.ts';
+import {
+  enterFilter,
+  putFramework,
+} from '../../../operator/src/allocator/engine/enterFramework.ts';
+import { admitRole, putRole } from '../../../operator/src/allocator/engine/enterRole.ts';
+import { engineOptionsOf } from '../../../operator/src/allocator/engine/options.ts';
+import type { AllocateOptions, AllocatorSnapshot } from '../../../operator/src/allocator/types.ts';
+import { comparePaths } from '../../../operator/src/model/rolePaths.ts';
 
 /**
  * Loads a ledger from a snapshot; the order of the snapshot's lists does not matter.
