@@ -1336,6 +1336,13 @@ spec:
                                 message: >-
                                   must be an address such as https://gate.example.com/web, without a user or
                                   password
+                          maxWaitSeconds:
+                            description: >-
+                              The update fails if the webhook has not decided within this time. Left out, it
+                              waits without a limit.
+                            type: integer
+                            minimum: 1
+                            maximum: 604800
                       x-kubernetes-list-type: atomic
                     approved:
                       description: >-
@@ -1387,6 +1394,13 @@ spec:
                       default: 600
                       minimum: 1
                       maximum: 86400
+                    maxWaitSeconds:
+                      description: >-
+                        The update fails if it has stood still this long for lack of room. Left out: 3600.
+                        With 0 it waits without a limit.
+                      type: integer
+                      minimum: 0
+                      maximum: 604800
                 sla:
                   description: What updates and planned maintenance must respect.
                   type: object
@@ -1709,6 +1723,10 @@ spec:
                       description: Webhook whose answer the update waits for.
                       type: string
                       maxLength: 1024
+                    stalledAt:
+                      description: Since when it waits for room or a webhook, if maxWaitSeconds limits that.
+                      type: string
+                      maxLength: 64
                     held:
                       description: >-
                         What its tasks held when it began; the limits of its role keep this much free for a

@@ -280,6 +280,29 @@ describe('a webhook that decides after a step', () => {
     expect(shop.asked).toHaveLength(length);
   });
 
+  test('sends it back if it has not decided within maxWaitSeconds', async () => {
+    const shop = await asks({ steps: [{ ...steps[0], maxWaitSeconds: 300 }] });
+    shop.change({ image: 'good:2' });
+    await stops(shop);
+    await shop.clock.advance(290_000);
+    expect(shop.job.status?.update?.state).toBe('ROLL_FORWARD_PAUSED');
+    await shop.until('it goes back', shop.state('ROLLING_BACK'), 15_000);
+    await shop.until('rolled back', shop.state('ROLLED_BACK'));
+    expect(shop.report).toMatch(/no decision of https:..gate.test.shop within 300 s .*: refused/);
+    expect(has(shop, 'good:1')).toBe(4);
+  });
+
+  test('does not keep an update whose instance crashes meanwhile', async () => {
+    const shop = await asks({ watchSeconds: 60, maxSurge: 0 });
+    shop.change({ image: 'good:2' });
+    await stops(shop);
+    shop.gone.add('good:2');
+    const canary = shop.live.find((pod) => imageOf(pod) === 'good:2');
+    shop.all.api.delete(PODS, { ...KEY, name: canary?.metadata.name ?? '' });
+    await shop.until('rolled back', shop.state('ROLLED_BACK'), 300_000);
+    expect(has(shop, 'good:1')).toBe(4);
+  });
+
   test('is never called where the platform does not list it', async () => {
     const shop = await asks({ steps: [{ instances: 1, webhook: 'https://other.test/' }] });
     shop.change({ image: 'good:2' });

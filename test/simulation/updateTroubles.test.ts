@@ -240,6 +240,61 @@ test('an update that waits for room is no failure, and goes on with a new node',
   await shop.untilRolledOut('good:2');
 });
 
+describe('an update for which no room comes', () => {
+  const MINUTE_MS = 60_000;
+  const stalled = async (update: object): Promise<Shop> => {
+    const shop = new Shop({ instances: 2, update });
+    await shop.untilRolledOut('good:1');
+    const large = { image: 'good:2', resources: { cpus: '10', mem: '64Mi' } };
+    shop.all.api.patch(SERVICE_JOBS, KEY, 'merge', { spec: { template: large } });
+    return shop;
+  };
+
+  test.each([0, 1])(
+    'is rolled back after an hour, whichever operator leads (maxSurge %i)',
+    async (maxSurge) => {
+      const shop = await stalled({ maxSurge });
+      await shop.clock.advance(30 * MINUTE_MS);
+      shop.replaceOperator('two');
+      await shop.clock.advance(29 * MINUTE_MS);
+      expect(shop.job.status?.update?.state).toBe('ROLLING_FORWARD');
+      await shop.until('rolled back', shop.state('ROLLED_BACK'), 3 * MINUTE_MS);
+      expect(shop.report).toMatch(/no capacity within 3600 s .* no agent has 10 cpus/);
+      expect(shop.images).toEqual(['good:1', 'good:1']);
+      expect(shop.fewestReady).toBe(2);
+    },
+  );
+
+  test('waits without a limit with maxWaitSeconds 0', async () => {
+    const shop = await stalled({ maxWaitSeconds: 0 });
+    await shop.clock.advance(65 * MINUTE_MS);
+    expect(shop.job.status?.update?.state).toBe('ROLLING_FORWARD');
+  });
+
+  test('has its whole time again after a pause', async () => {
+    const shop = await stalled({ maxWaitSeconds: 300 });
+    await shop.clock.advance(4 * MINUTE_MS);
+    shop.change({ update: { paused: true } });
+    await shop.clock.advance(4 * MINUTE_MS);
+    shop.change({ update: { paused: false } });
+    await shop.clock.advance(4 * MINUTE_MS);
+    expect(shop.job.status?.update?.state).toBe('ROLLING_FORWARD');
+    await shop.until('rolled back', shop.state('ROLLED_BACK'), 2 * MINUTE_MS);
+  });
+});
+
+test('an update on a full cluster has not stalled while it moves, nor when only instances wait that waited before', async () => {
+  const update = { batchSize: 8, watchSeconds: 90, maxWaitSeconds: 60 };
+  const shop = new Shop({ instances: 18, sla: { minAvailable: 12 }, update });
+  await shop.until('the cluster is full', () => shop.ready().length === 16);
+  shop.change({ image: 'good:2' });
+  await shop.until('all that fit are new', () => has(shop, 'good:2') === 16, 900_000);
+  shop.change({ sla: { minAvailable: 16 } });
+  await shop.clock.advance(600_000);
+  expect(shop.job.status?.update?.failedAt).toBeUndefined();
+  expect(has(shop, 'good:2')).toBe(16);
+});
+
 test('a job that is made again has nothing to do with the revisions of the one before', async () => {
   const shop = new Shop({ instances: 1 });
   await shop.untilRolledOut('good:1');

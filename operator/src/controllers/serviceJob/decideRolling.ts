@@ -3,11 +3,12 @@ import type { TaskView } from '../task/taskView.ts';
 import { isReturning, ownUpdate } from './currentUpdate.ts';
 import { heldUpdate, missedPulse, pulseDueMs } from './heldUpdate.ts';
 import { failedUpdate, judgeUpdate } from './judgeUpdate.ts';
+import { judgeStall, roomStall, type Stall } from './stalledUpdate.ts';
 import type { ServiceJobFacts, UpdateStatus } from './types.ts';
 import { withEvents } from './updateEvents.ts';
 import { type JobInstances, type UpdateProgress, updateProgressOf } from './updateProgress.ts';
 import { absencesStatus, begun, ended, finished } from './updateStatus.ts';
-import { stepEnd } from './updateSteps.ts';
+import { type StepEnd, stepEnd } from './updateSteps.ts';
 
 export interface RollingPlan {
   readonly restart: readonly TaskView[];
@@ -32,7 +33,7 @@ const NONE: ReadonlySet<number> = new Set();
  *     ROLLING_FORWARD ── all ready and watched ──────────► ROLLED_FORWARD
  *       │ ▲  paused, at the end of a step, or no pulse
  *       │ └──────────────────────────────────────────────► ROLL_FORWARD_PAUSED
- *       │  over its budget of failures, or refused by a webhook
+ *       │  over its budget of failures, refused by a webhook, or stalled for too long
  *       ├── a good template is known ──► ROLLING_BACK ───► ROLLED_BACK
  *       │                                   │ that fails too
  *       ├── none, or not asked for ─────► FAILED: each instance keeps the template it has
@@ -87,40 +88,70 @@ interface UnderWay {
 }
 
 /** The next step of an update in progress. */
-function advance(
-  facts: ServiceJobFacts,
-  { live, instances, behind }: JobInstances,
-  { own, progress, status }: UnderWay,
-): RollingPlan {
+function advance(facts: ServiceJobFacts, job: JobInstances, underWay: UnderWay): RollingPlan {
+  const { own, progress, status } = underWay;
   const { decision } = progress;
   // Nothing shows whether the template works. The update continues when the job is scaled up again.
-  if (instances.length === 0 && !isReturning(facts))
+  if (job.instances.length === 0 && !isReturning(facts))
     return idle({ ...status, ...heldUpdate(facts, status) });
   const isDone = decision.kind === 'RolledForward';
   const isForward = status.state === 'ROLLING_FORWARD';
   const end = isForward ? stepEnd(facts, decision) : undefined;
   if (isDone && end === undefined)
     return idle(finished(facts, status, decision.failed), { isProven: isProvenBy(decision) });
-  const absences = isDone ? {} : absencesStatus({ ...decision.absences, behind });
+  const absences = isDone ? {} : absencesStatus({ ...decision.absences, behind: job.behind });
   const held = heldUpdate(facts, status);
   if (held !== undefined) return idle({ ...status, ...held, ...absences });
   const verdict = judgeUpdate(facts, own);
-  const refusal = end?.kind === 'Refused' ? failedUpdate(facts, own, end.message) : undefined;
-  const failure = verdict.next ?? refusal;
-  if (failure !== undefined)
-    return idle({ ...status, ...failure, ...absences }, { nextWakeMs: facts.nowMs });
+  const failed = (failure: Partial<UpdateStatus>): RollingPlan =>
+    idle({ ...status, ...failure, ...absences }, { nextWakeMs: facts.nowMs });
+  if (verdict.next !== undefined) return failed(verdict.next);
+  if (end?.kind === 'Refused') return failed(failedUpdate(facts, own, end.message));
+  const stall = judgeStall(facts, stallOf(facts, job, underWay, end));
+  if (stall.kind === 'Failed') return failed(failedUpdate(facts, own, stall.cause));
   const judged = {
     ...status,
     ...absences,
     ...(verdict.failed === '' ? {} : { failed: verdict.failed }),
+    ...(stall.stalledAt === undefined ? {} : { stalledAt: stall.stalledAt }),
   };
-  const stop = missedPulse(facts, status) ?? (end?.kind === 'Waits' ? end.status : undefined);
-  if (stop !== undefined) return idle({ ...judged, ...stop }, { nextWakeMs: verdict.nextWakeMs });
-  if (isDone || end !== undefined)
-    return idle({ ...judged, step: (status.step ?? 0) + 1 }, { nextWakeMs: facts.nowMs });
-  const plan = replaceNext(facts, live, { decision, held: progress.held, behind, judged });
-  const dueMs = isForward ? pulseDueMs(facts, status.pulsedAt) : undefined;
-  return { ...plan, nextWakeMs: earliest([plan.nextWakeMs, verdict.nextWakeMs, dueMs]) };
+  const plan = proceed(facts, job, { progress, end, judged });
+  return { ...plan, nextWakeMs: earliest([plan.nextWakeMs, verdict.nextWakeMs, stall.dueMs]) };
+}
+
+/** What a forward update waits for that is no person's decision. */
+function stallOf(
+  facts: ServiceJobFacts,
+  { live }: JobInstances,
+  { progress, status }: UnderWay,
+  end: StepEnd | undefined,
+): Stall | undefined {
+  if (status.state !== 'ROLLING_FORWARD' || missedPulse(facts, status) !== undefined)
+    return undefined;
+  if (end === undefined) return roomStall(facts, live, progress);
+  return end.kind === 'Waits' ? end.stall : undefined;
+}
+
+interface Judged {
+  readonly progress: UpdateProgress;
+  readonly end: StepEnd | undefined;
+  /** The status of an update that has not failed. */
+  readonly judged: UpdateStatus;
+}
+
+/** Pauses, ends the step, or replaces instances. */
+function proceed(
+  facts: ServiceJobFacts,
+  { live, behind }: JobInstances,
+  { progress: { decision, held }, end, judged }: Judged,
+): RollingPlan {
+  const stop = missedPulse(facts, judged) ?? (end?.kind === 'Waits' ? end.status : undefined);
+  if (stop !== undefined) return idle({ ...judged, ...stop });
+  if (decision.kind === 'RolledForward' || end !== undefined)
+    return idle({ ...judged, step: (judged.step ?? 0) + 1 }, { nextWakeMs: facts.nowMs });
+  const plan = replaceNext(facts, live, { decision, held, behind, judged });
+  const dueMs = judged.state === 'ROLLING_FORWARD' ? pulseDueMs(facts, judged.pulsedAt) : undefined;
+  return { ...plan, nextWakeMs: earliest([plan.nextWakeMs, dueMs]) };
 }
 
 function earliest(times: readonly (number | undefined)[]): number | undefined {

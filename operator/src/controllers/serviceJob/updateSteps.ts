@@ -2,12 +2,13 @@ import type { UpdateDecision } from '../../state/jobUpdate.ts';
 import { askedHashOf, isRollback, ownUpdate } from './currentUpdate.ts';
 import { type PausedUpdate, pausedUpdate } from './heldUpdate.ts';
 import { patchLine } from './patchLine.ts';
+import type { Stall } from './stalledUpdate.ts';
 import type { ServiceJobFacts } from './types.ts';
 
 /** What happens after a step whose instances have all been ready for long enough. */
 export type StepEnd =
   | { readonly kind: 'GoesOn' }
-  | { readonly kind: 'Waits'; readonly status: PausedUpdate }
+  | { readonly kind: 'Waits'; readonly status: PausedUpdate; readonly stall?: Stall }
   | { readonly kind: 'Refused'; readonly message: string };
 
 type Step = NonNullable<NonNullable<ServiceJobFacts['spec']['update']>['steps']>[number];
@@ -54,9 +55,12 @@ export function stepEnd(
   const { allowed, detail = 'no answer yet' } = facts.stepAnswer ?? {};
   if (allowed === true) return { kind: 'GoesOn' };
   const message = `${step.webhook} decides whether the update continues: ${detail}`;
-  return allowed === false
-    ? { kind: 'Refused', message }
-    : { kind: 'Waits', status: { ...pausedUpdate(`${done}; ${message}`), asks: step.webhook } };
+  if (allowed === false) return { kind: 'Refused', message };
+  return {
+    kind: 'Waits',
+    status: { ...pausedUpdate(`${done}; ${message}`), asks: step.webhook },
+    stall: { maxWaitSeconds: step.maxWaitSeconds, lack: `no decision of ${step.webhook}`, detail },
+  };
 }
 
 function isApproved(approved: string | undefined, revision: number, step: number): boolean {

@@ -150,6 +150,9 @@ export const UpdateStatus = z
     updatedInstances: count('Instances that have the new template.'),
     step: count('Completed steps of spec.update.steps.').optional(),
     asks: text(1024, 'Webhook whose answer the update waits for.').optional(),
+    stalledAt: time(
+      'Since when it waits for room or a webhook, if maxWaitSeconds limits that.',
+    ).optional(),
     held: ResourceAmounts.optional().describe(
       'What its tasks held when it began; the limits of its role keep this much free for a rollback.',
     ),

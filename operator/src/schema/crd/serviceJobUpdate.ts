@@ -5,6 +5,8 @@ import { kube } from './kubeMeta.ts';
 const PART_OF_INSTANCES = /^([1-9][0-9]?|100)%$/;
 const PART_OF_INSTANCES_MUST = 'must be a number of instances or a percentage from 1% to 100%';
 
+const WEEK_SECONDS = 7 * 86400;
+
 const UpdateStep = z.object({
   instances: z
     .union([
@@ -39,6 +41,11 @@ const UpdateStep = z.object({
       must: 'must be an address such as https://gate.example.com/web, without a user or password',
     },
     'Webhook that decides after the step whether the update continues. The platform must allow it (operator.updateWebhooks).',
+  ).optional(),
+  maxWaitSeconds: seconds(
+    1,
+    WEEK_SECONDS,
+    'The update fails if the webhook has not decided within this time. Left out, it waits without a limit.',
   ).optional(),
 });
 
@@ -172,4 +179,9 @@ export const Update = z.object({
   )
     .optional()
     .meta(kube({ default: 600 })),
+  maxWaitSeconds: seconds(
+    0,
+    WEEK_SECONDS,
+    'The update fails if it has stood still this long for lack of room. Left out: 3600. With 0 it waits without a limit.',
+  ).optional(),
 });

@@ -1,0 +1,57 @@
+import type { TaskView } from '../task/taskView.ts';
+import { ownUpdate } from './currentUpdate.ts';
+import type { ServiceJobFacts } from './types.ts';
+import type { UpdateProgress } from './updateProgress.ts';
+
+/** Something outside the job that an update waits for. */
+export interface Stall {
+  /** Undefined: it waits without a limit. */
+  readonly maxWaitSeconds: number | undefined;
+  /** What the update lacks, such as `no capacity`. */
+  readonly lack: string;
+  readonly detail: string;
+}
+
+export type StallVerdict =
+  | { readonly kind: 'Waits'; readonly stalledAt?: string; readonly dueMs?: number }
+  | { readonly kind: 'Failed'; readonly cause: string };
+
+const DEFAULT_MAX_WAIT_SECONDS = 3600;
+
+/** Decides whether an update has waited too long. The time starts again whenever the update has moved or was paused. */
+export function judgeStall(facts: ServiceJobFacts, stall: Stall | undefined): StallVerdict {
+  if (stall?.maxWaitSeconds === undefined) return { kind: 'Waits' };
+  const { maxWaitSeconds, lack, detail } = stall;
+  const stalledAt = ownUpdate(facts)?.stalledAt ?? facts.isoOf(facts.nowMs);
+  const dueMs = facts.parseTime(stalledAt) + maxWaitSeconds * 1000;
+  return facts.nowMs < dueMs
+    ? { kind: 'Waits', stalledAt, dueMs }
+    : { kind: 'Failed', cause: `${lack} within ${maxWaitSeconds} s (maxWaitSeconds): ${detail}` };
+}
+
+/**
+ * The stall of an update that only room would move; undefined while an instance stops, starts or is watched.
+ * Instances that wait after all others have arrived are no stall: a rollback would give them no room either.
+ */
+export function roomStall(
+  facts: ServiceJobFacts,
+  live: readonly TaskView[],
+  { decision, held }: UpdateProgress,
+): Stall | undefined {
+  if (decision.kind !== 'Rolling') return undefined;
+  const { restart, catchUp, waitingFor, absences, arrived } = decision;
+  const withPod = new Set(live.map((task) => task.instance));
+  const isUnplaced = (instance: number): boolean =>
+    absences.replaced.has(instance) && !withPod.has(instance);
+  if (restart.length + catchUp.length > 0 || !waitingFor.every(isUnplaced)) return undefined;
+  if (held === undefined && waitingFor.length === 0) return undefined;
+  if (arrived > 0 && live.every((task) => task.templateHash === facts.templateHash))
+    return undefined;
+  const { maxWaitSeconds = DEFAULT_MAX_WAIT_SECONDS } = facts.spec.update ?? {};
+  const why = held ?? facts.rejection?.message ?? facts.pendingReport?.summary;
+  return {
+    maxWaitSeconds: maxWaitSeconds === 0 ? undefined : maxWaitSeconds,
+    lack: 'no capacity',
+    detail: why ?? 'a replaced instance has found no room',
+  };
+}
