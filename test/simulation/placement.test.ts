@@ -88,6 +88,23 @@ test('a port of the host is never given twice, not even while a job is updated',
   expect(doubles).toEqual([]);
 });
 
+test('an update with a port of the host starts its extra instance on the agent that is free', async () => {
+  for (const name of ['node-1', 'node-2']) addNode(name);
+  makeJob(2, webServer('shop:1'));
+  await clock.advance(30_000);
+  addNode('node-3');
+  api.patch(SERVICE_JOBS, KEY, 'merge', { spec: { podTemplate: webServer('shop:2') } });
+  expect(await clock.runUntil(() => live().length !== 2, 10_000)).toBe(true);
+  expect(places()).toEqual(['shop:1 on node-1', 'shop:1 on node-2', 'shop:2 on node-3']);
+});
+
+test('instances are spread over the agents although nobody asked for it', async () => {
+  for (const name of ['node-1', 'node-2', 'node-3']) addNode(name);
+  makeJob(3, { spec: { containers: [{ name: 'web', image: 'shop:1' }] } });
+  await clock.advance(30_000);
+  expect(places()).toEqual(['shop:1 on node-1', 'shop:1 on node-2', 'shop:1 on node-3']);
+});
+
 test('a tainted agent runs only what tolerates its taint', async () => {
   addNode('node-1');
   addNode('gpu', [{ key: 'gpu', value: 'yes', effect: 'NoSchedule' }]);

@@ -73,6 +73,21 @@ test('a Pod to which a webhook adds more than it says before is bound by kube-sc
   ]);
 });
 
+test('a Pod to which a webhook has added a sidecar is not replaced for that', async () => {
+  const sidecar = { name: 'mesh', image: 'mesh:1' };
+  const withSidecar = (spec: Pod['spec']): Pod['spec'] => ({
+    ...spec,
+    containers: [...spec.containers, sidecar],
+  });
+  await startWith(withSidecar, directClient(api, 'operator'));
+  expect(await clock.runUntil(runs, 60_000)).toBe(true);
+  const before = pods().map(({ metadata }) => metadata.uid);
+  await clock.advance(600_000);
+  expect(pods().map(({ metadata }) => metadata.uid)).toEqual(before);
+  expect(pods()).toMatchObject([{ spec: { containers: [{ name: 'web' }, { name: 'mesh' }] } }]);
+  expect((api.get(SERVICE_JOBS, KEY) as ServiceJobObject).status?.revisions).toHaveLength(1);
+});
+
 test('a Pod with the scheduling gate of another controller waits for that, and the job says so', async () => {
   const gate = { name: 'queue.example.com/admission' };
   const withGate = (spec: Pod['spec']): Pod['spec'] => ({

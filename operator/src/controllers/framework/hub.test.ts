@@ -509,6 +509,7 @@ describe('tasks', () => {
   test.each([
     ['Forbidden', 'TASK_ERROR', 'REASON_TASK_UNAUTHORIZED'],
     ['Invalid', 'TASK_ERROR', 'REASON_TASK_INVALID'],
+    ['QuotaExceeded', 'TASK_LOST', 'REASON_RESOURCES_UNKNOWN'],
     ['Unavailable', 'TASK_LOST', 'REASON_MASTER_DISCONNECTED'],
   ] as const)('a launch that fails as %s is reported as %s', async (reason, state, sent) => {
     const who = await world.subscribe();

@@ -360,6 +360,21 @@ describe('a crash', () => {
     expect(podsOf('batch').flatMap((pod) => pod.metadata.deletionTimestamp ?? [])).toHaveLength(1);
     expect(job('batch').status?.preempted).toHaveLength(1);
   });
+  test('while two budgets select the victim, which the API server answers with 500: it continues', async () => {
+    await fullNode();
+    const spec = { selector: { matchLabels: { [LABEL.job]: 'batch' } } };
+    for (const name of ['a', 'b'])
+      all.api.create(DISRUPTION_BUDGETS, {
+        metadata: { name, namespace: 'apps' },
+        spec,
+      } as KubeObject);
+    await operator.set.preemption.consider();
+    await operator.reconcile('preemption', VIP);
+    expect(podsOf('batch').flatMap((pod) => pod.metadata.deletionTimestamp ?? [])).toEqual([]);
+    expect(operator.events.lines.join('\n')).toMatch(
+      /vip: Warning PreemptionBlocked: apps\/batch-.*more than one PodDisruptionBudget/,
+    );
+  });
   test('while the capacity is held: it stays held for the same instance', async () => {
     await fullNode();
     await operator.set.preemption.consider();
