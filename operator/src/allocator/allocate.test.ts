@@ -140,6 +140,8 @@ describe('holds', () => {
     const given = { agents: [agent('A1', 6000)], frameworks: [A], filters: [filter] };
     expect(offersOf({ ...given, allocations: held })).toEqual(['A A1 4000']);
     expect(offersOf(given)).toEqual([]);
+    const notFreeYet = [{ ...taken('hold', 'A', 'A1', 0), resources: { mem: 1 } }];
+    expect(offersOf({ ...given, allocations: notFreeYet })).toEqual([]);
   });
 
   test('offering a hold charges neither share nor limit a second time', () => {

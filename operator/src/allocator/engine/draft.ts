@@ -15,6 +15,7 @@ export class Draft {
   readonly sum: VectorColumn;
   /** The unreserved part that is not held; only this part is cut. */
   readonly open: VectorColumn;
+  /** It contains amounts that are held for the client. */
   isHolder = false;
   /** Index of the unreserved piece. */
   #unreserved = NONE;
@@ -175,7 +176,6 @@ export class Draft {
         for (let k = 0; k < stride; k++) {
           const mine = holdings.held.data[row * stride + k] as number;
           if (mine <= 0) continue;
-          this.isHolder = true;
           if (piece === NONE) {
             piece = this.pieces.count;
             this.pieces.add(pool);
@@ -184,6 +184,7 @@ export class Draft {
           const visible = (pools.free.data[pool * stride + k] as number) - others;
           const part = Math.min(mine, visible);
           if (part <= 0) continue;
+          this.isHolder = true;
           const at = piece * stride + k;
           this.pieces.amounts.data[at] = (this.pieces.amounts.data[at] as number) + part;
         }
