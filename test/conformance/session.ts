@@ -303,7 +303,7 @@ export class Session {
       `UPDATE ${state ?? ''} of ${task}`,
       ({ update }) =>
         update?.status.task_id.value === task &&
-        !this.#acknowledged.has(update.status.uuid ?? '') &&
+        !this.#acknowledged.has(identityOf(update.status)) &&
         (state === undefined || update.status.state === state),
       limitMs,
     );
@@ -342,7 +342,7 @@ export class Session {
   async acknowledge(status: Status): Promise<void> {
     const { agent_id, task_id, uuid } = status;
     await this.ok('ACKNOWLEDGE', { agent_id, task_id, uuid });
-    if (uuid !== undefined) this.#acknowledged.add(uuid);
+    if (uuid !== undefined) this.#acknowledged.add(identityOf(status));
   }
 
   async send(
@@ -443,3 +443,6 @@ export function amountOf(offer: Offer, name: string): number {
 export const isNoMoreThan = (offer: Offer, other: Offer): boolean =>
   offer.agent_id.value === other.agent_id.value &&
   ['cpus', 'mem', 'disk'].every((name) => amountOf(offer, name) <= amountOf(other, name));
+
+/** The same for an update and its repetitions. Another state under the same uuid is no repetition, but a fault to be seen. */
+const identityOf = ({ uuid, state }: Status): string => `${uuid} ${state}`;
