@@ -1,7 +1,7 @@
 import { describe, expect, jest, test } from '@jest/globals';
-import * as fc from 'fast-check';
 import { histories } from '../scenarios/history/moves.ts';
 import { type Move, type PlayedMaster, Replay } from '../scenarios/history/replay.ts';
+import * as fc from '../support/fastCheck.ts';
 import type { ClusterEvent } from '../support/mesosMaster/events.ts';
 import { type MasterOptions, MesosMaster } from '../support/mesosMaster/mesosMaster.ts';
 

@@ -1,4 +1,4 @@
-import * as fc from 'fast-check';
+import * as fc from './fastCheck.ts';
 
 const SURROGATES = 0x800;
 const FIRST_SURROGATE = 0xd800;

@@ -1,4 +1,4 @@
-import * as fc from 'fast-check';
+import * as fc from './fastCheck.ts';
 
 /** Bytes of one of these, changed, cut, or with bytes put in. */
 export function mutatedBytes(all: readonly Uint8Array[]): fc.Arbitrary<Uint8Array<ArrayBuffer>> {

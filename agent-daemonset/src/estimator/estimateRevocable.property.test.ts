@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
+import * as fc from '../../../test/support/fastCheck.ts';
 import type { PodUsage, UsageSample } from '../usage/usageSample.ts';
 import { estimateRevocable } from './estimateRevocable.ts';
 import { EMPTY_ESTIMATOR_STATE, type EstimatorConfig } from './types.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
 import type { AgentViewTask } from '../../../operator/src/schema/http/agentView.ts';
 import { anyCodePoint } from '../../../test/support/anyCodePoint.ts';
+import * as fc from '../../../test/support/fastCheck.ts';
 import { logFilesInOrder, streamOf } from './criLog.ts';
 import { directoryOf, placeOf } from './taskPath.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
+import * as fc from '../../../test/support/fastCheck.ts';
 import { allocate } from '../../../test/support/snapshotAllocator/allocate.ts';
 import { agentId, frameworkId, rolePath } from '../model/ids.ts';
 import { isEmpty, type Resources, resources } from '../model/resources.ts';

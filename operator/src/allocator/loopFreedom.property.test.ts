@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
+import * as fc from '../../../test/support/fastCheck.ts';
 import type { ClusterEvent } from '../../../test/support/mesosMaster/events.ts';
 import { MesosMaster } from '../../../test/support/mesosMaster/mesosMaster.ts';
 import { type AgentId, agentId, frameworkId, type RolePath, rolePath } from '../model/ids.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
+import * as fc from '../../../test/support/fastCheck.ts';
 import { loadSnapshot } from '../../../test/support/snapshotAllocator/loadSnapshot.ts';
 import { agentId, frameworkId, rolePath } from '../model/ids.ts';
 import { TIERS } from '../model/job.ts';

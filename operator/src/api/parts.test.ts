@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
 import { anyCodePoint } from '../../../test/support/anyCodePoint.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
+import * as fc from '../../../test/support/fastCheck.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { rolePath } from '../model/ids.ts';
 import { type KubeApi, KubeApiError } from '../ports/kubeApi.ts';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
 import { ApiHarness, until } from '../../../test/support/apiHarness.ts';
+import * as fc from '../../../test/support/fastCheck.ts';
 import { launchOf, taskInfo } from '../../../test/support/frameworkHarness.ts';
 import { mutatedBytes, mutatedJson } from '../../../test/support/mutations.ts';
 import { frameworkId } from '../model/ids.ts';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
 import { anyCodePoint } from '../../../test/support/anyCodePoint.ts';
 import { ApiHarness, until } from '../../../test/support/apiHarness.ts';
+import * as fc from '../../../test/support/fastCheck.ts';
 import { launchOf, taskInfo } from '../../../test/support/frameworkHarness.ts';
 import { frameworkId } from '../model/ids.ts';
 

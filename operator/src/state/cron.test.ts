@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
+import * as fc from '../../../test/support/fastCheck.ts';
 import { type CronInput, type CronRun, decideCronRuns, MAX_TARGETS, ON_TIME_MS } from './cron.ts';
 
 const MINUTE = 60_000;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
+import * as fc from '../../../test/support/fastCheck.ts';
 import { DEFAULT_BACKOFF } from './flapping.ts';
 import { decideSlots } from './jobSlots.ts';
 import type { SlotPod, SlotsInput } from './slots.ts';

@@ -1,4 +1,4 @@
-import * as fc from 'fast-check';
+import * as fc from '../../support/fastCheck.ts';
 import { mutatedBytes, mutatedJson } from '../../support/mutations.ts';
 import { expectThat } from '../mismatch.ts';
 import type { Rule } from '../rule.ts';

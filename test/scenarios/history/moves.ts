@@ -1,6 +1,6 @@
-import * as fc from 'fast-check';
 import { agentId, frameworkId, rolePath } from '../../../operator/src/model/ids.ts';
 import type { Resources } from '../../../operator/src/model/resources.ts';
+import * as fc from '../../support/fastCheck.ts';
 import type { ClusterEvent, PortRanges } from '../../support/mesosMaster/events.ts';
 import type { Move } from './replay.ts';
 

@@ -1,5 +1,5 @@
-import * as fc from 'fast-check';
 import type { PodRules } from '../../../operator/src/model/podRules.ts';
+import * as fc from '../fastCheck.ts';
 import type { HandNode, HandPod } from './handCluster.ts';
 
 /** By name. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
+import * as fc from '../../../../test/support/fastCheck.ts';
 import { agentId, offerId, rolePath } from '../../model/ids.ts';
 import { add, fits, resources, shortfall, subtract, sumOf } from '../../model/resources.ts';
 import { decidePreemption } from './decidePreemption.ts';

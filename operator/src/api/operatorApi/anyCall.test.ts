@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
 import { ApiHarness } from '../../../../test/support/apiHarness.ts';
+import * as fc from '../../../../test/support/fastCheck.ts';
 import { mutatedBytes, mutatedJson } from '../../../../test/support/mutations.ts';
 import type { OperatorCallType } from '../../schema/mesos/operatorCall.ts';
 import { OPERATOR_CALL_CODEC } from '../../schema/mesos/operatorCodec.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
+import * as fc from '../../../../test/support/fastCheck.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import { allRows, decideUpdates, type TableUpdate } from './decideUpdates.ts';
 import type { FeedAccess } from './feedAccess.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
 import { AN_AGENT } from '../../../../test/support/clusterOf.ts';
+import * as fc from '../../../../test/support/fastCheck.ts';
 import {
   type OperatorCall,
   parseOperatorCall,

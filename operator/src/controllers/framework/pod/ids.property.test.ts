@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
+import * as fc from '../../../../../test/support/fastCheck.ts';
 import { POD_CONTEXT, parsedTask } from '../../../../../test/support/taskPods.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import { ExecutorInfo } from '../../../schema/mesos/task.ts';

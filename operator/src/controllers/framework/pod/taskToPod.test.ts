@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
 import { anyCodePoint } from '../../../../../test/support/anyCodePoint.ts';
+import * as fc from '../../../../../test/support/fastCheck.ts';
 import { taskInfo } from '../../../../../test/support/frameworkHarness.ts';
 import {
   POD_CONTEXT as CONTEXT,

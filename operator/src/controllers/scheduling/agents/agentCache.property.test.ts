@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import * as fc from 'fast-check';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
+import * as fc from '../../../../../test/support/fastCheck.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../../test/support/operatorWorld.ts';
 import type { AgentReservation } from '../../../allocator/types.ts';
 import { agentId, frameworkId, offerId, rolePath } from '../../../model/ids.ts';
