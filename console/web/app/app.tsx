@@ -92,7 +92,8 @@ function Shell() {
       <div class="shell">
         <Top toggleMenu={() => setMenuOpen(!isMenuOpen)} />
         <Rail isOpen={isMenuOpen} close={() => setMenuOpen(false)} />
-        <main class="page" tabIndex={-1}>
+        {/* It scrolls, so the keyboard must reach it also where it has no link. */}
+        <main class="page" tabIndex={0}>
           <Away />
           <Page key={`${shown.page} ${place}`} params={shown.params} />
         </main>

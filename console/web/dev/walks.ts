@@ -37,7 +37,8 @@ const LOGINS: readonly Walk[] = [
       await page.evaluate(async () => {
         await fetch('/console/api/session', { method: 'DELETE' });
       });
-      await page.click('.tabs a:has-text("Timeline")');
+      // The page may have noticed already, and then the login covers the tab.
+      await page.dispatchEvent('.tabs a:has-text("Timeline")', 'click');
       await page.waitForSelector('[role=dialog] h1:has-text("Log in again")');
       await page.fill('input[type=password]', 'good');
       await page.click('[role=dialog] button[type=submit]');
