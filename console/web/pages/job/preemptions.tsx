@@ -33,7 +33,7 @@ export function Preemptions({ status }: { readonly status: PreemptionLists }) {
           <li key={`${atMs} ${who}`}>
             <Mark name="stopping" />
             <span>
-              <Clock at={atMs} short /> {before}{' '}
+              <Clock at={atMs} short /> · {before}{' '}
               {isJob(who) ? (
                 <a class="link" href={hrefOf(`jobs/${who}`)}>
                   {nameOf(who)}

@@ -15,7 +15,7 @@ function StartedBy({ job, startedAt }: { readonly job: string; readonly startedA
   const query = new URLSearchParams({ job, kind: 'job', only: 'people', until, limit: '1' });
   const { data } = useLoaded<Activity>(`api/activity?${query.toString()}`);
   const by = data?.entries[0]?.details['by'];
-  return by === undefined ? null : <> by {by}</>;
+  return by === undefined ? null : <>&nbsp;by {by}</>;
 }
 
 /** Progress and failures of the update. */
