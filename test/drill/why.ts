@@ -38,7 +38,7 @@ const CASES: readonly Case[] = [
   {
     why: 'over its quota',
     cause: /role small is at its limit: cpus limit 1, /,
-    spec: { role: SMALL_ROLE, template: template('2') },
+    spec: { role: SMALL_ROLE, instances: 2, template: template('600m') },
   },
   {
     why: 'blocked by a constraint',
