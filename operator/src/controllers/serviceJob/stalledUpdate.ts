@@ -1,16 +1,7 @@
 import type { TaskView } from '../task/taskView.ts';
 import { ownUpdate } from './currentUpdate.ts';
-import type { ServiceJobFacts } from './types.ts';
+import type { ServiceJobFacts, Stall } from './types.ts';
 import type { UpdateProgress } from './updateProgress.ts';
-
-/** Something outside the job that an update waits for. */
-export interface Stall {
-  /** Undefined: it waits without a limit. */
-  readonly maxWaitSeconds: number | undefined;
-  /** What the update lacks, such as `no capacity`. */
-  readonly lack: string;
-  readonly detail: string;
-}
 
 export type StallVerdict =
   | { readonly kind: 'Waits'; readonly stalledAt?: string; readonly dueMs?: number }

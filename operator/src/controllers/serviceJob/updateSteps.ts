@@ -2,8 +2,7 @@ import type { UpdateDecision } from '../../state/jobUpdate.ts';
 import { askedHashOf, isRollback, ownUpdate } from './currentUpdate.ts';
 import { type PausedUpdate, pausedUpdate } from './heldUpdate.ts';
 import { patchLine } from './patchLine.ts';
-import type { Stall } from './stalledUpdate.ts';
-import type { ServiceJobFacts } from './types.ts';
+import type { ServiceJobFacts, Stall } from './types.ts';
 
 /** What happens after a step whose instances have all been ready for long enough. */
 export type StepEnd =
