@@ -362,11 +362,11 @@ describe('a crash', () => {
   });
   test('while two budgets select the victim, which the API server answers with 500: it continues', async () => {
     await fullNode();
-    const spec = { selector: { matchLabels: { [LABEL.job]: 'batch' } } };
+    const both = { selector: { matchLabels: { [LABEL.job]: 'batch' } } };
     for (const name of ['a', 'b'])
       all.api.create(DISRUPTION_BUDGETS, {
         metadata: { name, namespace: 'apps' },
-        spec,
+        spec: both,
       } as KubeObject);
     await operator.set.preemption.consider();
     await operator.reconcile('preemption', VIP);
