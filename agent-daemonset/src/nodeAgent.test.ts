@@ -134,6 +134,23 @@ class Scene {
 }
 
 describe('NodeAgent', () => {
+  test('counts a burst as one violation, although the actuator ends the loan before a sample shows it', async () => {
+    const scene = new Scene('/run/lending');
+    void scene.agent.run(scene.stop.signal);
+    let count = 0;
+    const violations = async (status: string, intervals: number, cpuMillis: number) => {
+      for (const last = count + intervals; count < last; count += 1) {
+        scene.files.write({ '/run/lending': `${status} ${count}` });
+        await scene.live(1, cpuMillis);
+      }
+      return /^mezzo_agent_estimate_violations_total (\d+)/m.exec(await scene.agent.metrics())?.[1];
+    };
+    expect(await violations('ok', 12, 100)).toBe('0');
+    expect(await violations('pressure', 1, 150)).toBe('0');
+    expect(await violations('pressure', 4, 1000)).toBe('1');
+    scene.stop.abort();
+  });
+
   test('lends nothing while the actuator advises against it', async () => {
     const scene = new Scene('/run/lending');
     void scene.agent.run(scene.stop.signal);

@@ -60,6 +60,8 @@ export class NodeAgent implements AgentViews {
   #inspectedMs: number;
   #sampledMs: number;
   #newest: Newest | undefined;
+  /** Lent one sample earlier. A burst that begins within an interval ends the loan before a sample shows its whole size. */
+  #lentBeforeMillis = 0;
   #podsWereRead = true;
   #notLending: string | undefined;
   /** Whether the values of an earlier process were read, if there was one. */
@@ -138,11 +140,14 @@ export class NodeAgent implements AgentViews {
     const refusedBy = this.#options.lendingStatus?.refusal();
     this.#noteRefusal(refusedBy);
     const refusal = refusedBy ?? (this.#isRestored ? undefined : 'noData');
-    const lentMillis = this.#state.revocableMillis;
+    const lentMillis = Math.max(this.#state.revocableMillis, this.#lentBeforeMillis);
+    const lastMillis = this.#state.revocableMillis;
     const estimate = this.#estimate(sample, refusal);
     const memory = this.#options.memory?.estimate(sample, refusal);
     if (memory !== undefined) metrics.estimatedMemory(memory);
-    if (memory?.wasTooMuch === true || this.#wasTooMuch(sample, lentMillis)) metrics.violated();
+    const wasTooMuch = this.#wasTooMuch(sample, lentMillis);
+    this.#lentBeforeMillis = wasTooMuch ? 0 : lastMillis;
+    if (memory?.wasTooMuch === true || wasTooMuch) metrics.violated();
     const newest = sample ?? this.#newest?.sample;
     if (newest === undefined) return;
     this.#newest = { sample: newest, estimate, memory };

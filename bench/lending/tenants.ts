@@ -150,6 +150,13 @@ export class Tenants {
     );
   }
 
+  /** Resolves when at least so much CPU is lent; the loan grows slowly. */
+  async untilLent(cpuMillis: number): Promise<void> {
+    const isLent = async (): Promise<true | undefined> =>
+      (await lentMillis(this.#node)) >= cpuMillis || undefined;
+    await waitFor(`${cpuMillis}m to be lent`, isLent, PATIENCE);
+  }
+
   /** The shop counts as fast as it can for so long; resolves to its count in thousands. */
   async work(seconds: number): Promise<number> {
     const exec = ['exec', '-n', NAMESPACE, this.#shop, '--'];

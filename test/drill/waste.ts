@@ -63,6 +63,8 @@ async function showSizes(node: LendingNode, watch: AlertWatch): Promise<readonly
 
 async function showLending(node: LendingNode, watch: AlertWatch): Promise<void> {
   const tenants = await Tenants.on(node);
+  // An owner never gets quite all CPUs, so it does not miss a small loan.
+  await tenants.untilLent(600);
   let burst: Promise<unknown> = Promise.resolve();
   await watch.show(['RevocableWithdrawn', 'EstimateViolated'], {
     begin: async () => {
