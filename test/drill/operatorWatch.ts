@@ -23,6 +23,8 @@ export class OperatorWatch {
     this.#operator = operator;
     this.#before = before;
     this.#running = this.#run();
+    // `end` reports it. Until then it must not hide what else went wrong.
+    this.#running.catch(() => undefined);
   }
 
   static async start(operator: OperatorProcess): Promise<OperatorWatch> {

@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openStream, postText, type Stream } from '../../bench/api/rawHttp.ts';
 import { ROLES, SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
@@ -34,7 +35,7 @@ export const readers: Drill = {
       const operator = await all.startOperator('watched', PATIENT, { flags: [CONTAINER_HEAP] });
       await eventually('it to lead', async () => (await operator.isLeading()) || undefined);
       await warmUp(operator);
-      return await judge(all, operator, say);
+      return await judge(all, operator, say).finally(() => sayLog(operator, say));
     } finally {
       await all.stop();
     }
@@ -88,6 +89,14 @@ async function judge(
     atMost('slowest /livez', slowestMs, 1_000, 'ms'),
     atMost('readers that read and were cut', cut, 0),
   ];
+}
+
+/** What the operator has logged that is more than information, such as why it cut readers; similar lines are counted. */
+async function sayLog({ process: { logPath } }: OperatorProcess, say: Say): Promise<void> {
+  const lines = (await readFile(logPath, 'utf8')).split('\n');
+  const notable = lines.filter((line) => line !== '' && !line.includes('"level":"info"'));
+  for (const [first, ...like] of Map.groupBy(notable, (line) => line.replace(/\d+/g, '')).values())
+    say(`${like.length + 1} × ${first}`);
 }
 
 /** Subscribers of the operator API. */

@@ -36,6 +36,8 @@ export class WaitingBytes {
 export interface OutletOptions {
   readonly clock: Clock;
   readonly all: WaitingBytes;
+  /** While true, windows shrink: readers are slowed before any has to be disconnected. */
+  readonly isCrowded: () => boolean;
   /** Called when records wait for the reader's progress, so that `refill` must be called later. */
   readonly onBehind: (outlet: SharedOutlet) => void;
 }
@@ -87,7 +89,8 @@ export class SharedOutlet {
     const queued = (queue ?? 0) + this.#response.writableLength;
     if (queued !== this.#queued || queued === 0) this.#takenMs = this.#options.clock.monotonicMs();
     this.#queued = queued;
-    if (queued < this.#window / 2) this.#window = Math.min(this.#window * 2, MOST_WINDOW);
+    if (this.#options.isCrowded()) this.#window = Math.max(this.#window / 2, FIRST_WINDOW);
+    else if (queued < this.#window / 2) this.#window = Math.min(this.#window * 2, MOST_WINDOW);
     this.#credit = this.#window - queued;
     this.#write();
   }

@@ -45,9 +45,11 @@ export class StreamReaders {
   readonly #all = new Set<StreamReader>();
   readonly #waiting = new WaitingBytes();
   readonly #refills: Refills;
+  readonly #maxWaitingBytes: number;
 
   constructor(options: StreamReadersOptions) {
     this.#options = options;
+    this.#maxWaitingBytes = options.maxWaitingBytes ?? MAX_WAITING_BYTES;
     this.#refills = new Refills(options.clock);
   }
 
@@ -72,6 +74,7 @@ export class StreamReaders {
       outlet: new SharedOutlet(response, {
         clock: this.#options.clock,
         all: this.#waiting,
+        isCrowded: () => this.waitingBytes > this.#maxWaitingBytes / 2,
         onBehind: (outlet) => this.#refills.add(outlet),
       }),
       firstBytes: first.reduce((bytes, one) => bytes + one.length, 0),
@@ -112,11 +115,10 @@ export class StreamReaders {
 
   /** Limits the waiting bytes of all readers together. */
   #boundAll(): void {
-    const { maxWaitingBytes = MAX_WAITING_BYTES } = this.#options;
-    if (this.waitingBytes <= maxWaitingBytes) return;
+    if (this.waitingBytes <= this.#maxWaitingBytes) return;
     for (const one of [...this.#all].toSorted((a, b) => b.outlet.stalledMs - a.outlet.stalledMs)) {
       const waiting = this.waitingBytes;
-      if (waiting <= maxWaitingBytes) return;
+      if (waiting <= this.#maxWaitingBytes) return;
       this.cut(
         one,
         `${waiting} bytes wait for all readers together, and this reader has received nothing for the longest time`,

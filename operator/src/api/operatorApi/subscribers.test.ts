@@ -166,6 +166,22 @@ test('readers that may see the same wait for the same bytes', async () => {
   expect(subscribers.waitingBytes).toBeLessThan(before + 31 * 200_000);
 });
 
+onLinux(
+  'many readers that read get less at a time, so that none has to be cut for the bound',
+  async () => {
+    const readers = [socket];
+    for (let count = 0; count < 24; count += 1) readers.push(await subscribe());
+    for (const one of readers) one.resume();
+    let most = 0;
+    await passing('all snapshots to be read', () => {
+      most = Math.max(most, subscribers.waitingBytes);
+      return subscribers.waitingBytes === 0;
+    });
+    expect(most).toBeLessThanOrEqual(MOST_BYTES);
+    expect(reasons).toEqual([]);
+  },
+);
+
 test('what waits for all readers together is bounded', async () => {
   for (let count = 0; count < 4; count += 1) {
     view = { ...VIEW, agents: VIEW.agents.slice(count + 1) };
