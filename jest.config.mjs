@@ -1,4 +1,4 @@
-import { jointFiles, PROPERTIES, TALKS, UNIT_TESTS } from './test/together/files.ts';
+import { filesOf, PROPERTIES, TALKS, UNIT_TESTS } from './test/together/files.ts';
 
 const shared = {
   testEnvironment: 'node',
@@ -13,16 +13,13 @@ const shared = {
   modulePathIgnorePatterns: ['<rootDir>/dist'],
 };
 
-/** `npm test` and `npm run check` run the unit tests so: the same tests in fewer environments. */
-const TOGETHER = 'unit-together';
-const together = () => ({
+/** `npm test` and `npm run check` run the unit tests so: the same tests in fewer environments, in two groups. */
+const together = (group) => ({
   ...shared,
-  displayName: TOGETHER,
-  testMatch: [...UNIT_TESTS.testMatch, '<rootDir>/test/together/*.test.ts'],
-  testPathIgnorePatterns: [
-    ...UNIT_TESTS.testPathIgnorePatterns,
-    ...jointFiles().map((path) => `/${path.replaceAll('.', '\\.')}$`),
-  ],
+  displayName: `unit-${group}`,
+  testMatch: [`test/together/${group}*.test.ts`, ...filesOf(group).single].map(
+    (path) => `<rootDir>/${path}`,
+  ),
 });
 
 /**
@@ -35,7 +32,9 @@ export default {
   testTimeout: 180_000,
   projects: [
     { ...shared, displayName: 'unit', ...UNIT_TESTS },
-    ...(process.argv.includes(TOGETHER) ? [together()] : []),
+    ...['quick', 'programs']
+      .filter((group) => process.argv.includes(`unit-${group}`))
+      .map(together),
     {
       ...shared,
       displayName: 'simulation',

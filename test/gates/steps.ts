@@ -1,5 +1,5 @@
-/** Tiers, cheapest first; `npm run check` is `gates` and `unit`. */
-export const TIERS = ['gates', 'unit', 'simulation', 'integration', 'e2e'] as const;
+/** Tiers, cheapest first; `npm run check` is `gates` and `unit`. `programs`: unit tests that start programs or servers. */
+export const TIERS = ['gates', 'unit', 'programs', 'simulation', 'integration', 'e2e'] as const;
 export type Tier = (typeof TIERS)[number];
 
 /** Steps of one lane run in their order; lanes run side by side. */
@@ -43,6 +43,13 @@ const gate = (name: string, ...command: string[]): Step => ({
   timeoutMinutes: 5,
 });
 
+/** Flags with which tsc checks only what a change may have touched. */
+const remembered = (name: string): readonly string[] => [
+  '--incremental',
+  '--tsBuildInfoFile',
+  `node_modules/.cache/tsc/${name}.tsbuildinfo`,
+];
+
 interface JestStep extends Pick<Step, 'tier' | 'lane' | 'timeoutMinutes'> {
   readonly name?: string;
   /** In jest.config.mjs; that of the tier's name when left out. */
@@ -79,13 +86,20 @@ const ON_ALL_PROCESSORS = '--maxWorkers=100%';
 export const STEPS: readonly Step[] = [
   jest({
     tier: 'unit',
-    project: 'unit-together',
+    project: 'unit-quick',
     lane: 'compute',
     timeoutMinutes: 10,
     flags: [ON_ALL_PROCESSORS],
   }),
-  gate('types', 'tsc', '--noEmit'),
-  gate('types of the web pages', 'tsc', '--noEmit', '--project', 'console/web'),
+  gate('types', 'tsc', '--noEmit', ...remembered('all')),
+  gate(
+    'types of the web pages',
+    'tsc',
+    '--noEmit',
+    '--project',
+    'console/web',
+    ...remembered('pages'),
+  ),
   gate('format', 'biome', 'check', '--linter-enabled=false', '.'),
   gate('lint and purity', 'oxlint', '--type-aware', ...SOURCES),
   gate(
@@ -110,6 +124,14 @@ export const STEPS: readonly Step[] = [
   ),
   gate('generated files', 'node', 'operator/src/schema/generate/cli.ts', '--check'),
   gate("chart's copies of the CRDs", 'node', 'charts/sync.ts', '--check'),
+  jest({
+    tier: 'programs',
+    name: 'unit tests that start programs',
+    project: 'unit-programs',
+    lane: 'compute',
+    timeoutMinutes: 10,
+    flags: [ON_ALL_PROCESSORS],
+  }),
   jest({ tier: 'simulation', lane: 'compute', timeoutMinutes: 20, flags: [ON_ALL_PROCESSORS] }),
   {
     tier: 'simulation',

@@ -41,16 +41,29 @@ export const UNIT_TESTS = {
 /** What a file sets up for all tests that run with its own. */
 const FRAME = /^(?:before|after)(?:All|Each)\(|^jest\./m;
 
-/** Files of the unit tier whose tests may run in one jest environment, by their path in the repository. */
-export function jointFiles(): readonly string[] {
+/** Imports with which a test starts programs, threads or servers. Such tests take half of the time of the unit tier. */
+const STARTS_PROGRAMS =
+  /from '(?:node:(?:child_process|https?|net|worker_threads)|[^']*\/(?:mezzoCommand|fakeKubectl|exec|apiHarness|consoleHarness|httpFront|busyConsole|threadJournal)\.ts)'/;
+
+/** `npm run check` runs the quick tests, `npm test` both groups. */
+export type Group = 'quick' | 'programs';
+
+/** The files of a group, by their path in the repository. The tests of `joint` ones may share a jest environment. */
+export function filesOf(group: Group): {
+  readonly joint: readonly string[];
+  readonly single: readonly string[];
+} {
   const ignored = UNIT_TESTS.testPathIgnorePatterns.map((pattern) => new RegExp(pattern));
-  const files = FOLDERS.flatMap((folder) =>
+  const paths = FOLDERS.flatMap((folder) =>
     readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.test.ts'))
       .map((name) => `${folder}/${name}`),
-  );
-  return files
-    .filter((path) => !ignored.some((pattern) => pattern.test(`/${path}`)))
-    .filter((path) => !FRAME.test(readFileSync(join(ROOT, path), 'utf8')))
-    .toSorted();
+  ).filter((path) => !ignored.some((pattern) => pattern.test(`/${path}`)));
+  const files = { joint: [] as string[], single: [] as string[] };
+  for (const path of paths.toSorted()) {
+    const text = readFileSync(join(ROOT, path), 'utf8');
+    if (STARTS_PROGRAMS.test(text) === (group === 'programs'))
+      files[FRAME.test(text) ? 'single' : 'joint'].push(path);
+  }
+  return files;
 }

@@ -1,3 +1,3 @@
 import { runPart } from './runPart.ts';
 
-await runPart(4);
+await runPart('programs', 2);

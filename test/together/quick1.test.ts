@@ -1,3 +1,3 @@
 import { runPart } from './runPart.ts';
 
-await runPart(1);
+await runPart('quick', 1);
