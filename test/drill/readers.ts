@@ -35,7 +35,11 @@ export const readers: Drill = {
       const operator = await all.startOperator('watched', PATIENT, { flags: [CONTAINER_HEAP] });
       await eventually('it to lead', async () => (await operator.isLeading()) || undefined);
       await warmUp(operator);
-      return await judge(all, operator, say).finally(() => sayLog(operator, say));
+      try {
+        return await judge(all, operator, say);
+      } finally {
+        await sayLog(operator, say);
+      }
     } finally {
       await all.stop();
     }
