@@ -6,6 +6,7 @@ import {
   type SchedulingLoop,
 } from '../../operator/src/controllers/scheduling/scheduling.ts';
 import type { Offer } from '../../operator/src/controllers/scheduling/types.ts';
+import { AssumedPods } from '../../operator/src/controllers/task/assumedPods.ts';
 import type { LaunchQueue } from '../../operator/src/controllers/task/launcher.ts';
 import { DEFAULT_CONFIG } from '../../operator/src/manager/operatorConfig.ts';
 import { frameworkId, rolePath, taskId } from '../../operator/src/model/ids.ts';
@@ -225,10 +226,10 @@ class Bench {
 
   /** Pods are made at once, but not within the call. */
   #launcher(): LaunchQueue {
-    const assumed = new Set<Pod>();
+    const assumed = new AssumedPods();
     return {
-      assumed: () => [...assumed],
-      coming: () => [...assumed],
+      assumed: (agent) => assumed.list(agent),
+      coming: () => assumed.list(),
       waiting: () => 0,
       launch: ({ pod }, done) => {
         assumed.add(pod);

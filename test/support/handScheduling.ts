@@ -24,6 +24,7 @@ import type {
   Scheduling,
 } from '../../operator/src/controllers/scheduling/types.ts';
 import type { World } from '../../operator/src/controllers/shared/world.ts';
+import { agentOfPod } from '../../operator/src/controllers/task/agentOfPod.ts';
 import type { LaunchFailure } from '../../operator/src/controllers/task/launcher.ts';
 import {
   type AgentId,
@@ -260,7 +261,9 @@ export class HandScheduling implements Scheduling {
   }
 
   podPlaces(): PodPlaces {
-    return new PodPlaces(this.#world, () => this.#assumed);
+    return new PodPlaces(this.#world, (agent) =>
+      [...this.#assumed].filter((pod) => agentOfPod(pod) === agent),
+    );
   }
 
   cluster(): CachedCluster {

@@ -2,7 +2,6 @@ import type { AgentId } from '../../model/ids.ts';
 import type { Node, Pod } from '../../schema/kubeObjects.ts';
 import { parseCount } from '../../schema/quantity.ts';
 import type { World } from '../shared/world.ts';
-import { agentOfPod } from '../task/agentOfPod.ts';
 import { ledgerOf } from './ledger.ts';
 
 /** How many Pods the kubelet of a node accepts. */
@@ -15,14 +14,13 @@ export const podLimitOf = ({ status }: Node): number =>
  */
 export class PodPlaces {
   readonly #world: Pick<World, 'nodes' | 'pods'>;
-  readonly #assumed: () => Iterable<Pod>;
+  readonly #assumedOn: (agent: AgentId) => readonly Pod[];
   readonly #left = new Map<AgentId, number>();
-  #coming: ReadonlyMap<string, readonly Pod[]> | undefined;
 
-  /** `assumed`: Pods being created. */
-  constructor(world: Pick<World, 'nodes' | 'pods'>, assumed: () => Iterable<Pod>) {
+  /** `assumedOn`: Pods being created on an agent. */
+  constructor(world: Pick<World, 'nodes' | 'pods'>, assumedOn: (agent: AgentId) => readonly Pod[]) {
     this.#world = world;
-    this.#assumed = assumed;
+    this.#assumedOn = assumedOn;
   }
 
   left(agent: AgentId): number {
@@ -30,8 +28,7 @@ export class PodPlaces {
     if (known !== undefined) return known;
     const node = this.#world.nodes.get({ name: agent });
     const limit = node === undefined ? Number.POSITIVE_INFINITY : podLimitOf(node);
-    this.#coming ??= new Map(Map.groupBy(this.#assumed(), (pod) => agentOfPod(pod) ?? ''));
-    const here = ledgerOf(this.#world.pods.byIndex('node', agent), this.#coming.get(agent) ?? []);
+    const here = ledgerOf(this.#world.pods.byIndex('node', agent), this.#assumedOn(agent));
     const left = limit - (here.podCount.get(agent) ?? 0);
     this.#left.set(agent, left);
     return left;

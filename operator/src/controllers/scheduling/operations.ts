@@ -73,7 +73,7 @@ export class Operations {
   /** The current state; callers count the tasks they place in it. */
   places(): PodPlaces {
     const { world, launcher } = this.#options;
-    return new PodPlaces(world, () => launcher.assumed());
+    return new PodPlaces(world, (agent) => launcher.assumed(agent));
   }
 
   #launch(

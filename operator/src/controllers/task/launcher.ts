@@ -10,6 +10,7 @@ import { Semaphore } from '../../runtime/semaphore.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { formatResources } from '../../schema/quantity.ts';
+import { AssumedPods } from './assumedPods.ts';
 import { isNodeRefused } from './isNodeRefused.ts';
 import { jobOfPod } from './jobOfPod.ts';
 
@@ -46,8 +47,8 @@ export type LaunchResult =
 
 export interface Launcher {
   launch(launch: Launch, done: (result: LaunchResult) => void): void;
-  /** Pods that are being created, or whose creation has no known result yet; the ledger counts them. */
-  assumed(): readonly Pod[];
+  /** Pods that are being created, or whose creation has no known result yet; the ledger counts them. All, or those of one agent. */
+  assumed(agent?: string): readonly Pod[];
 }
 
 /** A launcher with a bounded number of concurrent creations. */
@@ -91,16 +92,16 @@ const UNAVAILABLE_LIMIT_MS = 30_000;
  * result is always checked, never assumed.
  */
 export function createLauncher(options: LauncherOptions): LaunchQueue {
-  const assumed = new Map<string, Pod>();
+  const assumed = new AssumedPods();
   const unanswered = new Unanswered(options);
   const places = new Semaphore(CONCURRENT_CREATIONS);
   return {
     launch(launch, done) {
       const pod = stamped(launch.pod, options.epoch());
       const key = `${pod.metadata.namespace ?? ''}/${pod.metadata.name}`;
-      assumed.set(key, withAdded(pod, launch.added));
+      assumed.add(withAdded(pod, launch.added));
       const finish = (result: LaunchResult): void => {
-        if (result.kind !== 'stopped') assumed.delete(key);
+        if (result.kind !== 'stopped') assumed.delete(pod);
         done(result);
       };
       const starting = { ...launch, pod };
@@ -111,8 +112,8 @@ export function createLauncher(options: LauncherOptions): LaunchQueue {
           finish({ kind: 'failed', failure: { reason: 'Unavailable', message: String(error) } });
         });
     },
-    assumed: () => [...assumed.values()],
-    coming: () => [...assumed.values(), ...unanswered.pods()],
+    assumed: (agent) => assumed.list(agent),
+    coming: () => [...assumed.list(), ...unanswered.pods()],
     waiting: () => places.waiting,
   };
 }
