@@ -13,6 +13,9 @@ interface Spinning {
   readonly pod: Partial<PodReading> & Pick<PodReading, 'uid' | 'qos'>;
   readonly usesMillis: number;
   readonly waitsPermille: number;
+  /** It uses nothing after this second, and waits only after that one. */
+  readonly usesUntil?: number;
+  readonly waitsFrom?: number;
 }
 
 const owner: Spinning = {
@@ -40,13 +43,13 @@ function follow(
       reportsWaiting: true,
       memoryBytes: undefined,
       availableBytes: undefined,
-      pods: pods.map(({ pod, usesMillis, waitsPermille }) => ({
+      pods: pods.map(({ pod, usesMillis, waitsPermille, usesUntil = Infinity, waitsFrom = 0 }) => ({
         requestMillis: 0,
         timesThrottled: 0,
         limit: undefined,
         ...pod,
-        cpuUsec: usesMillis * second * SECOND_MS,
-        waitUsec: waitsPermille * second * SECOND_MS,
+        cpuUsec: usesMillis * Math.min(second, usesUntil) * SECOND_MS,
+        waitUsec: waitsPermille * Math.max(0, second - waitsFrom) * SECOND_MS,
       })),
     };
     const state = steps.at(-1)?.state ?? INITIAL_ACTUATOR_STATE;
@@ -67,6 +70,21 @@ test('asks for an eviction when throttling does not give an owner what it reques
     ownerUid: 'owner',
     wantedMillis: 1500,
   });
+});
+
+test('limits a borrower that the kernel has just starved for an owner, but not one that had stopped before', () => {
+  const limitOf = (usesUntil: number): number | undefined =>
+    follow(
+      [
+        { ...owner, waitsFrom: 4 },
+        { ...borrower, usesUntil },
+      ],
+      BORROWS,
+      { seconds: 5 },
+    )
+      .at(-1)
+      ?.limits.get('borrower');
+  expect([limitOf(4), limitOf(2)]).toEqual([80, undefined]);
 });
 
 test('an owner that idles lacks nothing, though its few tasks wait', () => {

@@ -25,6 +25,8 @@ const TERMINATING_PERCENT = 4;
 /** For all terminating Pods together, as when a job is deleted. */
 const MOST_TERMINATING_PERCENT = 12;
 const LEAST_LACK_MILLIS = 50;
+/** How long borrowers count as active after they used CPU: by the time an owner is seen to wait, they hardly get any. */
+const ACTIVE_MS = 1000;
 /** Below this share of the machine a loan is of little use, and another node may lend more. */
 const LITTLE_PERCENT = 10;
 
@@ -45,8 +47,11 @@ export function decideLimits(
   const interval = measure(known.before, reading, borrowers);
   const floor = floorOf(reading.capacityMillis, pods.length);
   const waiting = interval === undefined ? [] : waitingOwners(interval, config);
+  const borrowedMs =
+    (interval?.borrowedMillis ?? 0) >= LEAST_MILLIS ? reading.monotonicMs : known.borrowedMs;
   // While nothing is borrowed, owners wait for each other, not for borrowers.
-  const pressed = waiting.length > 0 && (interval?.borrowedMillis ?? 0) >= LEAST_MILLIS;
+  const pressed =
+    waiting.length > 0 && reading.monotonicMs - (borrowedMs ?? -Infinity) <= ACTIVE_MS;
   const budgetMillis = nextBudget(known, reading, config, { interval, pressed, floor });
   const changed = budgetMillis !== known.budgetMillis;
   const little = Math.max(floor, (reading.capacityMillis * LITTLE_PERCENT) / 100);
@@ -58,6 +63,7 @@ export function decideLimits(
     memory: nextMemoryMark(known.memory, reading),
     memoryShortMs: isShort ? reading.monotonicMs : known.memoryShortMs,
     budgetMillis,
+    borrowedMs,
     calmSinceMs: pressed || changed ? reading.monotonicMs : known.calmSinceMs,
     lowSinceMs: isLow ? (known.lowSinceMs ?? reading.monotonicMs) : undefined,
     askedMs: known.askedMs,

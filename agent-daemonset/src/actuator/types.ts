@@ -58,6 +58,8 @@ export interface ActuatorState {
   readonly memoryShortMs: number | undefined;
   /** CPU that all revocable Pods may use together; undefined while they are not limited. */
   readonly budgetMillis: number | undefined;
+  /** When the borrowers last used CPU. */
+  readonly borrowedMs: number | undefined;
   readonly calmSinceMs: number;
   /** Since when the budget has been near its minimum. */
   readonly lowSinceMs: number | undefined;
@@ -69,6 +71,7 @@ export const INITIAL_ACTUATOR_STATE: ActuatorState = {
   memory: undefined,
   memoryShortMs: undefined,
   budgetMillis: undefined,
+  borrowedMs: undefined,
   calmSinceMs: 0,
   lowSinceMs: undefined,
   askedMs: undefined,
