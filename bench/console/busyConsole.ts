@@ -11,6 +11,8 @@ import { BusyFeed, type BusySize } from '../feed/busyFeed.ts';
 
 /** The heap that Node chooses in the chart's container of 768 MiB. On a large machine it would choose more. */
 const CONTAINER_HEAP = '--max-old-space-size=384';
+/** As in the chart's command. */
+const CHART_FLAGS = ['--max-semi-space-size=4', '--heap-growing-percent=30'];
 
 /** The headers of a user who was logged in by a proxy and may see everything. */
 export const loginOf = (person: string): { readonly authorization: string } => ({
@@ -52,6 +54,7 @@ export class BusyConsole {
       command: process.execPath,
       args: [
         CONTAINER_HEAP,
+        ...CHART_FLAGS,
         ...(process.env['BENCH_NODE_FLAGS']?.split(' ') ?? []),
         program?.path ?? '',
         '--operator-url',
