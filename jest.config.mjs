@@ -32,9 +32,7 @@ export default {
   testTimeout: 180_000,
   projects: [
     { ...shared, displayName: 'unit', ...UNIT_TESTS },
-    ...['quick', 'programs']
-      .filter((group) => process.argv.includes(`unit-${group}`))
-      .map(together),
+    ...['quick', 'slow'].filter((group) => process.argv.includes(`unit-${group}`)).map(together),
     {
       ...shared,
       displayName: 'simulation',

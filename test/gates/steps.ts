@@ -1,5 +1,5 @@
-/** Tiers, cheapest first; `npm run check` is `gates` and `unit`. `programs`: unit tests that start programs or servers. */
-export const TIERS = ['gates', 'unit', 'programs', 'simulation', 'integration', 'e2e'] as const;
+/** Tiers, cheapest first; `npm run check` is `gates` and `unit`. `slow`: the unit tests that it leaves out. */
+export const TIERS = ['gates', 'unit', 'slow', 'simulation', 'integration', 'e2e'] as const;
 export type Tier = (typeof TIERS)[number];
 
 /** Steps of one lane run in their order; lanes run side by side. */
@@ -125,9 +125,9 @@ export const STEPS: readonly Step[] = [
   gate('generated files', 'node', 'operator/src/schema/generate/cli.ts', '--check'),
   gate("chart's copies of the CRDs", 'node', 'charts/sync.ts', '--check'),
   jest({
-    tier: 'programs',
-    name: 'unit tests that start programs',
-    project: 'unit-programs',
+    tier: 'slow',
+    name: 'slow unit tests',
+    project: 'unit-slow',
     lane: 'compute',
     timeoutMinutes: 10,
     flags: [ON_ALL_PROCESSORS],

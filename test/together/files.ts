@@ -45,8 +45,15 @@ const FRAME = /^(?:before|after)(?:All|Each)\(|^jest\./m;
 const STARTS_PROGRAMS =
   /from '(?:node:(?:child_process|https?|net|worker_threads)|[^']*\/(?:mezzoCommand|fakeKubectl|exec|apiHarness|consoleHarness|httpFront|busyConsole|threadJournal)\.ts)'/;
 
+/** They play hours of a node or a job, or thousands of messages. */
+const LONG = new Set([
+  'agent-daemonset/src/actuator/actuator.test.ts',
+  'operator/src/controllers/sizing/sizing.test.ts',
+  'operator/src/schema/mesos/proto/codec.test.ts',
+]);
+
 /** `npm run check` runs the quick tests, `npm test` both groups. */
-export type Group = 'quick' | 'programs';
+export type Group = 'quick' | 'slow';
 
 /** The files of a group, by their path in the repository. The tests of `joint` ones may share a jest environment. */
 export function filesOf(group: Group): {
@@ -62,8 +69,8 @@ export function filesOf(group: Group): {
   const files = { joint: [] as string[], single: [] as string[] };
   for (const path of paths.toSorted()) {
     const text = readFileSync(join(ROOT, path), 'utf8');
-    if (STARTS_PROGRAMS.test(text) === (group === 'programs'))
-      files[FRAME.test(text) ? 'single' : 'joint'].push(path);
+    const isSlow = STARTS_PROGRAMS.test(text) || LONG.has(path);
+    if (isSlow === (group === 'slow')) files[FRAME.test(text) ? 'single' : 'joint'].push(path);
   }
   return files;
 }

@@ -1,3 +1,3 @@
 import { runPart } from './runPart.ts';
 
-await runPart('programs', 2);
+await runPart('slow', 1);

@@ -1,3 +1,3 @@
 import { runPart } from './runPart.ts';
 
-await runPart('programs', 1);
+await runPart('slow', 2);
