@@ -39,10 +39,12 @@ export function roomStall(
   if (arrived > 0 && live.every((task) => task.templateHash === facts.templateHash))
     return undefined;
   const { maxWaitSeconds = DEFAULT_MAX_WAIT_SECONDS } = facts.spec.update ?? {};
-  const why = held ?? facts.rejection?.message ?? facts.pendingReport?.summary;
+  const detail = held ?? facts.rejection?.message ?? facts.pendingReport?.summary;
+  // Every replaced instance waits a moment for its offer, which is not worth a write of the status.
+  if (detail === undefined) return undefined;
   return {
     maxWaitSeconds: maxWaitSeconds === 0 ? undefined : maxWaitSeconds,
     lack: 'no capacity',
-    detail: why ?? 'a replaced instance has found no room',
+    detail,
   };
 }
