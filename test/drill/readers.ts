@@ -118,6 +118,11 @@ class Audience {
     const subscribe = postText(this.#target, {}, '{"type":"SUBSCRIBE"}');
     const stream = await openStream(this.#target, subscribe);
     this.#streams.push(stream);
+    // On a fast machine they come sooner than one principal may ask.
+    if (stream.status === 429) {
+      await sleep(1_000);
+      return await this.add(isReading);
+    }
     if (stream.status !== 200) throw new Error(`SUBSCRIBE: ${stream.status} ${stream.body}`);
     if (!isReading) stream.pause();
     else
