@@ -56,7 +56,7 @@ spec:
         - name: console
           image: {{ include "mezzo.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          # Collects garbage earlier: with 50 viewers the process would take 60 % more memory.
+          # Collects garbage earlier: with 50 viewers the process would take a third more memory.
           command: [node, --max-semi-space-size=4, --heap-growing-percent=30, /app/console.mjs]
           args:
             - --operator-url
