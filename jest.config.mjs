@@ -24,7 +24,7 @@ const together = (group) => ({
 
 /**
  * Tiers, weakest first: `unit` does no I/O beyond loopback, `simulation` runs the whole operator in memory and what is random,
- * `integration` needs a real API server, `e2e` real kubelets.
+ * both without a real clock, `talks` holds whole conversations over sockets, `integration` needs a real API server, `e2e` real kubelets.
  */
 // biome-ignore lint/style/noDefaultExport: jest loads its configuration from the default export
 export default {
@@ -36,9 +36,14 @@ export default {
     {
       ...shared,
       displayName: 'simulation',
+      testMatch: ['<rootDir>/test/simulation/**/*.test.ts', `<rootDir>/operator/**/*${PROPERTIES}`],
+    },
+    {
+      ...shared,
+      displayName: 'talks',
       testMatch: [
-        '<rootDir>/test/{simulation,conformance,compat/simulation,drill}/**/*.test.ts',
-        `<rootDir>/{operator,agent-daemonset}/**/*${PROPERTIES}`,
+        '<rootDir>/test/{conformance,compat/simulation,drill}/**/*.test.ts',
+        `<rootDir>/agent-daemonset/**/*${PROPERTIES}`,
         ...TALKS.flatMap((path) => [
           `<rootDir>/operator/src/${path}.test.ts`,
           `<rootDir>/operator/src/${path}/**/*.test.ts`,

@@ -47,6 +47,7 @@ function ended(outcome: StepOutcome): void {
 }
 
 const FILES_SHOWN = 5;
+const FAILURES_SHOWN = 10;
 
 /** Each tier with its time from first start to last end, and the files that took longest. */
 function timesOf(outcomes: readonly StepOutcome[]): readonly string[] {
@@ -74,8 +75,10 @@ function report(outcomes: readonly StepOutcome[]): number {
   process.stdout.write(
     '\nOne tier alone: npm run check, npm run test:unit, npm run test:integration, npm run test:e2e\n',
   );
-  for (const one of failed)
-    process.stdout.write(`failed: ${nameOf(one.step)}: ${one.step.command.join(' ')}\n`);
+  for (const { step, failures = [] } of failed) {
+    process.stdout.write(`failed: ${nameOf(step)}: ${step.command.join(' ')}\n`);
+    for (const failure of failures.slice(0, FAILURES_SHOWN)) process.stdout.write(`  ${failure}\n`);
+  }
   const skipped = total('skipped') === 0 ? '' : `, ${total('skipped')} skipped`;
   process.stdout.write(`${total('passed')} passed, ${total('failed')} failed${skipped}\n`);
   return total('failed') === 0 && total('passed') > 0 ? 0 : 1;

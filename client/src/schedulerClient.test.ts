@@ -161,7 +161,7 @@ describe('a framework on the real API', () => {
       return new Set(answers.map((one) => one.task_id.value)).size === 2;
     });
     expect(probe.states('never-was')).toContain('TASK_LOST');
-  }, 20_000);
+  });
 
   test('reconciles until every task has an answer', async () => {
     const api = await harness();

@@ -6,7 +6,7 @@ import { join, relative } from 'node:path';
 import type { Lane, Step } from './steps.ts';
 
 /** What has timers goes first, then what others wait for; what only computes fills the gaps. As `nice` counts them. */
-const PRIORITIES: Readonly<Record<Lane, number>> = { cluster: 0, build: 5, compute: 10 };
+const PRIORITIES: Readonly<Record<Lane, number>> = { timed: 0, build: 5, compute: 10 };
 
 /**
  * Kubernetes' programs collect their garbage when what they hold has become four times as much, not twice: some hundred
@@ -20,6 +20,8 @@ export interface StepOutcome {
   readonly failed: number;
   readonly skipped: number;
   readonly skipReasons: readonly string[];
+  /** Each test that failed, after its file, with the first line of why. */
+  readonly failures?: readonly string[];
   /** The test files that ran, with how long each took. */
   readonly files: readonly TimedFile[];
   readonly startedMs: number;
@@ -128,7 +130,7 @@ function run([program = '', ...args]: readonly string[], step: Step): Promise<En
       env: {
         // Tests build the cluster's binaries; they never ask a release host.
         MEZZO_ASSETS_FROM: 'build',
-        ...(step.lane === 'cluster' && FOR_CLUSTERS),
+        ...(step.lane === 'timed' && FOR_CLUSTERS),
         ...process.env,
         NODE_OPTIONS: '--experimental-vm-modules --no-warnings',
         FORCE_COLOR: '0',
@@ -169,7 +171,10 @@ function run([program = '', ...args]: readonly string[], step: Step): Promise<En
   });
 }
 
-type Counted = Pick<StepOutcome, 'passed' | 'failed' | 'skipped' | 'skipReasons' | 'files'>;
+type Counted = Pick<
+  StepOutcome,
+  'passed' | 'failed' | 'skipped' | 'skipReasons' | 'failures' | 'files'
+>;
 
 async function count(step: Step, ended: Ended, resultFile: string): Promise<Counted> {
   switch (step.counts) {
@@ -205,13 +210,20 @@ interface JestResult {
     readonly name: string;
     readonly startTime: number;
     readonly endTime: number;
-    readonly assertionResults: readonly { readonly status: string; readonly fullName: string }[];
+    readonly assertionResults: readonly {
+      readonly status: string;
+      readonly fullName: string;
+      readonly failureMessages: readonly string[];
+    }[];
   }[];
 }
 
 async function countJest(ended: Ended, resultFile: string): Promise<Counted> {
   const text = await readFile(resultFile, 'utf8').catch(() => undefined);
-  if (text === undefined) return { passed: 0, failed: 1, skipped: 0, skipReasons: [], files: [] };
+  if (text === undefined) {
+    const failures = ended.output.trimEnd().split('\n').slice(-1);
+    return { passed: 0, failed: 1, skipped: 0, skipReasons: [], failures, files: [] };
+  }
   const result = JSON.parse(text) as JestResult;
   const broken = result.numRuntimeErrorTestSuites;
   const isEmpty = result.numPassedTests + result.numFailedTests + result.numPendingTests === 0;
@@ -220,11 +232,19 @@ async function countJest(ended: Ended, resultFile: string): Promise<Counted> {
     .flatMap((suite) => suite.assertionResults)
     .filter((one) => one.status === 'pending' || one.status === 'skipped')
     .map((one) => one.fullName);
+  const failures = result.testResults.flatMap(({ name, assertionResults }) =>
+    assertionResults
+      .filter((one) => one.status === 'failed')
+      .map(({ fullName, failureMessages: [why = ''] }) =>
+        [relative(process.cwd(), name), fullName, why.split('\n')[0]].join(': '),
+      ),
+  );
   return {
     passed: result.numPassedTests,
     failed: result.numFailedTests + broken + (isEmpty || isUnexplained ? 1 : 0),
     skipped: result.numPendingTests,
     skipReasons,
+    failures,
     files: result.testResults.map(({ name, startTime, endTime }) => ({
       path: relative(process.cwd(), name),
       tookMs: endTime - startTime,

@@ -8,11 +8,11 @@ export interface StepListener {
   readonly ended: (outcome: StepOutcome) => void;
 }
 
-/** How many steps of a lane run at once: what computes uses the processors, clusters want their timers kept. */
+/** How many steps of a lane run at once: what computes uses the processors, what is timed wants its timers kept. */
 const PLACES: Readonly<Record<Lane, number>> = {
   build: 1,
   compute: Math.max(2, availableParallelism()),
-  cluster: 1,
+  timed: 1,
 };
 
 /**

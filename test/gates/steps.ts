@@ -2,8 +2,11 @@
 export const TIERS = ['gates', 'unit', 'slow', 'simulation', 'integration', 'e2e'] as const;
 export type Tier = (typeof TIERS)[number];
 
-/** Steps of one lane run in their order; lanes run side by side. */
-export type Lane = 'build' | 'compute' | 'cluster';
+/**
+ * Steps of one lane run in their order; lanes run side by side. Whatever looks at a real clock is `timed`, and has the
+ * processors first. What is in `compute` gets what is left, which for many minutes may be next to nothing.
+ */
+export type Lane = 'timed' | 'build' | 'compute';
 
 export interface Step {
   readonly tier: Tier;
@@ -34,13 +37,16 @@ const SOURCES = [
   'test',
 ];
 
+/** The time limit of what is in `compute`, and of each of its tests: it may have to wait for all the rest. */
+const PATIENT_MINUTES = 45;
+
 const gate = (name: string, ...command: string[]): Step => ({
   tier: 'gates',
   name,
   lane: 'compute',
   command,
   counts: 'gate',
-  timeoutMinutes: 5,
+  timeoutMinutes: PATIENT_MINUTES,
 });
 
 /** Flags with which tsc checks only what a change may have touched. */
@@ -87,7 +93,7 @@ export const STEPS: readonly Step[] = [
   jest({
     tier: 'unit',
     project: 'unit-quick',
-    lane: 'compute',
+    lane: 'timed',
     timeoutMinutes: 10,
     flags: [ON_ALL_PROCESSORS],
   }),
@@ -128,30 +134,41 @@ export const STEPS: readonly Step[] = [
     tier: 'slow',
     name: 'slow unit tests',
     project: 'unit-slow',
-    lane: 'compute',
+    lane: 'timed',
     timeoutMinutes: 10,
     flags: [ON_ALL_PROCESSORS],
   }),
-  jest({ tier: 'simulation', lane: 'compute', timeoutMinutes: 20, flags: [ON_ALL_PROCESSORS] }),
+  jest({
+    tier: 'simulation',
+    name: 'talks over sockets',
+    project: 'talks',
+    lane: 'timed',
+    timeoutMinutes: 20,
+    flags: ['--maxWorkers=3'],
+  }),
+  jest({
+    tier: 'simulation',
+    lane: 'compute',
+    timeoutMinutes: PATIENT_MINUTES,
+    flags: [ON_ALL_PROCESSORS, `--testTimeout=${PATIENT_MINUTES * 60_000}`],
+  }),
   {
     tier: 'simulation',
     name: '1,000 seeds',
     lane: 'compute',
     command: ['node', 'test/simulation/cli.ts', '--seeds', '1000'],
     counts: 'lastLine',
-    timeoutMinutes: 20,
+    timeoutMinutes: PATIENT_MINUTES,
   },
   {
     tier: 'integration',
     name: "the web console's pages",
-    lane: 'compute',
+    lane: 'timed',
     after: ['browser'],
     command: ['node', 'console/web/dev/check.ts'],
     counts: 'lastLine',
     timeoutMinutes: 15,
   },
-  binaries('integration', 'control plane', ...CONTROL_PLANE),
-  binaries('integration', 'chart tools', ...CHART_TOOLS),
   {
     tier: 'integration',
     name: 'browser',
@@ -161,11 +178,13 @@ export const STEPS: readonly Step[] = [
     timeoutMinutes: 15,
     isShown: true,
   },
+  binaries('integration', 'control plane', ...CONTROL_PLANE),
+  binaries('integration', 'chart tools', ...CHART_TOOLS),
   binaries('e2e', 'nodes and the rest'),
   binaries('e2e', 'metrics-server', 'metrics-server'),
   jest({
     tier: 'integration',
-    lane: 'cluster',
+    lane: 'timed',
     after: ['control plane'],
     timeoutMinutes: 30,
     // They wait more than they compute.
@@ -174,14 +193,14 @@ export const STEPS: readonly Step[] = [
   jest({
     tier: 'integration',
     name: 'chart tests',
-    lane: 'cluster',
+    lane: 'timed',
     after: ['control plane', 'chart tools'],
     timeoutMinutes: 15,
     flags: ['--maxWorkers=3', '--testPathPatterns', 'test/integration/chart'],
   }),
   jest({
     tier: 'e2e',
-    lane: 'cluster',
+    lane: 'timed',
     after: ['chart tools', 'nodes and the rest', 'metrics-server', 'browser'],
     timeoutMinutes: 40,
     isShown: true,

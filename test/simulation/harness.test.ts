@@ -25,11 +25,11 @@ async function failures(names: 'deterministic' | 'random'): Promise<readonly str
 describe('the harness, tried on a small controller', () => {
   test('finds doubles when Pods have random names', async () => {
     expect(await failures('random')).toContain('instance');
-  }, 120_000);
+  });
 
   test('finds nothing wrong when names are made of the decision', async () => {
     expect(await failures('deterministic')).toEqual([]);
-  }, 120_000);
+  });
 });
 
 describe('a seed', () => {
@@ -40,7 +40,7 @@ describe('a seed', () => {
     const other = await run(4);
     expect(await run(3)).toBe(first);
     expect(other).not.toBe(first);
-  }, 60_000);
+  });
 
   test('shows its history when asked, and only then', async () => {
     const request = { seed: 5, plant: undefined, checkDeterminism: false };
@@ -49,7 +49,7 @@ describe('a seed', () => {
     expect(shown.history.length).toBeGreaterThan(100);
     expect(hidden.history).toEqual([]);
     expect(hidden.hash).toBe(shown.hash);
-  }, 60_000);
+  });
 });
 
 describe('the command line', () => {
@@ -73,7 +73,7 @@ describe('the command line', () => {
     expect(code).toBe(1);
     expect(stdout).toContain('replay: npm run sim -- --seed 504 --plant deafAfterStart --verbose');
     expect(stdout.trimEnd().split('\n').at(-1)).toBe('0 passed, 2 failed');
-  }, 600_000);
+  });
 
   test('refuses what it does not understand, naming it', () => {
     expect(() => parseCliOptions(['--seeds', 'many'])).toThrow('--seeds must be a whole number');

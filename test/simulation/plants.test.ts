@@ -27,7 +27,6 @@ describe('planted bugs', () => {
     async (name, { caughtBy }) => {
       expect(caughtBy).toContain(await catcherOf(name, caughtBy));
     },
-    300_000,
   );
 
   test('between them they show that each oracle of a safety rule can speak', () => {

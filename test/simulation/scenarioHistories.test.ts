@@ -1,12 +1,9 @@
-import { describe, expect, jest, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { histories } from '../scenarios/history/moves.ts';
 import { type Move, type PlayedMaster, Replay } from '../scenarios/history/replay.ts';
 import * as fc from '../support/fastCheck.ts';
 import type { ClusterEvent } from '../support/mesosMaster/events.ts';
 import { type MasterOptions, MesosMaster } from '../support/mesosMaster/mesosMaster.ts';
-
-/** Random histories take seconds, and a loaded machine several times that. */
-jest.setTimeout(60_000);
 
 const OPTIONS: MasterOptions = {
   mode: 'mezzo',

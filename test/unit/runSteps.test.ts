@@ -50,12 +50,8 @@ function stage(steps: readonly Step[]): {
 }
 
 describe('the steps of npm test', () => {
-  test('lanes run side by side, the steps of a cluster lane one after the other', async () => {
-    const { seen, done, end } = stage([
-      step('a', 'cluster'),
-      step('b', 'cluster'),
-      step('c', 'build'),
-    ]);
+  test('lanes run side by side, the steps of the timed lane one after the other', async () => {
+    const { seen, done, end } = stage([step('a', 'timed'), step('b', 'timed'), step('c', 'build')]);
     await end('a');
     await end('c');
     await end('b');
@@ -66,8 +62,8 @@ describe('the steps of npm test', () => {
   test('a step waits for what it comes after, and lets later ones of its lane pass', async () => {
     const { seen, done, end } = stage([
       step('binary', 'build'),
-      step('needs it', 'cluster', 'binary'),
-      step('does not', 'cluster', 'not asked for'),
+      step('needs it', 'timed', 'binary'),
+      step('does not', 'timed', 'not asked for'),
     ]);
     expect(seen).toEqual(['+binary', '+does not']);
     await end('does not');

@@ -108,7 +108,7 @@ describe('a burst of offers far above the buffer', () => {
     }
     expect(reasons).toEqual([]);
     expect(ids).toEqual(Array.from({ length: 12_000 }, (_none, index) => String(index)));
-  }, 60_000);
+  });
 
   onLinux('is waited for while the client takes anything at all', async () => {
     let unread = 0;

@@ -37,7 +37,7 @@ test('npm mesos-framework, as published, runs a task to TASK_FINISHED and tears 
   expect(npm.events.at(-1)?.event).toBe('torn down');
   await until('Pod released', () => api.world.pods().length === 0);
   await until('completed', () => api.world.frameworkObjects()[0]?.status?.completed === true);
-}, 60_000);
+});
 
 test('the npm client outlives silence longer than its time-out, thanks to heartbeats', async () => {
   await api.stop();
@@ -47,4 +47,4 @@ test('the npm client outlives silence longer than its time-out, thanks to heartb
   const count = (event: string): number => npm.events.filter((one) => one.event === event).length;
   await until('heartbeats for six seconds', () => count('heartbeat') >= 15, 50_000);
   expect([count('subscribed'), count('error')]).toEqual([1, 0]);
-}, 60_000);
+});

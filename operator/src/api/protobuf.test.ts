@@ -207,10 +207,10 @@ describe('mutations of every call', () => {
   test('in protobuf: bytes changed, cut and put in', async () => {
     const bytes = mutatedBytes(CALLS.map((one) => Buffer.from(one.hex, 'hex')));
     await check(bytes.map((body) => ({ type: PROTOBUF, body })));
-  }, 60_000);
+  });
 
   test('in JSON: values replaced, removed and doubled', async () => {
     const texts = mutatedJson(CALLS.map((one) => one.json));
     await check(texts.map((body) => ({ type: 'application/json', body })));
-  }, 60_000);
+  });
 });

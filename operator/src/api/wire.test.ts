@@ -119,25 +119,20 @@ test('a reader that stalls is cut, and another subscriber feels nothing', async 
   stalled.socket.pause();
   const isConnected = (): boolean =>
     api.world.hub.frameworks().find((one) => one.id === slowId)?.connected === true;
-  const startMs = Date.now();
-  let sent = 0;
-  let longestMs = 0;
-  while (isConnected() && Date.now() - startMs < 20_000) {
-    const beforeMs = performance.now();
+  // What the kernel takes plus a megabyte and the records that may wait: far below what an unbounded buffer would have swallowed.
+  const most = 60_000;
+  for (let sent = 0; isConnected() && sent < most; ) {
     for (let count = 0; count < 200 && isConnected(); count += 1, sent += 1)
       api.world.scheduling.offer(slowId, { resources: { cpus: 1000, mem: 2 ** 30 } });
-    longestMs = Math.max(longestMs, performance.now() - beforeMs);
     await new Promise((resolve) => setTimeout(resolve, 1));
   }
   expect(isConnected()).toBe(false);
-  // What the kernel takes plus a megabyte and the records that may wait: far below what an unbounded buffer would have swallowed.
-  expect(sent).toBeLessThan(60_000);
   const heartbeats = (): number =>
     healthy.events().filter((one) => one.type === 'HEARTBEAT').length;
   const before = heartbeats();
-  await until('heartbeats go on', () => heartbeats() > before + 5, 2_000);
+  await until('heartbeats go on', () => heartbeats() > before + 5);
   expect(healthy.closed).toBe(false);
-}, 30_000);
+});
 
 describe('any input', () => {
   const METHODS = [
@@ -236,7 +231,7 @@ describe('any input', () => {
     );
     const before = stream.events().length;
     await until('heartbeats go on', () => stream.events().length > before);
-  }, 60_000);
+  });
 
   test('garbage instead of HTTP is answered 400 and closed', async () => {
     for (const garbage of [

@@ -104,10 +104,10 @@ describe('mutations of every operator call', () => {
 
   test('in JSON: values replaced, removed and doubled', async () => {
     await check('application/json', mutatedJson(CALLS));
-  }, 60_000);
+  });
 
   test('in protobuf: bytes changed, cut and put in', async () => {
     const bytes = CALLS.map((call) => OPERATOR_CALL_CODEC.toProto(call));
     await check('application/x-protobuf', mutatedBytes(bytes));
-  }, 60_000);
+  });
 });

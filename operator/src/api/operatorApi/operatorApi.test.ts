@@ -789,5 +789,5 @@ describe('SUBSCRIBE', () => {
     dead.socket.resume();
     await until('the dead one learns it', () => dead.closed);
     expect(dead.finished).toBe(false);
-  }, 60_000);
+  });
 });

@@ -249,5 +249,5 @@ describe('the cache of the agents', () => {
       ),
       { numRuns: 400 },
     );
-  }, 60_000);
+  });
 });
