@@ -1,6 +1,7 @@
 # How kwok changes the simulated nodes and their Pods: for the operator, as a kubelet does.
 # A Pod that is being deleted first becomes Failed and is then let go with grace period 0, as a kubelet
 # does; a finalizer still holds it, and kwok never removes one.
+# Each status names the uid of its Pod, as a kubelet's does: a late one would else end a successor of the same name.
 apiVersion: kwok.x-k8s.io/v1alpha1
 kind: Stage
 metadata:
@@ -57,46 +58,51 @@ spec:
       - { key: .metadata.deletionTimestamp, operator: DoesNotExist }
       - { key: .status.phase, operator: In, values: [Pending] }
   next:
-    statusTemplate: |
-      {{ $now := Now }}
-      {{ $root := . }}
-      conditions:
-      {{ range $type := list "PodReadyToStartContainers" "Initialized" "Ready" "ContainersReady" }}
-      - lastTransitionTime: {{ $now | Quote }}
-        status: "True"
-        type: {{ $type }}
-      {{ end }}
-      - lastTransitionTime: {{ $now | Quote }}
-        status: "True"
-        type: PodScheduled
-      {{ range .spec.readinessGates }}
-      - lastTransitionTime: {{ $now | Quote }}
-        status: "True"
-        type: {{ .conditionType | Quote }}
-      {{ end }}
-      containerStatuses:
-      {{ range .spec.containers }}
-      - image: {{ .image | Quote }}
-        imageID: ""
-        containerID: {{ printf "kwok://%s-%s" $root.metadata.uid .name | Quote }}
-        name: {{ .name | Quote }}
-        ready: true
-        started: true
-        restartCount: 0
-        state:
-          running:
-            startedAt: {{ $now | Quote }}
-      {{ end }}
-      {{ $podIPs := PodIPsWith .spec.nodeName ( or .spec.hostNetwork false ) ( or .metadata.uid "" ) ( or .metadata.name "" ) ( or .metadata.namespace "" ) }}
-      {{ with $podIPs }}
-      podIP: {{ index . 0 | Quote }}
-      podIPs:
-      {{ range . }}
-      - ip: {{ . | Quote }}
-      {{ end }}
-      {{ end }}
-      phase: Running
-      startTime: {{ $now | Quote }}
+    patches:
+      - subresource: status
+        template: |
+          {{ $now := Now }}
+          {{ $root := . }}
+          metadata:
+            uid: {{ .metadata.uid | Quote }}
+          status:
+            conditions:
+            {{ range $type := list "PodReadyToStartContainers" "Initialized" "Ready" "ContainersReady" }}
+            - lastTransitionTime: {{ $now | Quote }}
+              status: "True"
+              type: {{ $type }}
+            {{ end }}
+            - lastTransitionTime: {{ $now | Quote }}
+              status: "True"
+              type: PodScheduled
+            {{ range .spec.readinessGates }}
+            - lastTransitionTime: {{ $now | Quote }}
+              status: "True"
+              type: {{ .conditionType | Quote }}
+            {{ end }}
+            containerStatuses:
+            {{ range .spec.containers }}
+            - image: {{ .image | Quote }}
+              imageID: ""
+              containerID: {{ printf "kwok://%s-%s" $root.metadata.uid .name | Quote }}
+              name: {{ .name | Quote }}
+              ready: true
+              started: true
+              restartCount: 0
+              state:
+                running:
+                  startedAt: {{ $now | Quote }}
+            {{ end }}
+            {{ $podIPs := PodIPsWith .spec.nodeName ( or .spec.hostNetwork false ) ( or .metadata.uid "" ) ( or .metadata.name "" ) ( or .metadata.namespace "" ) }}
+            {{ with $podIPs }}
+            podIP: {{ index . 0 | Quote }}
+            podIPs:
+            {{ range . }}
+            - ip: {{ . | Quote }}
+            {{ end }}
+            {{ end }}
+            phase: Running
+            startTime: {{ $now | Quote }}
 ---
 # A bounded task ends well: after five seconds, or after `mezzo.dev/fake-run` (for example 30s).
 apiVersion: kwok.x-k8s.io/v1alpha1
@@ -116,34 +122,39 @@ spec:
     durationFrom:
       expressionFrom: '.metadata.annotations["mezzo.dev/fake-run"]'
   next:
-    statusTemplate: |
-      {{ $now := Now }}
-      {{ $root := . }}
-      conditions:
-      {{ range $type := list "Ready" "ContainersReady" }}
-      - lastTransitionTime: {{ $now | Quote }}
-        reason: PodCompleted
-        status: "False"
-        type: {{ $type }}
-      {{ end }}
-      containerStatuses:
-      {{ range $index, $item := .spec.containers }}
-      {{ $origin := index $root.status.containerStatuses $index }}
-      - image: {{ $item.image | Quote }}
-        imageID: ""
-        containerID: {{ printf "kwok://%s-%s" $root.metadata.uid $item.name | Quote }}
-        name: {{ $item.name | Quote }}
-        ready: false
-        started: false
-        restartCount: 0
-        state:
-          terminated:
-            exitCode: 0
-            finishedAt: {{ $now | Quote }}
-            reason: Completed
-            startedAt: {{ $origin.state.running.startedAt | Quote }}
-      {{ end }}
-      phase: Succeeded
+    patches:
+      - subresource: status
+        template: |
+          {{ $now := Now }}
+          {{ $root := . }}
+          metadata:
+            uid: {{ .metadata.uid | Quote }}
+          status:
+            conditions:
+            {{ range $type := list "Ready" "ContainersReady" }}
+            - lastTransitionTime: {{ $now | Quote }}
+              reason: PodCompleted
+              status: "False"
+              type: {{ $type }}
+            {{ end }}
+            containerStatuses:
+            {{ range $index, $item := .spec.containers }}
+            {{ $origin := index $root.status.containerStatuses $index }}
+            - image: {{ $item.image | Quote }}
+              imageID: ""
+              containerID: {{ printf "kwok://%s-%s" $root.metadata.uid $item.name | Quote }}
+              name: {{ $item.name | Quote }}
+              ready: false
+              started: false
+              restartCount: 0
+              state:
+                terminated:
+                  exitCode: 0
+                  finishedAt: {{ $now | Quote }}
+                  reason: Completed
+                  startedAt: {{ $origin.state.running.startedAt | Quote }}
+            {{ end }}
+            phase: Succeeded
 ---
 apiVersion: kwok.x-k8s.io/v1alpha1
 kind: Stage
@@ -162,33 +173,38 @@ spec:
     durationFrom:
       expressionFrom: '.metadata.annotations["mezzo.dev/fake-stop"]'
   next:
-    statusTemplate: |
-      {{ $now := Now }}
-      {{ $root := . }}
-      conditions:
-      {{ range $type := list "Ready" "ContainersReady" }}
-      - lastTransitionTime: {{ $now | Quote }}
-        reason: PodFailed
-        status: "False"
-        type: {{ $type }}
-      {{ end }}
-      containerStatuses:
-      {{ range .spec.containers }}
-      - image: {{ .image | Quote }}
-        imageID: ""
-        containerID: {{ printf "kwok://%s-%s" $root.metadata.uid .name | Quote }}
-        name: {{ .name | Quote }}
-        ready: false
-        started: false
-        restartCount: 0
-        state:
-          terminated:
-            exitCode: 143
-            finishedAt: {{ $now | Quote }}
-            reason: Error
-            startedAt: {{ $now | Quote }}
-      {{ end }}
-      phase: Failed
+    patches:
+      - subresource: status
+        template: |
+          {{ $now := Now }}
+          {{ $root := . }}
+          metadata:
+            uid: {{ .metadata.uid | Quote }}
+          status:
+            conditions:
+            {{ range $type := list "Ready" "ContainersReady" }}
+            - lastTransitionTime: {{ $now | Quote }}
+              reason: PodFailed
+              status: "False"
+              type: {{ $type }}
+            {{ end }}
+            containerStatuses:
+            {{ range .spec.containers }}
+            - image: {{ .image | Quote }}
+              imageID: ""
+              containerID: {{ printf "kwok://%s-%s" $root.metadata.uid .name | Quote }}
+              name: {{ .name | Quote }}
+              ready: false
+              started: false
+              restartCount: 0
+              state:
+                terminated:
+                  exitCode: 143
+                  finishedAt: {{ $now | Quote }}
+                  reason: Error
+                  startedAt: {{ $now | Quote }}
+            {{ end }}
+            phase: Failed
 ---
 apiVersion: kwok.x-k8s.io/v1alpha1
 kind: Stage
