@@ -6,7 +6,7 @@ import { join, relative } from 'node:path';
 import type { Lane, Step } from './steps.ts';
 
 /** What has timers goes first, then what others wait for; what only computes fills the gaps. As `nice` counts them. */
-const PRIORITIES: Readonly<Record<Lane, number>> = { timed: 0, build: 5, compute: 10 };
+const PRIORITIES: Readonly<Record<Lane, number>> = { timed: 0, build: 5, compute: 15 };
 
 /**
  * Kubernetes' programs collect their garbage when what they hold has become four times as much, not twice: some hundred

@@ -156,6 +156,8 @@ export const STEPS: readonly Step[] = [
     tier: 'simulation',
     name: '1,000 seeds',
     lane: 'compute',
+    // Until then all processors are busy; the tests on real kubelets leave gaps.
+    after: ['integration tests'],
     command: ['node', 'test/simulation/cli.ts', '--seeds', '1000'],
     counts: 'lastLine',
     timeoutMinutes: PATIENT_MINUTES,

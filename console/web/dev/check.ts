@@ -1,7 +1,7 @@
-import type { Browser } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { faultsOf, launchBrowser } from './browser.ts';
 import { buildOwnPages } from './ownPages.ts';
-import { judgeView } from './rules.ts';
+import { judgeView, pageForViews } from './rules.ts';
 import { startDevServer } from './server.ts';
 import { TASK_WALKS } from './taskWalks.ts';
 import { seeViews, VIEWS, type View } from './views.ts';
@@ -37,9 +37,9 @@ async function walk(browser: Browser, { name, of = {}, go }: Walk): Promise<void
   await served.stop();
 }
 
-async function judge(browser: Browser, url: string, view: View): Promise<void> {
+async function judge(page: Page, url: string, view: View): Promise<void> {
   try {
-    for (const [theme, broken] of await judgeView(browser, url, view))
+    for (const [theme, broken] of await judgeView(page, url, view))
       report(`${view.name} in ${theme}`, broken);
   } catch (error) {
     report(view.name, [String(error)]);
@@ -56,7 +56,8 @@ await buildOwnPages();
 const browser = await launchBrowser();
 for (const one of [...WALKS, ...TASK_WALKS].filter(isChosen)) await walk(browser, one);
 const views = VIEWS.filter((view) => isChosen(view) && !isLarge(view));
-await seeViews(views, (view, url) => judge(browser, url, view));
+const page = await pageForViews(browser);
+await seeViews(views, (view, url) => judge(page, url, view));
 await browser.close();
 console.log(`${counts.passed} passed, ${counts.failed} failed`);
 process.exitCode = counts.failed === 0 && counts.passed > 0 ? 0 : 1;

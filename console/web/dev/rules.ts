@@ -15,24 +15,22 @@ const brokenOn = (page: Page): Promise<readonly string[]> =>
     );
   });
 
+/** One page for all views: a new one costs the browser more than the checks of a view. */
+export const pageForViews = (browser: Browser): Promise<Page> =>
+  browser.newPage({ viewport: { width: 1_440, height: 900 }, reducedMotion: 'reduce' });
+
 /** What axe-core has against a view, in each theme. */
 export async function judgeView(
-  browser: Browser,
+  page: Page,
   url: string,
   view: View,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
-  const viewport = { width: 1_440, height: 900 };
-  const page = await browser.newPage({ viewport, reducedMotion: 'reduce' });
   const broken = new Map<string, readonly string[]>();
-  try {
-    await openView(page, url, view);
-    await page.evaluate(axe.source);
-    for (const colorScheme of THEMES) {
-      await page.emulateMedia({ colorScheme });
-      broken.set(colorScheme, await brokenOn(page));
-    }
-  } finally {
-    await page.close();
+  await openView(page, url, view);
+  await page.evaluate(axe.source);
+  for (const colorScheme of THEMES) {
+    await page.emulateMedia({ colorScheme });
+    broken.set(colorScheme, await brokenOn(page));
   }
   return broken;
 }
