@@ -41,11 +41,10 @@ export class AgentRows {
   }
 
   /**
-   * Marks the next few agents and returns their tasks, so that all are covered in `turns` calls: usage changes all the time,
+   * Marks the next few agents and yields the tasks of each, so that all are covered in `turns` calls: usage changes all the time,
    * and nobody needs it every second.
    */
-  takeTurn(turns: number): readonly TaskView[] {
-    const tasks: TaskView[] = [];
+  *takeTurn(turns: number): Generator<readonly TaskView[], void> {
     for (let left = Math.ceil(this.#offers.size / turns); left > 0; left -= 1) {
       const next = this.#round.next();
       if (next.done === true) {
@@ -53,9 +52,8 @@ export class AgentRows {
         break;
       }
       this.#marked.add(next.value);
-      tasks.push(...(this.#options.scheduling.lastFigures(next.value)?.ledger.tasks ?? []));
+      yield this.#options.scheduling.lastFigures(next.value)?.ledger.tasks ?? [];
     }
-    return tasks;
   }
 
   /** Updates the rows of the marked agents. */

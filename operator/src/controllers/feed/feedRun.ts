@@ -119,7 +119,10 @@ export class FeedRun {
   }
 
   *#refresh(): Generator<void, void> {
-    for (const { pod } of this.#agents.takeTurn(USE_TURNS)) this.#tasks.mark(pod);
+    for (const tasks of this.#agents.takeTurn(USE_TURNS)) {
+      for (const task of tasks) this.#tasks.measure(task);
+      yield;
+    }
     for (const part of this.#parts)
       for (const _ of part.refresh()) {
         if (this.#isStopped) return;

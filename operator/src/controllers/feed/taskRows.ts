@@ -19,11 +19,6 @@ interface TaskRowsOptions {
   readonly ownerOf: (framework: string) => string | undefined;
 }
 
-interface Counted {
-  readonly task: TaskView;
-  readonly used: Part['used'];
-}
-
 /** Updates the rows of tasks, and their share of the sums. */
 export class TaskRows {
   readonly #options: TaskRowsOptions;
@@ -31,7 +26,9 @@ export class TaskRows {
   readonly #marked = new Map<string, Pod>();
   /** Pods from the start that were not read yet. */
   #unread: Iterable<Pod> = [];
-  readonly #counted = new Map<string, Counted>();
+  /** The tasks in the sums, by the key of their Pod, and the usage with which each is counted. */
+  readonly #counted = new Map<string, TaskView>();
+  readonly #used = new Map<TaskView, Part['used']>();
 
   constructor(options: TaskRowsOptions) {
     this.#options = options;
@@ -44,10 +41,25 @@ export class TaskRows {
   follow(): () => void {
     const { pods } = this.#options;
     this.#unread = pods.list().values();
-    return pods.subscribeToChanges(({ object }) => this.mark(object));
+    return pods.subscribeToChanges(({ object }) => this.#mark(object));
   }
 
-  mark(pod: Pod): void {
+  /** Brings the usage of a task up to date in the sums; for another version of its Pod than the counted one, a little later. */
+  measure(task: TaskView): void {
+    if (this.#used.has(task)) this.#measure(task);
+    else this.#mark(task.pod);
+  }
+
+  #measure(task: TaskView): void {
+    const { usage, sums } = this.#options;
+    const former = this.#used.get(task);
+    const used = usage.usedBy(task.pod.metadata.uid ?? '');
+    if (former === used || hasEnded(task.pod)) return;
+    this.#used.set(task, used);
+    sums.measure(task, former, used);
+  }
+
+  #mark(pod: Pod): void {
     this.#marked.set(pod.metadata.uid ?? pod.metadata.name, pod);
   }
 
@@ -65,35 +77,36 @@ export class TaskRows {
   }
 
   #read(of: ObjectKey): void {
-    const { pods, usage, tables, sums, ownerOf } = this.#options;
+    const { pods, usage, tables, ownerOf } = this.#options;
     const key = cacheKey(of);
     const pod = pods.get(of);
+    const task = pod !== undefined && isTaskPod(pod) ? taskViewOf(pod) : undefined;
     const former = this.#counted.get(key);
-    if (pod === undefined || !isTaskPod(pod)) {
-      if (former === undefined) return;
+    if (task === former) {
+      if (task !== undefined) this.#measure(task);
+      return;
+    }
+    if (former !== undefined) {
       this.#add(former, -1);
+      this.#used.delete(former);
+    }
+    if (task === undefined) {
       this.#counted.delete(key);
       tables.delete('tasks', key);
       return;
     }
-    const task = taskViewOf(pod);
-    const used = usage.usedBy(pod.metadata.uid ?? '');
-    const now = { task, used };
-    this.#counted.set(key, now);
-    if (former?.task === task) {
-      if (former.used !== used && !hasEnded(pod)) sums.measure(task, former.used, used);
-      return;
-    }
-    if (former !== undefined) this.#add(former, -1);
-    this.#add(now, 1);
-    const { namespace } = pod.metadata;
+    const { namespace, uid = '' } = task.pod.metadata;
+    this.#counted.set(key, task);
+    this.#used.set(task, usage.usedBy(uid));
+    this.#add(task, 1);
     const access = { ref: PODS, namespace, owner: ownerOf(task.framework) };
     tables.set('tasks', key, { row: taskRow(task), access });
   }
 
-  #add({ task, used }: Counted, sign: 1 | -1): void {
+  #add(task: TaskView, sign: 1 | -1): void {
     if (hasEnded(task.pod)) return;
     const { resources: allocated, revocable } = task;
+    const used = this.#used.get(task);
     this.#options.sums.add(task, { tasks: 1, allocated, revocable, used, offered: {} }, sign);
   }
 }
