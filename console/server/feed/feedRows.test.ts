@@ -82,3 +82,10 @@ test('nobody sees half of what belongs together', () => {
   expect(shown(feed.take({ position: 'a-2-x' }))).toEqual(['agents node-1 1']);
   expect([...feed.tables.agents.keys()]).toEqual(['node-1']);
 });
+
+test('what rows have alike is kept once', () => {
+  start(agent('node-1'), agent('node-2'));
+  const [first, second] = feed.tables.agents.values();
+  expect(first?.capacity).toEqual({ cpus: 4000 });
+  expect(second?.capacity).toBe(first?.capacity);
+});

@@ -6,6 +6,7 @@ import {
   type FeedTable,
   type FeedRows as Rows,
 } from '../../../operator/src/schema/http/feed.ts';
+import { SharedValues } from './sharedValues.ts';
 
 export type AnyRow = Rows[FeedTable];
 
@@ -33,6 +34,7 @@ export class FeedRows {
   /** For each table, the index of each known column in the received rows: the operator may have another version. */
   #places: Places = {};
   #position: string | undefined;
+  readonly #shared = new SharedValues();
 
   /** The position from which the operator resumes after an interruption; undefined: from the start. */
   get position(): string | undefined {
@@ -84,7 +86,7 @@ export class FeedRows {
     if (places === undefined) return;
     const known = into[table];
     for (const values of rows) {
-      const row = rowOf(table, places, values);
+      const row = rowOf(table, places, values, this.#shared);
       const key = keyOf(table, row);
       note(key, known.get(key));
       known.set(key, row);
@@ -125,10 +127,20 @@ function placesOf(columns: { readonly [table: string]: readonly string[] }): Pla
   );
 }
 
-function rowOf(table: FeedTable, places: readonly number[], values: readonly unknown[]): AnyRow {
+/** Columns in which hardly two rows have the same. */
+const UNIQUE: ReadonlySet<string> = new Set(['task', 'offer', 'version', 'used']);
+
+function rowOf(
+  table: FeedTable,
+  places: readonly number[],
+  values: readonly unknown[],
+  shared: SharedValues,
+): AnyRow {
   const row: { [column: string]: unknown } = {};
-  for (const [index, column] of FEED_COLUMNS[table].entries())
-    row[column] = values[places[index] ?? -1] ?? undefined;
+  for (const [index, column] of FEED_COLUMNS[table].entries()) {
+    const value = values[places[index] ?? -1] ?? undefined;
+    row[column] = UNIQUE.has(column) ? value : shared.of(value);
+  }
   return row as unknown as AnyRow;
 }
 
