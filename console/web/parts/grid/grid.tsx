@@ -4,7 +4,7 @@ import { countText } from '../../../words/numbers.ts';
 import { inQuery, setQuery } from '../../route/navigation.ts';
 import { HeldOrder } from './heldOrder.ts';
 import { readSort, type Sort, type SortValue, writeSort } from './sortRows.ts';
-import { useView } from './useView.ts';
+import { type ScrolledView, useView } from './useView.ts';
 import { visibleRows } from './visibleRows.ts';
 
 export interface Column<T> {
@@ -77,7 +77,7 @@ function Titles<T>({ columns, sort }: { columns: readonly Column<T>[]; sort: Sor
 }
 
 /** The rows by key, and the ordered keys. */
-function useOrder<T>(props: GridProps<T>, sort: Sort | undefined, isReading: boolean) {
+function useOrder<T>(props: GridProps<T>, sort: Sort | undefined, view: ScrolledView) {
   const { rows, keyOf, columns, usual, revision } = props;
   const order = useRef(new HeldOrder<T>());
   const byKey = useMemo(
@@ -91,7 +91,8 @@ function useOrder<T>(props: GridProps<T>, sort: Sort | undefined, isReading: boo
     by: `${sort === undefined ? '' : writeSort(sort)} ${inQuery('q')}`,
     value: column?.sort ?? usual.value,
     down: column === undefined ? usual.down === true : sort?.down === true,
-    isReading,
+    isReading: view.top > STEADY_FROM,
+    isFlying: view.isFlying,
     nowMs: Date.now(),
   });
   return { byKey, keys: order.current.keys, changed: order.current.changed };
@@ -130,6 +131,15 @@ function useDrawnRows<T>(byKey: ReadonlyMap<string, T>, columns: readonly Column
   };
 }
 
+/** Rows that fly past show only their names, in elements that stay: whole rows would take longer than a frame. */
+function passingRow<T>(row: T | undefined, [first]: readonly Column<T>[], slot: number): VNode {
+  return (
+    <tr key={slot}>
+      <td>{row === undefined ? null : first?.cell(row)}</td>
+    </tr>
+  );
+}
+
 /** Fills the height of rows that are not drawn. It has one cell, as `colspan` would show hidden columns again. */
 const Spacer = ({ rows, height }: { rows: number; height: number }) =>
   rows <= 0 ? null : (
@@ -145,7 +155,7 @@ export function Grid<T>(props: GridProps<T>) {
   const height = rowHeight();
   const view = useView(body, height * 6);
   const sort = readSort(inQuery('sort'));
-  const { byKey, keys, changed } = useOrder(props, sort, view.top > STEADY_FROM);
+  const { byKey, keys, changed } = useOrder(props, sort, view);
   const { from, to } = visibleRows(keys.length, height, view);
   const drawRow = useDrawnRows(byKey, columns);
   const toTop = (): void => body.current?.closest('.page')?.scrollTo(0, 0);
@@ -171,9 +181,15 @@ export function Grid<T>(props: GridProps<T>) {
         <thead>
           <Titles columns={columns} sort={sort} />
         </thead>
-        <tbody ref={body}>
+        <tbody ref={body} aria-busy={view.isFlying}>
           <Spacer rows={from} height={height} />
-          {keys.slice(from, to).map((key, index) => drawRow(key, from + index))}
+          {keys
+            .slice(from, to)
+            .map((key, index) =>
+              view.isFlying
+                ? passingRow(byKey.get(key), columns, index)
+                : drawRow(key, from + index),
+            )}
           <Spacer rows={keys.length - to} height={height} />
         </tbody>
       </table>

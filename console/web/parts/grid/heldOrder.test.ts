@@ -8,6 +8,7 @@ const input = (rows: { readonly [key: string]: number }, more = {}): OrderInput<
   value: (row) => row,
   down: false,
   isReading: false,
+  isFlying: false,
   nowMs: 0,
   ...more,
 });
@@ -26,6 +27,8 @@ test('while somebody reads, rows stay, and the changed ones are counted', () => 
   const changed = { a: 9, c: 3, d: 4 };
   order.update(input(changed, { isReading: true, nowMs: 1_000 }));
   expect([order.keys.length, order.changed]).toEqual([3, 0]);
+  order.update(input(changed, { isReading: true, isFlying: true, nowMs: 6_000 }));
+  expect(order.changed).toBe(0);
   order.update(input(changed, { isReading: true, nowMs: 6_000 }));
   expect(order.keys).toEqual(['a', 'c']);
   // d comes, b goes, a moves.

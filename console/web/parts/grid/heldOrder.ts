@@ -1,4 +1,4 @@
-import { type SortValue, sortRows } from './sortRows.ts';
+import { SortedRows, type SortValue } from './sortRows.ts';
 import { steadyOrder } from './steadyOrder.ts';
 
 export interface OrderInput<T> {
@@ -11,6 +11,8 @@ export interface OrderInput<T> {
   readonly down: boolean;
   /** The person has scrolled down, so rows must not move. */
   readonly isReading: boolean;
+  /** Nobody reads the number of changes now, and counting them would cost a frame. */
+  readonly isFlying: boolean;
   readonly nowMs: number;
 }
 
@@ -19,6 +21,7 @@ const CHECK_MS = 5_000;
 
 /** The order of a long table, which does not change while a person reads. */
 export class HeldOrder<T> {
+  readonly #fresh = new SortedRows();
   #keys: readonly string[] = [];
   #changed = 0;
   #by: string | undefined;
@@ -38,12 +41,12 @@ export class HeldOrder<T> {
     const isOther = by !== this.#by;
     if (!isOther && revision === this.#revision && (isReading || this.#changed === 0)) return;
     if (isReading && !isOther) {
-      if (nowMs - this.#checkedMs < CHECK_MS) return;
+      if (input.isFlying || nowMs - this.#checkedMs < CHECK_MS) return;
       const { keys, changed } = steadyOrder(this.#keys, this.#sorted(input));
       this.#keys = keys;
       this.#changed = changed;
     } else {
-      this.#keys = this.#sorted(input);
+      this.#keys = this.#sorted(input).keys();
       this.#changed = 0;
     }
     this.#by = by;
@@ -51,15 +54,8 @@ export class HeldOrder<T> {
     this.#checkedMs = nowMs;
   }
 
-  /** Starts from the previous order, as sorting an almost sorted list is fast. */
-  #sorted({ rows, value, down }: OrderInput<T>): readonly string[] {
-    const former = this.#keys.filter((key) => rows.has(key));
-    const known = new Set(former);
-    const keys = [...former, ...[...rows.keys()].filter((key) => !known.has(key))];
-    const valueOf = (key: string): SortValue => {
-      const row = rows.get(key);
-      return row === undefined ? undefined : value(row);
-    };
-    return sortRows(keys, { value: valueOf, key: (key) => key }, down);
+  #sorted({ rows, value, down }: OrderInput<T>): SortedRows {
+    this.#fresh.sort(rows, value, down);
+    return this.#fresh;
   }
 }

@@ -1,18 +1,23 @@
 import { expect, test } from '@jest/globals';
-import { readSort, sortRows, writeSort } from './sortRows.ts';
+import { readSort, SortedRows, writeSort } from './sortRows.ts';
 
-const rows = [{ n: 'c', v: 2 }, { n: 'a' }, { n: 'b', v: 10 }, { n: 'd', v: 2 }] as const;
-const names = (down: boolean): string =>
-  sortRows<{ readonly n: string; readonly v?: number }>(
-    rows,
-    { value: ({ v }) => v, key: ({ n }) => n },
-    down,
-  )
-    .map(({ n }) => n)
-    .join('');
+function sortedBy(order: SortedRows, values: object, down = false): string {
+  order.sort(new Map<string, number | undefined>(Object.entries(values)), (value) => value, down);
+  return order.keys().join('');
+}
 
 test('unknown values come last either way, equal ones by their key', () => {
-  expect([names(false), names(true)]).toEqual(['cdba', 'bcda']);
+  const order = new SortedRows();
+  const values = { c: 2, a: undefined, b: 10, d: 2 };
+  expect([sortedBy(order, values), sortedBy(order, values, true)]).toEqual(['cdba', 'bcda']);
+});
+
+test('rows come, go, move and come back between two sorts', () => {
+  const order = new SortedRows();
+  expect(sortedBy(order, { a: 1, b: 2, c: 3 })).toBe('abc');
+  expect(sortedBy(order, { a: 9, c: 3, d: 0 })).toBe('dca');
+  expect([order.placeOf('a'), order.placeOf('b')]).toEqual([2, undefined]);
+  expect(sortedBy(order, { a: 9, b: 5 })).toBe('ba');
 });
 
 test('a sort is written as it is read', () => {

@@ -16,20 +16,62 @@ function compare(left: SortValue, right: SortValue): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
+interface Entry {
+  readonly key: string;
+  value: SortValue;
+  place: number;
+  /** The last sort in which its row was there. */
+  round: number;
+}
+
 /** Rows without a value come last in both directions; equal ones are sorted by key. */
-export function sortRows<T>(
-  rows: Iterable<T>,
-  by: { readonly value: (row: T) => SortValue; readonly key: (row: T) => string },
-  down: boolean,
-): readonly T[] {
-  const keyed = Array.from(rows, (row) => ({ row, value: by.value(row), key: by.key(row) }));
-  keyed.sort((left, right) => {
-    if (left.value === undefined || right.value === undefined) {
-      const known = Number(left.value === undefined) - Number(right.value === undefined);
-      return known || compare(left.key, right.key);
+function compareEntries(left: Entry, right: Entry, down: boolean): number {
+  if (left.value === undefined || right.value === undefined) {
+    const known = Number(left.value === undefined) - Number(right.value === undefined);
+    return known || compare(left.key, right.key);
+  }
+  const order = compare(left.value, right.value);
+  return (down ? -order : order) || compare(left.key, right.key);
+}
+
+/**
+ * The order of rows that are sorted again and again. Each sort starts from the last and allocates next to nothing, so that 50,000
+ * rows of which few have changed take less than a frame.
+ */
+export class SortedRows {
+  readonly #byKey = new Map<string, Entry>();
+  #entries: Entry[] = [];
+  #round = 0;
+
+  get size(): number {
+    return this.#entries.length;
+  }
+
+  keys(): readonly string[] {
+    return this.#entries.map(({ key }) => key);
+  }
+
+  placeOf(key: string): number | undefined {
+    return this.#byKey.get(key)?.place;
+  }
+
+  sort<T>(rows: ReadonlyMap<string, T>, value: (row: T) => SortValue, down: boolean): void {
+    this.#round += 1;
+    for (const [key, row] of rows) {
+      const entry = this.#byKey.get(key) ?? this.#add(key);
+      entry.value = value(row);
+      entry.round = this.#round;
     }
-    const order = compare(left.value, right.value);
-    return (down ? -order : order) || compare(left.key, right.key);
-  });
-  return keyed.map(({ row }) => row);
+    for (const { key, round } of this.#entries) if (round !== this.#round) this.#byKey.delete(key);
+    this.#entries = this.#entries.filter(({ round }) => round === this.#round);
+    this.#entries.sort((left, right) => compareEntries(left, right, down));
+    for (const [place, entry] of this.#entries.entries()) entry.place = place;
+  }
+
+  #add(key: string): Entry {
+    const entry = { key, value: undefined, place: 0, round: 0 };
+    this.#byKey.set(key, entry);
+    this.#entries.push(entry);
+    return entry;
+  }
 }

@@ -2,7 +2,8 @@ import { expect, test } from '@jest/globals';
 import { steadyOrder } from './steadyOrder.ts';
 
 const order = (shown: string, fresh: string) => {
-  const { keys, changed } = steadyOrder(shown.split(''), fresh.split(''));
+  const placeOf = (key: string) => (fresh.includes(key) ? fresh.indexOf(key) : undefined);
+  const { keys, changed } = steadyOrder(shown.split(''), { size: fresh.length, placeOf });
   return [keys.join(''), changed];
 };
 

@@ -1,3 +1,5 @@
+import type { SortedRows } from './sortRows.ts';
+
 /** Length of the longest increasing subsequence. */
 function longestRise(values: readonly number[]): number {
   const ends: number[] = [];
@@ -21,9 +23,18 @@ export interface SteadyOrder {
 }
 
 /** Keeps rows in place while a person reads them. */
-export function steadyOrder(shown: readonly string[], fresh: readonly string[]): SteadyOrder {
-  const places = new Map(fresh.map((key, index) => [key, index]));
-  const keys = shown.filter((key) => places.has(key));
-  const moved = keys.length - longestRise(keys.map((key) => places.get(key) ?? 0));
-  return { keys, changed: fresh.length - keys.length + (shown.length - keys.length) + moved };
+export function steadyOrder(
+  shown: readonly string[],
+  fresh: Pick<SortedRows, 'size' | 'placeOf'>,
+): SteadyOrder {
+  const keys: string[] = [];
+  const places: number[] = [];
+  for (const key of shown) {
+    const place = fresh.placeOf(key);
+    if (place === undefined) continue;
+    keys.push(key);
+    places.push(place);
+  }
+  const moved = keys.length - longestRise(places);
+  return { keys, changed: fresh.size - keys.length + (shown.length - keys.length) + moved };
 }

@@ -1,12 +1,19 @@
 import type { RefObject } from 'preact';
 import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
+import { RESTS_AFTER_MS, ScrollPace } from './scrollPace.ts';
 import type { View } from './visibleRows.ts';
 
 const FIRST: View = { top: 0, height: 1_000 };
 
+export interface ScrolledView extends View {
+  /** It scrolls too fast to be read. */
+  readonly isFlying: boolean;
+}
+
 /** The visible part of an element while its page scrolls. Changes in steps, to draw less often. */
-export function useView(element: RefObject<HTMLElement | null>, step: number): View {
+export function useView(element: RefObject<HTMLElement | null>, step: number): ScrolledView {
   const [view, setView] = useState(FIRST);
+  const [isFlying, setFlying] = useState(false);
   const measure = (): void => {
     const page = element.current?.closest('.page');
     if (!page || !element.current) return;
@@ -19,12 +26,22 @@ export function useView(element: RefObject<HTMLElement | null>, step: number): V
   useLayoutEffect(measure);
   useEffect(() => {
     const page = element.current?.closest('.page');
-    page?.addEventListener('scroll', measure, { passive: true });
+    if (!page) return undefined;
+    const pace = new ScrollPace();
+    let rest: ReturnType<typeof setTimeout> | undefined;
+    const onScroll = ({ timeStamp }: Event): void => {
+      setFlying(pace.isFlying(page.scrollTop / page.clientHeight, timeStamp));
+      clearTimeout(rest);
+      rest = setTimeout(() => setFlying(false), RESTS_AFTER_MS);
+      measure();
+    };
+    page.addEventListener('scroll', onScroll, { passive: true });
     addEventListener('resize', measure);
     return () => {
-      page?.removeEventListener('scroll', measure);
+      clearTimeout(rest);
+      page.removeEventListener('scroll', onScroll);
       removeEventListener('resize', measure);
     };
   }, []);
-  return view;
+  return { ...view, isFlying };
 }
