@@ -17,6 +17,20 @@ const BANNER = [
 ].join('\n');
 
 /**
+ * client-node's login by OIDC takes one small function from its `config.js`, which imports 18 MB that no program uses. Node would
+ * hold their text, at two bytes a character, for as long as the program runs. So what that file imports stays out unless it is used.
+ */
+const ONLY_WHAT_IS_USED = {
+  name: 'only what is used of client-node',
+  setup(bundler) {
+    bundler.onResolve({ filter: /./ }, async ({ path, importer, kind, resolveDir }) => {
+      if (!/client-node[/\\]dist[/\\]config\.js$/.test(importer)) return undefined;
+      return { ...(await bundler.resolve(path, { kind, resolveDir })), sideEffects: false };
+    });
+  },
+};
+
+/**
  * Writes each program with all its dependencies as one ES module, `outDir/<name>.mjs`, for Node 22 and later.
  * The same sources give the same bytes: the output contains no paths or times.
  * Returns the source files of each program.
@@ -39,6 +53,7 @@ export async function writeBundles(outDir, programs) {
     keepNames: true,
     logLevel: 'warning',
     metafile: true,
+    plugins: [ONLY_WHAT_IS_USED],
   });
   const outputs = Object.entries(metafile.outputs).filter(([, { entryPoint }]) => entryPoint);
   return Object.fromEntries(

@@ -49,6 +49,8 @@ describe('bundles', () => {
     const bundles = await bundle(join(scratch, 'bundles'));
     const programs = ['operator', 'agent', 'actuator', 'fetcher', 'console', 'journal'];
     expect(bundles.map(({ program }) => program)).toEqual(programs);
+    const sources = bundles.flatMap((one) => one.sources);
+    expect(sources.find((path) => path.includes('client-node/dist/gen/'))).toBeUndefined();
     for (const { path } of bundles.filter(({ program }) => program !== 'journal')) {
       const { stdout, stderr } = await tryExec(process.execPath, [path, '--help'], { cwd: '/' });
       expect(`${stdout}${stderr}`).toMatch(/^usage: /);

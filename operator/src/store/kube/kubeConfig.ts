@@ -3,6 +3,7 @@ import type { RequestOptions } from 'node:https';
 import { isIPv6 } from 'node:net';
 import { homedir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
+import type { Authenticator } from '@kubernetes/client-node/dist/auth.js';
 import {
   type Cluster,
   type Context,
@@ -34,8 +35,22 @@ interface LoginProgram {
 }
 
 const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
-/** Login methods that most clients no longer support. */
-const FORMER_PROVIDERS: readonly unknown[] = ['azure', 'gcp', 'oidc'];
+/** Login methods that most clients no longer support, loaded by those who use them. */
+const FORMER_PROVIDERS = new Map<unknown, () => Promise<Authenticator>>([
+  [
+    'azure',
+    async () => new (await import('@kubernetes/client-node/dist/azure_auth.js')).AzureAuth(),
+  ],
+  [
+    'gcp',
+    async () =>
+      new (await import('@kubernetes/client-node/dist/gcp_auth.js')).GoogleCloudPlatformAuth(),
+  ],
+  [
+    'oidc',
+    async () => new (await import('@kubernetes/client-node/dist/oidc_auth.js')).OpenIDConnectAuth(),
+  ],
+]);
 /** Of the contexts only the one in use must name a cluster: `kubectl config set-context` makes others. */
 const LENIENT = { onInvalidEntry: 'filter' } as const;
 
@@ -150,7 +165,6 @@ export class KubeConfig {
       throw new Error(
         `cluster "${cluster.name}" has the address ${cluster.server}, and without TLS no credentials are sent; use https, or set insecure-skip-tls-verify: true for the cluster`,
       );
-    if (FORMER_PROVIDERS.includes(user.authProvider?.name)) return await this.#byClientNode();
     const headers: Record<string, string> = {};
     if (user.impersonateUser) headers['Impersonate-User'] = user.impersonateUser;
     const options: RequestOptions = {
@@ -162,7 +176,10 @@ export class KubeConfig {
       ...(cluster?.tlsServerName && { servername: cluster.tlsServerName }),
       ...(user.username && { auth: `${user.username}:${user.password}` }),
     };
-    if (this.#plugins.isAuthProvider(user)) await this.#plugins.applyAuthentication(user, options);
+    const former = await FORMER_PROVIDERS.get(user.authProvider?.name)?.();
+    if (former !== undefined) await former.applyAuthentication(user, options);
+    else if (this.#plugins.isAuthProvider(user))
+      await this.#plugins.applyAuthentication(user, options);
     if (user.token) headers['Authorization'] = `Bearer ${user.token}`;
     return options;
   }
@@ -180,15 +197,6 @@ export class KubeConfig {
       contexts: joined(this.getContexts(), more.getContexts()),
       currentContext: this.getCurrentContext() || more.getCurrentContext(),
     };
-  }
-
-  async #byClientNode(): Promise<RequestOptions> {
-    const clientNode = await import('@kubernetes/client-node');
-    const whole = new clientNode.KubeConfig();
-    whole.loadFromOptions(this.#contents);
-    const options: RequestOptions = {};
-    await whole.applyToHTTPSOptions(options);
-    return options;
   }
 }
 
