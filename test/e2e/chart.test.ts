@@ -1,5 +1,6 @@
 import { afterAll, beforeAll } from '@jest/globals';
 import { type ChartCluster, startChartCluster } from './chart/cluster.ts';
+import { consoleSuite } from './chart/console.ts';
 import { chartFrameworksSuite } from './chart/frameworks.ts';
 import { installedSuite } from './chart/installed.ts';
 import { journalSuite } from './chart/journal.ts';
@@ -29,6 +30,7 @@ realNodesSuite('on an installed chart', () => {
   otherReleasesSuite(shared);
   prometheusSuite(shared);
   journalSuite(shared);
+  consoleSuite(shared);
   uninstallSuite(shared);
   chartFrameworksSuite(shared);
 });
