@@ -24,11 +24,19 @@ export class ExpiringCache<Value> {
     return undefined;
   }
 
+  /** How many values it holds; some may have expired. */
+  get size(): number {
+    return this.#entries.size;
+  }
+
+  /** Drops the oldest values that have expired too: nobody may ask for their keys again, and some values are megabytes. */
   set(key: string, value: Value, ttlMs: number): void {
+    const nowMs = this.#clock.monotonicMs();
     this.#entries.delete(key);
-    this.#entries.set(key, { value, untilMs: this.#clock.monotonicMs() + ttlMs });
-    if (this.#entries.size <= this.#maxEntries) return;
-    const oldest = this.#entries.keys().next();
-    if (!oldest.done) this.#entries.delete(oldest.value);
+    this.#entries.set(key, { value, untilMs: nowMs + ttlMs });
+    for (const [oldest, { untilMs }] of this.#entries) {
+      if (untilMs > nowMs && this.#entries.size <= this.#maxEntries) return;
+      this.#entries.delete(oldest);
+    }
   }
 }
