@@ -26,13 +26,13 @@ export function consoleSuite(cluster: () => ChartCluster): void {
 
   describe('with the web console', () => {
     beforeAll(async () => {
-      const { helm, serviceCidr, scratch, kubeconfigPath } = cluster();
+      const { serviceCidr, scratch, kubeconfigPath } = cluster();
       await needChart(cluster());
       // This cluster has no DNS.
       const operator = `http://${serviceCidr.replace(/\.\d+\/\d+$/, '.200')}:8080`;
       const values = `--set=console.enabled=true,console.extraArgs={--operator-url,${operator}}`;
       const upgrade = ['upgrade', RELEASE, CHART, '-n', NAMESPACE, '--reuse-values', '--wait'];
-      await helm('helm', ...upgrade, '--timeout=4m', values);
+      await cluster().helm('helm', ...upgrade, '--timeout=4m', values);
       const [port] = await freePorts(1);
       const service = ['service/mezzo-console', `${port}:8090`];
       forward = await startProcess({
