@@ -3,7 +3,7 @@ const MOST_VALUES = 50_000;
 
 /**
  * Keeps equal values once. The tasks of a cluster repeat the same few names and amounts, of which `JSON.parse` makes a copy each
- * time: more than half of the memory of their rows.
+ * time.
  */
 export class SharedValues {
   readonly #texts = new Map<string, unknown>();

@@ -35,8 +35,8 @@ function compareEntries(left: Entry, right: Entry, down: boolean): number {
 }
 
 /**
- * The order of rows that are sorted again and again. Each sort starts from the last and allocates next to nothing, so that 50,000
- * rows of which few have changed take less than a frame.
+ * The order of rows that are sorted again and again. Each sort starts from the last and allocates next to nothing, so that long
+ * lists in which few rows have changed are quick.
  */
 export class SortedRows {
   readonly #byKey = new Map<string, Entry>();
