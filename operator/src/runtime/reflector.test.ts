@@ -177,7 +177,7 @@ describe('list', () => {
     expect(waits[0]).toBeGreaterThanOrEqual(800);
     expect(waits[0]).toBeLessThan(1_600);
     expect(waits[2]).toBeGreaterThanOrEqual(3_200);
-    expect(waits.at(-1)).toBe(30_000);
+    expect(waits.at(-1)).toBe(10_000);
     expect(reflector.hasSynced()).toBe(true);
     expect(reflector.stats()).toMatchObject({ lists: 9, failures: 8, state: 'watching' });
   });

@@ -43,7 +43,8 @@ export interface ReflectorStats {
 const PAGE_SIZE = 500;
 /** kube-apiserver sends a bookmark about every minute. */
 const SILENT_LIMIT_MS = 5 * 60_000;
-const RETRY: BackOff = { firstMs: 800, longestMs: 30_000, jitter: [1, 2] };
+/** The longest pause is also how long the operator may stay blind after the API server is back. */
+const RETRY: BackOff = { firstMs: 800, longestMs: 10_000, jitter: [1, 2] };
 const SHORTEST_WATCH_SECONDS = 300;
 const WATCH_SPREAD_SECONDS = 301;
 /** A watch that ends sooner without an event counts as a failure; otherwise a broken server would be called in a tight loop. */
