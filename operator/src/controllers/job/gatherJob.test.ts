@@ -1,6 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
+import { LABEL } from '../../model/labels.ts';
+import type { Pod } from '../../schema/kubeObjects.ts';
 import {
   API_VERSION,
   type QuotaObject,
@@ -232,12 +234,11 @@ describe('the template hash', () => {
   });
 });
 
-test('an update evaluates the cluster for a replaced instance only when it has waited for a second', () => {
-  const { world } = new OperatorWorld(new FakeClock());
-  let evaluations = 0;
-  const gather = (waitedMs: number, finishedAt?: string) => {
+describe('the cluster is evaluated for a pending job', () => {
+  function gather(object: ServiceJobObject, waitedMs: number, coming: readonly Pod[] = []) {
+    let evaluations = 0;
     const options: GatherOptions = {
-      world,
+      world: new OperatorWorld(new FakeClock()).world,
       snapshot: () => {
         evaluations += 1;
         const snapshot = { agents: [], roles: [], frameworks: [], allocations: [], filters: [] };
@@ -247,15 +248,32 @@ test('an update evaluates the cluster for a replaced instance only when it has w
       nowMs: 100_000,
       pendingSinceMs: 100_000 - waitedMs,
       retentionMs: 120_000,
-      lateCreates: { coming: () => [], strangersUntilMs: () => undefined },
+      lateCreates: { coming: () => coming, strangersUntilMs: () => undefined },
       standsSinceMs: () => 0,
     };
-    const update = { state: 'ROLLING_FORWARD' as const, targetHash: 'b', updatedInstances: 0 };
-    const status = { update: { ...update, startedAt: '', ...(finishedAt && { finishedAt }) } };
-    return gatherJob('ServiceJob', { ...job({ role: '*' }), status }, options).pendingReport;
-  };
-  expect(gather(100)).toBeUndefined();
-  expect(evaluations).toBe(0);
-  expect(gather(1_000)?.summary).toContain('there are no agents');
-  expect(gather(100, 'now')?.summary).toContain('there are no agents');
+    const { pendingReport } = gatherJob('ServiceJob', object, options);
+    return { summary: pendingReport?.summary, evaluations };
+  }
+  const NOT = { summary: undefined, evaluations: 0 };
+
+  test('during an update only when a replaced instance has waited for a second', () => {
+    const updated = (finishedAt?: string): ServiceJobObject => {
+      const update = { state: 'ROLLING_FORWARD' as const, targetHash: 'b', updatedInstances: 0 };
+      const status = { update: { ...update, startedAt: '', ...(finishedAt && { finishedAt }) } };
+      return { ...job({ role: '*' }), status };
+    };
+    expect(gather(updated(), 100)).toEqual(NOT);
+    expect(gather(updated(), 1_000).summary).toContain('there are no agents');
+    expect(gather(updated('now'), 100).summary).toContain('there are no agents');
+  });
+
+  test('only for instances whose Pods are not being created yet', () => {
+    const pod = (name: string): Pod => ({
+      metadata: { name, namespace: 'apps', labels: { [LABEL.jobUid]: 'uid-shop' } },
+      spec: { containers: [] },
+    });
+    const two = job({ role: '*', instances: 2 });
+    expect(gather(two, 5_000, [pod('a'), pod('b')])).toEqual(NOT);
+    expect(gather(two, 5_000, [pod('a'), pod('a')]).summary).toContain('there are no agents');
+  });
 });

@@ -109,7 +109,9 @@ export function gatherJob<T extends JobObject>(
   const pendingSinceMs = timeOf(status.pending?.since) ?? options.pendingSinceMs ?? options.nowMs;
   const room = (snapshot: AllocatorSnapshot, of = group): PendingReportInput =>
     reportInput(of, tasks, options, snapshot, keptAt(options.snapshot(), options.world));
-  const mayWait = fault === undefined && mayExplain(object, tasks, options.nowMs - pendingSinceMs);
+  const late = comingOf(options.lateCreates, group.jobUid);
+  const placed = [...tasks, ...late.coming];
+  const mayWait = fault === undefined && mayExplain(object, placed, options.nowMs - pendingSinceMs);
   return {
     kind,
     key: group.jobKey,
@@ -161,7 +163,7 @@ export function gatherJob<T extends JobObject>(
     nowMs: options.nowMs,
     ...TIMES,
     retentionMs: options.retentionMs,
-    ...comingOf(options.lateCreates, group.jobUid),
+    ...late,
   };
 }
 
@@ -169,12 +171,13 @@ const TIMES = { isoOf: isoTime, parseTime: (iso: string): number => Date.parse(i
 
 /**
  * True when instances may be pending for long enough that the job has to say why. This evaluates all agents, and each
- * instance that an update replaces is pending for a moment.
+ * instance that an update replaces is pending for a moment. `placed`: its tasks, also those whose Pods are being created.
  */
-function mayExplain(job: JobObject, tasks: readonly TaskView[], waitedMs: number): boolean {
+function mayExplain(job: JobObject, placed: readonly TaskView[], waitedMs: number): boolean {
   const isBrief = isUpdating(job) && waitedMs < FIRST_PENDING_REPORT_MS;
   const hasEnded = job.status !== undefined && 'result' in job.status;
-  return !isBrief && !hasEnded && tasks.filter((task) => !task.terminal).length < instancesOf(job);
+  const live = new Set(placed.filter((task) => !task.terminal).map(({ pod }) => pod.metadata.name));
+  return !isBrief && !hasEnded && live.size < instancesOf(job);
 }
 
 const isUpdating = ({ status = {} }: JobObject): boolean =>
@@ -202,7 +205,7 @@ const refusalBy = (trial: Trial | undefined): JobFault | undefined =>
 const comingOf = (
   { coming, strangersUntilMs }: LateCreates,
   jobUid: string,
-): Pick<JobFacts<unknown, unknown>, 'coming' | 'strangersUntilMs'> => ({
+): { readonly coming: readonly TaskView[]; readonly strangersUntilMs: number | undefined } => ({
   coming: coming()
     .filter((pod) => pod.metadata.labels?.[LABEL.jobUid] === jobUid)
     .map(taskViewOf),

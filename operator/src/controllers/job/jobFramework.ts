@@ -99,6 +99,8 @@ export function createJobFramework(options: JobFrameworkOptions): JobFramework {
 class JobScheduler implements JobFramework, FrameworkCallbacks {
   readonly #options: JobFrameworkOptions;
   readonly #demand = new Map<string, readonly Demand[]>();
+  /** The groups in the demand of each job. Tasks with the same template share one. */
+  readonly #groupsByJob = new Map<string, ReadonlySet<TaskGroup>>();
   /** Launched tasks whose Pod is not in the cache yet, by `taskKey`. */
   readonly #launching = new Map<string, Launching>();
   readonly #rejections = new Map<string, Rejection>();
@@ -126,8 +128,13 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
   setDemand(jobKey: string, demand: readonly Demand[]): void {
     const before = this.#demand.get(jobKey);
     if (before === undefined && demand.length === 0) return;
-    if (demand.length === 0) this.#demand.delete(jobKey);
-    else this.#demand.set(jobKey, demand);
+    if (demand.length === 0) {
+      this.#demand.delete(jobKey);
+      this.#groupsByJob.delete(jobKey);
+    } else {
+      this.#demand.set(jobKey, demand);
+      this.#groupsByJob.set(jobKey, new Set(demand.map(({ task }) => task.group)));
+    }
     this.#options.starts.want(jobKey, demand);
     this.#forgetRejections(jobKey, before ?? [], demand);
     const added = addedTo(demand, before ?? []);
@@ -365,12 +372,9 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
     return [...new Set([...this.#groups()].map((group) => group.role))];
   }
 
-  /** The groups of all pending tasks. Tasks of a job with the same template share one. */
-  #groups(): ReadonlySet<TaskGroup> {
-    const groups = new Set<TaskGroup>();
-    for (const demand of this.#demand.values())
-      for (const { task } of demand) groups.add(task.group);
-    return groups;
+  /** The groups of all pending tasks. */
+  *#groups(): Generator<TaskGroup> {
+    for (const groups of this.#groupsByJob.values()) yield* groups;
   }
 
   /** Sets the timer for throttled and refused tasks. `changed`: tasks that may be due earlier than the current timer. */

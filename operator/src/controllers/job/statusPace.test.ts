@@ -51,3 +51,16 @@ test('figures wait for a second after a write, and a status that has not changed
   expect(pace.waitMs(job, { counts: COUNTS }, { counts: { ...COUNTS, running: 1 } })).toBe(1_000);
   expect(pace.waitMs(job, { counts: COUNTS }, { counts: { ...COUNTS } })).toBe(0);
 });
+
+test.each([
+  ['other agents have room', '2 of 3 agents have room; waiting for an offer', 2, 6_000],
+  ['an instance has started', '2 of 3 agents have room; waiting for an offer', 3, 1_000],
+  ['no room is left', 'none of 3 agents fits', 2, 1_000],
+])('a job that waits for its turn, when %s', (_what, summary, running, waitMs) => {
+  const job = 'ServiceJob/apps/shop';
+  const pace = new StatusPace(new FakeClock());
+  pace.written(job);
+  const pending = { ...WAITS, summary: '3 of 3 agents have room; waiting for an offer' };
+  const next = { counts: { ...COUNTS, running }, pending: { ...WAITS, summary } };
+  expect(pace.waitMs(job, { counts: COUNTS, pending }, next)).toBe(waitMs);
+});

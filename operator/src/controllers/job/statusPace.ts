@@ -1,6 +1,7 @@
 import { equalJson } from '../../model/hash.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { decodeIndexRanges } from '../../state/indexRanges.ts';
+import { OFFER_COMES } from './decidePendingReport.ts';
 
 /** What the statuses of ServiceJob and AdhocJob have in common. */
 interface JobStatus {
@@ -9,7 +10,9 @@ interface JobStatus {
   readonly counts?:
     | { readonly desired?: number | undefined; readonly running?: number | undefined }
     | undefined;
-  readonly pending?: { readonly since?: string | undefined } | undefined;
+  readonly pending?:
+    | { readonly since?: string | undefined; readonly summary?: string | undefined }
+    | undefined;
   readonly update?: UpdateFigures | undefined;
 }
 
@@ -25,6 +28,8 @@ const PACE_MS = 1_000;
 const APART_MS = 40;
 /** Longest interval, even with many jobs. */
 const LONGEST_MS = 10_000;
+/** A job that only waits for its turn waits so many intervals: all that changes is how many agents have room. */
+const QUEUED_PACES = 6;
 /** A job counts as changing for this long, and for at most twice as long. */
 const SPAN_MS = 10_000;
 
@@ -50,7 +55,8 @@ export class StatusPace {
     const writtenMs = this.#writtenMs.get(jobKey);
     if (writtenMs === undefined || equalJson(before, next)) return 0;
     if (!isFiguresOnly(before ?? {}, next)) return 0;
-    return Math.max(writtenMs + this.#paceMs() - this.#clock.monotonicMs(), 0);
+    const paces = isStillQueued(before ?? {}, next) ? QUEUED_PACES : 1;
+    return Math.max(writtenMs + paces * this.#paceMs() - this.#clock.monotonicMs(), 0);
   }
 
   written(jobKey: string): void {
@@ -88,6 +94,10 @@ export function isFiguresOnly(before: JobStatus, next: JobStatus): boolean {
     equalJson(withoutFigures(before), withoutFigures(next))
   );
 }
+
+const isStillQueued = (before: JobStatus, next: JobStatus): boolean =>
+  [before, next].every(({ pending }) => pending?.summary?.includes(OFFER_COMES) === true) &&
+  equalJson(before.counts, next.counts);
 
 /** Newly stopped instances must be recorded first. That an instance has its successor can wait, since Pods show it too. */
 function isNobodyNew(before: UpdateFigures | undefined, next: UpdateFigures | undefined): boolean {
