@@ -25,6 +25,8 @@ const ONLY_WHAT_IS_USED = {
   setup(bundler) {
     bundler.onResolve({ filter: /./ }, async ({ path, importer, kind, resolveDir }) => {
       if (!/client-node[/\\]dist[/\\]config\.js$/.test(importer)) return undefined;
+      // Not even read, which would take longer than all the rest.
+      if (/^\.\/(api\.js|gen\/)/.test(path)) return { external: true, sideEffects: false };
       return { ...(await bundler.resolve(path, { kind, resolveDir })), sideEffects: false };
     });
   },
@@ -48,9 +50,8 @@ export async function writeBundles(outDir, programs) {
     mainFields: ['module', 'main'],
     banner: { js: BANNER },
     legalComments: 'linked',
-    // Keeps names in stack traces, although that adds about a third in size.
+    // Keeps names in stack traces, although that adds about a third in size. `keepNames` would cost a call for each closure made.
     minify: false,
-    keepNames: true,
     logLevel: 'warning',
     metafile: true,
     plugins: [ONLY_WHAT_IS_USED],
