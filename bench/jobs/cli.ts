@@ -11,11 +11,12 @@ import { measureJob } from './measureJob.ts';
 const HELP = `npm run bench:jobs -- [flags]      how fast the instances of jobs start and go, on a real API server with kwok nodes
 
   --tasks N        one job of N instances is started and deleted (4000)
-  --jobs N         N jobs are started, updated, kept through a restart of the operator and deleted; then the same Pods are posted raw
+  --jobs N         N jobs are started, updated, kept through a restart of the operator and deleted
   --instances N    of each of these jobs (20)
   --nodes fake:M   nodes (fake:100)
   --json           one line of JSON
 
+Then the same Pods are created and deleted directly, to compare.
 Progress goes to stderr, the figures to stdout. A part in which nothing changes for five minutes ends the run with an error.
 bench/README.md says what the figures are. The operator is the bundle of the image, with the heap Node gives it in the chart's container.
 `;
@@ -104,7 +105,7 @@ async function measure(all: OperatorCluster, { size, isOneJob }: Flags): Promise
     });
   const fleet = await JobFleet.on(all, size, startOperator);
   try {
-    return isOneJob ? await measureJob(fleet, all.cluster.dir) : await measureFleet(fleet, all);
+    return await (isOneJob ? measureJob : measureFleet)(fleet, all);
   } finally {
     fleet.close();
   }

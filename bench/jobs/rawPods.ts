@@ -1,0 +1,73 @@
+import { createAll } from '../../local-cluster/apiProbe.ts';
+import { tryEach } from '../../operator/src/controllers/shared/tryEach.ts';
+import { CONCURRENT_CREATIONS } from '../../operator/src/controllers/task/launcher.ts';
+import { LABEL } from '../../operator/src/model/labels.ts';
+import { PODS } from '../../operator/src/schema/kubeKinds.ts';
+import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
+import { copyOf, countOf, firstPending, type PodObject, podPath } from '../launch/benchPods.ts';
+import { cpuPerTask, readCpu } from '../launch/cpuClock.ts';
+import { REST_MS } from '../launch/operatorRequests.ts';
+import { report, rest, until, untilNone } from '../launch/until.ts';
+import type { JobFleet } from './jobFleet.ts';
+import { type Phase, round } from './phase.ts';
+
+const RAW = 'raw';
+/** Pods per request, as the operator deletes them. */
+const TOGETHER = 25;
+
+type RawPhase = Pick<Phase, 'seconds' | 'cpu'>;
+
+/** Call it long before `measureRaw`: Pods need the service account of their namespace. */
+export async function prepareRaw(all: OperatorCluster): Promise<void> {
+  await all.cluster.kubectl(['create', 'namespace', RAW]);
+}
+
+/**
+ * What Kubernetes alone needs for the same Pods, without operator, owner and finalizer: until all run, and until all are gone.
+ * As many requests are under way as with the operator.
+ */
+export async function measureRaw(
+  { asking, operator }: JobFleet,
+  all: OperatorCluster,
+  pods: readonly PodObject[],
+): Promise<{ readonly start: RawPhase; readonly deletion: RawPhase }> {
+  const timed = async (what: string, work: () => Promise<void>): Promise<RawPhase> => {
+    await rest(REST_MS);
+    const cpu = readCpu(all.cluster.dir);
+    const startedMs = performance.now();
+    await work();
+    const seconds = round((performance.now() - startedMs) / 1_000);
+    report(`raw ${what}: the same Pods in ${seconds} s`);
+    return { seconds, cpu: cpuPerTask(cpu, readCpu(all.cluster.dir), pods.length) };
+  };
+  await operator.process.stop();
+  await all.cluster.compactEtcd();
+  const copies = pods.map(({ metadata, spec }) =>
+    copyOf({ metadata: { ...metadata, finalizers: [] }, spec }, RAW, true),
+  );
+  const start = await timed('start', async () => {
+    await createAll(asking.access, podPath(RAW), copies, CONCURRENT_CREATIONS);
+    await untilNone('raw Pods', () => firstPending(asking, RAW));
+  });
+  const deletion = await timed('deletion', async () => {
+    const remove = (labelSelector: string): Promise<void> =>
+      all.kube.deleteAll(PODS, { namespace: RAW, labelSelector, resourceVersion: '0' });
+    await tryEach(selectorsOf(pods), remove, CONCURRENT_CREATIONS);
+    await until('raw deleted', pods.length, async () => pods.length - (await countOf(asking, RAW)));
+  });
+  return { start, deletion };
+}
+
+/** Label selectors that cover all Pods, each up to `TOGETHER` of one job. */
+function selectorsOf(pods: readonly PodObject[]): readonly string[] {
+  const labelOf = ({ metadata }: PodObject, name: string): string =>
+    (metadata['labels'] as { readonly [name: string]: string })[name] ?? '';
+  const lots = Map.groupBy(pods, (pod) => {
+    const lot = Math.floor(Number(labelOf(pod, LABEL.instance)) / TOGETHER);
+    return `${labelOf(pod, LABEL.jobUid)} ${lot}`;
+  });
+  return Array.from(lots, ([key, lot]) => {
+    const instances = lot.map((pod) => labelOf(pod, LABEL.instance)).join(',');
+    return `${LABEL.jobUid}=${key.split(' ')[0]},${LABEL.instance} in (${instances})`;
+  });
+}
