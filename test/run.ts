@@ -1,6 +1,7 @@
 import { constants } from 'node:os';
 import { parseArgs } from 'node:util';
 import { endWithReader } from '../cli/src/endWithReader.ts';
+import { sweepOrphans } from '../local-cluster/nodes/orphans.ts';
 import { endRunningSteps, type StepOutcome } from './gates/runStep.ts';
 import { runSteps } from './gates/runSteps.ts';
 import { STEPS, type Step, TIERS, type Tier } from './gates/steps.ts';
@@ -84,16 +85,19 @@ function report(outcomes: readonly StepOutcome[]): number {
   return total('failed') === 0 && total('passed') > 0 ? 0 : 1;
 }
 
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
-  process.once(signal, () => {
-    endRunningSteps();
-    process.exit(128 + constants.signals[signal]);
-  });
+/** Containers outlive the test that started them. */
+async function breakOff(code: number | string): Promise<never> {
+  await endRunningSteps();
+  await sweepOrphans();
+  process.exit(code);
+}
 
-endWithReader(() => {
-  endRunningSteps();
-  // Not all has passed.
-  process.exit(process.exitCode ?? 128 + constants.signals.SIGPIPE);
-});
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+  process.once(signal, () => void breakOff(128 + constants.signals[signal]));
+
+// Not all has passed.
+endWithReader(() => void breakOff(process.exitCode ?? 128 + constants.signals.SIGPIPE));
 
 process.exitCode = await main(process.argv.slice(2));
+// Of a step that ran out of time.
+await sweepOrphans();

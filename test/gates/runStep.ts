@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { setPriority, tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lane, Step } from './steps.ts';
 
 /** What has timers goes first, then what others wait for; what only computes fills the gaps. As `nice` counts them. */
@@ -73,17 +74,32 @@ const PULSE_MS = 60_000;
 
 const running = new Set<ChildProcess>();
 
-/** Ends every step that runs, as when somebody presses Ctrl-C: nothing goes on behind the caller's back. */
-export function endRunningSteps(): void {
-  for (const child of running) end(child, 'SIGTERM');
+let isEnding = false;
+
+/** A process that ignores the signal is not waited for longer than this. */
+const END_MS = 5_000;
+
+/**
+ * Ends every step that runs, as when somebody presses Ctrl-C, and resolves when their processes are gone. These steps never
+ * report an outcome, so no other one starts.
+ */
+export async function endRunningSteps(): Promise<void> {
+  isEnding = true;
+  const steps = [...running];
+  for (const child of steps) end(child, 'SIGTERM');
+  const untilMs = performance.now() + END_MS;
+  while (steps.some((child) => end(child, 0)) && performance.now() < untilMs) await sleep(50);
 }
 
-/** With all its processes: a worker in the midst of its work does not see that its parent has gone. */
-function end({ pid }: ChildProcess, signal: 'SIGTERM' | 'SIGKILL'): void {
+/**
+ * With all its processes: a worker in the midst of its work does not see that its parent has gone. False when none is left;
+ * signal 0 only asks that.
+ */
+function end({ pid }: ChildProcess, signal: 'SIGTERM' | 'SIGKILL' | 0): boolean {
   try {
-    if (pid !== undefined) process.kill(-pid, signal);
+    return pid !== undefined && process.kill(-pid, signal);
   } catch {
-    // They have ended already.
+    return false;
   }
 }
 
@@ -166,7 +182,7 @@ function run([program = '', ...args]: readonly string[], step: Step): Promise<En
       running.delete(child);
       clearInterval(pulse);
       clearTimeout(killer);
-      resolve({ code: code ?? 1, output, processorMs });
+      if (!isEnding) resolve({ code: code ?? 1, output, processorMs });
     });
   });
 }
