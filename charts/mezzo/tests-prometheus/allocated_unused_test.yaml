@@ -1,6 +1,7 @@
 # promtool test rules allocated_unused_test.yaml
 rule_files: [../files/rules.yaml]
-evaluation_interval: 1m
+# These tests play days. Each gap and peak in them lasts at least three minutes.
+evaluation_interval: 3m
 tests:
   - name: fires after 6 h of a role that uses a tenth of ten cores
     interval: 1m
@@ -109,7 +110,7 @@ tests:
       - {series: 'mezzo_role_allocated_memory_bytes{instance="a",role="idle"}', values: '17179869184x420'}
       - {series: 'mezzo_role_used_memory_bytes{instance="a",role="idle"}', values: '4294967296x420'}
       - {series: 'mezzo_role_allocated_memory_bytes{instance="a",role="peak"}', values: '17179869184x420'}
-      - {series: 'mezzo_role_used_memory_bytes{instance="a",role="peak"}', values: '4294967296x10 12884901888 4294967296x409'}
+      - {series: 'mezzo_role_used_memory_bytes{instance="a",role="peak"}', values: '4294967296x10 12884901888x2 4294967296x407'}
       - {series: 'mezzo_role_allocated_memory_bytes{instance="a",role="small"}', values: '4294967296x420'}
       - {series: 'mezzo_role_used_memory_bytes{instance="a",role="small"}', values: '1048576x420'}
     alert_rule_test:
