@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lane, Step } from './steps.ts';
 
 /** What has timers goes first, then what others wait for; what only computes fills the gaps. As `nice` counts them. */
-const PRIORITIES: Readonly<Record<Lane, number>> = { timed: 0, build: 5, compute: 15 };
+const PRIORITIES: Readonly<Record<Lane, number>> = { timed: 0, browser: 0, build: 5, compute: 15 };
 
 /**
  * Kubernetes' programs collect their garbage when what they hold has become four times as much, not twice: some hundred

@@ -10,6 +10,7 @@ export interface StepListener {
 
 /** How many steps of a lane run at once: what computes uses the processors, what is timed wants its timers kept. */
 const PLACES: Readonly<Record<Lane, number>> = {
+  browser: 1,
   build: 1,
   compute: Math.max(2, availableParallelism()),
   timed: 1,

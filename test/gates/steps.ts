@@ -4,9 +4,10 @@ export type Tier = (typeof TIERS)[number];
 
 /**
  * Steps of one lane run in their order; lanes run side by side. Whatever looks at a real clock is `timed`, and has the
- * processors first. What is in `compute` gets what is left, which for many minutes may be next to nothing.
+ * processors first. So has `browser`, which uses one of them beside a step that mostly waits. What is in `compute`
+ * gets what is left, which for many minutes may be next to nothing.
  */
-export type Lane = 'timed' | 'build' | 'compute';
+export type Lane = 'timed' | 'browser' | 'build' | 'compute';
 
 export interface Step {
   readonly tier: Tier;
@@ -85,6 +86,9 @@ const binaries = (tier: Tier, name: string, ...assets: string[]): Step => ({
 const CONTROL_PLANE = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'kwok'];
 const CHART_TOOLS = ['helm', 'helm3', 'helm-unittest', 'kubeconform', 'promtool'];
 
+/** Builds leave no gaps, and the tests on real kubelets do: what is kept for them costs no time. */
+const AFTER_BUILDS = ['nodes and the rest'];
+
 /** By default jest leaves a processor idle, of two one half. */
 const ON_ALL_PROCESSORS = '--maxWorkers=100%';
 
@@ -149,6 +153,7 @@ export const STEPS: readonly Step[] = [
   jest({
     tier: 'simulation',
     lane: 'compute',
+    after: AFTER_BUILDS,
     timeoutMinutes: PATIENT_MINUTES,
     flags: [ON_ALL_PROCESSORS, `--testTimeout=${PATIENT_MINUTES * 60_000}`],
   }),
@@ -156,8 +161,7 @@ export const STEPS: readonly Step[] = [
     tier: 'simulation',
     name: '1,000 seeds',
     lane: 'compute',
-    // Until then all processors are busy; the tests on real kubelets leave gaps.
-    after: ['integration tests'],
+    after: AFTER_BUILDS,
     command: ['node', 'test/simulation/cli.ts', '--seeds', '1000'],
     counts: 'lastLine',
     timeoutMinutes: PATIENT_MINUTES,
@@ -165,8 +169,8 @@ export const STEPS: readonly Step[] = [
   {
     tier: 'integration',
     name: "the web console's pages",
-    lane: 'timed',
-    after: ['browser'],
+    lane: 'browser',
+    after: ['browser', 'slow unit tests'],
     command: ['node', 'console/web/dev/check.ts'],
     counts: 'lastLine',
     timeoutMinutes: 15,
@@ -187,7 +191,7 @@ export const STEPS: readonly Step[] = [
   jest({
     tier: 'integration',
     lane: 'timed',
-    after: ['control plane'],
+    after: ['control plane', "the web console's pages"],
     timeoutMinutes: 30,
     // They wait more than they compute.
     flags: ['--maxWorkers=4', '--testPathIgnorePatterns', 'test/integration/chart'],
@@ -196,14 +200,14 @@ export const STEPS: readonly Step[] = [
     tier: 'integration',
     name: 'chart tests',
     lane: 'timed',
-    after: ['control plane', 'chart tools'],
+    after: ['integration tests', 'chart tools'],
     timeoutMinutes: 15,
     flags: ['--maxWorkers=3', '--testPathPatterns', 'test/integration/chart'],
   }),
   jest({
     tier: 'e2e',
     lane: 'timed',
-    after: ['chart tools', 'nodes and the rest', 'metrics-server', 'browser'],
+    after: ['chart tests', 'chart tools', 'nodes and the rest', 'metrics-server', 'browser'],
     timeoutMinutes: 40,
     isShown: true,
     flags: [

@@ -6,9 +6,11 @@ import { type Browser, chromium, type Page } from 'playwright-core';
 
 /** Names the browser to use; without it the first of these that is there. */
 const SETTING = 'MEZZO_BROWSER';
-const OF_DEBIAN = '/usr/bin/chromium';
+/** Chromium without its own window and menus, which take a third of the processor time of a test. */
+const OF_DEBIAN = 'chromium-headless-shell';
 const PLACES = [
-  OF_DEBIAN,
+  `/usr/bin/${OF_DEBIAN}`,
+  '/usr/bin/chromium',
   '/usr/bin/google-chrome',
   '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
 ];
@@ -41,13 +43,13 @@ async function ensureBrowser(): Promise<string> {
   if (found !== undefined) return found;
   if (!canInstall())
     throw new Error(
-      `the pages are tested in Chromium, which is not here: install it (on Debian: apt-get install chromium), or name a browser in ${SETTING}`,
+      `the pages are tested in Chromium, which is not here: install it (on Debian: apt-get install ${OF_DEBIAN}), or name a browser in ${SETTING}`,
     );
-  process.stderr.write('installing chromium (apt-get) …\n');
+  process.stderr.write(`installing ${OF_DEBIAN} (apt-get) …\n`);
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
-  for (const words of [['update'], ['install', '-y', '--no-install-recommends', 'chromium']])
+  for (const words of [['update'], ['install', '-y', '--no-install-recommends', OF_DEBIAN]])
     await promisify(execFile)('apt-get', ['-qq', ...words], { env, timeout: INSTALL_MS });
-  return OF_DEBIAN;
+  return `/usr/bin/${OF_DEBIAN}`;
 }
 
 export const launchBrowser = async (): Promise<Browser> =>

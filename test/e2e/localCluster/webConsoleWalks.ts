@@ -100,10 +100,10 @@ export function webConsoleSuite(web: WebConsole, shared: Shared): void {
   describe(WEB_CONSOLE, () => {
     const walks = new Map<string, () => Promise<void>>();
     const begun = new Map<string, Promise<void>>();
-    /** All begin together, since they mostly wait for the cluster; each test waits for its own. */
+    /** All begin together, since they mostly wait for the cluster; each test waits for its own, the first about as long as all take. */
     const walk = (name: string, go: () => Promise<void>): void => {
       walks.set(name, go);
-      test(name, () => begun.get(name) ?? Promise.reject(new Error('not begun')), 3 * MINUTE);
+      test(name, () => begun.get(name) ?? Promise.reject(new Error('not begun')), 6 * MINUTE);
     };
 
     // The browser may have to be installed.
