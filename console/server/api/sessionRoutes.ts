@@ -5,6 +5,7 @@ import { limitOf } from '../../../operator/src/api/routes/guard.ts';
 import type { Session as SessionAnswer } from '../../wire.ts';
 import { Refused, sendJson, taken } from '../http/reply.ts';
 import { SessionEnded } from '../kube/reviews.ts';
+import { pastedToken } from '../session/pastedToken.ts';
 import type { Session } from '../session/sessions.ts';
 import { answering, asPerson, COOKIE, cookieOf } from './asPerson.ts';
 import type { ApiContext } from './context.ts';
@@ -67,11 +68,8 @@ async function loggedIn(
   login: z.infer<typeof Login>,
   { sessions, loginCode }: ApiContext,
 ): Promise<Session> {
-  if ('token' in login) {
-    // People also paste the text around the token.
-    const token = login.token.trim().replace(/^Bearer +/i, '');
-    return await sessions.begin({ kind: 'token', token });
-  }
+  if ('token' in login)
+    return await sessions.begin({ kind: 'token', token: pastedToken(login.token) });
   if (loginCode?.isGood(login.code) !== true) throw new SessionEnded(SPENT);
   const session = await sessions.begin({ kind: 'own' });
   if (loginCode.spend(login.code)) return session;

@@ -23,6 +23,8 @@ const AccessReview = z.object({
 /** The credentials are not valid (any more). */
 export class SessionEnded extends Error {}
 
+const NOT_ACCEPTED = 'the API server does not accept this token: it is wrong, or has expired';
+
 /**
  * The user, as the API server reports it. Throws `SessionEnded` if it refuses the credentials, else `ReviewUnavailable`.
  */
@@ -33,8 +35,7 @@ export async function whoIs(cluster: Cluster, identity: Identity): Promise<Perso
   });
   const { username: user, groups } = parsed(UserReview, reply).status.userInfo;
   // A cluster that allows anonymous calls treats a wrong token as none.
-  if (user === 'system:anonymous')
-    throw new SessionEnded('the API server does not accept this token');
+  if (user === 'system:anonymous') throw new SessionEnded(NOT_ACCEPTED);
   return { user, groups };
 }
 
@@ -69,7 +70,7 @@ async function post(
 }
 
 function parsed<T>(schema: z.ZodType<T>, { status, text }: ClusterReply): T {
-  if (status === 401) throw new SessionEnded('the API server does not accept this token any more');
+  if (status === 401) throw new SessionEnded(NOT_ACCEPTED);
   if (status < 200 || status > 299)
     throw new ReviewUnavailable(`the API server answered ${status}: ${text.slice(0, 300)}`);
   return schema.parse(JSON.parse(text));

@@ -50,8 +50,8 @@ export function Login({ isReturn = false }: { readonly isReturn?: boolean }) {
           <summary>Where do I get one?</summary>
           <p>
             From <code>users[].user.token</code> of your kubeconfig. If that has <code>exec</code>{' '}
-            instead, run its command and take <code>status.token</code>. If it has a certificate,
-            create a token of a service account with the permissions you need:
+            instead, run its command and paste what it prints. If it has a certificate, create a
+            token of a service account with the permissions you need:
           </p>
           <pre>{TOKEN_COMMAND}</pre>
         </details>

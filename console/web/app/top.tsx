@@ -37,7 +37,7 @@ function Who() {
   if (!who) return null;
   return (
     <PanelButton
-      title={<span class="cut">{who.user}</span>}
+      title={<span class="cut">{who.user.replace(/^system:serviceaccount:/, '')}</span>}
       label="You and this browser"
       button={{ class: 'button plain who' }}
     >

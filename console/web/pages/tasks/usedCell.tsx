@@ -20,10 +20,10 @@ function Running({ task, resource }: CellProps) {
   );
 }
 
-/** `0.41 of 2` while the task runs, else only what it was allocated. */
+/** `0.41 of 2` while the task runs, else `– of 2`. */
 export const UsedCell = ({ task, resource }: CellProps) =>
   task.started !== undefined && task.ended === undefined && heldOf(task, resource) > 0 ? (
     <Running task={task} resource={resource} />
   ) : (
-    <span class="muted">{amountText(resource, heldOf(task, resource))}</span>
+    <span class="muted">– of {amountText(resource, heldOf(task, resource))}</span>
   );
