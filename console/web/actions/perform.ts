@@ -1,6 +1,7 @@
 import { CHANGE_CAUSE } from '../../../operator/src/model/labels.ts';
 import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
-import { ApiError, callKube, messageOf } from '../data/api.ts';
+import { callKube, messageOf } from '../data/api.ts';
+import { unchanged, writeBesideStatus } from './besideStatus.ts';
 import type { Plan, Write } from './plan.ts';
 import { showToast } from './showToast.ts';
 import { dated, signed } from './signed.ts';
@@ -31,39 +32,24 @@ const send = ({ method, path, body }: Write): Promise<KubeObject> =>
         ...(method === 'PATCH' ? { contentType: MERGE } : {}),
       });
 
-/** Throws if the spec has changed since. Compares generations, as the operator writes the status all the time. */
-async function unchanged(object: string, generation: number | undefined): Promise<KubeObject> {
-  const found = await callKube(object);
-  if (found.metadata.generation !== generation) throw new ApiError(409, CHANGED_SINCE);
-  return found;
-}
-
-async function takeBack(
-  object: string,
-  patch: object,
-  generation: number | undefined,
-  attempts = 3,
-): Promise<void> {
-  const found = await unchanged(object, generation);
+function takeBack(path: string, patch: object, found: KubeObject): Promise<KubeObject> {
   const { resourceVersion } = found.metadata;
   // The reason of the change does not apply to its undoing.
   const annotations = causeOf(found) === undefined ? {} : { annotations: { [CHANGE_CAUSE]: null } };
-  try {
-    const body = { ...patch, metadata: { resourceVersion, ...annotations } };
-    await send({ method: 'PATCH', path: object, body });
-  } catch (error) {
-    // The operator has written the status in between.
-    const isBusy = error instanceof ApiError && error.status === 409 && attempts > 1;
-    if (!isBusy) throw error;
-    await takeBack(object, patch, generation, attempts - 1);
-  }
+  const body = { ...patch, metadata: { resourceVersion, ...annotations } };
+  return send({ method: 'PATCH', path, body });
 }
 
-async function undo({ undo: way, object }: Plan, generation: number | undefined): Promise<void> {
-  if (way.kind === 'patch') await takeBack(object, way.patch, generation);
+async function undo(
+  { undo: way, object: path }: Plan,
+  generation: number | undefined,
+): Promise<void> {
+  const expected = { path, generation, ifChanged: CHANGED_SINCE };
+  if (way.kind === 'patch')
+    await writeBesideStatus(expected, (found) => takeBack(path, way.patch, found));
   if (way.kind !== 'delete') return;
-  await unchanged(object, generation);
-  await send({ method: 'DELETE', path: object });
+  await unchanged(expected);
+  await send({ method: 'DELETE', path });
 }
 
 /** Executes a plan, and offers to undo it for half a minute. Errors: `ApiError`, nothing was changed. */

@@ -11,30 +11,36 @@ const job = (resourceVersion: string, generation = 1): KubeObject => ({
   metadata: { name: 'web', namespace: 'shop', generation, resourceVersion },
 });
 
-/** An API server whose object gets a new status right after the first time it was read. */
-function busyServer(generation = 1): string[] {
+/** An API server whose object gets a new status right after each of the first times it was read. */
+function busyServer(generation = 1, statuses = 1): string[] {
   const versions: string[] = [];
   let version = 1;
   const answer = (status: number, body: object): Response => Response.json(body, { status });
   globalThis.fetch = async (_input, init) => {
     if (init?.method !== 'PUT') {
       const read = answer(200, job(String(version), version === 1 ? 1 : generation));
-      version = 2;
+      version = Math.min(version + 1, statuses + 1);
       return read;
     }
     const { metadata } = JSON.parse(init.body as string) as KubeObject;
     versions.push(metadata.resourceVersion ?? '');
-    return metadata.resourceVersion === '2'
-      ? answer(200, job('3', 2))
+    return metadata.resourceVersion === String(statuses + 1)
+      ? answer(200, job(String(statuses + 2), 2))
       : answer(409, { message: 'the object has been modified' });
   };
   return versions;
 }
 
 test('an edit goes through although the operator writes the status meanwhile', async () => {
-  const versions = busyServer();
+  const versions = busyServer(1, 4);
   await writeObject({ kind: 'ServiceJob', object: job('1') }, { spec: {} }, false);
-  expect(versions).toEqual(['1', '2']);
+  expect(versions).toEqual(['1', '2', '3', '4', '5']);
+});
+
+test('an edit of an object whose status never rests ends, and says why', async () => {
+  busyServer(1, 1_000);
+  const written = writeObject({ kind: 'ServiceJob', object: job('1') }, { spec: {} }, false);
+  await expect(written).rejects.toThrow('the status of this object changes faster');
 });
 
 test('an edit does not overwrite what somebody else changed meanwhile', async () => {

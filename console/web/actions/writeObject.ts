@@ -1,6 +1,7 @@
 import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
-import { ApiError, callKube } from '../data/api.ts';
+import { callKube } from '../data/api.ts';
 import { KINDS, type Kind, kubePath } from '../data/kinds.ts';
+import { writeBesideStatus } from './besideStatus.ts';
 import { dated, signed } from './signed.ts';
 
 /** A trial is a dry run: the API server validates it, unknown fields too, and stores nothing. */
@@ -18,37 +19,26 @@ interface Edited {
 const START_AGAIN =
   'somebody else has changed this object: copy your text, close this and start again';
 
-/**
- * Replaces an object with the text of a person. Hidden fields, such as its owners, are kept. Compares generations to detect
- * other changes, as the operator writes the status all the time.
- */
-export async function writeObject(
+/** Replaces an object with the text of a person. Hidden fields, such as its owners, are kept. */
+export function writeObject(
   edited: Edited,
   content: object,
   isTrial: boolean,
-  attempts = 3,
 ): Promise<KubeObject> {
   const { kind, object, ifChanged = START_AGAIN } = edited;
   const { namespace, name, generation } = object.metadata;
   const path = kubePath({ kind, namespace, name });
-  const { metadata: found } = await callKube(path);
-  if (found.generation !== generation) throw new ApiError(409, ifChanged);
-  const { resourceVersion, ownerReferences, finalizers } = found;
   const { metadata, ...rest } = content as { readonly metadata?: object };
-  const whole = {
-    ...rest,
-    metadata: { ...metadata, resourceVersion, ownerReferences, finalizers },
-  };
-  // The time would be one more difference among those that a trial shows.
-  const body = isTrial ? whole : dated(whole, Date.now());
-  try {
-    return await callKube(signed(`${path}?${queryOf(isTrial)}`), { method: 'PUT', body });
-  } catch (error) {
-    // The operator has written the status in between.
-    const isBusy = error instanceof ApiError && error.status === 409 && attempts > 1;
-    if (!isBusy) throw error;
-    return writeObject(edited, content, isTrial, attempts - 1);
-  }
+  return writeBesideStatus({ path, generation, ifChanged }, (found) => {
+    const { resourceVersion, ownerReferences, finalizers } = found.metadata;
+    const whole = {
+      ...rest,
+      metadata: { ...metadata, resourceVersion, ownerReferences, finalizers },
+    };
+    // The time would be one more difference among those that a trial shows.
+    const body = isTrial ? whole : dated(whole, Date.now());
+    return callKube(signed(`${path}?${queryOf(isTrial)}`), { method: 'PUT', body });
+  });
 }
 
 const isKind = (kind: string | undefined): kind is Kind =>
