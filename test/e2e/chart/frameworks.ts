@@ -112,7 +112,8 @@ function hostsShown(host: string): Promise<string> {
 
 async function operatorPods(): Promise<readonly Pod[]> {
   const args = ['pods', '-n', NAMESPACE, '-l', 'app.kubernetes.io/component=operator'];
-  return (await cluster.get<List<Pod>>(...args)).items;
+  const { items } = await cluster.get<List<Pod>>(...args);
+  return items.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
 }
 
 const operatorAddresses = async (): Promise<readonly string[]> =>

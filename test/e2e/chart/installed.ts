@@ -30,11 +30,16 @@ export function installedSuite(shared: () => ChartCluster): void {
     }, 400_000);
 
     test('operator and agent run as containers on the real kubelets', async () => {
-      const { items } = await cluster.get<List<Pod>>('pods', '-n', NAMESPACE);
-      const running = items
-        .filter(({ status }) => status?.phase === 'Running')
-        .flatMap(({ metadata }) => metadata.labels?.['app.kubernetes.io/component'] ?? []);
-      expect(running.toSorted()).toEqual(['agent', 'agent', 'operator', 'operator']);
+      // Helm does not wait for the Pods that it replaces to end.
+      await eventually('two agents and two operators', 60_000, async () => {
+        const { items } = await cluster.get<List<Pod>>('pods', '-n', NAMESPACE);
+        const running = items
+          .filter(({ status }) => status?.phase === 'Running')
+          .flatMap(({ metadata }) => metadata.labels?.['app.kubernetes.io/component'] ?? [])
+          .toSorted()
+          .join();
+        return running === 'agent,agent,operator,operator' || running;
+      });
       const user = ['exec', '-n', NAMESPACE, 'deploy/mezzo-operator', '--', 'node', '-p'];
       expect((await cluster.kubectl([...user, 'process.getuid()'])).trim()).toBe('65532');
     });

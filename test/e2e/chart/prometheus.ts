@@ -82,7 +82,10 @@ async function dashboards(): Promise<Dashboards> {
 async function scrapeAll(): Promise<void> {
   const { items } = await cluster.get<{ items: readonly Pod[] }>('pods', '-n', NAMESPACE);
   const of = (component: string): readonly Pod[] =>
-    items.filter(({ metadata }) => metadata.labels?.['app.kubernetes.io/component'] === component);
+    items.filter(
+      ({ metadata: { labels, deletionTimestamp } }) =>
+        labels?.['app.kubernetes.io/component'] === component && deletionTimestamp === undefined,
+    );
   await prometheus.scrape([
     ...of('operator').map(({ status }) => ({ address: `${status?.podIP}:8081` })),
     ...of('agent').map(({ status, spec }) => ({
