@@ -90,7 +90,7 @@ operator:
   # More volumes of the Pod, and their mounts in its container.
   extraVolumes: []
   extraVolumeMounts: []
-  # Measured: 200 MB without tasks, 340 with 1,000 on 40 agents, 420 with 4,000 on 100 agents. Raise both for more.
+  # Measured: 180 MB without tasks, 390 with 4,000 on 100 agents, 560 with 10,000 on 1,000 agents. Raise both for more.
   # Node's heap limit is half of the memory limit.
   resources:
     requests: {cpu: 200m, memory: 512Mi}
