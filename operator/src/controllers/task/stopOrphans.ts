@@ -19,7 +19,7 @@ interface StopOptions {
  * Most Pods per request. The API server deletes them one after the other, so with more of them fewer writes would be under way
  * than when tasks start, and a busy server could miss the deadline of the request.
  */
-const MOST_TOGETHER = 25;
+export const MOST_TOGETHER = 25;
 
 const ANSWERS_NOBODY = ['tooManyRequests', 'unavailable', 'unauthorized'] as const;
 
