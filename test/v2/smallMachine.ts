@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import type { DebianDisk } from './debianDisk.ts';
 
 export interface MachineRun {
@@ -70,17 +71,31 @@ export async function runOnSmallMachine(
 /** Words that give a command a process tree of its own, all of which dies with us, even by kill -9. */
 const TETHER = 'setpriv --pdeathsig KILL -- unshare --pid --fork --kill-child=KILL --'.split(' ');
 
+/**
+ * Words that keep a command on one processor. Each system call on the machine goes from one of its processes to another and
+ * back; between two processors every such step has to wake the other one.
+ */
+async function onOneProcessor(): Promise<readonly string[]> {
+  const status = await readFile('/proc/self/status', 'utf8');
+  const last = /^Cpus_allowed_list:.*?(\d+)$/m.exec(status)?.[1] ?? '0';
+  return ['taskset', '--cpu-list', last];
+}
+
+/** The kernel says this when all files are written; it does not always end by itself afterwards. */
+const LAST_WORDS = 'reboot: System halted';
+
 /** Resolves when the machine is off; at the limit it is ended. */
 async function boot(run: MachineRun, kernel: string, words: readonly string[]): Promise<void> {
   const console = ['con=null', 'con0=fd:0,fd:1', 'systemd.show_status=0', 'selinux=0', 'quiet'];
   const args = [...words, 'root=/dev/ubda', 'rw', `mem=${MEMORY}`, ...console];
-  const [command = '', ...rest] = [...TETHER, kernel, ...args];
+  const [command = '', ...rest] = [...TETHER, ...(await onOneProcessor()), kernel, ...args];
   // By a pipe: a terminal would be set to raw, and stay so when the machine is ended.
   const child = spawn(command, rest, { stdio: ['ignore', 'pipe', 'inherit'] });
-  child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    process.stdout.write(text.replaceAll('\r', ''));
-  });
   const end = () => child.kill('SIGKILL');
+  createInterface({ input: child.stdout }).on('line', (line) => {
+    process.stdout.write(`${line}\n`);
+    if (line.includes(LAST_WORDS)) end();
+  });
   const limit = setTimeout(end, run.limitMs);
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, end);
   await once(child, 'close').finally(() => clearTimeout(limit));
