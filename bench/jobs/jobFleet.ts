@@ -19,7 +19,7 @@ import {
   podsOf,
 } from '../launch/benchPods.ts';
 import { readRequests, restedRequests } from '../launch/operatorRequests.ts';
-import { until, untilNone } from '../launch/until.ts';
+import { report, until, untilNone } from '../launch/until.ts';
 
 export interface FleetSize {
   readonly jobs: number;
@@ -30,6 +30,11 @@ export interface FleetSize {
 const SMALL = { resources: { cpus: '10m', mem: '16Mi' } };
 /** Until every node has its Agent. */
 const MOST_RESTS_AT_FIRST = 100;
+/**
+ * A new API server has small buffers for watches, and ends those that fall behind; kwok then reads all Pods again and reports
+ * starts twice. That would slow whatever is measured first. The buffers grow with so many Pods.
+ */
+const WARM_UP = { jobs: 1, instances: 1_500 };
 /** How often the operator is asked how many Pods it has created, so that the question costs it nothing that shows. */
 const ASK_MS = 5_000;
 
@@ -57,16 +62,23 @@ export class JobFleet {
     this.asking = { access: adminAccess(all.cluster), agent };
   }
 
-  /** Starts the operator and waits until it knows its nodes. */
+  /** Starts the operator, waits until it knows its nodes, and starts and deletes one job to warm up. */
   static async on(
     all: OperatorCluster,
     size: FleetSize,
     startOperator: () => Promise<OperatorProcess>,
   ): Promise<JobFleet> {
-    const fleet = new JobFleet(all, startOperator, size, await startOperator());
+    const operator = await startOperator();
+    const rested = () => restedRequests(operator.metricsUrl, MOST_RESTS_AT_FIRST);
     await all.make(ROLES, 'web', { path: 'web' });
-    await restedRequests(fleet.operator.metricsUrl, MOST_RESTS_AT_FIRST);
-    return fleet;
+    await rested();
+    report('warms up');
+    const first = new JobFleet(all, startOperator, WARM_UP, operator);
+    await first.start();
+    await first.delete();
+    first.close();
+    await rested();
+    return new JobFleet(all, startOperator, size, operator);
   }
 
   get operator(): OperatorProcess {
