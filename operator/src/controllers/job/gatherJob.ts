@@ -47,6 +47,7 @@ import type { Trial } from './podTrials.ts';
 import { refusalsOf } from './refusals.ts';
 import { type Revision, type RevisionSpec, templateHashOf } from './revision.ts';
 import { roomBeingMade } from './roomBeingMade.ts';
+import { lastingWaitSince } from './statusPace.ts';
 import { templateFault } from './templateFault.ts';
 import type { JobFacts, JobFault, JobTemplate, StepAnswer } from './types.ts';
 
@@ -106,7 +107,8 @@ export function gatherJob<T extends JobObject>(
   const status = (object.status ?? {}) as NonNullable<T['status']>;
   const roles = roleTableOf(options.world.roles.list(), options.world.quotas.list());
   const fault = jobFault(object, group, roles) ?? refusalBy(trial);
-  const pendingSinceMs = timeOf(status.pending?.since) ?? options.pendingSinceMs ?? options.nowMs;
+  const pendingSinceMs =
+    timeOf(lastingWaitSince(status)) ?? options.pendingSinceMs ?? options.nowMs;
   const room = (snapshot: AllocatorSnapshot, of = group): PendingReportInput =>
     reportInput(of, tasks, options, snapshot, keptAt(options.snapshot(), options.world));
   const late = comingOf(options.lateCreates, group.jobUid);

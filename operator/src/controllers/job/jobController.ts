@@ -211,7 +211,7 @@ async function reconcileJob<T extends JobObject>(
     facts.key,
     plan.demand.map((slot) => demandOf(options, facts, slot)),
   );
-  const restMs = RESTS * (options.clock.monotonicMs() - fromMs);
+  const restMs = Math.max(RESTS * (options.clock.monotonicMs() - fromMs), options.pace.restMs());
   const statusMs = await keepStatus(options, object, facts.key, plan);
   // Only until the kubelet's last step can a deletion be explained.
   const unexplained = facts.tasks.filter(({ pod }) => isUnexplainedDeletion(pod));

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { isFiguresOnly, StatusPace } from './statusPace.ts';
+import { isFiguresOnly, lastingWaitSince, StatusPace } from './statusPace.ts';
 
 const UPDATE = { updatedInstances: 1, replaced: '1' };
 const WAITS = { since: '2026-01-01T00:00:00Z' };
@@ -25,6 +25,50 @@ test.each<[string, boolean, object]>([
 test('that nobody waits any more is written at once: the next wait begins again', () => {
   expect(isFiguresOnly({ pending: WAITS }, {})).toBe(false);
   expect(isFiguresOnly({ pending: WAITS }, { pending: { ...WAITS } })).toBe(true);
+});
+
+const QUEUED = { ...WAITS, summary: '3 of 3 agents have room; waiting for an offer' };
+
+test('a wait for an offer is not read back, so its end need not be written at once', () => {
+  expect(lastingWaitSince({ pending: WAITS })).toBe(WAITS.since);
+  expect(lastingWaitSince({ pending: QUEUED })).toBeUndefined();
+  expect(isFiguresOnly({ pending: QUEUED }, {})).toBe(true);
+});
+
+function paceOf(jobs: number): StatusPace {
+  const pace = new StatusPace(new FakeClock());
+  for (let job = 0; job < jobs; job++) pace.written(`job-${job}`);
+  return pace;
+}
+
+const having = (reason: string, running: number, pending?: object) => ({
+  conditions: [{ type: 'Ready', reason }],
+  counts: { ...COUNTS, running },
+  ...(pending && { pending }),
+});
+const STATUSES = {
+  queued: having('InstancesPending', 0, QUEUED),
+  'without room': having('InstancesPending', 0, { ...WAITS, summary: 'none of 3 agents fits' }),
+  starting: having('InstancesStarting', 1),
+  ready: having('AllInstancesRunning', 2),
+};
+
+test.each([
+  ['queued', 'starting', 1, 1_000],
+  ['queued', 'starting', 200, 40_000],
+  ['queued', 'without room', 200, 8_000],
+  ['starting', 'ready', 200, 8_000],
+  ['ready', 'starting', 200, 8_000],
+] as const)('from %s to %s, while %i jobs change, waits %i ms', (from, to, jobs, waitMs) => {
+  expect(paceOf(jobs).waitMs('job-0', STATUSES[from], STATUSES[to])).toBe(waitMs);
+});
+
+test.each([
+  [25, 0],
+  [75, 500],
+  [1_000, 2_000],
+])('while %i jobs change, each rests for %i ms between decisions', (jobs, restMs) => {
+  expect(paceOf(jobs).restMs()).toBe(restMs);
 });
 
 test.each([
@@ -60,7 +104,6 @@ test.each([
   const job = 'ServiceJob/apps/shop';
   const pace = new StatusPace(new FakeClock());
   pace.written(job);
-  const pending = { ...WAITS, summary: '3 of 3 agents have room; waiting for an offer' };
   const next = { counts: { ...COUNTS, running }, pending: { ...WAITS, summary } };
-  expect(pace.waitMs(job, { counts: COUNTS, pending }, next)).toBe(waitMs);
+  expect(pace.waitMs(job, { counts: COUNTS, pending: QUEUED }, next)).toBe(waitMs);
 });

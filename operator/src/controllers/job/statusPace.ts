@@ -5,7 +5,7 @@ import { OFFER_COMES } from './decidePendingReport.ts';
 
 /** What the statuses of ServiceJob and AdhocJob have in common. */
 interface JobStatus {
-  readonly conditions?: readonly { readonly type: string }[] | undefined;
+  readonly conditions?: readonly { readonly type: string; readonly reason?: string }[] | undefined;
   readonly replicas?: number | undefined;
   readonly counts?:
     | { readonly desired?: number | undefined; readonly running?: number | undefined }
@@ -22,14 +22,25 @@ interface UpdateFigures {
   readonly replaced?: string | undefined;
 }
 
-/** Shortest interval between two writes that change only figures. */
-const PACE_MS = 1_000;
-/** Interval per changing job: at most 25 such statuses per second over all jobs. */
-const APART_MS = 40;
-/** Longest interval, even with many jobs. */
-const LONGEST_MS = 10_000;
-/** A job that only waits for its turn waits so many intervals: all that changes is how many agents have room. */
-const QUEUED_PACES = 6;
+/** An interval that grows with the number of jobs that change, so that all of them together keep to a rate. */
+interface Interval {
+  readonly shortestMs: number;
+  readonly perJobMs: number;
+  readonly longestMs: number;
+}
+
+const INTERVALS = {
+  /** Between two writes that change only figures: at most 25 per second over all jobs. */
+  figures: { shortestMs: 1_000, perJobMs: 40, longestMs: 10_000 },
+  /** The same for a job that is starting and has nothing in its way: each write costs as much as a Pod that it waits for. */
+  starting: { shortestMs: 1_000, perJobMs: 200, longestMs: 60_000 },
+  /** The same for a job that only waits for its turn: all that changes is how many agents have room. */
+  queued: { shortestMs: 6_000, perJobMs: 1_000, longestMs: 120_000 },
+} as const satisfies Record<string, Interval>;
+
+/** Pause after each decision about a job, for each job that changes beyond a few. The changes of its Pods add up meanwhile. */
+const REST = { fewJobs: 25, perJobMs: 10, longestMs: 2_000 } as const;
+
 /** A job counts as changing for this long, and for at most twice as long. */
 const SPAN_MS = 10_000;
 
@@ -55,8 +66,14 @@ export class StatusPace {
     const writtenMs = this.#writtenMs.get(jobKey);
     if (writtenMs === undefined || equalJson(before, next)) return 0;
     if (!isFiguresOnly(before ?? {}, next)) return 0;
-    const paces = isStillQueued(before ?? {}, next) ? QUEUED_PACES : 1;
-    return Math.max(writtenMs + paces * this.#paceMs() - this.#clock.monotonicMs(), 0);
+    const { shortestMs, perJobMs, longestMs } = intervalFor(before ?? {}, next);
+    const apartMs = Math.min(Math.max(this.#jobs() * perJobMs, shortestMs), longestMs);
+    return Math.max(writtenMs + apartMs - this.#clock.monotonicMs(), 0);
+  }
+
+  /** How long a job waits at least until the next decision about it. */
+  restMs(): number {
+    return Math.min(Math.max(this.#jobs() - REST.fewJobs, 0) * REST.perJobMs, REST.longestMs);
   }
 
   written(jobKey: string): void {
@@ -65,10 +82,10 @@ export class StatusPace {
     this.#writtenMs.set(jobKey, this.#clock.monotonicMs());
   }
 
-  #paceMs(): number {
+  /** How many jobs are changing. */
+  #jobs(): number {
     this.#beginSpan();
-    const jobs = Math.max(this.#changing.size, this.#changedBefore);
-    return Math.min(Math.max(jobs * APART_MS, PACE_MS), LONGEST_MS);
+    return Math.max(this.#changing.size, this.#changedBefore);
   }
 
   #beginSpan(): void {
@@ -86,8 +103,8 @@ export class StatusPace {
 
 /** True when two statuses differ only in fields that no decision reads. */
 export function isFiguresOnly(before: JobStatus, next: JobStatus): boolean {
-  // `pending.since` is read back while instances are pending.
-  const isWaitOver = before.pending !== undefined && before.pending.since !== next.pending?.since;
+  const since = lastingWaitSince(before);
+  const isWaitOver = since !== undefined && since !== next.pending?.since;
   return (
     !isWaitOver &&
     isNobodyNew(before.update, next.update) &&
@@ -95,9 +112,25 @@ export function isFiguresOnly(before: JobStatus, next: JobStatus): boolean {
   );
 }
 
-const isStillQueued = (before: JobStatus, next: JobStatus): boolean =>
-  [before, next].every(({ pending }) => pending?.summary?.includes(OFFER_COMES) === true) &&
-  equalJson(before.counts, next.counts);
+/**
+ * Since when instances wait for more than their turn, which a new leader has to know. The end of a wait for an offer is
+ * written late, so its beginning is not read back.
+ */
+export const lastingWaitSince = (status: JobStatus): string | undefined =>
+  isQueued(status) ? undefined : status.pending?.since;
+
+function intervalFor(before: JobStatus, next: JobStatus): Interval {
+  const both = [before, next];
+  if (both.every(isQueued) && equalJson(before.counts, next.counts)) return INTERVALS.queued;
+  return both.every(isStarting) ? INTERVALS.starting : INTERVALS.figures;
+}
+
+const isQueued = ({ pending }: JobStatus): boolean =>
+  pending?.summary?.includes(OFFER_COMES) === true;
+
+const isStarting = (status: JobStatus): boolean =>
+  isQueued(status) ||
+  status.conditions?.some(({ reason }) => reason === 'InstancesStarting') === true;
 
 /** Newly stopped instances must be recorded first. That an instance has its successor can wait, since Pods show it too. */
 function isNobodyNew(before: UpdateFigures | undefined, next: UpdateFigures | undefined): boolean {
