@@ -234,24 +234,39 @@ describe('the template hash', () => {
   });
 });
 
+/** A cluster without agents, in which the demand of the job has waited so long. */
+const optionsAfter = (waitedMs: number, coming: readonly Pod[] = []): GatherOptions => ({
+  world: new OperatorWorld(new FakeClock()).world,
+  snapshot: () => ({
+    snapshot: { agents: [], roles: [], frameworks: [], allocations: [], filters: [] },
+    ledger: { tasks: [], foreign: new Map(), podCount: new Map() },
+  }),
+  rejectionOf: () => undefined,
+  nowMs: 100_000,
+  pendingSinceMs: 100_000 - waitedMs,
+  retentionMs: 120_000,
+  lateCreates: { coming: () => coming, strangersUntilMs: () => undefined },
+  standsSinceMs: () => 0,
+});
+
+test.each([
+  ['none of 3 agents fits', 5_000],
+  ['3 of 3 agents have room; waiting for an offer', 99_000],
+])('with the status "%s" of 5 s and a demand of 99 s, the wait began at %i ms', (summary, ms) => {
+  const pending = { since: new Date(5_000).toISOString(), summary };
+  const waiting = { ...job({ role: '*' }), status: { pending } };
+  expect(gatherJob('ServiceJob', waiting, optionsAfter(1_000)).pendingSinceMs).toBe(ms);
+});
+
 describe('the cluster is evaluated for a pending job', () => {
   function gather(object: ServiceJobObject, waitedMs: number, coming: readonly Pod[] = []) {
     let evaluations = 0;
-    const options: GatherOptions = {
-      world: new OperatorWorld(new FakeClock()).world,
-      snapshot: () => {
-        evaluations += 1;
-        const snapshot = { agents: [], roles: [], frameworks: [], allocations: [], filters: [] };
-        return { snapshot, ledger: { tasks: [], foreign: new Map(), podCount: new Map() } };
-      },
-      rejectionOf: () => undefined,
-      nowMs: 100_000,
-      pendingSinceMs: 100_000 - waitedMs,
-      retentionMs: 120_000,
-      lateCreates: { coming: () => coming, strangersUntilMs: () => undefined },
-      standsSinceMs: () => 0,
+    const options = optionsAfter(waitedMs, coming);
+    const snapshot = () => {
+      evaluations += 1;
+      return options.snapshot();
     };
-    const { pendingReport } = gatherJob('ServiceJob', object, options);
+    const { pendingReport } = gatherJob('ServiceJob', object, { ...options, snapshot });
     return { summary: pendingReport?.summary, evaluations };
   }
   const NOT = { summary: undefined, evaluations: 0 };
