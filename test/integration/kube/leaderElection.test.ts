@@ -125,7 +125,7 @@ describe('two contenders on the real API server', () => {
     expect(lease.spec).toMatchObject({ holderIdentity: 'second', leaseTransitions: 2 });
   }, 60_000);
 
-  test('a leader that was paused for longer than its lease writes nothing more, and exits', async () => {
+  test('a leader that was paused for longer than its lease begins no further write, and exits', async () => {
     const [leader, standby] = await leaderAndStandby();
     leader.signal('SIGSTOP');
     await eventually('the second to lead', () => standby.leadingEpoch === 2);
@@ -134,9 +134,12 @@ describe('two contenders on the real API server', () => {
     await eventually('the first to exit', () => leader.exit !== undefined);
     expect(leader.exit).toBe(3);
     expect(leader.lines.some(({ what }) => what === 'lost')).toBe(true);
-    await waitMs(500);
-    expect(isSorted(epochs)).toBe(true);
-    expect(epochs.at(-1)).toBe('2');
+    const seen = epochs.length;
+    await eventually('more stamps of the second', () => epochs.length > seen + 10);
+    // It may have been paused between its look at the lease and the sending of a write. No lease can stop that one.
+    const late = epochs.slice(epochs.indexOf('2')).filter((epoch) => epoch === '1');
+    expect(late.length).toBeLessThanOrEqual(1);
+    expect(leader.lines.at(-1)).toMatchObject({ what: 'refused', code: 'notLeader' });
   }, 60_000);
 
   test('an orderly stop hands the lease over at once', async () => {
