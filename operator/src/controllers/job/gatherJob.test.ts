@@ -249,13 +249,12 @@ const optionsAfter = (waitedMs: number, coming: readonly Pod[] = []): GatherOpti
   standsSinceMs: () => 0,
 });
 
-test.each([
-  ['none of 3 agents fits', 5_000],
-  ['3 of 3 agents have room; waiting for an offer', 99_000],
-])('with the status "%s" of 5 s and a demand of 99 s, the wait began at %i ms', (summary, ms) => {
-  const pending = { since: new Date(5_000).toISOString(), summary };
-  const waiting = { ...job({ role: '*' }), status: { pending } };
-  expect(gatherJob('ServiceJob', waiting, optionsAfter(1_000)).pendingSinceMs).toBe(ms);
+test('a wait counts from the time in the status, unless that wait is over', () => {
+  const pending = { instances: 1, since: new Date(5_000).toISOString(), summary: '' };
+  const waiting: ServiceJobObject = { ...job({ role: '*' }), status: { pending } };
+  const sinceMs = (isWaitOver: boolean): number =>
+    gatherJob('ServiceJob', waiting, { ...optionsAfter(1_000), isWaitOver }).pendingSinceMs;
+  expect([sinceMs(false), sinceMs(true)]).toEqual([5_000, 99_000]);
 });
 
 describe('the cluster is evaluated for a pending job', () => {

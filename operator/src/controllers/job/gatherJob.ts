@@ -47,7 +47,6 @@ import type { Trial } from './podTrials.ts';
 import { refusalsOf } from './refusals.ts';
 import { type Revision, type RevisionSpec, templateHashOf } from './revision.ts';
 import { roomBeingMade } from './roomBeingMade.ts';
-import { lastingWaitSince } from './statusPace.ts';
 import { templateFault } from './templateFault.ts';
 import type { JobFacts, JobFault, JobTemplate, StepAnswer } from './types.ts';
 
@@ -60,6 +59,8 @@ export interface GatherOptions {
   readonly nowMs: number;
   /** Since when instances are pending, for as long as the status does not say so. */
   readonly pendingSinceMs?: number | undefined;
+  /** The wait that the status shows has ended. */
+  readonly isWaitOver?: boolean;
   readonly retentionMs: number;
   readonly lateCreates: LateCreates;
   readonly standsSinceMs: JobFacts<unknown, unknown>['standsSinceMs'];
@@ -107,8 +108,8 @@ export function gatherJob<T extends JobObject>(
   const status = (object.status ?? {}) as NonNullable<T['status']>;
   const roles = roleTableOf(options.world.roles.list(), options.world.quotas.list());
   const fault = jobFault(object, group, roles) ?? refusalBy(trial);
-  const pendingSinceMs =
-    timeOf(lastingWaitSince(status)) ?? options.pendingSinceMs ?? options.nowMs;
+  const storedSince = options.isWaitOver === true ? undefined : status.pending?.since;
+  const pendingSinceMs = timeOf(storedSince) ?? options.pendingSinceMs ?? options.nowMs;
   const room = (snapshot: AllocatorSnapshot, of = group): PendingReportInput =>
     reportInput(of, tasks, options, snapshot, keptAt(options.snapshot(), options.world));
   const late = comingOf(options.lateCreates, group.jobUid);

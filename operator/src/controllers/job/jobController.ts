@@ -199,6 +199,7 @@ async function reconcileJob<T extends JobObject>(
     nowMs: options.clock.nowMs(),
     // The status may be written seconds later.
     pendingSinceMs: options.jobs.pendingSinceMs(jobKey),
+    isWaitOver: options.pace.isWaitOver(jobKey),
     retentionMs: options.retentionMs,
     lateCreates: options.lateCreates,
     standsSinceMs: options.readiness.forJob(jobKey),

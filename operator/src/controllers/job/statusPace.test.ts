@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { isFiguresOnly, lastingWaitSince, StatusPace } from './statusPace.ts';
+import { isFiguresOnly, StatusPace } from './statusPace.ts';
 
 const UPDATE = { updatedInstances: 1, replaced: '1' };
 const WAITS = { since: '2026-01-01T00:00:00Z' };
@@ -29,10 +29,14 @@ test('that nobody waits any more is written at once: the next wait begins again'
 
 const QUEUED = { ...WAITS, summary: '3 of 3 agents have room; waiting for an offer' };
 
-test('a wait for an offer is not read back, so its end need not be written at once', () => {
-  expect(lastingWaitSince({ pending: WAITS })).toBe(WAITS.since);
-  expect(lastingWaitSince({ pending: QUEUED })).toBeUndefined();
-  expect(isFiguresOnly({ pending: QUEUED }, {})).toBe(true);
+test('the end of a wait for an offer is written later, and remembered until then', () => {
+  const pace = paceOf(1);
+  pace.waitMs('job-0', { pending: QUEUED }, { pending: QUEUED, replicas: 1 });
+  expect(pace.isWaitOver('job-0')).toBe(false);
+  expect(pace.waitMs('job-0', { pending: QUEUED }, {})).toBe(1_000);
+  expect(pace.isWaitOver('job-0')).toBe(true);
+  pace.written('job-0');
+  expect(pace.isWaitOver('job-0')).toBe(false);
 });
 
 function paceOf(jobs: number): StatusPace {

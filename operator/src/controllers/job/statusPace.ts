@@ -55,6 +55,8 @@ export class StatusPace {
   /** Jobs written in this span of time; `#changedBefore`: their number in the previous one. */
   #changing = new Set<string>();
   #changedBefore = 0;
+  /** Jobs whose status still shows a wait that has ended. */
+  readonly #waitIsOver = new Set<string>();
   #span = 0;
 
   constructor(clock: Clock) {
@@ -66,9 +68,15 @@ export class StatusPace {
     const writtenMs = this.#writtenMs.get(jobKey);
     if (writtenMs === undefined || equalJson(before, next)) return 0;
     if (!isFiguresOnly(before ?? {}, next)) return 0;
+    if (endsWait(before ?? {}, next)) this.#waitIsOver.add(jobKey);
     const { shortestMs, perJobMs, longestMs } = intervalFor(before ?? {}, next);
     const apartMs = Math.min(Math.max(this.#jobs() * perJobMs, shortestMs), longestMs);
     return Math.max(writtenMs + apartMs - this.#clock.monotonicMs(), 0);
+  }
+
+  /** True when the wait in the stored status has ended, so that the next one does not count from its beginning. */
+  isWaitOver(jobKey: string): boolean {
+    return this.#waitIsOver.has(jobKey);
   }
 
   /** How long a job waits at least until the next decision about it. */
@@ -79,6 +87,7 @@ export class StatusPace {
   written(jobKey: string): void {
     this.#beginSpan();
     this.#changing.add(jobKey);
+    this.#waitIsOver.delete(jobKey);
     this.#writtenMs.set(jobKey, this.#clock.monotonicMs());
   }
 
@@ -98,26 +107,22 @@ export class StatusPace {
 
   forget(jobKey: string): void {
     this.#writtenMs.delete(jobKey);
+    this.#waitIsOver.delete(jobKey);
   }
 }
 
 /** True when two statuses differ only in fields that no decision reads. */
 export function isFiguresOnly(before: JobStatus, next: JobStatus): boolean {
-  const since = lastingWaitSince(before);
-  const isWaitOver = since !== undefined && since !== next.pending?.since;
+  // `pending.since` is read back. The end of a wait for an offer is remembered instead (`isWaitOver`).
   return (
-    !isWaitOver &&
+    (!endsWait(before, next) || isQueued(before)) &&
     isNobodyNew(before.update, next.update) &&
     equalJson(withoutFigures(before), withoutFigures(next))
   );
 }
 
-/**
- * Since when instances wait for more than their turn, which a new leader has to know. The end of a wait for an offer is
- * written late, so its beginning is not read back.
- */
-export const lastingWaitSince = (status: JobStatus): string | undefined =>
-  isQueued(status) ? undefined : status.pending?.since;
+const endsWait = (before: JobStatus, next: JobStatus): boolean =>
+  before.pending !== undefined && before.pending.since !== next.pending?.since;
 
 function intervalFor(before: JobStatus, next: JobStatus): Interval {
   const both = [before, next];
