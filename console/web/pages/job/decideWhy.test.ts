@@ -19,6 +19,13 @@ test('a full role is the cause, in the words of the operator', () => {
   expect(why.rows.at(-1)).toEqual({ text: 'Has room', agents: 898, fits: true });
 });
 
+test('digits in a time, a name or a fraction are not grouped', () => {
+  const summary = 'tasks on node-1042 need 0.0625 cpus; next try at 2026-12-26T06:39:35Z';
+  const why = decideWhy({ instances: 1, summary }, 2);
+  expect(why.title).toBe('1 instance waits: tasks on node-1042 need 0.0625 cpus');
+  expect(why.text).toBe('Next try at 2026-12-26T06:39:35Z');
+});
+
 test('what the table of agents says is not said twice', () => {
   const why = decideWhy(
     {

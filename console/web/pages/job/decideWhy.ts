@@ -69,8 +69,9 @@ const LIMIT = /^role (\S+) is at its limit: (\S+) /;
 /** Sentences about agents, which the table shows too. */
 const OF_AGENTS = /^\d+ agents? /;
 
+/** Whole numbers that stand alone: not those in a time, a name or a fraction. */
 const grouped = (text: string): string =>
-  text.replace(/\b\d{4,}\b/g, (digits) => numberText(Number(digits)));
+  text.replace(/(?<!\S)\d{4,}(?=[,;.]?(?:\s|$))/g, (digits) => numberText(Number(digits)));
 
 /** Why instances of a job are pending, for its page. `agents`: their number; `needs`: requests of one instance. */
 export function decideWhy(pending: Pending, agents: number, needs: Needs = {}): Why {
