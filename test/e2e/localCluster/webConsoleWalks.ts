@@ -31,18 +31,28 @@ const PLACES = [
   },
 ];
 
-const job = (place: string, command: string, spec: object = {}, cpus = '100m'): object => {
+const job = (place: string, command: string, spec: object = {}, more: object = {}): object => {
   const [namespace, name] = place.split('/');
-  const resources = { cpus, mem: '16Mi' };
+  const resources = { cpus: '100m', mem: '16Mi' };
   const run = { image: BUSYBOX_IMAGE, command: ['sh', '-c', command], resources };
   return {
     apiVersion: MEZZO,
     kind: 'ServiceJob',
     metadata: { name, namespace },
-    spec: { role: '*', template: { ...run, killGraceSeconds: 1 }, ...spec },
+    spec: { role: '*', template: { ...run, killGraceSeconds: 1, ...more }, ...spec },
   };
 };
 const STAYS = 'exec sleep 3600';
+/** Without a check, a version that exits at once is ready until a busy kubelet reports its end, and its update may end well. */
+const WHILE_IT_STAYS = {
+  health: {
+    command: ['pidof', 'sleep'],
+    initialDelaySeconds: 0,
+    intervalSeconds: 2,
+    timeoutSeconds: 10,
+    maxConsecutiveFailures: 100,
+  },
+};
 /** Markup, a colour, and the sign that turns around what comes after it. */
 const SAYS =
   'printf "<b>order</b> accepted\\n\\033[31mrefused\\033[0m invoice \\342\\200\\256fdp.exe\\n"';
@@ -53,9 +63,14 @@ const JOBS = [
   job('shop/cart', STAYS, { role: 'small', ...IMMOVABLE }),
   job('shop/search', STAYS),
   job('lab/flaky', 'echo cannot reach payments; exit 3'),
-  job('lab/huge', STAYS, {}, '999'),
+  job('lab/huge', STAYS, {}, { resources: { cpus: '999', mem: '16Mi' } }),
   job('lab/front', STAYS, { sla: { minAvailable: 1 }, update: { watchSeconds: 1 } }),
-  job('lab/api', STAYS, { update: { watchSeconds: 1, maxPerInstanceFailures: 100 } }),
+  job(
+    'lab/api',
+    STAYS,
+    { update: { watchSeconds: 1, maxPerInstanceFailures: 100 } },
+    WHILE_IT_STAYS,
+  ),
   job('lab/broken', 'echo no space left; exit 3'),
 ];
 
