@@ -40,7 +40,7 @@ export default {
       comment: 'and not each other, so that each can be read alone',
       severity: 'error',
       from: { path: '^operator/src/(allocator|state)/', pathNot: '\\.test\\.ts$' },
-      to: { pathNot: '^operator/src/(model|$1)/' },
+      to: { pathNot: '^operator/src/(model|$1)/|node_modules/cron-parser/' },
     },
     {
       name: 'allocator-has-one-door',
@@ -92,7 +92,7 @@ export default {
       severity: 'error',
       from: { path: pure, pathNot: '\\.test\\.ts$' },
       to: {
-        path: '^node:|^operator/src/(manager|runtime|store|telemetry|api)/|node_modules/(?!zod)',
+        path: '^node:|^operator/src/(manager|runtime|store|telemetry|api)/|node_modules/(?!zod|cron-parser)',
         dependencyTypesNot: ['type-only'],
       },
     },
@@ -175,6 +175,16 @@ export default {
         pathNot: '\\.test\\.ts$|\\.test/|testdata',
       },
       to: { path: '^(test|local-cluster)/' },
+    },
+    {
+      name: 'programs-declare-their-dependencies',
+      comment: "Add the package to `dependencies` in the package.json of the program's folder.",
+      severity: 'error',
+      from: {
+        path: '^(operator|agent-daemonset|console|local-cluster|images/fetcher|cli|client)/',
+        pathNot: '\\.test\\.ts$|^console/web/(dev/|build\\.mjs$)',
+      },
+      to: { path: 'node_modules/', dependencyTypesNot: ['npm', 'type-only'] },
     },
     {
       name: 'no-cycles',

@@ -11,6 +11,10 @@ FROM ${BUILD_BASE} AS build
 WORKDIR /src
 # Dependencies first: they change less often than the sources.
 COPY package.json package-lock.json ./
+COPY operator/package.json operator/
+COPY agent-daemonset/package.json agent-daemonset/
+COPY console/package.json console/
+COPY images/fetcher/package.json images/fetcher/
 # `npm ci` refuses a lock that lacks optional packages of other platforms; `npm install --no-save` obeys the same lock.
 RUN npm ci --ignore-scripts --no-audit --no-fund \
     || npm install --no-save --ignore-scripts --no-audit --no-fund

@@ -13,9 +13,6 @@ export const CLUSTER_FILES = [
   'local-cluster/nodes/kwokStages.yaml',
 ];
 
-/** Packages of the checkout that the command needs; all others are the operator's, or in the programs. */
-const NEEDED = ['commander', 'js-yaml'];
-
 /**
  * The package.json that people install, from that of the checkout: the same names lead to compiled files instead of
  * sources, since Node runs no TypeScript below node_modules.
@@ -38,6 +35,7 @@ export function publishedManifest(checkout) {
     bin,
     files: [...new Set(Object.values(bin)), COMPILED, PROGRAMS, ...CLUSTER_FILES],
     engines: { node: '>=20.3' },
-    dependencies: Object.fromEntries(NEEDED.map((needed) => [needed, dependencies[needed]])),
+    // Only the command's. The programs have workspaces, and their dependencies are bundled.
+    dependencies,
   };
 }

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { type CheckoutManifest, CLUSTER_FILES, publishedManifest } from './manifest.mjs';
+import { CLUSTER_FILES, publishedManifest } from './manifest.mjs';
 
 const checkout = {
   name: 'mezzo',
@@ -10,7 +10,8 @@ const checkout = {
   exports: { './client': './client/index.ts' },
   bin: { mezzo: './cli/mezzo.mjs' },
   scripts: { up: 'node local-cluster/up.ts' },
-  dependencies: { commander: '14.0.3', 'js-yaml': '5.5.0', express: '5.3.0' },
+  dependencies: { commander: '14.0.3', 'js-yaml': '5.5.0' },
+  workspaces: ['operator'],
   devDependencies: { jest: '30.5.2' },
 };
 
@@ -24,7 +25,7 @@ describe('the package.json that people install', () => {
 
   test('brings nothing that only a checkout needs', () => {
     expect(published.dependencies).toEqual({ commander: '14.0.3', 'js-yaml': '5.5.0' });
-    for (const field of ['devDependencies', 'private', 'scripts'])
+    for (const field of ['devDependencies', 'private', 'scripts', 'workspaces'])
       expect(published).not.toHaveProperty(field);
   });
 });
@@ -35,14 +36,26 @@ test('what a local cluster reads is there, and packed', () => {
   expect(files).toEqual(expect.arrayContaining([...CLUSTER_FILES, 'local-cluster/programs']));
 });
 
-test('each package it needs has the version of the checkout', () => {
-  const read = JSON.parse(readFileSync('package.json', 'utf8')) as CheckoutManifest;
-  const { dependencies } = publishedManifest(read);
-  expect(dependencies).toEqual({ commander: expect.any(String), 'js-yaml': expect.any(String) });
+interface Manifest {
+  readonly workspaces?: readonly string[];
+  readonly dependencies?: Readonly<Record<string, string>>;
+  readonly devDependencies?: Readonly<Record<string, string>>;
+}
+
+const manifestIn = (folder: string): Manifest =>
+  JSON.parse(readFileSync(`${folder}/package.json`, 'utf8')) as Manifest;
+
+test('the root depends only on what the command needs: npm installs that for a git URL', () => {
+  const root = manifestIn('.');
+  expect(Object.keys(root.dependencies ?? {})).toEqual(['commander', 'js-yaml']);
+  expect(root).not.toHaveProperty('optionalDependencies');
 });
 
-test('the checkout asks for no more: npm reads its dependencies for a git URL', () => {
-  const read = JSON.parse(readFileSync('package.json', 'utf8')) as CheckoutManifest;
-  expect(read.dependencies).toEqual(publishedManifest(read).dependencies);
-  expect(read).not.toHaveProperty('optionalDependencies');
+test('all workspaces name the same version of a package', () => {
+  const manifests = ['.', ...(manifestIn('.').workspaces ?? [])].map(manifestIn);
+  const named = manifests.flatMap(({ dependencies, devDependencies }) =>
+    Object.entries({ ...dependencies, ...devDependencies }),
+  );
+  const last = new Map(named);
+  expect(named.filter(([name, version]) => last.get(name) !== version)).toEqual([]);
 });

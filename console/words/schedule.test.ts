@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { inZone, nextStarts } from './schedule.ts';
+import { nextStarts } from './nextStarts.ts';
+import { inZone } from './schedule.ts';
 
 test('starts follow the clocks of their time zone', () => {
   const starts = nextStarts('30 2 * * *', 'Europe/Rome', Date.parse('2026-12-24T03:00:00Z'), 2);

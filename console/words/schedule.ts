@@ -1,28 +1,3 @@
-import { nextFire, readCronFields } from '../../operator/src/state/cronSchedule.ts';
-import { zoneClockOf } from '../../operator/src/state/zoneClock.ts';
-
-const MINUTE = 60_000;
-
-/** The next starts of a schedule, in milliseconds; none if it is invalid. Uses the same code as the operator. */
-export function nextStarts(
-  schedule: string,
-  timeZone: string,
-  afterMs: number,
-  count: number,
-): readonly number[] {
-  const fields = readCronFields(schedule);
-  const clock = zoneClockOf(timeZone);
-  if (!fields.ok || clock === undefined) return [];
-  const starts: number[] = [];
-  for (let at = Math.floor(afterMs / MINUTE); starts.length < count; ) {
-    const next = nextFire(fields.value, clock, at);
-    if (next === undefined) break;
-    starts.push(next * MINUTE);
-    at = next;
-  }
-  return starts;
-}
-
 /** Local time in a time zone: `Thu 24 Dec 02:30`. */
 export const inZone = (ms: number, timeZone: string): string =>
   new Intl.DateTimeFormat('en-GB', {

@@ -180,7 +180,9 @@ async function addBuildTools(rootfs: string): Promise<void> {
 async function fillNpmCache(cache: string): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'mezzo-npm-'));
   try {
-    for (const file of ['package.json', 'package-lock.json'])
+    const dockerfile = await readFile(join(REPOSITORY, 'Dockerfile'), 'utf8');
+    const workspaces = dockerfile.match(/(?<=^COPY )\S+\/package\.json/gm) ?? [];
+    for (const file of ['package.json', 'package-lock.json', ...workspaces])
       await cp(join(REPOSITORY, file), join(folder, file));
     const flags = ['--no-save', '--ignore-scripts', '--no-audit', '--no-fund'];
     const args = ['install', ...flags, `--cache=${cache}`];

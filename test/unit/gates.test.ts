@@ -163,6 +163,11 @@ describe('the layer rule', () => {
     },
     { rule: 'product-knows-no-tests', from: 'operator/src/api/a.ts', to: 'test/support/x.ts' },
     {
+      rule: 'programs-declare-their-dependencies',
+      from: 'local-cluster/b.ts',
+      to: 'node_modules/undeclared/x.ts',
+    },
+    {
       rule: 'no-cycles',
       from: 'operator/src/runtime/ring1.ts',
       to: 'operator/src/runtime/ring2.ts',

@@ -1,6 +1,7 @@
+import { useEffect, useState } from 'preact/hooks';
 import type { CronJobObject } from '../../../../operator/src/schema/mezzoKinds.ts';
 import { numberText } from '../../../words/numbers.ts';
-import { inZone, nextStarts } from '../../../words/schedule.ts';
+import { inZone } from '../../../words/schedule.ts';
 import { jobShown } from '../../../words/states.ts';
 import { durationText } from '../../../words/times.ts';
 import { cronJobActions } from '../../actions/cronJobActions.ts';
@@ -10,6 +11,7 @@ import { Block, Fact } from '../../parts/layout.tsx';
 import { State } from '../../parts/mark.tsx';
 import { RowLink } from '../../parts/rowLink.tsx';
 import { Empty } from '../../parts/states.tsx';
+import { suggestReload } from '../../parts/suggestReload.ts';
 import { EditButton } from '../../parts/yaml/editButton.tsx';
 import { hrefOf } from '../../route/route.ts';
 import { JobFacts, JobHead, type JobViewProps } from './jobHead.tsx';
@@ -22,7 +24,12 @@ const STARTS = 5;
 function NextStarts({ spec }: Pick<CronJobObject, 'spec'>) {
   const { schedule, timeZone = 'Etc/UTC', suspend } = spec;
   const nowMs = now.value;
-  const starts = nextStarts(schedule, timeZone, nowMs, STARTS);
+  const [loaded, setLoaded] = useState<typeof import('../../../words/nextStarts.ts')>();
+  // Loaded on demand: cron-parser would add a third to the first load of every page.
+  useEffect(() => {
+    import('../../../words/nextStarts.ts').then(setLoaded).catch(suggestReload);
+  }, []);
+  const starts = loaded?.nextStarts(schedule, timeZone, nowMs, STARTS) ?? [];
   if (suspend === true)
     return (
       <Empty title="Suspended">Nothing starts until it is resumed; running runs continue.</Empty>

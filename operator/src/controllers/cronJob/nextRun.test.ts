@@ -128,6 +128,18 @@ const ROWS: readonly Row[] = [
     expected: ['2026-03-29T01:00', '2026-03-29T01:30', '2026-03-30T00:00'],
   },
   {
+    sentence: 'the items of a list may overlap',
+    schedule: '*/3,*/4 * * * *',
+    from: '2026-01-01T00:08:00Z',
+    expected: ['2026-01-01T00:09', '2026-01-01T00:12', '2026-01-01T00:15', '2026-01-01T00:16'],
+  },
+  {
+    sentence: 'a list may name Sunday twice',
+    schedule: '0 0 * * 0,7,SUN',
+    from: '2026-01-01T00:00:00Z',
+    expected: ['2026-01-04T00:00', '2026-01-11T00:00'],
+  },
+  {
     sentence: '@hourly',
     schedule: '@hourly',
     from: '2026-01-01T00:10:00Z',
@@ -209,3 +221,13 @@ describe('a schedule that cannot be is refused with the field at fault', () => {
     expect(parseSchedule(schedule, timeZone)).toEqual({ ok: false, refusal });
   });
 });
+
+test.each(['HHH 0 * * *', '0 0 ? * *', '0 0 1,L * *', '0 0 * * 5L', '0 0 * * 1#2'])(
+  'refuses `%s`, which only cron-parser can run',
+  (schedule) => {
+    expect(parseSchedule(schedule, 'Etc/UTC')).toEqual({
+      ok: false,
+      refusal: expect.stringContaining('cannot be read'),
+    });
+  },
+);

@@ -1,5 +1,6 @@
 import { ok, type Result, refuse } from '../../model/result.ts';
-import { nextFire, readCronFields } from '../../state/cronSchedule.ts';
+import { readCronFields } from '../../state/cronFields.ts';
+import { nextFire } from '../../state/cronSchedule.ts';
 import { zoneClockOf } from '../../state/zoneClock.ts';
 
 /** The first time after `afterMs` (exclusive) at which a schedule fires; undefined if there is none. */
@@ -8,9 +9,6 @@ export type NextRun = (afterMs: number) => number | undefined;
 /**
  * Parses a five-field cron expression in a time zone.
  * Errors: a sentence that names the invalid field, for the job's condition.
- *
- * No library is used: cron-parser, used before, fails where clocks change by half an hour (Australia/Lord_Howe). It blocked
- * the process for seconds and then found no time. It also missed runs when it started within a skipped hour.
  */
 export function parseSchedule(schedule: string, timeZone: string): Result<NextRun, string> {
   const key = `${timeZone} ${schedule}`;

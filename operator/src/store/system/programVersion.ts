@@ -1,11 +1,18 @@
-import { readFileSync } from 'node:fs';
-import { findPackageJSON } from 'node:module';
+import { existsSync, readFileSync } from 'node:fs';
 
-/** The version of this release: that of the nearest package.json, which the image and the npm package have too. */
+/**
+ * The version of this release: that of the nearest package.json with a version. The image and the
+ * npm package have one too; the workspaces of a checkout have no version.
+ */
 export function programVersion(): string {
-  const manifest = findPackageJSON(import.meta.url);
-  // Without one, Node returns the path of the program itself.
-  if (manifest?.endsWith('package.json') !== true)
-    return 'unknown: this program lacks its package.json';
-  return (JSON.parse(readFileSync(manifest, 'utf8')) as { readonly version: string }).version;
+  for (let manifest = new URL('package.json', import.meta.url); ; ) {
+    const version = existsSync(manifest) ? versionIn(manifest) : undefined;
+    if (version !== undefined) return version;
+    const above = new URL('../package.json', manifest);
+    if (above.href === manifest.href) return 'unknown: this program lacks its package.json';
+    manifest = above;
+  }
 }
+
+const versionIn = (manifest: URL): string | undefined =>
+  (JSON.parse(readFileSync(manifest, 'utf8')) as { readonly version?: string }).version;

@@ -1,0 +1,25 @@
+import { readCronFields } from '../../operator/src/state/cronFields.ts';
+import { nextFire } from '../../operator/src/state/cronSchedule.ts';
+import { zoneClockOf } from '../../operator/src/state/zoneClock.ts';
+
+const MINUTE = 60_000;
+
+/** The next starts of a schedule, in milliseconds; none if it is invalid. Uses the same code as the operator. */
+export function nextStarts(
+  schedule: string,
+  timeZone: string,
+  afterMs: number,
+  count: number,
+): readonly number[] {
+  const fields = readCronFields(schedule);
+  const clock = zoneClockOf(timeZone);
+  if (!fields.ok || clock === undefined) return [];
+  const starts: number[] = [];
+  for (let at = Math.floor(afterMs / MINUTE); starts.length < count; ) {
+    const next = nextFire(fields.value, clock, at);
+    if (next === undefined) break;
+    starts.push(next * MINUTE);
+    at = next;
+  }
+  return starts;
+}
