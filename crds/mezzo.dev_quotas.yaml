@@ -133,12 +133,15 @@ spec:
                     maxLength: 32
                     description: 'Quantity, written as a whole number or as text: 500m, 2, "1.5", 512Mi.'
                     x-kubernetes-int-or-string: true
-                    x-kubernetes-validations:
-                      - rule: >-
-                          type(self) == int ? true :
-                          self.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')
-                        message: must be a quantity that is not negative, such as 500m, 2, "1.5" or 512Mi
                   x-kubernetes-validations:
+                    - rule: >-
+                        self.all(k, [self[k]].all(v, type(v) == int ||
+                        v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')))
+                      message: each amount must be a quantity that is not negative, such as 500m, 2, "1.5" or 512Mi
+                      messageExpression: >-
+                        '%s must be a quantity that is not negative, such as 500m, 2, "1.5" or
+                        512Mi'.format([self.filter(k, ![self[k]].all(v, type(v) == int ||
+                        v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')))[0]])
                     - rule: >-
                         self.all(k, k in ['cpus', 'mem', 'disk', 'gpus'] || (k.size() <= 317 &&
                         k.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?/[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$')))
@@ -146,8 +149,8 @@ spec:
                         resource names must be cpus, mem, disk, gpus or an extended resource such as
                         example.com/fpga; write cpus for cpu, mem for memory
                     - rule: >-
-                        self.all(k, !k.contains('/') || !isQuantity(string(self[k])) ||
-                        !quantity(string(self[k])).isGreaterThan(quantity('1G')))
+                        self.all(k, !k.contains('/') || [self[k]].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('1G')) <= 0))
                       message: an extended resource must be at most 1G (one billion); check the unit
                     - rule: '!self.exists(k, k.startsWith(''mezzo.dev/''))'
                       message: >-
@@ -193,12 +196,15 @@ spec:
                     maxLength: 32
                     description: 'Quantity, written as a whole number or as text: 500m, 2, "1.5", 512Mi.'
                     x-kubernetes-int-or-string: true
-                    x-kubernetes-validations:
-                      - rule: >-
-                          type(self) == int ? true :
-                          self.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')
-                        message: must be a quantity that is not negative, such as 500m, 2, "1.5" or 512Mi
                   x-kubernetes-validations:
+                    - rule: >-
+                        self.all(k, [self[k]].all(v, type(v) == int ||
+                        v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')))
+                      message: each amount must be a quantity that is not negative, such as 500m, 2, "1.5" or 512Mi
+                      messageExpression: >-
+                        '%s must be a quantity that is not negative, such as 500m, 2, "1.5" or
+                        512Mi'.format([self.filter(k, ![self[k]].all(v, type(v) == int ||
+                        v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')))[0]])
                     - rule: >-
                         self.all(k, k in ['cpus', 'mem', 'disk', 'gpus'] || (k.size() <= 317 &&
                         k.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?/[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$')))
@@ -206,8 +212,8 @@ spec:
                         resource names must be cpus, mem, disk, gpus or an extended resource such as
                         example.com/fpga; write cpus for cpu, mem for memory
                     - rule: >-
-                        self.all(k, !k.contains('/') || !isQuantity(string(self[k])) ||
-                        !quantity(string(self[k])).isGreaterThan(quantity('1G')))
+                        self.all(k, !k.contains('/') || [self[k]].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('1G')) <= 0))
                       message: an extended resource must be at most 1G (one billion); check the unit
                     - rule: '!self.exists(k, k.startsWith(''mezzo.dev/''))'
                       message: >-
@@ -274,12 +280,17 @@ spec:
                           maxLength: 32
                           description: 'Quantity, written as a whole number or as text: 500m, 2, "1.5", 512Mi.'
                           x-kubernetes-int-or-string: true
-                          x-kubernetes-validations:
-                            - rule: >-
-                                type(self) == int ? true :
-                                self.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')
-                              message: must be a quantity that is not negative, such as 500m, 2, "1.5" or 512Mi
                         x-kubernetes-validations:
+                          - rule: >-
+                              self.all(k, [self[k]].all(v, type(v) == int ||
+                              v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')))
+                            message: >-
+                              each amount must be a quantity that is not negative, such as 500m, 2, "1.5" or
+                              512Mi
+                            messageExpression: >-
+                              '%s must be a quantity that is not negative, such as 500m, 2, "1.5" or
+                              512Mi'.format([self.filter(k, ![self[k]].all(v, type(v) == int ||
+                              v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')))[0]])
                           - rule: >-
                               self.all(k, k in ['cpus', 'mem', 'disk', 'gpus'] || (k.size() <= 317 &&
                               k.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?/[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$')))
@@ -287,8 +298,8 @@ spec:
                               resource names must be cpus, mem, disk, gpus or an extended resource such as
                               example.com/fpga; write cpus for cpu, mem for memory
                           - rule: >-
-                              self.all(k, !k.contains('/') || !isQuantity(string(self[k])) ||
-                              !quantity(string(self[k])).isGreaterThan(quantity('1G')))
+                              self.all(k, !k.contains('/') || [self[k]].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('1G')) <= 0))
                             message: an extended resource must be at most 1G (one billion); check the unit
                           - rule: '!self.exists(k, k.startsWith(''mezzo.dev/''))'
                             message: >-
@@ -362,10 +373,10 @@ spec:
                   message: guarantees.gpus may not exceed limits.gpus; raise the limit or lower the guarantee
                   fieldPath: .guarantees.gpus
                 - rule: >-
-                    !has(self.guarantees) || !has(self.limits) || !self.guarantees.exists(k, k.contains('/')
-                    && k in self.guarantees && k in self.limits && isQuantity(string(self.guarantees[k])) &&
-                    isQuantity(string(self.limits[k])) &&
-                    quantity(string(self.guarantees[k])).isGreaterThan(quantity(string(self.limits[k]))))
+                    !has(self.guarantees) || !has(self.limits) || self.guarantees.all(k, !k.contains('/') ||
+                    !(k in self.limits) || [self.limits[k]].all(limit, !isQuantity(string(limit)) ||
+                    [self.guarantees[k]].all(v, !isQuantity(string(v)) ||
+                    quantity(string(v)).compareTo(quantity(string(limit))) <= 0)))
                   message: >-
                     no guarantee may exceed the limit of the same resource; raise the limit or lower the
                     guarantee

@@ -44,14 +44,24 @@ spec:
           type: string
           description: Memory allocated to tasks of the role and below.
           jsonPath: .status.allocated.mem
+        - name: Used CPU
+          type: string
+          description: CPUs those tasks really use.
+          jsonPath: .status.used.cpus
+        - name: Used Mem
+          type: string
+          description: Memory those tasks really use.
+          jsonPath: .status.used.mem
         - name: Offered CPU
           type: string
           description: CPUs in offers that are not answered yet.
           jsonPath: .status.offered.cpus
+          priority: 1
         - name: Offered Mem
           type: string
           description: Memory in offers that are not answered yet.
           jsonPath: .status.offered.mem
+          priority: 1
         - name: Reserved CPU
           type: string
           description: CPUs reserved to the role and below.
@@ -61,16 +71,6 @@ spec:
           type: string
           description: Memory reserved to the role and below.
           jsonPath: .status.reserved.mem
-          priority: 1
-        - name: Used CPU
-          type: string
-          description: CPUs those tasks really use.
-          jsonPath: .status.used.cpus
-          priority: 1
-        - name: Used Mem
-          type: string
-          description: Memory those tasks really use.
-          jsonPath: .status.used.mem
           priority: 1
         - name: Guaranteed CPU
           type: string

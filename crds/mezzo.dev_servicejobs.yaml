@@ -386,21 +386,26 @@ spec:
                         maxLength: 32
                         description: 'Quantity, written as a whole number or as text: 500m, 2, "1.5", 512Mi.'
                         x-kubernetes-int-or-string: true
-                        x-kubernetes-validations:
-                          - rule: >-
-                              type(self) == int ? true :
-                              self.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')
-                            message: must be a quantity that is not negative, such as 500m, 2, "1.5" or 512Mi
                       x-kubernetes-validations:
+                        - rule: >-
+                            self.all(k, [self[k]].all(v, type(v) == int ||
+                            v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')))
+                          message: >-
+                            each amount must be a quantity that is not negative, such as 500m, 2, "1.5" or
+                            512Mi
+                          messageExpression: >-
+                            '%s must be a quantity that is not negative, such as 500m, 2, "1.5" or
+                            512Mi'.format([self.filter(k, ![self[k]].all(v, type(v) == int ||
+                            v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')))[0]])
                         - rule: '''cpus'' in self || ''mem'' in self'
                           message: 'must name cpus or mem, as in {cpus: 500m, mem: 256Mi}'
                         - rule: >-
-                            self.all(k, !isQuantity(string(self[k])) ||
-                            quantity(string(self[k])).isGreaterThan(quantity('0')))
+                            self.all(k, [self[k]].all(v, !isQuantity(string(v)) ||
+                            quantity(string(v)).isGreaterThan(quantity('0'))))
                           message: amounts must be greater than zero; omit a resource that is not needed
                         - rule: >-
-                            self.all(k, k in ['cpus', 'mem', 'disk'] || !isQuantity(string(self[k])) ||
-                            quantity(string(self[k])).isInteger())
+                            self.all(k, k in ['cpus', 'mem', 'disk'] || [self[k]].all(v,
+                            !isQuantity(string(v)) || quantity(string(v)).isInteger()))
                           message: gpus and extended resources must be whole numbers
                         - rule: >-
                             self.all(k, k in ['cpus', 'mem', 'disk', 'gpus'] || (k.size() <= 317 &&
@@ -409,8 +414,8 @@ spec:
                             resource names must be cpus, mem, disk, gpus or an extended resource such as
                             example.com/fpga; write cpus for cpu, mem for memory
                         - rule: >-
-                            self.all(k, !k.contains('/') || !isQuantity(string(self[k])) ||
-                            !quantity(string(self[k])).isGreaterThan(quantity('1G')))
+                            self.all(k, !k.contains('/') || [self[k]].all(v, !isQuantity(string(v)) ||
+                            quantity(string(v)).compareTo(quantity('1G')) <= 0))
                           message: an extended resource must be at most 1G (one billion); check the unit
                         - rule: '!self.exists(k, k.startsWith(''mezzo.dev/''))'
                           message: >-
@@ -692,11 +697,6 @@ spec:
                                 maxLength: 32
                                 description: Size at which the task is evicted.
                                 x-kubernetes-int-or-string: true
-                                x-kubernetes-validations:
-                                  - rule: >-
-                                      type(self) == int ? true :
-                                      self.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')
-                                    message: must be a quantity that is not negative, such as 500m, 2, "1.5" or 512Mi
                               medium:
                                 description: Memory keeps the files in memory, which counts as memory of the task.
                                 type: string
@@ -704,8 +704,13 @@ spec:
                                   - Memory
                             x-kubernetes-validations:
                               - rule: >-
-                                  !has(self.sizeLimit) || !isQuantity(string(self.sizeLimit)) ||
-                                  !quantity(string(self.sizeLimit)).isLessThan(quantity('1Mi'))
+                                  !has(self.sizeLimit) || [self.sizeLimit].all(v, type(v) == int ||
+                                  v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$'))
+                                message: must be a quantity that is not negative, such as 500m, 2, "1.5" or 512Mi
+                                fieldPath: .sizeLimit
+                              - rule: >-
+                                  !has(self.sizeLimit) || [self.sizeLimit].all(v, !isQuantity(string(v)) ||
+                                  quantity(string(v)).compareTo(quantity('1Mi')) >= 0)
                                 message: sizeLimit must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                                 fieldPath: .sizeLimit
                           persistentVolumeClaim:
@@ -1318,9 +1323,6 @@ spec:
                               Instances that have the new template at the end of the step: a number, or a
                               percentage such as 25%, rounded up.
                             x-kubernetes-int-or-string: true
-                            x-kubernetes-validations:
-                              - rule: 'type(self) == int ? true : self.matches(''^([1-9][0-9]?|100)%$'')'
-                                message: must be a number of instances or a percentage from 1% to 100%
                           approval:
                             description: True waits after the step until update.approved names it.
                             type: boolean
@@ -1343,6 +1345,12 @@ spec:
                             type: integer
                             minimum: 1
                             maximum: 604800
+                        x-kubernetes-validations:
+                          - rule: >-
+                              !has(self.instances) || [self.instances].all(v, type(v) == int ||
+                              v.matches('^([1-9][0-9]?|100)%$'))
+                            message: must be a number of instances or a percentage from 1% to 100%
+                            fieldPath: .instances
                       x-kubernetes-list-type: atomic
                     approved:
                       description: >-

@@ -33,6 +33,25 @@ const HAS_PORT =
   '(has(self.podTemplate) && self.podTemplate.spec.containers.exists(c, has(c.ports) && ' +
   'c.ports.exists(p, has(p.name) && p.name == self.discovery.port)))';
 const HAD_A_VALUE = 'every variable had to have a value before';
+const HAS_FORM = String.raw`all(v, type(v) == int || v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$'))`;
+const PASSES = 'all(v, !isQuantity(string(v)) || quantity(string(v))';
+const ROLE_AMOUNTS = [
+  `self.all(k, [self[k]].${HAS_FORM})`,
+  `self.all(k, !k.contains('/') || [self[k]].${PASSES}.compareTo(quantity('1G')) <= 0))`,
+];
+const AGENT_AMOUNTS = [
+  ...ROLE_AMOUNTS,
+  `self.all(k, [self[k]].${PASSES}.isGreaterThan(quantity('0'))))`,
+  `self.all(k, k in ['cpus', 'mem', 'disk'] || [self[k]].${PASSES}.isInteger()))`,
+];
+/** Released rules on "integer or string" fields, in the form that API servers before 1.34 accept. */
+const rewritten = (where: string, rules: readonly string[]) =>
+  Object.fromEntries(
+    rules.map((rule) => [
+      `${where}: there is a new rule, ${rule}`,
+      'it refuses the same values as the released rule that it replaces',
+    ]),
+  );
 
 /**
  * Findings that cost no user anything, each with the reason: a pattern that takes all it took before and more, a rule about
@@ -66,6 +85,21 @@ const HARMLESS: { readonly [finding: string]: string } = {
   ...ofTemplates('servicejobs.mezzo.dev: spec', HAS_PORT),
   [`servicejobs.mezzo.dev: spec.template.image: ${IMAGE_RULE}`]: NEVER_PULLED,
   [`servicejobs.mezzo.dev: spec.template.env[]: ${ENV_RULE}`]: HAD_A_VALUE,
+  ...rewritten('adhocjobs.mezzo.dev: spec.template.resources', AGENT_AMOUNTS),
+  ...rewritten('cronjobs.mezzo.dev: spec.jobTemplate.spec.template.resources', AGENT_AMOUNTS),
+  ...rewritten('servicejobs.mezzo.dev: spec.template.resources', AGENT_AMOUNTS),
+  ...rewritten('reservations.mezzo.dev: spec.resources', AGENT_AMOUNTS),
+  ...rewritten('reservations.mezzo.dev: spec.volume.from[]', [
+    `!has(self.disk) || [self.disk].${HAS_FORM}`,
+  ]),
+  ...rewritten('quotas.mezzo.dev: spec.guarantees', ROLE_AMOUNTS),
+  ...rewritten('quotas.mezzo.dev: spec.limits', ROLE_AMOUNTS),
+  ...rewritten('quotas.mezzo.dev: spec.tierLimits[].limits', ROLE_AMOUNTS),
+  ...rewritten('quotas.mezzo.dev: spec', [
+    "!has(self.guarantees) || !has(self.limits) || self.guarantees.all(k, !k.contains('/') || " +
+      '!(k in self.limits) || [self.limits[k]].all(limit, !isQuantity(string(limit)) || ' +
+      `[self.guarantees[k]].${PASSES}.compareTo(quantity(string(limit))) <= 0)))`,
+  ]),
 };
 
 test('every field of the released CRDs is there, with its type, and takes what it took', async () => {
@@ -81,7 +115,7 @@ test('every field of the released CRDs is there, with its type, and takes what i
       ...crdLosses(load(text) as Crd, today === undefined ? undefined : (load(today) as Crd)),
     );
   }
-  expect(losses).toEqual(Object.keys(HARMLESS));
+  expect(losses.toSorted()).toEqual(Object.keys(HARMLESS).toSorted());
 });
 
 /** Paths of all fields, and which of them the API server fills in. */

@@ -13,6 +13,8 @@ export interface CrdCluster {
   readonly api: RawApi;
   readonly kubeconfigPath: string;
   readonly kubectlPath: string;
+  /** True if the policy that converts `cpus: 0.5` is installed; servers before 1.36 lack its kind. */
+  readonly convertsFractions: boolean;
   /** Runs kubectl to its end, whatever its exit code; warnings are on its standard error. */
   kubectl(args: readonly string[]): Promise<ExecResult>;
   stop(): Promise<void>;
@@ -31,11 +33,14 @@ export async function startCrdCluster(): Promise<CrdCluster> {
     '--timeout=30s',
     ...KIND_TABLE.map(({ ref }) => `crd/${ref.plural}.${ref.group}`),
   ]);
-  await applyFractions(cluster.kubectl);
+  const served = await cluster.kubectl(['get', '--raw', '/apis/admissionregistration.k8s.io/v1']);
+  const convertsFractions = served.includes('"MutatingAdmissionPolicy"');
+  if (convertsFractions) await applyFractions(cluster.kubectl);
   return {
     api: new RawApi(cluster.kubeconfigPath),
     kubeconfigPath: cluster.kubeconfigPath,
     kubectlPath: kubectl,
+    convertsFractions,
     kubectl: (args) => tryExec(kubectl, [...flags, ...args]),
     stop: () => cluster.stop(),
   };

@@ -108,14 +108,19 @@ describe('rejected examples', () => {
 });
 
 describe('fractions', () => {
-  /** The policy that takes them begins to work some time after it was made. */
-  async function created(kind: string, spec: object): Promise<unknown> {
-    const object = { apiVersion: 'mezzo.dev/v1alpha1', kind, metadata: { name: 'half' }, spec };
+  /**
+   * The spec as it would be stored. The policy that converts fractions begins to work some time
+   * after it was made; a server without it refuses `spec`, and gets `quoted` next.
+   */
+  async function created(kind: string, spec: object, quoted: object): Promise<unknown> {
+    const object = { apiVersion: 'mezzo.dev/v1alpha1', kind, metadata: { name: 'half' } };
     const path = `${collectionPath(entryOf(kind).ref)}?dryRun=All`;
     for (;;) {
-      const { status, body } = await cluster.api.call('POST', path, object);
+      const { status, body } = await cluster.api.call('POST', path, { ...object, spec });
       if (status === 201) return body['spec'];
       expect(body['message']).toContain('must be of type integer,string: "number"');
+      if (!cluster.convertsFractions)
+        return (await cluster.api.call('POST', path, { ...object, spec: quoted })).body['spec'];
       await new Promise((resolve) => setTimeout(resolve, 100));
     }
   }
@@ -142,9 +147,9 @@ describe('fractions', () => {
         ],
       },
     ],
-  ])('a %s may have them without quotes', async (kind, spec) => {
-    const taken = JSON.stringify(spec).replaceAll('0.5', '"0.5"');
-    expect(await created(kind, spec)).toMatchObject(JSON.parse(taken));
+  ])('a %s may have them, without quotes where the server converts them', async (kind, spec) => {
+    const quoted = JSON.parse(JSON.stringify(spec).replaceAll('0.5', '"0.5"'));
+    expect(await created(kind, spec, quoted)).toMatchObject(quoted);
   });
 });
 
@@ -182,7 +187,10 @@ describe('an image that was stored before such names were refused', () => {
       ...job,
       status: { replicas: 1 },
     });
-    expect(stored.body['message']).toBeUndefined();
+    // Before 1.33 a status write checks the unchanged spec too. No such job is stored there: the
+    // CRDs that took these names could not be installed before 1.34.
+    const { body: version } = await cluster.api.call('GET', '/version');
+    expect(stored.status).toBe(Number.parseInt(String(version['minor']), 10) < 33 ? 422 : 200);
     await kubectl('scale', 'sj/stored', '--replicas=2');
     await kubectl('annotate', 'sj/stored', 'a=b');
     await cluster.api.call('DELETE', path);
@@ -285,6 +293,18 @@ describe('kubectl', () => {
       ['NAME', ...shown.map((column) => column.name.toUpperCase())].join('|');
     expect(await lines()).toBe(titles(columns.filter((column) => !column.wide)));
     expect(await lines('-o', 'wide')).toBe(titles(columns));
+    await cluster.api.call('DELETE', path);
+  });
+
+  test('get mrole shows used beside allocated', async () => {
+    const path = await store('Role', 'idle', {
+      observedGeneration: 1,
+      allocated: { cpus: '4', mem: '8Gi' },
+      used: { cpus: '300m', mem: '1Gi' },
+    });
+    const table = await kubectl('get', 'mrole', 'idle');
+    expect(table).toMatch(/ALLOCATED CPU +ALLOCATED MEM +USED CPU +USED MEM /);
+    expect(table).toMatch(/ 4 +8Gi +300m +1Gi /);
     await cluster.api.call('DELETE', path);
   });
 

@@ -79,9 +79,7 @@ describe('figures', () => {
     });
     const columns = await all.cluster.kubectl(['get', 'mrole,mquota,magent']);
     expect(columns).toMatch(/quota\.mezzo\.dev\/eng +eng +4 +8Gi +750m +192Mi +True +False/);
-    expect(columns).toMatch(
-      /role\.mezzo\.dev\/eng-web +eng\/web +1 +18\.8% +750m +192Mi +0 +0 +True/,
-    );
+    expect(columns).toMatch(/role\.mezzo\.dev\/eng-web +eng\/web +1 +18\.8% +750m +192Mi .* True/);
     expect(columns).toMatch(/agent\.mezzo\.dev\/mezzo-fake-1 +Shared +false +2 +6Gi .* True/);
   }, 90_000);
 

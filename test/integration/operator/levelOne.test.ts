@@ -97,8 +97,9 @@ describe('figures', () => {
       return true;
     });
     const columns = await all.cluster.kubectl(['get', 'mrole,mquota,mres']);
-    expect(columns).toMatch(/role\.mezzo\.dev\/eng +eng +1 +30\.0% +1200m +128Mi +0 +0 +True/);
-    expect(columns).toMatch(/role\.mezzo\.dev\/ops +ops +1 +\d+\.\d% +0 +0 +1800m +\S+ +True/);
+    expect(columns).toMatch(/role\.mezzo\.dev\/eng +eng +1 +30\.0% +1200m +128Mi .* True/);
+    const wide = await all.cluster.kubectl(['get', 'mrole', 'ops', '-o', 'wide']);
+    expect(wide).toMatch(/ops +ops +1 +\d+\.\d% +0 +0 .* 1800m .* True/);
     expect(columns).toMatch(/reservation\.mezzo\.dev\/kept +dev +500m +1Gi +2 +2 +0 +0 +True/);
   }, 120_000);
 });

@@ -397,21 +397,26 @@ spec:
                         maxLength: 32
                         description: 'Quantity, written as a whole number or as text: 500m, 2, "1.5", 512Mi.'
                         x-kubernetes-int-or-string: true
-                        x-kubernetes-validations:
-                          - rule: >-
-                              type(self) == int ? true :
-                              self.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')
-                            message: must be a quantity that is not negative, such as 500m, 2, "1.5" or 512Mi
                       x-kubernetes-validations:
+                        - rule: >-
+                            self.all(k, [self[k]].all(v, type(v) == int ||
+                            v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')))
+                          message: >-
+                            each amount must be a quantity that is not negative, such as 500m, 2, "1.5" or
+                            512Mi
+                          messageExpression: >-
+                            '%s must be a quantity that is not negative, such as 500m, 2, "1.5" or
+                            512Mi'.format([self.filter(k, ![self[k]].all(v, type(v) == int ||
+                            v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')))[0]])
                         - rule: '''cpus'' in self || ''mem'' in self'
                           message: 'must name cpus or mem, as in {cpus: 500m, mem: 256Mi}'
                         - rule: >-
-                            self.all(k, !isQuantity(string(self[k])) ||
-                            quantity(string(self[k])).isGreaterThan(quantity('0')))
+                            self.all(k, [self[k]].all(v, !isQuantity(string(v)) ||
+                            quantity(string(v)).isGreaterThan(quantity('0'))))
                           message: amounts must be greater than zero; omit a resource that is not needed
                         - rule: >-
-                            self.all(k, k in ['cpus', 'mem', 'disk'] || !isQuantity(string(self[k])) ||
-                            quantity(string(self[k])).isInteger())
+                            self.all(k, k in ['cpus', 'mem', 'disk'] || [self[k]].all(v,
+                            !isQuantity(string(v)) || quantity(string(v)).isInteger()))
                           message: gpus and extended resources must be whole numbers
                         - rule: >-
                             self.all(k, k in ['cpus', 'mem', 'disk', 'gpus'] || (k.size() <= 317 &&
@@ -420,8 +425,8 @@ spec:
                             resource names must be cpus, mem, disk, gpus or an extended resource such as
                             example.com/fpga; write cpus for cpu, mem for memory
                         - rule: >-
-                            self.all(k, !k.contains('/') || !isQuantity(string(self[k])) ||
-                            !quantity(string(self[k])).isGreaterThan(quantity('1G')))
+                            self.all(k, !k.contains('/') || [self[k]].all(v, !isQuantity(string(v)) ||
+                            quantity(string(v)).compareTo(quantity('1G')) <= 0))
                           message: an extended resource must be at most 1G (one billion); check the unit
                         - rule: '!self.exists(k, k.startsWith(''mezzo.dev/''))'
                           message: >-
@@ -703,11 +708,6 @@ spec:
                                 maxLength: 32
                                 description: Size at which the task is evicted.
                                 x-kubernetes-int-or-string: true
-                                x-kubernetes-validations:
-                                  - rule: >-
-                                      type(self) == int ? true :
-                                      self.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')
-                                    message: must be a quantity that is not negative, such as 500m, 2, "1.5" or 512Mi
                               medium:
                                 description: Memory keeps the files in memory, which counts as memory of the task.
                                 type: string
@@ -715,8 +715,13 @@ spec:
                                   - Memory
                             x-kubernetes-validations:
                               - rule: >-
-                                  !has(self.sizeLimit) || !isQuantity(string(self.sizeLimit)) ||
-                                  !quantity(string(self.sizeLimit)).isLessThan(quantity('1Mi'))
+                                  !has(self.sizeLimit) || [self.sizeLimit].all(v, type(v) == int ||
+                                  v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$'))
+                                message: must be a quantity that is not negative, such as 500m, 2, "1.5" or 512Mi
+                                fieldPath: .sizeLimit
+                              - rule: >-
+                                  !has(self.sizeLimit) || [self.sizeLimit].all(v, !isQuantity(string(v)) ||
+                                  quantity(string(v)).compareTo(quantity('1Mi')) >= 0)
                                 message: sizeLimit must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                                 fieldPath: .sizeLimit
                           persistentVolumeClaim:

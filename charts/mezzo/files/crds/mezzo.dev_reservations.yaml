@@ -138,19 +138,22 @@ spec:
                     maxLength: 32
                     description: 'Quantity, written as a whole number or as text: 500m, 2, "1.5", 512Mi.'
                     x-kubernetes-int-or-string: true
-                    x-kubernetes-validations:
-                      - rule: >-
-                          type(self) == int ? true :
-                          self.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')
-                        message: must be a quantity that is not negative, such as 500m, 2, "1.5" or 512Mi
                   x-kubernetes-validations:
                     - rule: >-
-                        self.all(k, !isQuantity(string(self[k])) ||
-                        quantity(string(self[k])).isGreaterThan(quantity('0')))
+                        self.all(k, [self[k]].all(v, type(v) == int ||
+                        v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')))
+                      message: each amount must be a quantity that is not negative, such as 500m, 2, "1.5" or 512Mi
+                      messageExpression: >-
+                        '%s must be a quantity that is not negative, such as 500m, 2, "1.5" or
+                        512Mi'.format([self.filter(k, ![self[k]].all(v, type(v) == int ||
+                        v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')))[0]])
+                    - rule: >-
+                        self.all(k, [self[k]].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).isGreaterThan(quantity('0'))))
                       message: amounts must be greater than zero; omit a resource that is not needed
                     - rule: >-
-                        self.all(k, k in ['cpus', 'mem', 'disk'] || !isQuantity(string(self[k])) ||
-                        quantity(string(self[k])).isInteger())
+                        self.all(k, k in ['cpus', 'mem', 'disk'] || [self[k]].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).isInteger()))
                       message: gpus and extended resources must be whole numbers
                     - rule: >-
                         self.all(k, k in ['cpus', 'mem', 'disk', 'gpus'] || (k.size() <= 317 &&
@@ -159,8 +162,8 @@ spec:
                         resource names must be cpus, mem, disk, gpus or an extended resource such as
                         example.com/fpga; write cpus for cpu, mem for memory
                     - rule: >-
-                        self.all(k, !k.contains('/') || !isQuantity(string(self[k])) ||
-                        !quantity(string(self[k])).isGreaterThan(quantity('1G')))
+                        self.all(k, !k.contains('/') || [self[k]].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('1G')) <= 0))
                       message: an extended resource must be at most 1G (one billion); check the unit
                     - rule: '!self.exists(k, k.startsWith(''mezzo.dev/''))'
                       message: >-
@@ -309,11 +312,12 @@ spec:
                             maxLength: 32
                             description: Disk taken from it.
                             x-kubernetes-int-or-string: true
-                            x-kubernetes-validations:
-                              - rule: >-
-                                  type(self) == int ? true :
-                                  self.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')
-                                message: must be a quantity that is not negative, such as 500m, 2, "1.5" or 512Mi
+                        x-kubernetes-validations:
+                          - rule: >-
+                              !has(self.disk) || [self.disk].all(v, type(v) == int ||
+                              v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$'))
+                            message: must be a quantity that is not negative, such as 500m, 2, "1.5" or 512Mi
+                            fieldPath: .disk
                       x-kubernetes-list-type: atomic
               x-kubernetes-validations:
                 - rule: has(self.agent) != has(self.selector)

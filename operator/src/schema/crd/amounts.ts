@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { celString } from './fields.ts';
+import { intOrMatchRule, isIntOrMatch, withValue } from './intOrString.ts';
 import { type CelRule, kube } from './kubeMeta.ts';
 
 /** Amounts of resources: as users write them (checked) and as the operator reports them. */
@@ -18,7 +19,10 @@ export const ResourceAmounts = z
   .record(z.string().max(317), z.string().max(32).describe('Quantity: 500m, 2, 1Gi.'))
   .meta(kube({ description: 'Amounts by resource name.', maxProperties: 32 }));
 
-/** A quantity as a user writes it: `2` and `"2"` are the same. */
+/**
+ * A quantity as a user writes it: `2` and `"2"` are the same. An object that has such a field
+ * needs `quantityRule` for it.
+ */
 export const RequestedQuantity = z
   .union([
     z.int().min(0),
@@ -29,17 +33,27 @@ export const RequestedQuantity = z
       .refine((text) => QUANTITY.test(text), QUANTITY_MUST),
   ])
   .meta({
-    ...kube({
-      description: 'Quantity, written as a whole number or as text: 500m, 2, "1.5", 512Mi.',
-      rules: [
-        {
-          rule: `type(self) == int ? true : self.matches(${celString(QUANTITY.source)})`,
-          message: QUANTITY_MUST,
-        },
-      ],
-    }),
+    description: 'Quantity, written as a whole number or as text: 500m, 2, "1.5", 512Mi.',
     'x-kubernetes-int-or-string': true,
   });
+
+/** A rule for an object: its `field` is a well-formed quantity. */
+export const quantityRule = (field: string): CelRule =>
+  intOrMatchRule(field, QUANTITY, QUANTITY_MUST);
+
+/**
+ * CEL that is true if the quantity in `value` passes `test`, such as `isInteger()`. It is also true
+ * for a malformed value, which another rule reports.
+ */
+export const quantityPasses = (value: string, test: string): string =>
+  withValue('v', value, `!isQuantity(string(v)) || quantity(string(v)).${test}`);
+
+const isWellFormed = isIntOrMatch('self[k]', QUANTITY);
+const formRule: CelRule = {
+  rule: `self.all(k, ${isWellFormed})`,
+  message: `each amount ${QUANTITY_MUST}`,
+  messageExpression: `${celString(`%s ${QUANTITY_MUST}`)}.format([self.filter(k, !${isWellFormed})[0]])`,
+};
 
 /** Largest amounts that make sense in one place; more is a slip of the unit. */
 interface AmountLimits {
@@ -69,7 +83,7 @@ const nameRules: readonly CelRule[] = [
       'write cpus for cpu, mem for memory',
   },
   {
-    rule: "self.all(k, !k.contains('/') || !isQuantity(string(self[k])) || !quantity(string(self[k])).isGreaterThan(quantity('1G')))",
+    rule: `self.all(k, !k.contains('/') || ${quantityPasses('self[k]', "compareTo(quantity('1G')) <= 0")})`,
     message: 'an extended resource must be at most 1G (one billion); check the unit',
   },
   {
@@ -105,11 +119,11 @@ const somethingToRunOn: CelRule = {
 
 const positiveRules: readonly CelRule[] = [
   {
-    rule: "self.all(k, !isQuantity(string(self[k])) || quantity(string(self[k])).isGreaterThan(quantity('0')))",
+    rule: `self.all(k, ${quantityPasses('self[k]', "isGreaterThan(quantity('0'))")})`,
     message: 'amounts must be greater than zero; omit a resource that is not needed',
   },
   {
-    rule: "self.all(k, k in ['cpus', 'mem', 'disk'] || !isQuantity(string(self[k])) || quantity(string(self[k])).isInteger())",
+    rule: `self.all(k, k in ['cpus', 'mem', 'disk'] || ${quantityPasses('self[k]', 'isInteger()')})`,
     message: 'gpus and extended resources must be whole numbers',
   },
 ];
@@ -120,7 +134,7 @@ const requested = (limits: AmountLimits, extra: readonly CelRule[], description:
       description,
       minProperties: 1,
       maxProperties: MAX_NAMES,
-      rules: [...extra, ...nameRules, ...limitRules(limits), ...byteRules],
+      rules: [formRule, ...extra, ...nameRules, ...limitRules(limits), ...byteRules],
     }),
   );
 

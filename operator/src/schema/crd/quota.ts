@@ -1,7 +1,8 @@
 import { z } from 'zod';
-import { ResourceAmounts, roleAmounts } from './amounts.ts';
+import { quantityPasses, ResourceAmounts, roleAmounts } from './amounts.ts';
 import { bornUnobserved, StatusBase, Tier } from './common.ts';
 import { count, RolePathField, roleIsImmutable } from './fields.ts';
+import { withValue } from './intOrString.ts';
 import { type CelRule, kube } from './kubeMeta.ts';
 
 /** True in CEL when both amounts of `key` are there and readable, and the guarantee is the larger. */
@@ -9,6 +10,13 @@ const exceeds = (key: string): string =>
   `${key} in self.guarantees && ${key} in self.limits && isQuantity(string(self.guarantees[${key}])) && ` +
   `isQuantity(string(self.limits[${key}])) && ` +
   `quantity(string(self.guarantees[${key}])).isGreaterThan(quantity(string(self.limits[${key}])))`;
+
+/** True in CEL unless the guarantee of `k` exceeds its limit; in the form that a loop needs. */
+const isWithinLimit = withValue(
+  'limit',
+  'self.limits[k]',
+  `!isQuantity(string(limit)) || ${quantityPasses('self.guarantees[k]', 'compareTo(quantity(string(limit))) <= 0')}`,
+);
 
 const withinLimits: readonly CelRule[] = [
   ...(['cpus', 'mem', 'disk', 'gpus'] as const).map((name) => ({
@@ -19,7 +27,7 @@ const withinLimits: readonly CelRule[] = [
   {
     rule:
       '!has(self.guarantees) || !has(self.limits) || ' +
-      `!self.guarantees.exists(k, k.contains('/') && ${exceeds('k')})`,
+      `self.guarantees.all(k, !k.contains('/') || !(k in self.limits) || ${isWithinLimit})`,
     message:
       'no guarantee may exceed the limit of the same resource; raise the limit or lower the guarantee',
     fieldPath: '.guarantees',

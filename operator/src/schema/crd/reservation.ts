@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { RequestedQuantity, ResourceAmounts, reservedAmounts } from './amounts.ts';
+import { quantityRule, RequestedQuantity, ResourceAmounts, reservedAmounts } from './amounts.ts';
 import { bornUnobserved, StatusBase } from './common.ts';
 import {
   count,
@@ -30,10 +30,12 @@ const VolumeSpec = z
     shared: z.boolean().optional().describe('True lets several tasks use it at once.'),
     from: z
       .array(
-        z.object({
-          reservation: objectName('Reservation that part of the disk comes from.'),
-          disk: RequestedQuantity.describe('Disk taken from it.'),
-        }),
+        z
+          .object({
+            reservation: objectName('Reservation that part of the disk comes from.'),
+            disk: RequestedQuantity.describe('Disk taken from it.'),
+          })
+          .meta(kube({ rules: [quantityRule('disk')] })),
       )
       .min(1)
       .max(64)

@@ -1,9 +1,12 @@
 import { z } from 'zod';
-import { celString, patterned, seconds, text } from './fields.ts';
+import { patterned, seconds, text } from './fields.ts';
+import { intOrMatchRule } from './intOrString.ts';
 import { kube } from './kubeMeta.ts';
 
 const PART_OF_INSTANCES = /^([1-9][0-9]?|100)%$/;
 const PART_OF_INSTANCES_MUST = 'must be a number of instances or a percentage from 1% to 100%';
+
+const instancesRule = intOrMatchRule('instances', PART_OF_INSTANCES, PART_OF_INSTANCES_MUST);
 
 const WEEK_SECONDS = 7 * 86400;
 
@@ -18,16 +21,8 @@ const UpdateStep = z.object({
         .refine((value) => PART_OF_INSTANCES.test(value), PART_OF_INSTANCES_MUST),
     ])
     .meta({
-      ...kube({
-        description:
-          'Instances that have the new template at the end of the step: a number, or a percentage such as 25%, rounded up.',
-        rules: [
-          {
-            rule: `type(self) == int ? true : self.matches(${celString(PART_OF_INSTANCES.source)})`,
-            message: PART_OF_INSTANCES_MUST,
-          },
-        ],
-      }),
+      description:
+        'Instances that have the new template at the end of the step: a number, or a percentage such as 25%, rounded up.',
       'x-kubernetes-int-or-string': true,
     }),
   approval: z
@@ -125,7 +120,7 @@ export const Update = z.object({
       }),
     ),
   steps: z
-    .array(UpdateStep)
+    .array(UpdateStep.meta(kube({ rules: [instancesRule] })))
     .max(20)
     .optional()
     .meta(

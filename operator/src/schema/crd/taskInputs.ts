@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { RequestedQuantity } from './amounts.ts';
+import { quantityPasses, quantityRule, RequestedQuantity } from './amounts.ts';
 import { celString, objectName, patterned, text } from './fields.ts';
 import { type CelRule, kube } from './kubeMeta.ts';
 
@@ -192,10 +192,9 @@ const TaskVolume = z
         kube({
           description: 'A folder that is empty at the start and deleted with the task.',
           rules: [
+            quantityRule('sizeLimit'),
             {
-              rule:
-                '!has(self.sizeLimit) || !isQuantity(string(self.sizeLimit)) || ' +
-                "!quantity(string(self.sizeLimit)).isLessThan(quantity('1Mi'))",
+              rule: `!has(self.sizeLimit) || ${quantityPasses('self.sizeLimit', "compareTo(quantity('1Mi')) >= 0")}`,
               message: 'sizeLimit must be at least 1Mi; it counts bytes, so write 512Mi, not 512m',
               fieldPath: '.sizeLimit',
             },

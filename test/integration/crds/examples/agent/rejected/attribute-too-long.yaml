@@ -1,4 +1,5 @@
-# expect: spec.attributes.rack: Too long: may not be more than 253
+# expect: spec.attributes.rack: Too long
+# expect: than 253
 apiVersion: mezzo.dev/v1alpha1
 kind: Agent
 metadata:

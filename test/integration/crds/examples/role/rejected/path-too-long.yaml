@@ -1,4 +1,5 @@
-# expect: spec.path: Too long: may not be more than 253
+# expect: spec.path: Too long
+# expect: than 253
 apiVersion: mezzo.dev/v1alpha1
 kind: Role
 metadata:

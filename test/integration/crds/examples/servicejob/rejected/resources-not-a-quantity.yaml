@@ -1,5 +1,5 @@
-# expect: spec.template.resources[mem]
-# expect: must be a quantity that is not negative, such as 500m, 2, "1.5" or 512Mi
+# expect: spec.template.resources
+# expect: mem must be a quantity that is not negative, such as 500m, 2, "1.5" or 512Mi
 apiVersion: mezzo.dev/v1alpha1
 kind: ServiceJob
 metadata:

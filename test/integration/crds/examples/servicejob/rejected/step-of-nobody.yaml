@@ -1,3 +1,4 @@
+# expect: spec.update.steps[0].instances
 # expect: must be a number of instances or a percentage from 1% to 100%
 apiVersion: mezzo.dev/v1alpha1
 kind: ServiceJob
