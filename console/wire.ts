@@ -311,7 +311,7 @@ export interface About {
   readonly operator: OperatorHealth | null;
 }
 
-/** `GET api/usage?pod=UID`, as Kubernetes quantities; without `used` if the Pod is not measured. */
+/** `GET api/usage?pod=UID`, as Kubernetes quantities; without `used` if the Pod is not measured or is hidden. */
 export interface PodUsage {
   readonly used?: { readonly [resource: string]: string };
 }

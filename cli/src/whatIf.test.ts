@@ -47,6 +47,16 @@ test.each<[string, WhatIfAnswer, readonly string[]]>([
     ],
   ],
   [
+    'its victims are hidden from the account',
+    answer({
+      preempts: { agent: 'node-1', afterSeconds: 0, victims: [], hiddenVictims: 2, offers: 0 },
+    }),
+    [
+      'web: 0 of 3 instances would start now',
+      'room for the next on node-1: these tasks would be stopped: 2 tasks that this service account may not list',
+    ],
+  ],
+  [
     'it is large',
     answer({ wanted: 500, starts }),
     [

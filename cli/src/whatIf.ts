@@ -17,6 +17,8 @@ export interface WhatIfAnswer {
     readonly agent: string;
     readonly afterSeconds: number;
     readonly victims: readonly { readonly pod: string; readonly job: string }[];
+    /** Further victims, which the account may not list. */
+    readonly hiddenVictims?: number;
     readonly offers: number;
   };
 }
@@ -47,11 +49,16 @@ function preemptionText({
   agent,
   afterSeconds,
   victims,
+  hiddenVictims = 0,
   offers,
 }: NonNullable<WhatIfAnswer['preempts']>): string {
   const when = afterSeconds === 0 ? '' : `, once it has waited ${afterSeconds} s`;
-  const stopped = victims.map(({ pod, job }) => `${pod} of ${job}`).join(', ');
-  return victims.length === 0
+  const hidden = `${hiddenVictims} ${hiddenVictims === 1 ? 'task' : 'tasks'} that this service account may not list`;
+  const stopped = [
+    ...victims.map(({ pod, job }) => `${pod} of ${job}`),
+    ...(hiddenVictims === 0 ? [] : [hidden]),
+  ].join(', ');
+  return stopped === ''
     ? `room for the next on ${agent}${when}: ${offers} offers to frameworks would be rescinded`
     : `room for the next on ${agent}${when}: these tasks would be stopped: ${stopped}`;
 }

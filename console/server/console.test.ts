@@ -182,7 +182,7 @@ test('who may read a framework can read why it gets no offers', async () => {
   expect((await ana.fetch(path)).status).toBe(404);
 });
 
-test('shows the use of a task to callers who know the uid of its Pod', async () => {
+test('shows the use of a task by the uid of its Pod', async () => {
   const [namespace, pod] = shopTask.split('/');
   const path = `kube/api/v1/namespaces/${namespace}/pods/${pod}`;
   const { uid = '' } = (await admin.get<KubeObject>(path)).metadata;

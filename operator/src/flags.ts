@@ -21,6 +21,7 @@ export interface Flags {
   readonly httpHost: string;
   readonly httpPort: number;
   readonly metricsPort: number;
+  readonly protectMetrics: boolean;
   readonly namespace: string;
   readonly insecureLoopback: boolean;
   readonly anonymousPrincipal: string | undefined;
@@ -69,6 +70,8 @@ export const USAGE = `usage: operator [flags]           run the operator
   --http-port N                 scheduler API, views, agent reports (default 8080)
   --http-host ADDRESS           address to listen on (default: all, with --insecure-loopback 127.0.0.1)
   --metrics-port N              /metrics, /livez, /readyz (default 8081; 0: on the http port only)
+  --protect-metrics             /metrics, which names the jobs of all namespaces, needs credentials and the
+                                permission to get that path (default: open, on both ports)
   --namespace NAME              namespace of the lease (default mezzo-system)
   --leader-elect                accepted for compatibility; leader election is always on
   --advertise-ip IP             address frameworks and standbys reach this process at (default $POD_IP or 127.0.0.1)
@@ -136,6 +139,7 @@ function flagsOf(given: GivenFlags, environment: Environment): Flags {
     kubeconfig: given.text('kubeconfig'),
     httpHost: hostOf(given, insecure),
     namespace: given.text('namespace') ?? environment['POD_NAMESPACE'] ?? 'mezzo-system',
+    protectMetrics: given.has('protect-metrics'),
     insecureLoopback: insecure,
     tlsDir: given.text('tls-dir'),
     advertiseIp: given.text('advertise-ip') ?? environment['POD_IP'] ?? '127.0.0.1',

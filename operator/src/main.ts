@@ -6,6 +6,7 @@ import { type AccessReviewer, createAccessReview } from './api/auth/accessReview
 import { createAuthenticator } from './api/auth/authenticator.ts';
 import { createBasicCheck } from './api/auth/basic.ts';
 import { createTokenReview } from './api/auth/tokenReview.ts';
+import type { Authenticator } from './api/auth/types.ts';
 import type { Leadership, ProbeResult } from './api/context.ts';
 import { MASTER_CAPABILITIES, type MasterFacts } from './api/operatorApi/masterFacts.ts';
 import { startServer } from './api/server.ts';
@@ -238,23 +239,15 @@ async function listen(
     contentType: metrics.contentType,
     body: await metrics.render(operator.views),
   });
+  const metricsAccess = flags.protectMetrics ? access : undefined;
+  const served = { clock, log, probes, metrics: render, metricsAccess };
   const appFor = (anonymousPrincipal: string | undefined) =>
     createApp({
-      clock,
-      log,
+      ...served,
       leadership: () => leadershipOf(operator),
-      authenticator: createAuthenticator({
-        bearer: createTokenReview({ kube, clock, log, audience: flags.audience }),
-        basic:
-          flags.basicSecretsDir === undefined
-            ? undefined
-            : createBasicCheck(() => readSecrets(flags.basicSecretsDir ?? '')),
-        anonymousPrincipal,
-      }),
+      authenticator: authenticatorOf(flags, { kube, clock, log }, anonymousPrincipal),
       version: programVersion(),
       advertisedAddress: `${flags.advertiseIp}:${flags.httpPort}`,
-      probes,
-      metrics: render,
       onStream: (reader, change) => metrics.stream(reader, change),
       limits: flags.limits,
       views: operator.views,
@@ -291,11 +284,26 @@ async function listen(
       await startServer({ app: appFor(anonymousPrincipal), ...anonymousListen, clock, log }),
     );
   if (flags.metricsPort !== 0) {
-    const probeApp = createProbeApp({ log, probes, metrics: render });
+    const authenticator = authenticatorOf(flags, { kube, clock, log }, undefined);
+    const probeApp = createProbeApp({ ...served, authenticator });
     servers.push(await startServer({ app: probeApp, host, port: flags.metricsPort, clock, log }));
   }
   return servers;
 }
+
+const authenticatorOf = (
+  { audience, basicSecretsDir }: Flags,
+  tools: Pick<Served, 'kube' | 'clock' | 'log'>,
+  anonymousPrincipal: string | undefined,
+): Authenticator =>
+  createAuthenticator({
+    bearer: createTokenReview({ ...tools, audience }),
+    basic:
+      basicSecretsDir === undefined
+        ? undefined
+        : createBasicCheck(() => readSecrets(basicSecretsDir)),
+    anonymousPrincipal,
+  });
 
 function masterFacts(flags: Flags, operator: Operator, startMs: number): () => MasterFacts {
   const { advertiseIp: ip, httpPort: port } = flags;

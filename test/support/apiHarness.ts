@@ -153,6 +153,7 @@ export class ApiHarness {
           { ...A_TASK, name: 'shop-1-0', state: 'RUNNING', message: 'running' },
         ],
         usageOf: ({ name }) => (name === 'shop-1-0' ? { cpus: 410, mem: 2 ** 20 } : undefined),
+        podScope: () => A_TASK,
         frameworks: () => new Set(),
         frameworkAccesses: () =>
           new Map([['waiting', { ref: FRAMEWORKS, namespace: 'apps', owner: 'alice' }]]),

@@ -11,7 +11,7 @@ import { until } from './apiHarness.ts';
 import { type HttpFront, type HttpFrontOptions, startHttpFront } from './fakeApi/httpFront.ts';
 import { silentLog } from './frameworkHarness.ts';
 import { createLooseClock } from './looseClock.ts';
-import { startWholeOperator, type WholeOperator } from './wholeOperator.ts';
+import { type ServeOptions, startWholeOperator, type WholeOperator } from './wholeOperator.ts';
 
 /** The console's server on a real socket, beside a real operator, over an API server in memory. */
 export class ConsoleHarness {
@@ -30,8 +30,11 @@ export class ConsoleHarness {
     this.front = front;
   }
 
-  static async start(options: Omit<HttpFrontOptions, 'api'>): Promise<ConsoleHarness> {
-    const operator = await startWholeOperator({ nodes: 2 });
+  static async start(
+    options: Omit<HttpFrontOptions, 'api'>,
+    served: ServeOptions = {},
+  ): Promise<ConsoleHarness> {
+    const operator = await startWholeOperator({ nodes: 2, ...served });
     const front = await startHttpFront({ ...options, api: operator.api });
     const harness = new ConsoleHarness(operator, front);
     await harness.#open();
@@ -72,6 +75,10 @@ export class ConsoleHarness {
     });
     const { app } = this.#console;
     this.#server = await startServer({ app, host: '127.0.0.1', port: 0, clock, log: silentLog });
+  }
+
+  get app(): Console['app'] {
+    return this.#console.app;
   }
 
   get url(): string {

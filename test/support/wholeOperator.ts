@@ -1,10 +1,14 @@
 import { createApp } from '../../operator/src/api/app.ts';
+import type { AccessReviewer } from '../../operator/src/api/auth/accessReview.ts';
 import { createAuthenticator } from '../../operator/src/api/auth/authenticator.ts';
-import { startServer } from '../../operator/src/api/server.ts';
+import type { AppOptions } from '../../operator/src/api/context.ts';
+import { type RunningServer, startServer } from '../../operator/src/api/server.ts';
 import { createOperator, type Operator } from '../../operator/src/manager/operator.ts';
 import { DEFAULT_CONFIG } from '../../operator/src/manager/operatorConfig.ts';
 import type { Clock } from '../../operator/src/ports/clock.ts';
+import type { Journal } from '../../operator/src/ports/journal.ts';
 import type { KubeObject, ResourceRef } from '../../operator/src/ports/kubeApi.ts';
+import { JournalBuffer } from '../../operator/src/runtime/journalBuffer.ts';
 import { NODES } from '../../operator/src/schema/kubeKinds.ts';
 import { API_VERSION } from '../../operator/src/schema/mezzoKinds.ts';
 import { createSystemIds } from '../../operator/src/store/system/systemIds.ts';
@@ -23,11 +27,19 @@ import { type PretendKubeletOptions, pretendKubelet } from './pretendKubelet.ts'
 export interface WholeOperator {
   readonly api: FakeApiServer;
   readonly url: string;
+  readonly app: ReturnType<typeof createApp>;
   make(ref: ResourceRef, name: string, spec: object): void;
   stop(): Promise<void>;
 }
 
-export interface WholeOperatorOptions extends Omit<PretendKubeletOptions, 'api'> {
+export interface ServeOptions extends Pick<AppOptions, 'metricsAccess'> {
+  /** Absent: every caller may do everything. */
+  readonly access?: AccessReviewer | undefined;
+  /** Absent: there is no journal. */
+  readonly journal?: Journal | undefined;
+}
+
+export interface WholeOperatorOptions extends Omit<PretendKubeletOptions, 'api'>, ServeOptions {
   readonly nodes?: number;
 }
 
@@ -39,6 +51,9 @@ const NODE = { cpu: '4', memory: '8Gi', 'ephemeral-storage': '20Gi', pods: '110'
  */
 export async function startWholeOperator({
   nodes = 3,
+  access,
+  metricsAccess,
+  journal,
   ...kubelet
 }: WholeOperatorOptions = {}): Promise<WholeOperator> {
   const clock = createLooseClock();
@@ -48,7 +63,11 @@ export async function startWholeOperator({
   void new GarbageCollector(api, clock, () => 50);
   for (let index = 1; index <= nodes; index += 1)
     api.create(NODES, readyNode(`node-${index}`, index));
+  const buffer =
+    journal &&
+    new JournalBuffer({ journal, clock, log: silentLog, scheduler: 'whole', onLost: () => {} });
   const operator = createOperator({
+    ...(buffer === undefined ? {} : { journal: buffer }),
     kube: directClient(api, 'operator'),
     clock,
     rng: createSystemRng(),
@@ -64,13 +83,14 @@ export async function startWholeOperator({
   });
   await operator.start();
   while (operator.hub() === undefined) await new Promise((resolve) => setTimeout(resolve, 10));
-  const server = await serveOperator(operator, clock);
+  const server = await serveOperator(operator, clock, { access, metricsAccess, journal });
   const url = `http://127.0.0.1:${server.port}`;
   const names = Array.from({ length: nodes }, (_, index) => `node-${index + 1}`);
   const stopAgents = await startAgentRelays(url, names);
   return {
     api,
     url,
+    app: server.app,
     make: (ref, name, spec) => {
       const metadata = { name };
       const object = { apiVersion: API_VERSION, kind: ref.kind, metadata, spec };
@@ -80,6 +100,7 @@ export async function startWholeOperator({
       await stopAgents();
       await server.close(100);
       await operator.stop();
+      await buffer?.stop();
     },
   };
 }
@@ -114,7 +135,8 @@ export const WHOLE_CONFIG = {
 export async function serveOperator(
   operator: Operator,
   clock: Clock,
-): ReturnType<typeof startServer> {
+  { access, metricsAccess, journal }: ServeOptions = {},
+): Promise<RunningServer & Pick<WholeOperator, 'app'>> {
   const { ip, port } = WHOLE_CONFIG.frameworks.advertised;
   const fine = () => ({ ok: true, detail: {} });
   const metrics = createMetrics();
@@ -141,11 +163,14 @@ export async function serveOperator(
       body: await metrics.render(operator.views),
     }),
     views: operator.views,
+    metricsAccess,
+    ...(journal === undefined ? {} : { journal }),
+    whatIf: operator.whatIf,
     usage: operator.usage,
     feed: operator.feed,
     operatorApi: {
       cluster: () => operator.cluster(),
-      access: { may: () => Promise.resolve({ kind: 'allowed' }) },
+      access: access ?? { may: () => Promise.resolve({ kind: 'allowed' }) },
       kube: operator.kube,
       impersonate: false,
       facts: () => ({
@@ -171,5 +196,6 @@ export async function serveOperator(
       memoryOn: (node) => operator.memoryOn(node),
     },
   });
-  return await startServer({ app, host: '127.0.0.1', port: 0, clock, log: silentLog });
+  const server = await startServer({ app, host: '127.0.0.1', port: 0, clock, log: silentLog });
+  return Object.assign(server, { app });
 }

@@ -20,6 +20,8 @@ const VIEWS: { readonly [path: string]: object } = {
   '/api/jobs': {
     jobs: ['apps', 'data'].map((namespace) => ({ namespace, job: 'web', tasks: 1, used })),
   },
+  '/api/jobs?namespace=closed': { jobs: [], partial: true },
+  '/api/agents': { agents: [], partial: true },
   '/api/tasks': {
     tasks: [
       task('apps', 'web'),
@@ -36,7 +38,7 @@ let operator: Server;
 /** An operator on this machine, and a kubectl that knows where. */
 beforeAll(async () => {
   operator = createServer(({ url = '' }, response) => {
-    response.end(JSON.stringify(VIEWS[url]));
+    response.end(JSON.stringify(VIEWS[url] ?? VIEWS[url.split('?')[0] ?? '']));
   });
   await new Promise<void>((resolve) => operator.listen(0, '127.0.0.1', resolve));
   const { port } = operator.address() as AddressInfo;
@@ -65,6 +67,17 @@ test.each([
 ])('%s', async (_what, args, count) => {
   const { stdout, stderr } = await top(...args, '--output', 'json');
   expect({ count: stderr || (JSON.parse(stdout) as object[]).length }).toEqual({ count });
+});
+
+test.each([
+  [['-n', 'closed'], 'no job has tasks here'],
+  [['agents', '-n', 'apps'], 'no agents'],
+])('%j reports that the account sees only a part', async (args, none) => {
+  expect(await top(...args)).toMatchObject({
+    code: 0,
+    stdout: `${none}, as far as this service account may list them\n`,
+    stderr: expect.stringContaining('are left out; choose another one with --service-account'),
+  });
 });
 
 test.each([

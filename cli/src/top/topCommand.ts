@@ -59,14 +59,26 @@ interface Wanted {
   readonly name: string | undefined;
 }
 
-async function viewOf<T>(call: Call, view: 'jobs' | 'tasks' | 'agents'): Promise<readonly T[]> {
-  const answer = await withOperator(call, {
-    work: (ask) => ask<{ readonly [name: string]: readonly T[] }>(`/api/${view}`),
-    absent: OLD_OPERATOR,
-  });
-  return answer[view] ?? [];
+interface View<T> {
+  readonly rows: readonly T[];
+  /** Ends the sentence about an empty result, which may be empty only for this account. */
+  readonly proviso: string;
 }
 
+async function viewOf<T>(call: Call, view: 'jobs' | 'tasks' | 'agents'): Promise<View<T>> {
+  const { namespace } = call.options;
+  const isAll = namespace === undefined || view === 'agents';
+  const query = isAll ? '' : `?namespace=${encodeURIComponent(String(namespace))}`;
+  type Reply = { readonly [name in typeof view]?: readonly T[] } & { readonly partial?: boolean };
+  const reply = await withOperator(call, {
+    work: (ask) => ask<Reply>(`/api/${view}${query}`),
+    absent: OLD_OPERATOR,
+  });
+  const proviso = reply.partial === true ? ', as far as this service account may list them' : '';
+  return { rows: reply[view] ?? [], proviso };
+}
+
+/** Operators of earlier versions ignore the parameter `namespace`. */
 const inNamespace =
   ({ options }: Call) =>
   ({ namespace }: { readonly namespace: string }): boolean =>
@@ -75,18 +87,19 @@ const inNamespace =
 const itself = (row: Held): Held => row;
 
 async function topJobs({ call, order }: Wanted): Promise<Answer> {
-  const jobs = (await viewOf<JobUse>(call, 'jobs')).filter(inNamespace(call));
-  const uses = usesOf(jobs, itself, order);
-  const text = uses.length === 0 ? 'no job has tasks here' : formatUses(JOB_COLUMNS, uses);
+  const { rows, proviso } = await viewOf<JobUse>(call, 'jobs');
+  const uses = usesOf(rows.filter(inNamespace(call)), itself, order);
+  const text =
+    uses.length === 0 ? `no job has tasks here${proviso}` : formatUses(JOB_COLUMNS, uses);
   return { text, data: uses.map(({ of }) => of) };
 }
 
 async function topTasks({ call, order, name }: Wanted): Promise<Answer> {
   const isWanted = name === undefined ? () => true : isOfJob(name);
-  const tasks = (await viewOf<TaskUse>(call, 'tasks')).filter(inNamespace(call)).filter(isWanted);
-  const uses = usesOf(tasks, itself, order);
+  const { rows, proviso } = await viewOf<TaskUse>(call, 'tasks');
+  const uses = usesOf(rows.filter(inNamespace(call)).filter(isWanted), itself, order);
   const none = name === undefined ? 'no tasks here' : `no job ${name} has tasks here`;
-  const text = uses.length === 0 ? none : formatUses(TASK_COLUMNS, uses);
+  const text = uses.length === 0 ? `${none}${proviso}` : formatUses(TASK_COLUMNS, uses);
   return { text, data: uses.map(({ of }) => of) };
 }
 
@@ -96,8 +109,9 @@ function isOfJob(name: string): (task: Pick<TaskUse, 'namespace' | 'job'>) => bo
 }
 
 async function topAgents({ call, order }: Wanted): Promise<Answer> {
-  const uses = usesOf(await viewOf<AgentUse>(call, 'agents'), itself, order);
-  const text = uses.length === 0 ? 'no agents' : formatUses(AGENT_COLUMNS, uses);
+  const { rows, proviso } = await viewOf<AgentUse>(call, 'agents');
+  const uses = usesOf(rows, itself, order);
+  const text = uses.length === 0 ? `no agents${proviso}` : formatUses(AGENT_COLUMNS, uses);
   return { text, data: uses.map(({ of }) => of) };
 }
 
@@ -131,7 +145,7 @@ async function top(call: Call): Promise<Answer> {
 
 export const TOP_COMMAND: CommandEntry = {
   usage: 'top [jobs|tasks|roles|agents] [job]',
-  does: 'current use, compared with requests; by default of jobs, in all namespaces without -n',
+  does: 'current use, compared with requests; by default of jobs; without -n in all namespaces that the service account may list',
   options: [
     [
       '--sort <by>',

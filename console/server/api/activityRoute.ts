@@ -1,3 +1,4 @@
+import { markPartial } from '../../../operator/src/api/markPartial.ts';
 import type { Activity, ActivityEntry } from '../../wire.ts';
 import { splitQuery } from '../activity/activityQuery.ts';
 import { readJournal } from '../activity/readJournal.ts';
@@ -10,8 +11,12 @@ export const activityHandler =
   ({ operator, visibilities }: ApiContext): Handler =>
   async ({ session, query, request, response }) => {
     const { isWanted, ...asked } = splitQuery(query);
-    const takes = (entry: ActivityEntry) =>
-      isWanted(entry) && visibilities.seesEntry(session, entry);
+    const takes = async (entry: ActivityEntry): Promise<boolean> => {
+      if (!isWanted(entry)) return false;
+      const maySee = await visibilities.seesEntry(session, entry);
+      if (!maySee && !response.headersSent) markPartial(response);
+      return maySee;
+    };
     const page = await readJournal({ operator, takes, ...asked }).catch(explainMissing);
     const activity: Activity = { ...page, entries: page.entries.map(withoutLastLines) };
     await sendJson(request, response, activity);

@@ -1,3 +1,4 @@
+import { markPartial } from '../../../operator/src/api/markPartial.ts';
 import type { TaskUsage } from '../../wire.ts';
 import { Refused, sendJson } from '../http/reply.ts';
 import { OBJECT_NAME as NAME } from '../kube/cluster.ts';
@@ -18,6 +19,8 @@ export const taskUsageHandler =
       const row = TASK.test(task) ? feed.tables.tasks.get(task) : undefined;
       return row !== undefined && visibility.sees('tasks', row);
     });
+    if (tasks.length < asked.length && visibility.missing.tasks !== undefined)
+      markPartial(response);
     if (tasks.length === 0) return sendJson(request, response, {});
     const wanted = new URLSearchParams(tasks.map((task): [string, string] => ['task', task]));
     const path = `/api/usage?${wanted.toString()}`;

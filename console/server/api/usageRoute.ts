@@ -1,16 +1,26 @@
+import { markPartial } from '../../../operator/src/api/markPartial.ts';
+import type { PodUsage } from '../../wire.ts';
 import { SharedReads } from '../activity/sharedReads.ts';
-import { Refused, sendText } from '../http/reply.ts';
+import { Refused, sendJson } from '../http/reply.ts';
 import type { ApiContext, Handler } from './context.ts';
 
 const MAX_READ = 512;
 
-/** Use of a Pod. The uid proves that the person may read the Pod: pages get it from the API server. */
-export function usageHandler({ clock, operator }: ApiContext): Handler {
+type Measured = PodUsage & { readonly namespace?: string };
+
+/**
+ * Use of a Pod, for people who may list the Pods of its namespace. Knowing the uid is no proof of
+ * that: the status of a job has the uids of the tasks that it preempted.
+ */
+export function usageHandler({ clock, operator, visibilities }: ApiContext): Handler {
   const reads = new SharedReads<string>(clock, MAX_READ);
-  return async ({ query, request, response }) => {
+  return async ({ session, query, request, response }) => {
     const pod = query.get('pod') ?? '';
     if (!/^[0-9a-f-]{8,64}$/.test(pod)) throw new Refused(400, 'pod must be the uid of a Pod');
     const ask = (): Promise<string> => operator.text(`/api/usage?pod=${pod}`);
-    await sendText(request, response, await reads.read(pod, ask));
+    const { namespace = '', ...usage } = JSON.parse(await reads.read(pod, ask)) as Measured;
+    const maySee = await visibilities.seesEntry(session, { kind: 'task', namespace, job: '' });
+    if (!maySee) markPartial(response);
+    await sendJson(request, response, maySee ? usage : {});
   };
 }

@@ -1,3 +1,4 @@
+import { markPartial } from '../../../operator/src/api/markPartial.ts';
 import { ExpiringCache } from '../../../operator/src/runtime/expiringCache.ts';
 import { decideWaste } from '../../decideWaste.ts';
 import type { Waste, WasteRow } from '../../wire.ts';
@@ -45,6 +46,7 @@ export function wasteHandler({ visibilities, history, clock }: ApiContext): Hand
       ({ name }) => !name.includes('/') && sees('roles', { role: name }),
     );
     const waste: Waste = { jobs: decideWaste(jobs), roles: decideWaste(roles) };
+    if ((visibility.missing.jobs ?? visibility.missing.roles) !== undefined) markPartial(response);
     await sendJson(request, response, waste);
   };
 }

@@ -13,7 +13,7 @@ import { executorRoutes } from './routes/executors.ts';
 import { healthRoutes } from './routes/health.ts';
 import { journalRoutes } from './routes/journal.ts';
 import { masterRoutes } from './routes/master.ts';
-import { probeRoutes } from './routes/probes.ts';
+import { type ProbeOptions, probeRoutes } from './routes/probes.ts';
 import { schedulerEndpoint } from './routes/scheduler.ts';
 import { usageRoutes } from './routes/usage.ts';
 import { viewRoutes } from './routes/views.ts';
@@ -21,7 +21,7 @@ import { whatIfRoutes } from './routes/whatIf.ts';
 import { whyNoOffersRoutes } from './routes/whyNoOffers.ts';
 
 /** The HTTP application of the operator. One per listener, since listeners differ in the callers they trust. */
-export function createApp(options: AppOptions): RequestListener {
+export function createApp(options: AppOptions): RequestListener & Pick<Express, 'router'> {
   const context: RouteContext = { ...options, limits: { ...DEFAULT_LIMITS, ...options.limits } };
   const scheduler = schedulerEndpoint(context);
   const app = express();
@@ -52,17 +52,19 @@ export function createApp(options: AppOptions): RequestListener {
   app.use(feedRoutes(context));
   app.use(notFound);
   app.use(errorHandler(context.log));
-  return (request, response) => {
+  const listener: RequestListener = (request, response) => {
     request.url = withoutLastSlash(request.url);
     if (!scheduler(request, response)) app(request, response);
   };
+  // The router is exposed for the test that walks all routes.
+  return Object.assign(listener, { router: app.router });
 }
 
 /** Serves `/path/` as `/path`, which the Mesos command line requires. Source: Mesos `3rdparty/libprocess/src/process.cpp`. */
 const withoutLastSlash = (url = '/'): string => url.replace(/^([^?]*[^/?])\/(?=\?|$)/, '$1');
 
 /** Only probes and metrics, for the port that kubelets and scrapers use. */
-export function createProbeApp(options: Pick<AppOptions, 'log' | 'probes' | 'metrics'>): Express {
+export function createProbeApp(options: ProbeOptions & Pick<AppOptions, 'log'>): Express {
   const app = express();
   app.disable('x-powered-by');
   app.use(probeRoutes(options));

@@ -8,6 +8,7 @@ import type { Journal } from '../ports/journal.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { AgentReport, MemoryShares } from '../schema/http/agentReport.ts';
 import type { LendingAnswer, LendingReport } from '../schema/http/lendingReport.ts';
+import type { AccessReviewer } from './auth/accessReview.ts';
 import type { Authenticator } from './auth/types.ts';
 import type { OperatorApiOptions } from './operatorApi/options.ts';
 
@@ -69,6 +70,8 @@ export interface AppOptions {
   readonly advertisedAddress: string;
   readonly probes: { readonly live: () => ProbeResult; readonly ready: () => ProbeResult };
   readonly metrics: () => Promise<{ readonly contentType: string; readonly body: string }>;
+  /** Reviews the permission `get /metrics`; absent: metrics need no credentials. */
+  readonly metricsAccess?: AccessReviewer | undefined;
   /** Called when a stream opens or closes; absent: streams are not counted. */
   readonly onStream?: (reader: StreamedTo, change: 1 | -1) => void;
   readonly views: Views;

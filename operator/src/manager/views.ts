@@ -10,6 +10,7 @@ import {
   roleViews,
   taskRows,
 } from '../controllers/views/gatherViews.ts';
+import { podScope } from '../controllers/views/podScope.ts';
 import type { ProcessHealth, Views } from '../controllers/views/types.ts';
 import { frameworkId } from '../model/ids.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -40,6 +41,7 @@ export function createViews(parts: ViewedParts): Views {
     agents: () => agentViews(input()),
     tasks: () => taskRows(input()),
     usageOf: (task) => usage.usedBy(watches.world.pods.get(task)?.metadata.uid ?? ''),
+    podScope: (key) => podScope(watches.world, key),
     frameworks: () => liveFrameworks(watches.world),
     frameworkAccesses: () => frameworkAccesses(watches.world),
     whyNoOffers: (id) => parts.controllers.scheduling.whyNoOffers(frameworkId(id)),

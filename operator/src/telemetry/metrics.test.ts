@@ -62,6 +62,7 @@ const views = (
   agents: () => (more.agents ?? [agent]) as AgentView[],
   tasks: () => [],
   usageOf: () => undefined,
+  podScope: () => undefined,
   frameworks: () => new Set(['f', 'f-1']),
   frameworkAccesses: () => new Map(),
   whyNoOffers: () => undefined,

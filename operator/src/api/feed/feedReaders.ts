@@ -8,6 +8,7 @@ import type { CancelTimer, Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { ExpiringCache } from '../../runtime/expiringCache.ts';
 import type { AccessReviewer } from '../auth/accessReview.ts';
+import { markPartial } from '../markPartial.ts';
 import { JSON_TYPE } from '../mediaType.ts';
 import type { StoredRecord } from '../operatorApi/storedRecord.ts';
 import { type StreamReader, StreamReaders } from '../operatorApi/streamReaders.ts';
@@ -96,6 +97,7 @@ export class FeedReaders {
       if (changes === undefined) throw new ReviewUnavailable('Too many changes now; try again');
       const first = [...start.records, ...recordsOf(run, changes, visibility)];
       const reviewed = new WeakSet(rules);
+      if (!visibility.isWhole) markPartial(response);
       if (!response.destroyed) this.#open(response, { principal, visibility, reviewed, first });
     } finally {
       this.#opening -= 1;

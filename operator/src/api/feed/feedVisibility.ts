@@ -9,11 +9,13 @@ export interface FeedVisibility {
   /** Readers with the same key see the same rows. */
   readonly key: string;
   readonly sees: (access: FeedAccess) => boolean;
+  /** The reader may list every reviewed kind in all namespaces. */
+  readonly isWhole: boolean;
 }
 
 /** The permission to see everything in the feed and in the operator's views, but nothing elsewhere: `get` on its path. */
 const ALL_QUESTION = { path: FEED_PATH, verb: 'get' } as const;
-const ALL: FeedVisibility = { key: 'all', sees: () => true };
+const ALL: FeedVisibility = { key: 'all', sees: () => true, isWhole: true };
 
 /**
  * The namespace whose rows a service account may see without further permissions. Whoever has its token for the operator may
@@ -53,6 +55,7 @@ export async function feedVisibilityFor(
       self ?? '',
       home ?? '',
     ]),
+    isWhole: reviewed.every(([, { seen }]) => seen === '*'),
     sees: ({ ref, namespace = '', owner }) =>
       (owner !== undefined && owner === self) ||
       (home !== undefined && namespace === home) ||

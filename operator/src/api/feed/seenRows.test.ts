@@ -59,12 +59,12 @@ test.each([
 ])('%s', async (_who, token, isSeen) => {
   const headers = { authorization: `Bearer ${token}` };
   const read = async (path: string) => (await (await api.get(path, headers)).json()) as object;
-  expect(await read('/api/tasks')).toMatchObject({
-    tasks: [
-      { namespace: 'apps', name: 'shop-0-0', message: isSeen ? 'exited with 3' : '' },
-      { namespace: 'apps', name: 'shop-1-0', message: 'running' },
-    ],
-  });
+  const rows = (count: number) => Array.from({ length: count }, () => expect.any(Object));
+  const list = (name: string, count: number, isListed: boolean) =>
+    isListed ? { [name]: rows(count) } : { [name]: [], partial: true };
+  expect(await read('/api/tasks')).toEqual(list('tasks', 2, isSeen));
+  expect(await read('/api/jobs?namespace=apps')).toEqual(list('jobs', 1, isSeen));
+  expect(await read('/api/jobs?namespace=other')).toEqual({ jobs: [] });
   const entries = [entry, gap].map(({ id }) => expect.objectContaining({ id }));
   expect(await read('/api/journal')).toEqual(
     isSeen ? { entries } : { entries: entries.slice(1), partial: true },
@@ -72,8 +72,8 @@ test.each([
   const status = isSeen ? 200 : 403;
   expect((await api.post(whatIf, headers, '/api/what-if')).status).toBe(status);
   expect((await api.get('/api/why-no-offers?framework=waiting', headers)).status).toBe(status);
-  for (const path of ['/api/roles', '/api/agents', '/api/jobs'])
-    expect(Object.values(await read(path))).toEqual([[expect.any(Object)]]);
+  for (const name of ['roles', 'agents'])
+    expect(await read(`/api/${name}`)).toEqual(list(name, 1, token === 'console'));
 });
 
 test('a framework may ask about itself without any right', async () => {

@@ -3,8 +3,9 @@ import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
 import type { Principal } from '../../controllers/framework/types.ts';
 import type { RouteContext } from '../context.ts';
 import { sendError } from '../errors.ts';
+import { markPartial } from '../markPartial.ts';
 import { ReviewUnavailable } from '../operatorApi/visibility.ts';
-import { feedVisibilityFor } from './feedVisibility.ts';
+import { type FeedVisibility, feedVisibilityFor } from './feedVisibility.ts';
 
 export interface Caller {
   readonly principal: Principal;
@@ -28,17 +29,28 @@ export interface SeenRows<T> {
  * an error was sent.
  */
 export async function seenRows<T>(
-  { operatorApi }: Pick<RouteContext, 'operatorApi'>,
-  { principal, response }: Caller,
+  context: Pick<RouteContext, 'operatorApi'>,
+  caller: Caller,
   { rows, accessOf }: View<T>,
 ): Promise<SeenRows<T> | undefined> {
   const all = rows.map((row) => ({ row, access: accessOf(row) }));
   const accesses = all.flatMap(({ access }) => access ?? []);
+  const visibility = await reviewVisibility(context, caller, accesses);
+  if (visibility === undefined) return undefined;
+  const seen = all.filter(({ access }) => access === undefined || visibility.sees(access));
+  const isPartial = seen.length < all.length;
+  if (isPartial) markPartial(caller.response);
+  return { seen: seen.map(({ row }) => row), note: isPartial ? { partial: true } : {} };
+}
+
+/** Reviews the caller for these rules. Undefined when that failed and an error was sent. */
+export async function reviewVisibility(
+  { operatorApi }: Pick<RouteContext, 'operatorApi'>,
+  { principal, response }: Caller,
+  accesses: readonly FeedAccess[],
+): Promise<FeedVisibility | undefined> {
   try {
-    const { sees } = await feedVisibilityFor(accesses, principal, operatorApi.access);
-    const seen = all.filter(({ access }) => access === undefined || sees(access));
-    const note = seen.length < all.length ? ({ partial: true } as const) : {};
-    return { seen: seen.map(({ row }) => row), note };
+    return await feedVisibilityFor(accesses, principal, operatorApi.access);
   } catch (error) {
     if (!(error instanceof ReviewUnavailable)) throw error;
     sendError(response, 503, error.message);

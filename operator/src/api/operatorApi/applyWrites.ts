@@ -29,7 +29,7 @@ export async function applyWrites(
   for (const write of writes) {
     const verdict = await writer.access.may(writer.principal, questionOf(write));
     if (verdict.kind === 'denied')
-      return { kind: 'forbidden', message: `Missing: ${verdict.missing}` };
+      return { kind: 'forbidden', message: `Missing: ${missingText(write, verdict.missing)}` };
     if (verdict.kind === 'unavailable') return { kind: 'unavailable', message: verdict.message };
   }
   const { name, groups } = writer.principal;
@@ -47,6 +47,12 @@ export async function applyWrites(
   }
   return undefined;
 }
+
+/** The caller gave only an id, and may have no right to know the object's name and namespace. */
+const missingText = (write: PlannedWrite, missing: string): string =>
+  write.verb === 'delete' && write.namespace !== undefined
+    ? `delete ${write.ref.plural}.${write.ref.group} in the namespace of this ${write.ref.kind}`
+    : missing;
 
 function questionOf(write: PlannedWrite): AccessQuestion {
   const { verb, ref } = write;

@@ -21,7 +21,7 @@ import {
   v1NewestStatus,
   v1Task,
 } from './v1.ts';
-import { type Visibility, visibilityFor, visiblePart } from './visibility.ts';
+import { type Visibility, visibilityFor, visibleFramework, visiblePart } from './visibility.ts';
 
 export interface ObservedChange {
   readonly view: ClusterView;
@@ -57,6 +57,11 @@ export class ClusterUpdate {
     );
   }
 
+  /** Whether the caller may see the whole cluster. Rejects as `snapshot` does. */
+  async isWholeFor(principal: Principal): Promise<boolean> {
+    return (await this.#visibility('view', this.view, principal)).isWhole;
+  }
+
   /** The events the caller may see, in order. Rejects as `snapshot` does. */
   async records(principal: Principal, type: WireType): Promise<readonly StoredRecord[]> {
     const { view, events, departed } = this.#change;
@@ -66,7 +71,13 @@ export class ClusterUpdate {
     return await this.#once(`events ${type} ${visibility.key}`, () => {
       const visible = visiblePart(view, visibility);
       const nowMs = this.#options.clock.nowMs();
-      const visibleEvents = events.filter((event) => isVisible(event, visibility, visible));
+      const visibleEvents = events
+        .filter((event) => isVisible(event, visibility, visible))
+        .map((event) =>
+          'framework' in event
+            ? { ...event, framework: visibleFramework(event.framework, visibility, visible.tasks) }
+            : event,
+        );
       return Promise.resolve(
         visibleEvents.map((event) => storedAsIs(recordOf(written(event, visible, nowMs), type))),
       );

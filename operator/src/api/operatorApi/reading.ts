@@ -1,6 +1,8 @@
+import type { ServerResponse } from 'node:http';
 import type { ClusterView } from '../../controllers/clusterView/types.ts';
 import type { Principal } from '../../controllers/framework/types.ts';
 import type { RouteContext } from '../context.ts';
+import { markPartial } from '../markPartial.ts';
 import { visibilityFor, visiblePart } from './visibility.ts';
 
 export interface Reading {
@@ -15,13 +17,19 @@ export interface Reading {
 /** The permission to see the flags: `get` on the path that shows them. */
 export const FLAGS_QUESTION = { path: '/flags', verb: 'get' } as const;
 
-/** The cluster as the caller may see it. Throws `ReviewUnavailable` if permissions cannot be reviewed. */
+/**
+ * The cluster as the caller may see it; marks `response` if that is a part. Throws
+ * `ReviewUnavailable` if permissions cannot be reviewed.
+ */
 export async function readFor(
   { operatorApi }: Pick<RouteContext, 'operatorApi'>,
   principal: Principal,
+  response: ServerResponse,
 ): Promise<Reading> {
   const all = operatorApi.cluster();
-  const visible = visiblePart(all, await visibilityFor(all, principal, operatorApi.access));
+  const visibility = await visibilityFor(all, principal, operatorApi.access);
+  if (!visibility.isWhole) markPartial(response);
+  const visible = visiblePart(all, visibility);
   const mayFlags = await operatorApi.access.may(principal, FLAGS_QUESTION);
   return { all, visible, flags: mayFlags.kind === 'allowed' ? operatorApi.flags : undefined };
 }

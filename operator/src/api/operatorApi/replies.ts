@@ -60,6 +60,9 @@ const REPLIES = {
   GET_QUOTA: ({ view }) => ({ status: wireQuota(view) }),
 } as const satisfies Record<ReadCall, (input: ReplyInput) => WireObject | undefined>;
 
+/** Exposed for the test that walks all routes. */
+export const READ_CALLS: readonly string[] = Object.keys(REPLIES);
+
 export function isRead(kind: OperatorCallType): kind is ReadCall {
   return Object.hasOwn(REPLIES, kind);
 }

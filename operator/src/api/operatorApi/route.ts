@@ -119,7 +119,7 @@ async function answerRead(
   kind: ReadCall,
   { principal, mediaType, response }: Caller,
 ): Promise<void> {
-  const { all, visible, flags } = await readFor(context, principal);
+  const { all, visible, flags } = await readFor(context, principal, response);
   const { facts, logLevel } = context.operatorApi;
   const uptimeMs = context.clock.monotonicMs() - startedMs;
   const reply = replyTo(kind, {

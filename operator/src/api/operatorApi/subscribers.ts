@@ -9,6 +9,7 @@ import { type CancelTimer, type Clock, sleep } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { WireObject } from '../../schema/mesos/proto/types.ts';
 import type { AccessReviewer } from '../auth/accessReview.ts';
+import { markPartial } from '../markPartial.ts';
 import type { WireType } from '../mediaType.ts';
 import { ClusterUpdate, type ObservedChange, recordOf } from './clusterUpdate.ts';
 import { diffEvents } from './diffEvents.ts';
@@ -93,6 +94,7 @@ export class Subscribers {
     this.#opening.add(missed);
     try {
       const snapshot = await this.#snapshot(update, principal, mediaType);
+      if (!(await update.isWholeFor(principal))) markPartial(response);
       if (missed.length > MAX_BEHIND)
         throw new ReviewUnavailable('The permissions could not be reviewed in time; try again');
       if (response.destroyed) return;

@@ -25,6 +25,8 @@ export interface Visibility {
   readonly allRoles: boolean;
   readonly allQuotas: boolean;
   readonly allWindows: boolean;
+  /** The caller may list every kind, in all namespaces. */
+  readonly isWhole: boolean;
 }
 
 /** Most namespaces reviewed per request; tasks in further ones are visible only to callers who may list all namespaces. */
@@ -67,6 +69,7 @@ export async function visibilityFor(
     allRoles,
     allQuotas,
     allWindows,
+    isWhole: all.every(Boolean) && frameworks.seen === '*' && tasks.seen === '*',
   };
 }
 
@@ -92,10 +95,31 @@ export async function namespacesOf(
   return { sees: (namespace) => seen.has(namespace), seen: [...seen].toSorted() };
 }
 
+/**
+ * Mezzo's own job scheduler has the roles and offers of the jobs of all namespaces. Without the
+ * permission to list roles and agents, a caller gets only the roles of its visible `tasks`.
+ */
+export function visibleFramework(
+  framework: ViewedFramework,
+  { allRoles, allAgents }: Visibility,
+  tasks: readonly ViewedTask[],
+): ViewedFramework {
+  if (framework.namespace !== undefined || (allRoles && allAgents)) return framework;
+  const used = new Set<string>(tasks.map((task) => task.role));
+  const seesRole = (role: string): boolean => allRoles || used.has(role);
+  return {
+    ...framework,
+    roles: framework.roles.filter(seesRole),
+    offers: framework.offers.filter((offer) => allAgents && seesRole(offer.role)),
+  };
+}
+
 /** The visible part of the cluster. Agents, roles and windows of visible tasks and offers are visible too. */
 export function visiblePart(view: ClusterView, visibility: Visibility): ClusterView {
   const tasks = view.tasks.filter((one) => visibility.task(one));
-  const frameworks = view.frameworks.filter((one) => visibility.framework(one));
+  const frameworks = view.frameworks
+    .filter((one) => visibility.framework(one))
+    .map((one) => visibleFramework(one, visibility, tasks));
   const executors = (view.executors ?? []).filter((one) => visibility.task(one));
   const offers = frameworks.flatMap((one) => one.offers);
   const agents = new Set([...tasks, ...executors, ...offers].map((one) => one.agent));

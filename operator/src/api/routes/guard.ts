@@ -1,5 +1,4 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Request, RequestHandler, Response } from 'express';
 import type { Principal } from '../../controllers/framework/types.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { AuthOutcome } from '../auth/types.ts';
@@ -75,15 +74,4 @@ function refuse(
   }
   response.setHeader('WWW-Authenticate', 'Bearer realm="mezzo", Basic realm="mezzo"');
   sendError(response, 401, outcome.message);
-}
-
-/** A read endpoint for all authenticated callers. */
-export function guarded(
-  guard: Guard,
-  handler: (request: Request, response: Response) => void,
-): RequestHandler {
-  return async (request, response) => {
-    const principal = await guard(request, response);
-    if (principal !== undefined) handler(request, response);
-  };
 }

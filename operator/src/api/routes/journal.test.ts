@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { ApiHarness } from '../../../../test/support/apiHarness.ts';
+import { shortHash } from '../../model/hash.ts';
 import type { JournalEntry } from '../../ports/journal.ts';
 import { createSqlJournal } from '../../store/journal/sqlJournal.ts';
 
@@ -41,6 +42,19 @@ describe('GET /api/journal', () => {
     expect(first.entries[0]?.timestamp).toBe('1970-01-01T00:00:03.000Z');
     const second = await get(`?limit=2&after=${encodeURIComponent(first.next)}`);
     expect(await second.json()).toMatchObject({ entries: [{ id: 'task/a', status: 'FAILED' }] });
+  });
+
+  test.each([
+    ['among thousands of entries with the same time', '500/~HASH', ['same/0004', 'same/0003']],
+    ['with the plain id of earlier versions', '3000/task/c', ['task/b', 'task/a']],
+    ['whose entry has been pruned', '3000/~gone', ['task/b', 'task/a']],
+  ])('continues after a cursor %s', async (_what, cursor, ids) => {
+    const many = Array.from({ length: 1_100 }, (_, index) => String(index).padStart(4, '0'));
+    await journal.append(many.map((number) => entry(`same/${number}`, 500)));
+    const after = cursor.replace('HASH', shortHash('same/0005', 11));
+    const response = await get(`?limit=2&after=${encodeURIComponent(after)}`);
+    await journal.prune(501, many.length);
+    expect(await response.json()).toMatchObject({ entries: ids.map((id) => ({ id })) });
   });
 
   test('takes times', async () => {

@@ -1,12 +1,13 @@
 import { Router } from 'express';
 import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
 import type { JournalEntry, JournalPage } from '../../ports/journal.ts';
-import { JournalParameters, showPosition } from '../../schema/http/journalQuery.ts';
+import { JournalParameters } from '../../schema/http/journalQuery.ts';
 import { faultOf } from '../../schema/mesos/lenient.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
 import { kindOfEntry } from '../feed/entryKind.ts';
 import { type Caller, seenRows } from '../feed/seenRows.ts';
+import { cursorOf, resolveCursor } from '../journalCursor.ts';
 import { createGuard } from './guard.ts';
 
 const PATH = '/api/journal';
@@ -25,10 +26,12 @@ export function journalRoutes(context: RouteContext): Router {
       sendError(response, 400, faultOf(query.error));
       return;
     }
-    const page = await journal.read(query.data).catch((error: unknown): undefined => {
-      log.warn('the journal cannot be read', { error });
-      return undefined;
-    });
+    const page = await resolveCursor(journal, query.data)
+      .then((resolved) => journal.read(resolved))
+      .catch((error: unknown): undefined => {
+        log.warn('the journal cannot be read', { error });
+        return undefined;
+      });
     if (page === undefined) {
       sendError(response, 503, 'The journal cannot be read now; retry later');
       return;
@@ -57,7 +60,7 @@ async function seenPart(
   if (found === undefined) return undefined;
   return {
     entries: found.seen.map(shown),
-    ...(next === undefined ? {} : { next: showPosition(next) }),
+    ...(next === undefined ? {} : { next: cursorOf(next) }),
     ...found.note,
   };
 }

@@ -131,7 +131,7 @@ async function reading(
   }
   try {
     const { startedMs, subscribers } = gate;
-    const seen = await readFor(context, principal);
+    const seen = await readFor(context, principal, response);
     return {
       ...seen,
       context,

@@ -1,19 +1,47 @@
-import { type Response, Router } from 'express';
-import type { ProbeResult, RouteContext } from '../context.ts';
-import { methodNotAllowed } from '../errors.ts';
+import { type Request, type Response, Router } from 'express';
+import { type AppOptions, DEFAULT_LIMITS, type ProbeResult } from '../context.ts';
+import { methodNotAllowed, sendError } from '../errors.ts';
+import { createGuard } from './guard.ts';
 
-/** Probes and metrics, for kubelets and scrapers without credentials. */
-export function probeRoutes(context: Pick<RouteContext, 'probes' | 'metrics'>): Router {
+export type ProbeOptions = Pick<
+  AppOptions,
+  'probes' | 'metrics' | 'metricsAccess' | 'authenticator' | 'clock'
+>;
+
+const METRICS_QUESTION = { path: '/metrics', verb: 'get' } as const;
+
+/** Probes and metrics, for kubelets and scrapers. Only protected metrics need credentials. */
+export function probeRoutes(options: ProbeOptions): Router {
   const router = Router({ strict: true, caseSensitive: true });
-  router.get('/livez', (_request, response) => sendProbe(response, context.probes.live()));
-  router.get('/readyz', (_request, response) => sendProbe(response, context.probes.ready()));
-  router.get('/metrics', async (_request, response) => {
-    const { contentType, body } = await context.metrics();
+  const mayScrape = scrapeGuard(options);
+  router.get('/livez', (_request, response) => sendProbe(response, options.probes.live()));
+  router.get('/readyz', (_request, response) => sendProbe(response, options.probes.ready()));
+  router.get('/metrics', async (request, response) => {
+    if (!(await mayScrape(request, response))) return;
+    const { contentType, body } = await options.metrics();
     response.setHeader('Content-Type', contentType);
     response.end(body);
   });
   router.all(['/livez', '/readyz', '/metrics'], methodNotAllowed('GET', 'HEAD'));
   return router;
+}
+
+/** The returned check is false when it has sent an error. */
+function scrapeGuard({
+  metricsAccess,
+  authenticator,
+  clock,
+}: ProbeOptions): (request: Request, response: Response) => Promise<boolean> {
+  if (metricsAccess === undefined) return () => Promise.resolve(true);
+  const guard = createGuard({ authenticator, clock, limits: DEFAULT_LIMITS });
+  return async (request, response) => {
+    const principal = await guard(request, response);
+    if (principal === undefined) return false;
+    const verdict = await metricsAccess.may(principal, METRICS_QUESTION);
+    if (verdict.kind === 'denied') sendError(response, 403, `Missing: ${verdict.missing}`);
+    if (verdict.kind === 'unavailable') sendError(response, 503, verdict.message);
+    return verdict.kind === 'allowed';
+  };
 }
 
 function sendProbe(response: Response, result: ProbeResult): void {

@@ -15,7 +15,10 @@ import { readCall } from '../readCall.ts';
 import { StreamCounts } from '../streamCounts.ts';
 import { answeredElsewhere, createGuard, type Guard, limitOf, tooManyRequests } from './guard.ts';
 
-const PATHS: ReadonlySet<string> = new Set(['/api/v1/scheduler', '/master/api/v1/scheduler']);
+export const SCHEDULER_PATHS: ReadonlySet<string> = new Set([
+  '/api/v1/scheduler',
+  '/master/api/v1/scheduler',
+]);
 
 interface SchedulerContext {
   readonly context: RouteContext;
@@ -47,7 +50,7 @@ export function schedulerEndpoint(context: RouteContext): Endpoint {
     claims: new Map(),
   };
   return (request, response) => {
-    if (!PATHS.has(pathOf(request))) return false;
+    if (!SCHEDULER_PATHS.has(pathOf(request))) return false;
     handle(scheduler, request, response).catch((error: unknown) =>
       answerFault(context.log, error, request, response),
     );

@@ -15,7 +15,10 @@ const ask = async (query: string, token = 'alice') => {
 };
 
 test('a Pod uses what its node agent measured; not measured is not zero', async () => {
-  expect(await ask('?pod=u-1')).toEqual([200, { used: { cpus: '410m', mem: '1Mi' } }]);
+  expect(await ask('?pod=u-1')).toEqual([
+    200,
+    { used: { cpus: '410m', mem: '1Mi' }, namespace: 'apps' },
+  ]);
   expect(await ask('?pod=u-2')).toEqual([200, {}]);
 });
 

@@ -1,7 +1,9 @@
-import { type Response, Router } from 'express';
+import { Router } from 'express';
 import { formatResources } from '../../schema/quantity.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
+import { podAccess, podKeyOf } from '../feed/rowAccess.ts';
+import { type Caller, seenRows } from '../feed/seenRows.ts';
 import { answeredElsewhere, createGuard } from './guard.ts';
 
 const PATH = '/api/usage';
@@ -9,44 +11,64 @@ const PATH = '/api/usage';
 const MOST_TASKS = 200;
 
 /**
- * The current usage of a Pod, by its uid, or of several tasks by their names, as `GET /api/tasks` has it for all: a page with
- * a list needs only the visible ones.
+ * The current usage of a Pod, by its uid, or of several tasks by their names, if the caller may see
+ * them. `GET /api/tasks` has it for all tasks, but a page needs only the rows on the screen.
  */
 export function usageRoutes(context: RouteContext): Router {
-  const { usage } = context;
   const router = Router({ strict: true, caseSensitive: true });
-  if (usage === undefined) return router;
+  if (context.usage === undefined) return router;
   const guard = createGuard(context);
   router.get(PATH, async (request, response) => {
     // Only the leader gets the reports of node agents.
     if (answeredElsewhere(context.leadership(), request, response)) return;
-    if ((await guard(request, response)) === undefined) return;
+    const principal = await guard(request, response);
+    if (principal === undefined) return;
     const { pod, task } = request.query;
-    if (task !== undefined) {
-      sendTasks([task].flat(), context, response);
-      return;
-    }
-    if (typeof pod !== 'string' || pod === '') {
-      sendError(response, 400, 'pod must be the uid of a Pod');
-      return;
-    }
-    const used = usage.usedBy(pod);
-    response.json(used === undefined ? {} : { used: formatResources(used) });
+    const tasks = [task ?? []].flat().map(String);
+    if (tasks.length > MOST_TASKS)
+      return sendError(response, 400, `At most ${MOST_TASKS} tasks at once, not ${tasks.length}`);
+    const uid = typeof pod === 'string' ? pod : '';
+    if (tasks.length === 0 && uid === '')
+      return sendError(response, 400, 'pod must be the uid of a Pod');
+    const caller = { principal, response };
+    const reply = await (tasks.length === 0
+      ? podUsage(context, caller, uid)
+      : taskUsage(context, caller, tasks));
+    if (reply !== undefined) response.json(reply);
   });
   router.all(PATH, methodNotAllowed('GET', 'HEAD'));
   return router;
 }
 
+/** Includes the namespace, with which the console checks the permission of its user. */
+async function podUsage(
+  context: RouteContext,
+  caller: Caller,
+  uid: string,
+): Promise<object | undefined> {
+  const { views, usage } = context;
+  const pod = views.podScope({ uid });
+  const accessOf = () => podAccess(pod, views.frameworkAccesses());
+  const found = await seenRows(context, caller, { rows: [uid], accessOf });
+  const used = found?.seen.length === 1 ? usage?.usedBy(uid) : undefined;
+  if (used === undefined) return found?.note;
+  return { used: formatResources(used), namespace: pod?.namespace };
+}
+
 /** Tasks that are not measured are left out. */
-function sendTasks(tasks: readonly unknown[], { views }: RouteContext, response: Response): void {
-  if (tasks.length > MOST_TASKS) {
-    sendError(response, 400, `At most ${MOST_TASKS} tasks at once, not ${tasks.length}`);
-    return;
-  }
-  const used = tasks.flatMap((task) => {
-    const [namespace = '', name = ''] = String(task).split('/');
-    const usage = views.usageOf({ namespace, name });
-    return usage === undefined ? [] : [[String(task), formatResources(usage)] as const];
+async function taskUsage(
+  context: RouteContext,
+  caller: Caller,
+  tasks: readonly string[],
+): Promise<object | undefined> {
+  const { views } = context;
+  const frameworks = views.frameworkAccesses();
+  const accessOf = (task: string) => podAccess(views.podScope(podKeyOf(task)), frameworks);
+  const found = await seenRows(context, caller, { rows: tasks, accessOf });
+  if (found === undefined) return undefined;
+  const used = found.seen.flatMap((task) => {
+    const usage = views.usageOf(podKeyOf(task));
+    return usage === undefined ? [] : [[task, formatResources(usage)] as const];
   });
-  response.json({ tasks: Object.fromEntries(used) });
+  return { tasks: Object.fromEntries(used), ...found.note };
 }

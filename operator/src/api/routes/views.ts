@@ -1,92 +1,88 @@
-import { Router } from 'express';
-import type { Amounts } from '../../controllers/capacity/roleView.ts';
-import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
+import { type RequestHandler, Router } from 'express';
+import type { Amounts, RoleView } from '../../controllers/capacity/roleView.ts';
 import type { JobSizing } from '../../controllers/sizing/sizingBook.ts';
-import type { TaskRow } from '../../controllers/views/types.ts';
+import type { AgentView, JobView, TaskRow } from '../../controllers/views/types.ts';
 import { times } from '../../model/resources.ts';
-import { PODS } from '../../schema/kubeKinds.ts';
+import { AGENTS, ROLES } from '../../schema/mezzoKinds.ts';
 import { formatResources } from '../../schema/quantity.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed } from '../errors.ts';
-import { seenRows } from '../feed/seenRows.ts';
-import { createGuard, guarded } from './guard.ts';
+import { jobAccess, podAccess } from '../feed/rowAccess.ts';
+import { seenRows, type View } from '../feed/seenRows.ts';
+import { createGuard } from './guard.ts';
 
 /**
- * Views of tasks, agents and roles for the command line; amounts are Kubernetes quantities. Every caller gets all rows, as
- * programs have expected since the first release; only callers who may list a Pod get the last output of its task.
+ * The roles, jobs, agents and tasks that the caller may see, for the command line. Amounts are
+ * Kubernetes quantities. `?namespace=` limits jobs and tasks, and so `partial`, to one namespace.
  */
 export function viewRoutes(context: RouteContext): Router {
   const { views } = context;
   const guard = createGuard(context);
   const router = Router({ strict: true, caseSensitive: true });
-  router.get(
-    '/api/roles',
-    guarded(guard, (_request, response) => {
-      const roles = views.roles().map((role) => ({
-        ...role,
-        ...amounts(role),
-        guaranteed: formatResources(role.guaranteed),
-        limit: formatResources(role.limit),
-        reserved: formatResources(role.reserved),
-        consumed: formatResources(role.consumed),
-        saves: formatResources(role.saves),
-      }));
-      response.json({ roles });
-    }),
-  );
-  router.get(
-    '/api/jobs',
-    guarded(guard, (_request, response) => {
-      const jobs = views.jobs().map((job) => ({
-        ...job,
-        ...amounts(job),
-        ...(job.sizing === undefined ? {} : { sizing: sizingText(job.sizing, job.tasks) }),
-      }));
-      response.json({ jobs });
-    }),
-  );
-  router.get(
-    '/api/agents',
-    guarded(guard, (_request, response) => {
-      const agents = views.agents().map((agent) => ({
-        ...agent,
-        ...amounts(agent),
-        capacity: formatResources(agent.capacity),
-        foreign: formatResources(agent.foreign),
-        revocableCapacity: formatResources(agent.revocableCapacity),
-      }));
-      response.json({ agents });
-    }),
-  );
-  router.get('/api/tasks', async (request, response) => {
-    const principal = await guard(request, response);
-    if (principal === undefined) return;
-    const rows = views.tasks();
-    const accessOf = taskAccess(views.frameworkAccesses());
-    const found = await seenRows(context, { principal, response }, { rows, accessOf });
-    if (found === undefined) return;
-    const seen = new Set(found.seen);
-    const tasks = rows.map((task) => ({
-      ...task,
-      ...held(task),
-      message: seen.has(task) ? task.message : '',
-    }));
-    response.json({ tasks });
-  });
-  router.all(
-    ['/api/roles', '/api/jobs', '/api/agents', '/api/tasks'],
-    methodNotAllowed('GET', 'HEAD'),
-  );
+  const serve = <Row>(
+    name: string,
+    gather: (namespace: unknown) => View<Row>,
+    show: (row: Row) => object,
+  ): void => {
+    const handler: RequestHandler = async (request, response) => {
+      const principal = await guard(request, response);
+      if (principal === undefined) return;
+      const view = gather(request.query['namespace']);
+      const found = await seenRows(context, { principal, response }, view);
+      if (found !== undefined) response.json({ [name]: found.seen.map(show), ...found.note });
+    };
+    router.get(`/api/${name}`, handler);
+    router.all(`/api/${name}`, methodNotAllowed('GET', 'HEAD'));
+  };
+  const jobs = (namespace: unknown): View<JobView> => {
+    const frameworks = views.frameworkAccesses();
+    return { rows: within(namespace, views.jobs()), accessOf: (job) => jobAccess(job, frameworks) };
+  };
+  const tasks = (namespace: unknown): View<TaskRow> => {
+    const frameworks = views.frameworkAccesses();
+    const rows = within(namespace, views.tasks());
+    return { rows, accessOf: (task) => podAccess(task, frameworks) };
+  };
+  serve('roles', () => ({ rows: views.roles(), accessOf: () => ({ ref: ROLES }) }), showRole);
+  serve('agents', () => ({ rows: views.agents(), accessOf: () => ({ ref: AGENTS }) }), showAgent);
+  serve('jobs', jobs, showJob);
+  serve('tasks', tasks, (task) => ({ ...task, ...held(task) }));
   return router;
 }
 
-/** Running tasks have no last output yet, so their namespaces need no review. */
-const taskAccess =
-  (frameworks: ReadonlyMap<string, FeedAccess>) =>
-  ({ namespace, framework, state }: TaskRow): FeedAccess | undefined =>
-    state === 'RUNNING'
-      ? undefined
-      : { ref: PODS, namespace, owner: frameworks.get(framework)?.owner };
+/** The rows of the namespaces in a query parameter; all rows without one. */
+function within<Row extends { readonly namespace: string }>(
+  parameter: unknown,
+  rows: readonly Row[],
+): readonly Row[] {
+  if (parameter === undefined) return rows;
+  const namespaces = new Set([parameter].flat());
+  return rows.filter(({ namespace }) => namespaces.has(namespace));
+}
+
+const showRole = (role: RoleView): object => ({
+  ...role,
+  ...amounts(role),
+  guaranteed: formatResources(role.guaranteed),
+  limit: formatResources(role.limit),
+  reserved: formatResources(role.reserved),
+  consumed: formatResources(role.consumed),
+  saves: formatResources(role.saves),
+});
+
+const showJob = (job: JobView): object => ({
+  ...job,
+  ...amounts(job),
+  ...(job.sizing === undefined ? {} : { sizing: sizingText(job.sizing, job.tasks) }),
+});
+
+const showAgent = (agent: AgentView): object => ({
+  ...agent,
+  ...amounts(agent),
+  capacity: formatResources(agent.capacity),
+  foreign: formatResources(agent.foreign),
+  revocableCapacity: formatResources(agent.revocableCapacity),
+});
 
 /** Requests and usage of one instance, and the savings for all; absent until a whole window was measured. */
 function sizingText(

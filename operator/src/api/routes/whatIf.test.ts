@@ -43,6 +43,7 @@ describe('POST /api/what-if', () => {
       {
         kind: 'ServiceJob',
         mayReadClaims: true,
+        hidesOtherNamespaces: false,
         job: {
           apiVersion: 'mezzo.dev/v1alpha1',
           kind: 'ServiceJob',

@@ -1,12 +1,15 @@
 import { type Request, type Response, Router } from 'express';
-import type { ImaginedJob } from '../../controllers/whatIf/types.ts';
+import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
+import type { ImaginedJob, WhatIf } from '../../controllers/whatIf/types.ts';
 import { IMAGINED_KINDS, ImaginedHead, WHAT_IF_PATH } from '../../schema/http/whatIf.ts';
 import { PERSISTENT_VOLUME_CLAIMS } from '../../schema/kubeKinds.ts';
 import { faultOf } from '../../schema/mesos/lenient.ts';
+import { SERVICE_JOBS } from '../../schema/mezzoKinds.ts';
 import { kindEntryOf, schemaFaultOf } from '../../schema/schemaFault.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
-import { seenRows } from '../feed/seenRows.ts';
+import { podAccess, podKeyOf } from '../feed/rowAccess.ts';
+import { type Caller, reviewVisibility, seenRows } from '../feed/seenRows.ts';
 import { parseJson, readBody } from '../jsonBody.ts';
 import { answeredElsewhere, createGuard, limitOf, tooManyRequests } from './guard.ts';
 
@@ -20,7 +23,7 @@ const READ_CLAIMS = { group: '', resource: PERSISTENT_VOLUME_CLAIMS.plural, verb
 /** What would happen if a job were applied, for callers who may list the jobs of its namespace. */
 export function whatIfRoutes(context: RouteContext): Router {
   const router = Router({ strict: true, caseSensitive: true });
-  const { whatIf, clock, log, operatorApi } = context;
+  const { whatIf, clock, log } = context;
   if (whatIf === undefined) return router;
   const guard = createGuard(context);
   const limit = limitOf(clock, ANSWERS_PER_SECOND, BURST);
@@ -35,31 +38,68 @@ export function whatIfRoutes(context: RouteContext): Router {
     if (principal === undefined) return;
     const asked = await readJob(request, response);
     if (asked === undefined) return;
-    const { namespace = '' } = asked.job.metadata;
-    const ref = IMAGINED_KINDS[asked.kind];
-    const view = { rows: [asked], accessOf: () => ({ ref, namespace }) };
-    const found = await seenRows(context, { principal, response }, view);
-    if (found === undefined) return;
-    if (found.seen.length === 0) {
-      const right = `list ${ref.plural}.${ref.group} in namespace ${namespace}`;
-      sendError(response, 403, `You may not ${right}`);
-      return;
-    }
+    const caller = { principal, response };
+    const imagined = await withPermissions(context, caller, asked);
+    if (imagined === undefined) return;
     if (!limit.take('')) {
       tooManyRequests(response);
       return;
     }
-    const verdict = await operatorApi.access.may(principal, { ...READ_CLAIMS, namespace });
-    const mayReadClaims = verdict.kind === 'allowed';
-    const answer = await whatIf({ ...asked, mayReadClaims }).catch((error: unknown): undefined => {
+    const answer = await whatIf(imagined).catch((error: unknown): undefined => {
       log.warn('a what-if question could not be answered', { error });
-      return undefined;
+      sendError(response, 503, 'This cannot be answered now; retry later');
     });
-    if (answer !== undefined) response.json(answer);
-    else sendError(response, 503, 'This cannot be answered now; retry later');
+    const part = answer && (await withSeenVictims(context, caller, answer));
+    if (part !== undefined) response.json(part);
   });
   router.all(WHAT_IF_PATH, methodNotAllowed('POST'));
   return router;
+}
+
+/** Adds what the caller may be told; undefined when an error was sent. */
+async function withPermissions(
+  context: RouteContext,
+  caller: Caller,
+  asked: AskedJob,
+): Promise<ImaginedJob | undefined> {
+  const { principal, response } = caller;
+  const { namespace = '' } = asked.job.metadata;
+  const ref = IMAGINED_KINDS[asked.kind];
+  const own: FeedAccess = { ref, namespace };
+  const all: FeedAccess = { ref: SERVICE_JOBS };
+  const visibility = await reviewVisibility(context, caller, [own, all]);
+  if (visibility === undefined) return undefined;
+  if (!visibility.sees(own)) {
+    const right = `list ${ref.plural}.${ref.group} in namespace ${namespace}`;
+    sendError(response, 403, `You may not ${right}`);
+    return undefined;
+  }
+  const verdict = await context.operatorApi.access.may(principal, { ...READ_CLAIMS, namespace });
+  const mayReadClaims = verdict.kind === 'allowed';
+  return { ...asked, mayReadClaims, hidesOtherNamespaces: !visibility.sees(all) };
+}
+
+/** Replaces the victims that the caller may not see by their number; undefined when an error was sent. */
+async function withSeenVictims(
+  context: RouteContext,
+  caller: Caller,
+  answer: WhatIf,
+): Promise<object | undefined> {
+  const { preempts } = answer;
+  if (preempts === undefined) return answer;
+  const { views } = context;
+  const frameworks = views.frameworkAccesses();
+  const accessOf = ({ pod }: { readonly pod: string }): FeedAccess =>
+    podAccess(views.podScope(podKeyOf(pod)), frameworks);
+  const found = await seenRows(context, caller, { rows: preempts.victims, accessOf });
+  if (found === undefined) return undefined;
+  const hiddenVictims = preempts.victims.length - found.seen.length;
+  if (hiddenVictims === 0) return answer;
+  return {
+    ...answer,
+    preempts: { ...preempts, victims: found.seen, hiddenVictims },
+    ...found.note,
+  };
 }
 
 type AskedJob = Pick<ImaginedJob, 'kind' | 'job'>;

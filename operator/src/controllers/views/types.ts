@@ -37,6 +37,13 @@ export interface TaskRow extends Omit<Amounts, 'offered'> {
   readonly message: string;
 }
 
+/** The fields of a Pod that determine who may see it. */
+export interface PodScope {
+  readonly namespace: string;
+  /** Absent for a Pod that is not a task. */
+  readonly framework?: string | undefined;
+}
+
 /** The state of the process itself. */
 export interface ProcessHealth {
   /** Undefined while another process leads. */
@@ -64,6 +71,10 @@ export interface Views {
   tasks(): readonly TaskRow[];
   /** What one task uses, without visiting the others; undefined if it is not measured. */
   usageOf(task: { readonly namespace: string; readonly name: string }): Resources | undefined;
+  /** Finds a Pod by its name or uid; undefined if there is none. */
+  podScope(
+    pod: { readonly namespace: string; readonly name: string } | { readonly uid: string },
+  ): PodScope | undefined;
   /** Ids of the frameworks that may still return. */
   frameworks(): ReadonlySet<string>;
   /** Who may see a framework, by its id. */

@@ -8,6 +8,8 @@ export interface ImaginedJob {
   readonly job: ServiceJobObject | AdhocJobObject;
   /** The caller may read claims in its namespace. Without this check, the answer would show which claims exist. */
   readonly mayReadClaims: boolean;
+  /** The caller may not list jobs in all namespaces, so `why` must not name other namespaces. */
+  readonly hidesOtherNamespaces?: boolean;
 }
 
 /** What would happen if the job were applied now. */

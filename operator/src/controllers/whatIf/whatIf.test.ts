@@ -47,6 +47,19 @@ const ask = (
     },
   });
 
+const askFrom = (namespace: string, hidesOtherNamespaces: boolean): Promise<WhatIf> =>
+  operator.set.whatIf({
+    kind: 'ServiceJob',
+    mayReadClaims: true,
+    hidesOtherNamespaces,
+    job: {
+      apiVersion: API_VERSION,
+      kind: 'ServiceJob',
+      metadata: { name: 'new', namespace, uid: 'uid-shop' },
+      spec: specOf('1'),
+    },
+  });
+
 describe('a job that is only thought of', () => {
   test('reveals nothing about claims that he may not read', async () => {
     const volumes = [
@@ -151,6 +164,26 @@ describe('a job that is only thought of', () => {
     expect(await ask('1')).not.toHaveProperty('preempts');
     const stopped = all.world.pods.list().filter((pod) => pod.metadata.deletionTimestamp);
     expect(stopped).toEqual([]);
+  });
+
+  test('names the updates of other namespaces only to callers who may list them', async () => {
+    all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '2' } });
+    all.make(SERVICE_JOBS, 'updating', specOf('1'));
+    const update = { state: 'ROLLING_FORWARD', targetHash: 'new', updatedInstances: 0 };
+    const status = {
+      update: { ...update, startedAt: '2026-01-01T00:00:00Z', held: { cpus: '2' } },
+    };
+    const key = { name: 'updating', namespace: 'apps' };
+    all.api.patch(SERVICE_JOBS, key, 'merge', { status }, { subresource: 'status' });
+    expect((await askFrom('other', false)).why).toMatch(/as consumed: apps\/updating$/);
+    expect((await askFrom('apps', true)).why).toMatch(/as consumed: apps\/updating$/);
+    expect((await askFrom('other', true)).why).toMatch(/as consumed: jobs of other namespaces$/);
+  });
+
+  test('does not count the tasks of another namespace, whatever uid it is given', async () => {
+    all.pod(taskPod({ status: RUNNING }));
+    expect((await askFrom('apps', true)).running).toBe(1);
+    expect((await askFrom('other', true)).running).toBe(0);
   });
 
   test('has the instances that it has', async () => {

@@ -19,6 +19,7 @@ import { groupPlacement } from '../job/groupPlacement.ts';
 import { hostnameOf } from '../job/hostnameOf.ts';
 import { preemptsFromMs } from '../job/mayPreempt.ts';
 import { refusalsOf } from '../job/refusals.ts';
+import type { JobFault } from '../job/types.ts';
 import type { PreemptionController } from '../preemption/preemptionController.ts';
 import type { SchedulingLoop } from '../scheduling/scheduling.ts';
 import type { World } from '../shared/world.ts';
@@ -43,11 +44,12 @@ const MOST_ASKED = 100;
 /** What the cluster would do with a job now, decided by the same functions as for existing jobs. */
 export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Promise<WhatIf> {
   const { world, clock } = options;
-  const { kind, job, mayReadClaims } = imagined;
+  const { kind, job, mayReadClaims, hidesOtherNamespaces = false } = imagined;
   const { namespace = '', uid } = job.metadata;
   const claims = mayReadClaims ? await gatherClaims(options, namespace, job.spec) : undefined;
   const group = withClaims(groupOf(kind, job), claims);
-  const tasks = uid === undefined ? [] : tasksOf(world, uid);
+  // The caller chooses the uid, and was checked only for this namespace.
+  const tasks = tasksOf(world, uid ?? '').filter(({ pod }) => pod.metadata.namespace === namespace);
   const live = tasks.filter((task) => !task.terminal);
   const wanted = Math.max(0, atOnce(job.spec) - live.length);
   const asked = Math.min(MOST_ASKED, wanted);
@@ -64,7 +66,7 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
   const roles = roleTableOf(world.roles.list(), world.quotas.list());
   // Claims in use by its own tasks matter only if it asks for more instances.
   const busy = asked === 0 ? undefined : claims?.busy;
-  const fault = jobFault(job, group, roles)?.message ?? claims?.fault ?? busy;
+  const fault = faultText(jobFault(job, group, roles), imagined) ?? claims?.fault ?? busy;
   if (fault !== undefined) return { ...counts, starts: [], why: fault };
   if (asked === 0) return { ...counts, starts: [] };
   const nowMs = clock.nowMs();
@@ -77,7 +79,7 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
   }));
   const { placements, next, whyNot } = startClaimed(
     options,
-    { group, tasks, live, nowMs, placed: [] },
+    { group, tasks, live, nowMs, placed: [], only: hidesOtherNamespaces ? namespace : undefined },
     { pending, claims },
   );
   const starts = [...Map.groupBy(placements, (one) => one.agent)].map(([agent, placed]) => ({
@@ -94,6 +96,14 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
       ? {}
       : preemptionFor(options, { next, placements, delayMs: fromMs - nowMs })),
   };
+}
+
+/** The message of `NamespaceNotAllowed` lists the namespaces of the role. */
+function faultText(fault: JobFault | undefined, imagined: ImaginedJob): string | undefined {
+  const { job, hidesOtherNamespaces } = imagined;
+  return fault?.reason === 'NamespaceNotAllowed' && hidesOtherNamespaces === true
+    ? `role \`${job.spec.role}\` may not be used from namespace ${job.metadata.namespace}; ask the platform team to add it to spec.namespaces of the Role`
+    : fault?.message;
 }
 
 /** How many instances should run at the same time. */
@@ -166,6 +176,8 @@ interface RoomOf {
   readonly nowMs: number;
   /** Instances that were placed before. */
   readonly placed: readonly Placement[];
+  /** The only namespace whose jobs may be named; undefined: all. */
+  readonly only: string | undefined;
 }
 
 /** The agents from the view of one job. They are evaluated once, and again if some of its instances have no room. */
@@ -202,7 +214,8 @@ class Room {
   whyNot(placements: readonly Placement[]): Pick<WhatIf, 'why' | 'heldBack'> {
     const input = placements.length === 0 ? this.#input : this.#inputWith(placements);
     const judged = placements.length === 0 ? this.#judged : judgeAgents(input);
-    const { summary, heldBack } = decidePendingReport(input, judged);
+    const keptFor = nameableJobs(input.keptFor ?? [], this.#of.only);
+    const { summary, heldBack } = decidePendingReport({ ...input, keptFor }, judged);
     return { why: summary, heldBack };
   }
 
@@ -226,6 +239,12 @@ class Room {
         placements.filter(({ agent }) => on.get(agent)?.[attribute] === value).length,
     };
   }
+}
+
+/** Replaces the jobs outside the namespace `only` by one phrase. `jobs` are `namespace/name`. */
+function nameableJobs(jobs: readonly string[], only: string | undefined): readonly string[] {
+  const named = jobs.filter((job) => only === undefined || job.startsWith(`${only}/`));
+  return named.length === jobs.length ? jobs : ['jobs of other namespaces', ...named];
 }
 
 /** Caches the free resources, which several checks read. */

@@ -7,7 +7,7 @@ const Moment = z.iso
   .datetime({ offset: true, error: 'must be a time such as 2026-01-31T08:00:00Z' })
   .transform((text) => Date.parse(text));
 
-/** A position is shown as `milliseconds/id`. */
+/** A cursor: `milliseconds/id`, where the id may be hashed. */
 const Position = z
   .string()
   .max(2_048)
@@ -16,9 +16,6 @@ const Position = z
     const end = text.indexOf('/');
     return { timestampMs: Number(text.slice(0, end)), id: text.slice(end + 1) };
   });
-
-export const showPosition = ({ timestampMs, id }: JournalPosition): string =>
-  `${timestampMs}/${id}`;
 
 /** Parameters of `GET /api/journal`. An unknown one is refused: a filter with a typing error would match everything. */
 export const JournalParameters = z

@@ -91,7 +91,7 @@ function refusalOf(input: SubscriptionInput): string | undefined {
     return `Framework principal '${printable(info.principal)}' does not match authenticated principal '${principal}'`;
   if (known?.completed === true) return 'Framework has been removed';
   if (known !== undefined && known.principal !== principal)
-    return `Changing framework's principal is not allowed: it is '${known.principal}', the caller is '${principal}'`;
+    return `Changing framework's principal is not allowed: it is not the caller, '${principal}'`;
   if (input.namespaceForbidden)
     return `Frameworks may not run in namespace '${input.namespace}': subscribe with a principal of another namespace`;
   return roles.map((role) => roleRefusal(role, input)).find((one) => one !== undefined);
@@ -112,7 +112,7 @@ function roleRefusal(role: RolePath, input: RoleAccess): string | undefined {
       : `Role '${role}' does not exist: create a Role object with spec.path '${role}'`;
   }
   if (rule.namespaces.length > 0 && !rule.namespaces.includes(input.namespace))
-    return `Role '${role}' is not open to namespace '${input.namespace}': its spec.namespaces lists ${rule.namespaces.join(', ')}`;
+    return `Role '${role}' is not open to namespace '${input.namespace}': ask the platform team to add it to spec.namespaces of the Role`;
   return undefined;
 }
 

@@ -1,0 +1,29 @@
+import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
+import type { JobView, PodScope } from '../../controllers/views/types.ts';
+import { PODS } from '../../schema/kubeKinds.ts';
+import { FRAMEWORKS } from '../../schema/mezzoKinds.ts';
+import { JOB_KINDS } from './entryKind.ts';
+
+type Frameworks = ReadonlyMap<string, FeedAccess>;
+
+/**
+ * Who may see a Pod. An unknown Pod needs the permission for all namespaces, so that other callers
+ * cannot tell it from a hidden one.
+ */
+export const podAccess = (pod: PodScope | undefined, frameworks: Frameworks): FeedAccess => ({
+  ref: PODS,
+  namespace: pod?.namespace,
+  owner: frameworks.get(pod?.framework ?? '')?.owner,
+});
+
+/** Splits `namespace/name`. */
+export function podKeyOf(text: string): { readonly namespace: string; readonly name: string } {
+  const [namespace = '', name = ''] = text.split('/');
+  return { namespace, name };
+}
+
+/** Who may see a row of the job view, in which the tasks of a framework count as one job. */
+export function jobAccess({ kind, namespace, job }: JobView, frameworks: Frameworks): FeedAccess {
+  const ref = JOB_KINDS.get(kind);
+  return ref === undefined ? (frameworks.get(job) ?? { ref: FRAMEWORKS }) : { ref, namespace };
+}

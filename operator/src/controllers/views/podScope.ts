@@ -1,0 +1,15 @@
+import type { World } from '../shared/world.ts';
+import { isTaskPod, taskViewOf } from '../task/taskView.ts';
+import type { PodScope, Views } from './types.ts';
+
+/** Finds a Pod by its name, or by its uid, which visits all Pods. */
+export function podScope(
+  { pods }: Pick<World, 'pods'>,
+  key: Parameters<Views['podScope']>[0],
+): PodScope | undefined {
+  const pod =
+    'uid' in key ? pods.list().find(({ metadata }) => metadata.uid === key.uid) : pods.get(key);
+  if (pod === undefined) return undefined;
+  const framework = isTaskPod(pod) ? taskViewOf(pod).framework : undefined;
+  return { namespace: pod.metadata.namespace ?? '', framework };
+}
