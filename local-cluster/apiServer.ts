@@ -1,5 +1,7 @@
 import { type ApiAccess, apiGet } from './apiProbe.ts';
+import { minorVersion } from './assets/kubernetesVersions.ts';
 import { type ClusterPki, FRONT_PROXY } from './clusterPki.ts';
+import { exec } from './support/exec.ts';
 import { type Lifetime, type ManagedProcess, startProcess } from './support/managedProcess.ts';
 import { waitForStart } from './support/waitForStart.ts';
 
@@ -24,7 +26,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Managed
     command: options.binary,
     dir: options.dir,
     lifetime: options.lifetime,
-    args: flags(options),
+    args: [...(await featureFlags(options.binary)), ...flags(options)],
   });
   try {
     await waitReady(options, process);
@@ -33,6 +35,16 @@ export async function startApiServer(options: ApiServerOptions): Promise<Managed
     throw error;
   }
   return process;
+}
+
+/** MutatingAdmissionPolicy, which lets users write `cpus: 0.5`, is beta and off in 1.34 and 1.35. */
+async function featureFlags(binary: string): Promise<readonly string[]> {
+  const minor = minorVersion(await exec(binary, ['--version']));
+  if (minor !== 34 && minor !== 35) return [];
+  return [
+    '--feature-gates=MutatingAdmissionPolicy=true',
+    '--runtime-config=admissionregistration.k8s.io/v1beta1=true',
+  ];
 }
 
 async function waitReady(options: ApiServerOptions, process: ManagedProcess): Promise<void> {

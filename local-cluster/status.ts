@@ -1,5 +1,4 @@
 import { endWithReader } from '../cli/src/endWithReader.ts';
-import { kubectlFor } from './kubectl.ts';
 import { clusterDir } from './support/paths.ts';
 import { calling } from './up/calling.ts';
 import { parseNameFlag } from './up/nameFlag.ts';
@@ -24,7 +23,7 @@ async function main(args: readonly string[]): Promise<number> {
     write(`nothing runs under the name "${name}"; ${calling('up', { name })} starts it\n`);
     return 3;
   }
-  const { text, healthy } = await report(state, await kubectlFor(state.kubeconfigPath));
+  const { text, healthy } = await report(state);
   write(text);
   return healthy ? 0 : 1;
 }

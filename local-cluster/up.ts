@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { endWithReader } from '../cli/src/endWithReader.ts';
-import { kubectlFor } from './kubectl.ts';
 import { httpReady } from './support/httpReady.ts';
 import { clusterDir } from './support/paths.ts';
 import { alone } from './up/alone.ts';
@@ -53,7 +52,7 @@ async function start(
   dir: string,
   stop: Promise<void>,
 ): Promise<number | ClusterState> {
-  const there = await clearWay(options.name, dir);
+  const there = await clearWay(options, dir);
   if (there !== undefined) return there;
   const startedAt = Date.now();
   const started = await Promise.race([
@@ -65,8 +64,7 @@ async function start(
   });
   if (started === 'failed') return 1;
   if (started === undefined) return finish(dir, 130);
-  const kubectl = await kubectlFor(started.kubeconfigPath);
-  write(`\n${(await report(started, kubectl)).text}\n`);
+  write(`\n${(await report(started)).text}\n`);
   write(`up in ${((Date.now() - startedAt) / 1000).toFixed(1)} s. ${ending(options)}\n`);
   return options.detach ? 0 : started;
 }
@@ -81,7 +79,7 @@ function ending({ detach, name }: UpOptions): string {
  * Handles an existing cluster of this name: a running one is kept with its objects, and its ended processes are
  * restarted; remains of a crashed one are removed. Returns the exit code; undefined when no cluster runs.
  */
-async function clearWay(name: string, dir: string): Promise<number | undefined> {
+async function clearWay({ name, kubernetes }: UpOptions, dir: string): Promise<number | undefined> {
   if (!existsSync(dir)) return undefined;
   const state = await readState(dir);
   const processes = await findProcesses(dir);
@@ -92,6 +90,13 @@ async function clearWay(name: string, dir: string): Promise<number | undefined> 
   }
   const ended = processes.filter(({ alive }) => !alive).map((one) => one.name);
   const down = calling('down', { name });
+  if (kubernetes !== undefined && kubernetes !== state.kubernetes) {
+    write(
+      `"${name}" runs already, and was not started with --kubernetes ${kubernetes}.\n` +
+        `Remove it with ${down}, or start a second cluster with --name.\n`,
+    );
+    return 1;
+  }
   const { metricsUrl = '', consoleUrl = '' } = state;
   const lost = await revive(processes, async (child) => {
     if (child.name === 'operator') await httpReady('the operator', `${metricsUrl}/readyz`, child);
@@ -107,7 +112,7 @@ async function clearWay(name: string, dir: string): Promise<number | undefined> 
   }
   write(`"${name}" is up already (${down} ends it).\n`);
   if (ended.length > 0) write(`Started again, since they had ended: ${ended.join(', ')}\n`);
-  write(`\n${(await report(state, await kubectlFor(state.kubeconfigPath))).text}`);
+  write(`\n${(await report(state)).text}`);
   return 0;
 }
 
@@ -123,7 +128,7 @@ async function explainFailure(options: UpOptions, dir: string): Promise<'failed'
 }
 
 async function stayUntil(stop: Promise<void>, state: ClusterState): Promise<number> {
-  const changes = await streamChanges(state.kubeconfigPath, write);
+  const changes = await streamChanges(state, write);
   const gone = new AbortController();
   const taken = setInterval(() => existsSync(state.dir) || gone.abort(), 1_000);
   await Promise.race([stop, once(gone.signal, 'abort')]);

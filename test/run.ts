@@ -1,6 +1,10 @@
 import { constants } from 'node:os';
 import { parseArgs } from 'node:util';
 import { endWithReader } from '../cli/src/endWithReader.ts';
+import {
+  NEWEST_KUBERNETES,
+  OLDEST_KUBERNETES,
+} from '../local-cluster/assets/kubernetesVersions.ts';
 import { sweepOrphans } from '../local-cluster/nodes/orphans.ts';
 import { endRunningSteps, type StepOutcome } from './gates/runStep.ts';
 import { runSteps } from './gates/runSteps.ts';
@@ -8,24 +12,44 @@ import { STEPS, type Step, TIERS, type Tier } from './gates/steps.ts';
 
 /**
  * `npm test` runs every tier, `npm test -- unit` or `npm run test:unit` one of them, `npm run check` the cheap ones.
+ * With `--versions` the steps that use Kubernetes run on its oldest and its newest version.
  * Exit code 0 only when nothing failed and something ran.
  */
 async function main(argv: readonly string[]): Promise<number> {
   const { positionals, values } = parseArgs({
     args: [...argv],
     allowPositionals: true,
-    options: { 'keep-going': { type: 'boolean', default: true }, help: { type: 'boolean' } },
+    options: {
+      'keep-going': { type: 'boolean', default: true },
+      versions: { type: 'boolean' },
+      help: { type: 'boolean' },
+    },
   });
   const wanted = positionals.length === 0 ? [...TIERS] : positionals;
   const unknown = wanted.find((tier) => !TIERS.includes(tier as Tier));
   if (values.help === true || unknown !== undefined) {
     process.stdout.write(
-      `${unknown === undefined ? '' : `there is no tier "${unknown}"\n`}usage: npm test -- [${TIERS.join('|')}]…\n`,
+      `${unknown === undefined ? '' : `there is no tier "${unknown}"\n`}usage: npm test -- [--versions] [${TIERS.join('|')}]…\n`,
     );
     return unknown === undefined ? 0 : 2;
   }
   const steps = STEPS.filter((one) => wanted.includes(one.tier));
+  if (values.versions === true) return runOnVersions(steps.filter((step) => step.usesKubernetes));
   return report(await runSteps(steps, { starts, ended }));
+}
+
+async function runOnVersions(steps: readonly Step[]): Promise<number> {
+  const lastLines: string[] = [];
+  let code = 0;
+  for (const version of [OLDEST_KUBERNETES, NEWEST_KUBERNETES]) {
+    process.stdout.write(`\nKubernetes ${version}\n`);
+    process.env['MEZZO_KUBERNETES'] = version;
+    const outcomes = await runSteps(steps, { starts, ended });
+    code = Math.max(code, report(outcomes));
+    lastLines.push(`Kubernetes ${version}: ${summary(outcomes)}\n`);
+  }
+  process.stdout.write(`\n${lastLines.join('')}`);
+  return code;
 }
 
 const nameOf = (step: Step): string => `${step.tier}: ${step.name}`;
@@ -68,9 +92,16 @@ function timesOf(outcomes: readonly StepOutcome[]): readonly string[] {
   });
 }
 
+const total = (outcomes: readonly StepOutcome[], field: 'passed' | 'failed' | 'skipped'): number =>
+  outcomes.reduce((sum, outcome) => sum + outcome[field], 0);
+
+function summary(outcomes: readonly StepOutcome[]): string {
+  const skipped = total(outcomes, 'skipped');
+  const counts = `${total(outcomes, 'passed')} passed, ${total(outcomes, 'failed')} failed`;
+  return skipped === 0 ? counts : `${counts}, ${skipped} skipped`;
+}
+
 function report(outcomes: readonly StepOutcome[]): number {
-  const total = (field: 'passed' | 'failed' | 'skipped'): number =>
-    outcomes.reduce((sum, one) => sum + one[field], 0);
   const failed = outcomes.filter((one) => one.failed > 0);
   process.stdout.write(`\n${timesOf(outcomes).join('\n')}\n`);
   process.stdout.write(
@@ -80,9 +111,8 @@ function report(outcomes: readonly StepOutcome[]): number {
     process.stdout.write(`failed: ${nameOf(step)}: ${step.command.join(' ')}\n`);
     for (const failure of failures.slice(0, FAILURES_SHOWN)) process.stdout.write(`  ${failure}\n`);
   }
-  const skipped = total('skipped') === 0 ? '' : `, ${total('skipped')} skipped`;
-  process.stdout.write(`${total('passed')} passed, ${total('failed')} failed${skipped}\n`);
-  return total('failed') === 0 && total('passed') > 0 ? 0 : 1;
+  process.stdout.write(`${summary(outcomes)}\n`);
+  return total(outcomes, 'failed') === 0 && total(outcomes, 'passed') > 0 ? 0 : 1;
 }
 
 /** Containers outlive the test that started them. */

@@ -1,57 +1,69 @@
-// All binaries that local clusters and tests need: version, official release, build.
+// All binaries that local clusters and tests need: version, official release, packages, build.
+import { chooseKubernetes, KUBERNETES_VERSIONS, minorVersion } from './kubernetesVersions.ts';
 import type { GoRecipe, Unit } from './types.ts';
 
-const KUBERNETES = '1.36.3';
 const ETCD = '3.6.5';
 const CONTAINERD = '2.4.2';
 const RUNC = '1.5.2';
 const CNI = '1.9.1';
 const COREDNS = '1.15.0';
-const METRICS_SERVER = '0.8.1';
+const METRICS_SERVER = '0.9.0';
 const KWOK = '0.8.0';
-const HELM = '4.3.1';
-const HELM3 = '3.22.0';
+const HELM = { version: '4.3.1', packaged: '4.2.0' };
+const HELM3 = { version: '3.22.0', packaged: '3.19.0' };
 const KUBECONFORM = '0.8.0';
 const HELM_UNITTEST = '1.1.2';
+const ACTIONLINT = '1.7.12';
 const PROMETHEUS = '2.42.0';
 const MESOS_GO = '0.0.11';
-
-const [KUBE_MAJOR, KUBE_MINOR] = KUBERNETES.split('.');
-const KUBE_LDFLAGS = ['k8s.io/component-base/version', 'k8s.io/client-go/pkg/version']
-  .flatMap((variable) => [
-    `-X ${variable}.gitVersion=v${KUBERNETES}`,
-    `-X ${variable}.gitMajor=${KUBE_MAJOR}`,
-    `-X ${variable}.gitMinor=${KUBE_MINOR}`,
-    `-X ${variable}.gitTreeState=clean`,
-  ])
-  .join(' ');
 
 /** One module for all Kubernetes clients, so that their shared packages are compiled once. */
 const TOOLS = 'tools';
 
-function kubernetes(name: string): Unit {
-  const url = `https://dl.k8s.io/v{version}/bin/{os}/{arch}/${name}`;
-  return {
-    name,
-    version: KUBERNETES,
-    files: [name],
-    download: { url, checksumUrl: `${url}.sha256` },
-    build: {
-      kind: 'go',
-      group: 'k8s',
-      packages: { [name]: `k8s.io/kubernetes/cmd/${name}` },
-      ldflags: KUBE_LDFLAGS,
-    },
-  };
+/** The programs of Kubernetes, and the conda-forge package of each. */
+const KUBERNETES_PROGRAMS = {
+  'kube-apiserver': 'kubernetes-server',
+  'kube-controller-manager': 'kubernetes-server',
+  'kube-scheduler': 'kubernetes-server',
+  'kube-proxy': 'kubernetes-node',
+  kubelet: 'kubernetes-node',
+  kubectl: 'kubernetes-client',
+} as const;
+
+function kubernetesUnits(version: string): readonly Unit[] {
+  const known = KUBERNETES_VERSIONS.find((row) => row.version === version);
+  const ldflags = ['k8s.io/component-base/version', 'k8s.io/client-go/pkg/version']
+    .flatMap((variable) => [
+      `-X ${variable}.gitVersion=v${version}`,
+      `-X ${variable}.gitMajor=1`,
+      `-X ${variable}.gitMinor=${minorVersion(version)}`,
+      `-X ${variable}.gitTreeState=clean`,
+    ])
+    .join(' ');
+  return Object.entries(KUBERNETES_PROGRAMS).map(([name, condaName]) => {
+    const url = `https://dl.k8s.io/v{version}/bin/{os}/{arch}/${name}`;
+    const build = go(`kubernetes-${version}`, { [name]: `k8s.io/kubernetes/cmd/${name}` }, ldflags);
+    return {
+      name,
+      version,
+      files: [name],
+      download: { url, checksumUrl: `${url}.sha256` },
+      // conda-forge may also have a version that is not in the table.
+      ...(known?.hasPackage !== false && { conda: { name: condaName, version } }),
+      ...(known?.hasBuild === true && { build }),
+    };
+  });
 }
 
-function helm(name: string, version: string, module: string): Unit {
+function helm(name: string, { version, packaged }: typeof HELM): Unit {
   const url = 'https://get.helm.sh/helm-v{version}-{os}-{arch}.tar.gz';
+  const module = `helm.sh/helm/v${version.split('.')[0]}`;
   return {
     name,
     version,
     files: ['helm'],
     download: { url, checksumUrl: `${url}.sha256sum`, members: { helm: '{os}-{arch}/helm' } },
+    conda: { name: 'kubernetes-helm', version: packaged },
     build: go(
       TOOLS,
       { helm: `${module}/cmd/helm` },
@@ -61,7 +73,7 @@ function helm(name: string, version: string, module: string): Unit {
 }
 
 function go(group: string, packages: GoRecipe['packages'], ldflags = ''): GoRecipe {
-  return { kind: 'go', group, packages, ldflags };
+  return { group, packages, ldflags };
 }
 
 const GITHUB = 'https://github.com';
@@ -78,6 +90,7 @@ const etcd: Unit = {
     checksumUrl: `${GITHUB}/etcd-io/etcd/releases/download/v{version}/SHA256SUMS`,
     members: { etcd: 'etcd-v{version}-{os}-{arch}/etcd' },
   },
+  debian: { packages: ['etcd-server'], files: { etcd: 'usr/bin/etcd' } },
   build: go('etcd', { etcd: 'go.etcd.io/etcd/server/v3' }),
 };
 
@@ -92,6 +105,10 @@ const containerd: Unit = {
     checksumUrl: `${containerdUrl}.sha256sum`,
     members: Object.fromEntries(containerdFiles.map((file) => [file, `bin/${file}`])),
   },
+  debian: {
+    packages: ['containerd'],
+    files: Object.fromEntries(containerdFiles.map((file) => [file, `usr/bin/${file}`])),
+  },
   build: go(
     'containerd',
     Object.fromEntries(containerdFiles.map((file) => [file, `${CONTAINERD_MODULE}/cmd/${file}`])),
@@ -99,6 +116,7 @@ const containerd: Unit = {
   ),
 };
 
+/** The package of conda-forge needs a newer libseccomp than many machines have. */
 const runc: Unit = {
   name: 'runc',
   version: RUNC,
@@ -107,8 +125,8 @@ const runc: Unit = {
     url: `${GITHUB}/opencontainers/runc/releases/download/v{version}/runc.{arch}`,
     checksumUrl: `${GITHUB}/opencontainers/runc/releases/download/v{version}/runc.sha256sum`,
   },
+  debian: { packages: ['runc'], files: { runc: 'usr/sbin/runc' } },
   build: {
-    kind: 'go',
     group: 'runc',
     packages: { runc: 'github.com/opencontainers/runc' },
     // Static, so that the machine needs no libseccomp.
@@ -119,6 +137,7 @@ const runc: Unit = {
 };
 
 const cniUrl = `${GITHUB}/containernetworking/plugins/releases/download/v{version}/cni-plugins-{os}-{arch}-v{version}.tgz`;
+/** No package is used: those of conda-forge and Debian 12 cannot forward host ports by nftables. */
 const cni: Unit = {
   name: 'cni',
   version: CNI,
@@ -152,6 +171,7 @@ const coredns: Unit = {
     checksumUrl: `${corednsUrl}.sha256`,
     members: { coredns: 'coredns' },
   },
+  conda: { name: 'coredns', version: '1.8.4' },
   build: go('coredns', { coredns: '.' }),
 };
 
@@ -160,7 +180,7 @@ const metricsServer: Unit = {
   name: 'metrics-server',
   version: METRICS_SERVER,
   files: ['metrics-server'],
-  build: go('k8s', { 'metrics-server': './metrics-server' }),
+  build: go(TOOLS, { 'metrics-server': 'sigs.k8s.io/metrics-server/cmd/metrics-server' }),
 };
 
 const kwokUrl = `${GITHUB}/kubernetes-sigs/kwok/releases/download/v{version}/kwok-{os}-{arch}`;
@@ -200,6 +220,20 @@ const helmUnittest: Unit = {
   build: go(TOOLS, { untt: 'github.com/helm-unittest/helm-unittest/cmd/helm-unittest' }),
 };
 
+const actionlintRelease = `${GITHUB}/rhysd/actionlint/releases/download/v{version}/actionlint_{version}`;
+const actionlint: Unit = {
+  name: 'actionlint',
+  version: ACTIONLINT,
+  files: ['actionlint'],
+  download: {
+    url: `${actionlintRelease}_{os}_{arch}.tar.gz`,
+    checksumUrl: `${actionlintRelease}_checksums.txt`,
+    members: { actionlint: 'actionlint' },
+  },
+  conda: { name: 'actionlint', version: ACTIONLINT },
+  build: go('actionlint', { actionlint: 'github.com/rhysd/actionlint/cmd/actionlint' }),
+};
+
 const prometheus: Unit = {
   name: 'prometheus',
   version: PROMETHEUS,
@@ -212,8 +246,7 @@ const prometheus: Unit = {
       promtool: 'prometheus-{version}.{os}-{arch}/promtool',
     },
   },
-  build: {
-    kind: 'debian',
+  debian: {
     packages: ['prometheus'],
     files: { prometheus: 'usr/bin/prometheus', promtool: 'usr/bin/promtool' },
   },
@@ -223,15 +256,14 @@ const busybox: Unit = {
   name: 'busybox',
   version: '1.35.0',
   files: ['busybox'],
-  build: { kind: 'debian', packages: ['busybox-static'], files: { busybox: 'bin/busybox' } },
+  debian: { packages: ['busybox-static'], files: { busybox: 'bin/busybox' } },
 };
 
 const nft: Unit = {
   name: 'nft',
   version: '1.0.6',
   files: ['nft'],
-  build: {
-    kind: 'debian',
+  debian: {
     packages: [
       'nftables',
       'libnftables1',
@@ -262,8 +294,7 @@ const postgresql: Unit = {
   name: 'postgresql',
   version: '15',
   files: ['initdb', 'postgres'],
-  build: {
-    kind: 'debian',
+  debian: {
     packages: ['postgresql-15', ...POSTGRESQL_LIBRARIES.trim().split(/\s+/)],
     files: {
       initdb: 'usr/lib/postgresql/15/bin/initdb',
@@ -288,7 +319,6 @@ const mesosGo: Unit = {
   version: MESOS_GO,
   files: mesosGoFiles,
   build: {
-    kind: 'go',
     group: 'mesos-go',
     packages: Object.fromEntries(
       mesosGoFiles.map((file) => [file, `${MESOS_GO_COMMANDS}/${file}`]),
@@ -300,24 +330,20 @@ const mesosGo: Unit = {
   },
 };
 
-export const UNITS = [
+/** All units but those of Kubernetes, which depend on the chosen version. */
+const UNITS = [
   etcd,
-  kubernetes('kube-apiserver'),
-  kubernetes('kube-controller-manager'),
-  kubernetes('kube-proxy'),
-  kubernetes('kube-scheduler'),
-  kubernetes('kubectl'),
-  kubernetes('kubelet'),
   containerd,
   runc,
   cni,
   coredns,
   metricsServer,
   kwok,
-  helm('helm', HELM, 'helm.sh/helm/v4'),
-  helm('helm3', HELM3, 'helm.sh/helm/v3'),
+  helm('helm', HELM),
+  helm('helm3', HELM3),
   kubeconform,
   helmUnittest,
+  actionlint,
   prometheus,
   busybox,
   nft,
@@ -347,6 +373,7 @@ export const ASSETS = {
   helm3: ['helm3', 'helm'],
   kubeconform: ['kubeconform', 'kubeconform'],
   'helm-unittest': ['helm-unittest', 'untt'],
+  actionlint: ['actionlint', 'actionlint'],
   prometheus: ['prometheus', 'prometheus'],
   promtool: ['prometheus', 'promtool'],
   busybox: ['busybox', 'busybox'],
@@ -367,9 +394,11 @@ export function isAssetName(name: string): name is AssetName {
   return Object.hasOwn(ASSETS, name);
 }
 
-/** The unit that holds an asset. */
-export function unitOf(asset: AssetName): Unit {
-  const unit = UNITS.find(({ name }) => name === ASSETS[asset][0]);
+/** The unit that holds an asset, for a cluster with this version of Kubernetes. */
+export function unitOf(asset: AssetName, kubernetes = chooseKubernetes()): Unit {
+  const unit = [...UNITS, ...kubernetesUnits(kubernetes)].find(
+    ({ name }) => name === ASSETS[asset][0],
+  );
   if (unit === undefined) throw new Error(`asset ${asset} names a unit that is not in the catalog`);
   return unit;
 }

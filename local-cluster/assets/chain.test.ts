@@ -1,13 +1,17 @@
 import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer, type Server } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { exec } from '../support/exec.ts';
-import { ensureUnit, parseSource } from './chain.ts';
+import { ASSET_NAMES, unitOf } from './catalog.ts';
+import { ensureUnit } from './chain.ts';
 import { pickSum } from './download.ts';
+import { DEFAULT_KUBERNETES, KUBERNETES_VERSIONS } from './kubernetesVersions.ts';
 import type { AssetOptions, Unit } from './types.ts';
+import { allowedWays, parseSources, waysTo } from './ways.ts';
 
 const PROGRAM = '#!/bin/sh\necho tool 1.2.3\n';
 const sum = (text: string | Buffer) => createHash('sha256').update(text).digest('hex');
@@ -54,21 +58,35 @@ function tool(members?: Record<string, string>): Unit {
       checksumUrl: `${base}/v{version}/tool.sha256`,
       ...(members === undefined ? {} : { members }),
     },
-    build: { kind: 'go', group: 'no-such-group', packages: { tool: '.' } },
+    build: { group: 'no-such-group', packages: { tool: '.' } },
   };
 }
 
 /** The same unit with a build that works and is quick. */
 const buildable = (): Unit => ({
   ...tool(),
-  build: { kind: 'go', group: 'pause', packages: { tool: '.' } },
+  build: { group: 'pause', packages: { tool: '.' } },
 });
+
+const packaged = (): Unit => ({ ...tool(), conda: { name: 'tool-package', version: '1.2.0' } });
+
+/** Puts an installer on PATH whose package has a program that prints which package was asked for. */
+async function withInstaller(name: string): Promise<NodeJS.ProcessEnv> {
+  const bin = join(cache, 'bin');
+  await mkdir(bin);
+  const script = `#!/bin/sh
+PATH=/usr/bin:/bin
+mkdir -p "$4/bin" && printf '#!/bin/sh\\necho %s\\n' "$2" > "$4/bin/tool" && chmod +x "$4/bin/tool"
+`;
+  await writeFile(join(bin, name), script, { mode: 0o755 });
+  return { PATH: bin };
+}
 
 function options(env: NodeJS.ProcessEnv = {}, from?: AssetOptions['from']): AssetOptions {
   return { from, log: (line) => lines.push(line), env: { MEZZO_CACHE: cache, ...env } };
 }
 
-describe('the chain: folder, cache, download, build', () => {
+describe('the chain: folder, cache, download, package, build', () => {
   test('a release whose checksum is right is downloaded once and runs', async () => {
     pages.set('/v1.2.3/tool', PROGRAM).set('/v1.2.3/tool.sha256', sum(PROGRAM));
     const dir = await ensureUnit(tool(), options());
@@ -90,24 +108,47 @@ describe('the chain: folder, cache, download, build', () => {
 
   test('a wrong checksum is refused, and the message names both sums', async () => {
     pages.set('/v1.2.3/tool', PROGRAM).set('/v1.2.3/tool.sha256', sum('something else'));
-    const attempt = ensureUnit(tool(), options({}, 'download'));
+    const attempt = ensureUnit(tool(), options({}, ['download']));
     await expect(attempt).rejects.toThrow(
       `SHA-256 of ${base}/v1.2.3/tool is ${sum(PROGRAM)}, its release says ${sum('something else')}; not used`,
     );
   });
 
-  test('a release that is not there says HTTP 404, and the build comes next', async () => {
+  test('the build follows a release that is missing, and one line reports it', async () => {
     const dir = await ensureUnit(buildable(), options());
     expect(dir).toContain(join(cache, 'assets'));
-    expect(lines).toContainEqual(
-      `tool 1.2.3: download failed (${base}/v1.2.3/tool.sha256 answered HTTP 404); next: build`,
-    );
-    expect(lines.at(-1)).toMatch(/build done/);
+    expect(lines.filter((line) => !line.endsWith('…'))).toEqual([
+      expect.stringMatching(/^tool 1\.2\.3: Go build, ready after \d+ s$/),
+    ]);
+  });
+
+  test.each(['micromamba', 'mamba', 'conda'])(
+    'a package by %s comes before the build, and is cached under its own version',
+    async (installer) => {
+      const env = await withInstaller(installer);
+      const dir = await ensureUnit(packaged(), options(env));
+      expect(dir).toMatch(/tool-1\.2\.0$/);
+      expect(await exec(join(dir, 'tool'), [])).toBe('tool-package==1.2.0\n');
+      expect(await ensureUnit(packaged(), options(env))).toBe(dir);
+      expect(lines).toEqual([expect.stringMatching(/^tool 1\.2\.0: conda-forge package, ready/)]);
+    },
+  );
+
+  test('the official release comes before a package', async () => {
+    pages.set('/v1.2.3/tool', PROGRAM).set('/v1.2.3/tool.sha256', sum(PROGRAM));
+    const dir = await ensureUnit(packaged(), options(await withInstaller('conda')));
+    expect(await exec(join(dir, 'tool'), [])).toBe('tool 1.2.3\n');
+  });
+
+  test('a wrong checksum is reported even if a package works', async () => {
+    pages.set('/v1.2.3/tool', PROGRAM).set('/v1.2.3/tool.sha256', sum('something else'));
+    await ensureUnit(packaged(), options(await withInstaller('conda')));
+    expect(lines).toEqual([expect.stringContaining('SHA-256'), expect.stringContaining('ready')]);
   });
 
   test('with --assets-from build no release host is asked', async () => {
     pages.set('/v1.2.3/tool', PROGRAM).set('/v1.2.3/tool.sha256', sum(PROGRAM));
-    await ensureUnit(buildable(), options({}, 'build'));
+    await ensureUnit(buildable(), options({}, ['build']));
     await rm(join(cache, 'assets'), { recursive: true });
     await ensureUnit(buildable(), options({ MEZZO_ASSETS_FROM: 'build' }));
     expect(asked).toEqual([]);
@@ -122,15 +163,14 @@ describe('the chain: folder, cache, download, build', () => {
     const path = process.env['PATH'];
     process.env['PATH'] = `${bin}:${path}`;
     const attempt = ensureUnit(tool({ tool: 'tool' }), options());
-    await expect(attempt).rejects.toThrow('No space left on device');
+    await expect(attempt).rejects.toThrow(/No space left on device\n {2}Remedy/);
     process.env['PATH'] = path;
-    expect(lines).toEqual(['tool 1.2.3: download …']);
   });
 
   test('when nothing works, the error has every step and the remedy', async () => {
     const env = { MEZZO_ASSETS: join(cache, 'empty') };
-    await expect(ensureUnit(tool(), options(env))).rejects.toThrow(
-      /MEZZO_ASSETS .*not in it[\s\S]*download: .*HTTP 404[\s\S]*build: [\s\S]*Remedy: .*MEZZO_ASSETS/,
+    await expect(ensureUnit(packaged(), options({ ...env, PATH: cache }))).rejects.toThrow(
+      /MEZZO_ASSETS .*not in it\s+official release: .*HTTP 404\s+conda-forge package: none of micromamba, mamba, conda is on PATH\s+Go build: [\s\S]*Remedy: .*MEZZO_ASSETS/,
     );
   });
 
@@ -148,12 +188,41 @@ describe('the chain: folder, cache, download, build', () => {
   });
 });
 
+describe('the catalog', () => {
+  const sources = (unit: Unit) => waysTo(unit, {}).map(({ source }) => source);
+
+  test('the default Kubernetes is the newest that all three sources have', () => {
+    const everywhere = KUBERNETES_VERSIONS.filter(
+      ({ version }) => sources(unitOf('kubelet', version)).length === 3,
+    );
+    expect(everywhere.at(-1)?.version).toBe(DEFAULT_KUBERNETES);
+  });
+
+  test('every build has its pinned module', () => {
+    const units = KUBERNETES_VERSIONS.flatMap(({ version }) =>
+      ASSET_NAMES.map((name) => unitOf(name, version)),
+    );
+    const groups = new Set(units.flatMap(({ build }) => build?.group ?? []));
+    const hasModule = (group: string) =>
+      existsSync(join(import.meta.dirname, 'go', group, 'go.mod'));
+    expect([...groups].filter((group) => !hasModule(group))).toEqual([]);
+  });
+
+  test.each([
+    ['busybox', 'Debian package'],
+    ['etcd', 'Go build'],
+  ] as const)('--assets-from build gets %s by its %s', (name, title) => {
+    expect(allowedWays(waysTo(unitOf(name), {}), ['build'])).toMatchObject([{ title }]);
+  });
+});
+
 describe('input', () => {
   test('a checksum file without the file is refused', () => {
     expect(() => pickSum(`${sum('a')}  a\n${sum('b')}  b\n`, 'c')).toThrow(/no SHA-256 sum for c/);
   });
 
   test('an unknown source is refused with the permitted ones', () => {
-    expect(() => parseSource('internet')).toThrow('"internet"; use "download" or "build"');
+    expect(() => parseSources('build,web')).toThrow('"build,web"; use download, package or build');
+    expect(parseSources('build, package')).toEqual(['package', 'build']);
   });
 });

@@ -2,118 +2,96 @@ import { access, constants, mkdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { withFileLock } from '../support/fileLock.ts';
 import { cacheRoot, platform } from '../support/paths.ts';
-import { buildFromDebian } from './debian.ts';
-import { downloadUnit } from './download.ts';
-import { buildWithGo } from './goBuild.ts';
-import type { AssetOptions, Source, Unit } from './types.ts';
+import { ChecksumError } from './download.ts';
+import { type AssetOptions, SOURCES, type Unit } from './types.ts';
+import { allowedWays, parseSources, type Way, waysTo } from './ways.ts';
 
 const LOCK_TIMEOUT_MS = 45 * 60_000;
 
 /**
  * The folder with a unit's files, which is filled first if necessary.
  *
- * The chain: the `MEZZO_ASSETS` folder → the cache → the official release → a build.
+ * The chain: the `MEZZO_ASSETS` folder → the cache → the official release → a package → a build.
  * Errors: one message with the failure of every step.
  */
 export async function ensureUnit(unit: Unit, options: AssetOptions = {}): Promise<string> {
-  const env = options.env ?? process.env;
-  const log = options.log ?? (() => undefined);
-  const provided = await findProvided(unit, env['MEZZO_ASSETS']);
-  if (provided !== undefined) return provided;
-  const cached = unitDir(unit, env);
-  if (await hasFiles(unit, cached)) return cached;
-  const title = `${unit.name} ${unit.version}`;
+  const { env = process.env, log = () => undefined } = options;
+  const from = options.from ?? parseSources(env['MEZZO_ASSETS_FROM']) ?? SOURCES;
+  const ways = allowedWays(waysTo(unit, env), from);
+  const { os, arch } = platform();
+  const cache = join(cacheRoot(env), 'assets', `${os}-${arch}`);
+  const exact = `${unit.name}-${unit.version}`;
+  const provided = env['MEZZO_ASSETS'] || undefined;
+  const places = [
+    ...(provided === undefined ? [] : [join(provided, exact), provided]),
+    ...[exact, ...ways.map(({ folder }) => folder)].map((folder) => join(cache, folder)),
+  ];
   const lock = {
     timeoutMs: LOCK_TIMEOUT_MS,
-    onWait: (pid: number) => log(`${title}: process ${pid} is making it; waiting …`),
+    onWait: (pid: number) => log(`${unit.name}: waiting for process ${pid}, which is fetching it`),
   };
-  await withFileLock(`${cached}.lock`, lock, async () => {
-    if (!(await hasFiles(unit, cached))) await fetchUnit(unit, cached, options, log);
-  });
-  return cached;
+  const fetchOnce = async () =>
+    (await findFiles(unit, places)) ?? (await fetchUnit(unit, { ways, cache, provided, log }));
+  return (
+    (await findFiles(unit, places)) ?? withFileLock(join(cache, `${exact}.lock`), lock, fetchOnce)
+  );
 }
 
-function unitDir(unit: Unit, env: NodeJS.ProcessEnv): string {
-  const { os, arch } = platform();
-  return join(cacheRoot(env), 'assets', `${os}-${arch}`, `${unit.name}-${unit.version}`);
-}
-
-async function hasFiles(unit: Unit, dir: string): Promise<boolean> {
-  try {
-    for (const file of unit.files) await access(join(dir, file), constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-/** Searches `<folder>/<name>-<version>/<file>`, then `<folder>/<file>`. */
-async function findProvided(unit: Unit, folder: string | undefined): Promise<string | undefined> {
-  if (folder === undefined || folder === '') return undefined;
-  for (const dir of [join(folder, `${unit.name}-${unit.version}`), folder]) {
-    if (await hasFiles(unit, dir)) return dir;
+/** The first of these folders that has all files of the unit. */
+async function findFiles(unit: Unit, dirs: readonly string[]): Promise<string | undefined> {
+  for (const dir of dirs) {
+    const checks = unit.files.map((file) => access(join(dir, file), constants.X_OK));
+    if ((await Promise.allSettled(checks)).every(({ status }) => status === 'fulfilled'))
+      return dir;
   }
   return undefined;
 }
 
-export function parseSource(text: string | undefined): Source | undefined {
-  if (text === undefined || text === '') return undefined;
-  if (text === 'download' || text === 'build') return text;
-  throw new Error(`--assets-from (or MEZZO_ASSETS_FROM) is "${text}"; use "download" or "build"`);
+interface Fetch {
+  readonly ways: readonly Way[];
+  readonly cache: string;
+  readonly provided: string | undefined;
+  readonly log: (line: string) => void;
 }
 
-/** Tries the allowed sources in order, in a temporary folder that is then renamed. */
-async function fetchUnit(
-  unit: Unit,
-  target: string,
-  options: AssetOptions,
-  log: (line: string) => void,
-): Promise<void> {
-  const title = `${unit.name} ${unit.version}`;
-  const env = options.env ?? process.env;
-  const from = options.from ?? parseSource(env['MEZZO_ASSETS_FROM']);
-  const sources: readonly Source[] = from === undefined ? ['download', 'build'] : [from];
-  const failures: string[] = [];
-  if (env['MEZZO_ASSETS']) failures.push(`MEZZO_ASSETS (${env['MEZZO_ASSETS']}): not in it`);
-  for (const [index, source] of sources.entries()) {
-    const scratch = `${target}.${process.pid}.tmp`;
-    const startedAt = Date.now();
-    log(`${title}: ${source} …`);
+/** Tries the ways in order. One that fails is reported only if all fail, or if it is suspicious. */
+async function fetchUnit(unit: Unit, { ways, cache, provided, log }: Fetch): Promise<string> {
+  const startedAt = Date.now();
+  const failures = provided === undefined ? [] : [`MEZZO_ASSETS (${provided}): not in it`];
+  if (ways.length === 0) failures.push('no source that --assets-from allows has this version');
+  for (const way of ways) {
+    const target = join(cache, way.folder);
     try {
-      await rm(scratch, { recursive: true, force: true });
-      await mkdir(scratch, { recursive: true });
-      await (source === 'download'
-        ? downloadUnit(unit, scratch, log)
-        : buildUnit(unit, scratch, join(cacheRoot(env), 'apt'), log));
-      await rm(target, { recursive: true, force: true });
-      await rename(scratch, target);
-      log(`${title}: ${source} done in ${Math.round((Date.now() - startedAt) / 1000)} s`);
-      return;
+      const version = await fillFolder(target, (dir) =>
+        way.fetch(dir, (text) => log(`${unit.name} ${unit.version}: ${way.title}, ${text} …`)),
+      );
+      const seconds = Math.round((Date.now() - startedAt) / 1000);
+      log(`${unit.name} ${version}: ${way.title}, ready after ${seconds} s`);
+      return target;
     } catch (error) {
-      await rm(scratch, { recursive: true, force: true });
       const why = error instanceof Error ? error.message : String(error);
-      failures.push(`${source}: ${why}`);
-      // A build takes more room than a download.
-      const next = /no space left/i.test(why) ? undefined : sources[index + 1];
-      if (next === undefined) break;
-      log(`${title}: ${source} failed (${why}); next: ${next}`);
+      failures.push(`${way.title}: ${why}`);
+      if (error instanceof ChecksumError) log(`${unit.name} ${unit.version}: ${why}`);
+      // The later ways take more room.
+      if (/no space left/i.test(why)) break;
     }
   }
-  throw new Error(
-    `${title} could not be had.\n  ${failures.join('\n  ')}\n  Remedy: mend one of these, or put ${unit.files.join(', ')} into a folder and set MEZZO_ASSETS to it.`,
-  );
+  const remedy = `Remedy: mend one of these, or put ${unit.files.join(', ')} into a folder and set MEZZO_ASSETS to it.`;
+  const lines = [`${unit.name} ${unit.version} is not available.`, ...failures, remedy];
+  throw new Error(lines.join('\n  '));
 }
 
-async function buildUnit(
-  unit: Unit,
-  dir: string,
-  aptDir: string,
-  log: (line: string) => void,
-): Promise<void> {
-  switch (unit.build.kind) {
-    case 'go':
-      return buildWithGo(unit.build, dir, aptDir, log);
-    case 'debian':
-      return buildFromDebian(unit.build, dir, aptDir);
+/** Fills a temporary folder and renames it, so that `target` is never half filled. */
+async function fillFolder<T>(target: string, fill: (dir: string) => Promise<T>): Promise<T> {
+  const scratch = `${target}.${process.pid}.tmp`;
+  try {
+    await rm(scratch, { recursive: true, force: true });
+    await mkdir(scratch, { recursive: true });
+    const result = await fill(scratch);
+    await rm(target, { recursive: true, force: true });
+    await rename(scratch, target);
+    return result;
+  } finally {
+    await rm(scratch, { recursive: true, force: true });
   }
 }

@@ -1,21 +1,20 @@
 import { parseArgs } from 'node:util';
 import { endWithReader } from '../../cli/src/endWithReader.ts';
 import { ASSET_NAMES, type AssetName, isAssetName, unitOf } from './catalog.ts';
-import { parseSource } from './chain.ts';
 import { ensureAssets } from './ensure.ts';
+import { parseKubernetes } from './kubernetesVersions.ts';
+import { parseSources } from './ways.ts';
 
-const HELP = `Cluster binaries: MEZZO_ASSETS folder -> cache -> official release -> build.
+const HELP = `Cluster binaries: MEZZO_ASSETS folder -> cache -> official release -> package -> build.
 
   npm run assets -- list                    names and versions
   npm run assets -- ensure [names...]       fetch or build (all without names); prints name and path
-      --assets-from download|build          where missing ones may come from (default: both, in order)
+      --assets-from download,package,build  where missing ones may come from (default: all, in this order)
+      --kubernetes VERSION                  the version of Kubernetes, also for list
 `;
 
-/** Optional assets, fetched only when named. */
-const ON_REQUEST: ReadonlySet<AssetName> = new Set(['metrics-server']);
-
 function selectNames(words: readonly string[]): readonly AssetName[] {
-  if (words.length === 0) return ASSET_NAMES.filter((name) => !ON_REQUEST.has(name));
+  if (words.length === 0) return ASSET_NAMES;
   return words.map((word) => {
     if (isAssetName(word)) return word;
     throw new Error(`there is no asset "${word}"; known: ${ASSET_NAMES.join(', ')}`);
@@ -26,17 +25,23 @@ async function main(args: readonly string[]): Promise<void> {
   const { values, positionals } = parseArgs({
     args: [...args],
     allowPositionals: true,
-    options: { 'assets-from': { type: 'string' }, help: { type: 'boolean', short: 'h' } },
+    options: {
+      'assets-from': { type: 'string' },
+      kubernetes: { type: 'string' },
+      help: { type: 'boolean', short: 'h' },
+    },
   });
   const [command, ...words] = positionals;
+  const kubernetes = parseKubernetes(values.kubernetes);
   if (values.help === true || command === undefined) {
     process.stdout.write(HELP);
   } else if (command === 'list') {
-    for (const name of ASSET_NAMES) process.stdout.write(`${name} ${unitOf(name).version}\n`);
+    for (const name of ASSET_NAMES)
+      process.stdout.write(`${name} ${unitOf(name, kubernetes).version}\n`);
   } else if (command === 'ensure') {
     const log = (line: string) => process.stderr.write(`[assets] ${line}\n`);
-    const from = parseSource(values['assets-from']);
-    const paths = await ensureAssets(selectNames(words), { from, log });
+    const from = parseSources(values['assets-from']);
+    const paths = await ensureAssets(selectNames(words), { from, kubernetes, log });
     for (const [name, path] of Object.entries(paths)) process.stdout.write(`${name} ${path}\n`);
   } else {
     throw new Error(`there is no command "${command}"; see --help`);

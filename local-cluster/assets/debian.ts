@@ -1,6 +1,7 @@
 import { chmod, cp, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { exec, tryExec } from '../support/exec.ts';
+import { withFileLock } from '../support/fileLock.ts';
 import type { DebianRecipe } from './types.ts';
 
 const APT_TIMEOUT_MS = 300_000;
@@ -50,10 +51,9 @@ async function downloadPackages(
     tryExec('apt-get', [...extra, 'download', ...packages], { cwd, timeoutMs: APT_TIMEOUT_MS });
   if (release === undefined) {
     const first = await download([]).catch((error: unknown) => {
-      throw new Error(
-        `apt-get is not on this machine, and ${packages[0]} is taken from Debian; put the files into a folder and name it in MEZZO_ASSETS`,
-        { cause: error },
-      );
+      throw new Error(`apt-get is not on PATH; it is needed to download ${packages[0]}`, {
+        cause: error,
+      });
     });
     if (first.code === 0) return;
   }
@@ -64,8 +64,11 @@ async function downloadPackages(
   await mkdir(join(cache, 'archives', 'partial'), { recursive: true });
   const own = ['-o', `Dir::State::lists=${lists}`, '-o', `Dir::Cache=${cache}`];
   if (release !== undefined) own.push(...(await sourcesOf(release, stateDir)));
-  await exec('apt-get', [...own, 'update', '-q'], { timeoutMs: APT_TIMEOUT_MS });
-  const second = await download(own);
+  const lock = { timeoutMs: 4 * APT_TIMEOUT_MS };
+  const second = await withFileLock(join(stateDir, 'lock'), lock, async () => {
+    await exec('apt-get', [...own, 'update', '-q'], { timeoutMs: APT_TIMEOUT_MS });
+    return download(own);
+  });
   if (second.code !== 0) {
     throw new Error(`apt-get download failed: ${(second.stderr || second.stdout).trim()}`);
   }
@@ -85,14 +88,14 @@ async function sourcesOf({ suite, arch }: DebianRelease, stateDir: string): Prom
   ].flatMap((option) => ['-o', option]);
 }
 
-/** Extracts a unit's files from Debian packages in `dir`. */
-export async function buildFromDebian(
+/** Extracts a unit's files from Debian packages into `dir`; resolves with their version. */
+export async function copyFromDebian(
   recipe: DebianRecipe,
   dir: string,
   stateDir: string,
-): Promise<void> {
+): Promise<string> {
   const tree = join(dir, 'tree');
-  await unpackDebian(recipe.packages, tree, stateDir);
+  const unpacked = await unpackDebian(recipe.packages, tree, stateDir);
   for (const [file, path] of Object.entries(recipe.files)) {
     if (recipe.bundled === true) {
       await writeFile(join(dir, file), wrapper(path), 'utf8');
@@ -102,6 +105,8 @@ export async function buildFromDebian(
     }
   }
   if (recipe.bundled !== true) await rm(tree, { recursive: true });
+  const { version = '' } = unpacked.find(({ name }) => name === recipe.packages[0]) ?? {};
+  return version.replace(/^\d+:|[-+~].*$/g, ''); // 1:1.35.0-4 is 1.35.0
 }
 
 /** A wrapper that runs the unpacked file with its unpacked libraries. */

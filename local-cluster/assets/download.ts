@@ -10,24 +10,26 @@ import type { DownloadRecipe, Unit } from './types.ts';
 
 const CONNECT_TIMEOUT_MS = 15_000;
 const STALL_TIMEOUT_MS = 30_000;
-const BEAT_MS = 10_000;
+const BEAT_MS = 30_000;
+
+/** A download differs from what its release announces. */
+export class ChecksumError extends Error {}
 
 /** Fetches a unit's release into `dir` and checks its SHA-256 sum; throws with the reason. */
 export async function downloadUnit(
   unit: Unit,
+  recipe: DownloadRecipe,
   dir: string,
-  log: (line: string) => void,
+  onProgress: (text: string) => void,
 ): Promise<void> {
-  if (unit.download === undefined) throw new Error('it has no official binary release');
-  const recipe = unit.download;
   const url = fill(recipe.url, unit);
   // The checksum first: without it the download would be useless.
   const wanted = pickSum(await fetchText(fill(recipe.checksumUrl, unit)), basename(url));
   const archive = join(dir, 'download');
-  const actual = await fetchFile(url, archive, log);
+  const actual = await fetchFile(url, archive, onProgress);
   if (actual !== wanted) {
     await rm(archive, { force: true });
-    throw new Error(`SHA-256 of ${url} is ${actual}, its release says ${wanted}; not used`);
+    throw new ChecksumError(`SHA-256 of ${url} is ${actual}, its release says ${wanted}; not used`);
   }
   await unpack(unit, recipe, archive, dir);
 }
@@ -73,7 +75,11 @@ async function fetchText(url: string): Promise<string> {
 }
 
 /** Streams a body to a file; resolves with its SHA-256 sum. */
-async function fetchFile(url: string, path: string, log: (line: string) => void): Promise<string> {
+async function fetchFile(
+  url: string,
+  path: string,
+  onProgress: (text: string) => void,
+): Promise<string> {
   const response = await open(url);
   if (response.body === null) throw new Error(`${url} answered without a body`);
   const total = Number(response.headers.get('content-length') ?? 0);
@@ -91,7 +97,7 @@ async function fetchFile(url: string, path: string, log: (line: string) => void)
     },
   });
   const beat = setInterval(
-    () => log(`  ${mebibytes(received)} of ${total > 0 ? mebibytes(total) : '?'} MiB`),
+    () => onProgress(`${mebibytes(received)} of ${total > 0 ? mebibytes(total) : '?'} MiB`),
     BEAT_MS,
   );
   try {

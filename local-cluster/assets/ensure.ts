@@ -1,17 +1,23 @@
 import { join } from 'node:path';
 import { ASSETS, type AssetName, unitOf } from './catalog.ts';
 import { ensureUnit } from './chain.ts';
+import { chooseKubernetes } from './kubernetesVersions.ts';
 import type { AssetOptions } from './types.ts';
 
-/** Returns the absolute paths of binaries; fetches or builds missing ones. */
+/** Returns the absolute paths of binaries; fetches the missing ones side by side. */
 export async function ensureAssets<const Name extends AssetName>(
   names: readonly Name[],
   options: AssetOptions = {},
 ): Promise<Record<Name, string>> {
-  const paths: Partial<Record<Name, string>> = {};
-  // One after the other, since a build uses every core, and for readable progress.
-  for (const name of names) {
-    paths[name] = join(await ensureUnit(unitOf(name), options), ASSETS[name][1]);
-  }
-  return paths as Record<Name, string>;
+  const kubernetes = chooseKubernetes(options.kubernetes, options.env);
+  const folders = new Map<string, Promise<string>>();
+  const paths = names.map(async (name) => {
+    const unit = unitOf(name, kubernetes);
+    const folder = folders.get(unit.name) ?? ensureUnit(unit, options);
+    folders.set(unit.name, folder);
+    return [name, join(await folder, ASSETS[name][1])] as const;
+  });
+  // A failure is reported when nothing runs any more; the other binaries are then in the cache.
+  await Promise.allSettled(paths);
+  return Object.fromEntries(await Promise.all(paths)) as Record<Name, string>;
 }

@@ -12,13 +12,31 @@ const GOGC = '400';
 /** The linker strips what debuggers read, so the compiler need not write it: a tenth less work. */
 const WITHOUT_DEBUG = '-gcflags=all=-dwarf=false';
 
-/** Builds a unit's files from its pinned Go module into `dir`. */
-export async function buildWithGo(
+const PROGRESS_MS = 30_000;
+
+let lastBuild: Promise<unknown> = Promise.resolve();
+
+/**
+ * Builds a unit's files from its pinned Go module into `dir`. Builds take turns: each uses every
+ * core, and finds in Go's cache the packages that earlier ones compiled.
+ */
+export function buildWithGo(
   recipe: GoRecipe,
   dir: string,
   stateDir: string,
-  log: (line: string) => void,
+  onProgress: (text: string) => void,
 ): Promise<void> {
+  const thisBuild = lastBuild.then(() => {
+    const startedAt = Date.now();
+    const elapsed = () => `${Math.round((Date.now() - startedAt) / 1000)} s`;
+    const beat = setInterval(() => onProgress(elapsed()), PROGRESS_MS);
+    return build(recipe, dir, stateDir).finally(() => clearInterval(beat));
+  });
+  lastBuild = thisBuild.catch(() => undefined);
+  return thisBuild;
+}
+
+async function build(recipe: GoRecipe, dir: string, stateDir: string): Promise<void> {
   await requireGo();
   const sysroot = join(dir, 'sysroot');
   const cgo = await cgoEnvironment(recipe, sysroot, stateDir);
@@ -33,7 +51,6 @@ export async function buildWithGo(
       cwd: join(MODULES, recipe.group),
       env,
       timeoutMs: BUILD_TIMEOUT_MS,
-      onBeat: (seconds) => log(`  go build ${file}: ${seconds} s`),
     });
   }
   await rm(sysroot, { recursive: true, force: true });
@@ -42,7 +59,7 @@ export async function buildWithGo(
 async function requireGo(): Promise<void> {
   await exec('go', ['version']).catch((error: unknown) => {
     throw new Error(
-      'building needs Go >= 1.26, and `go` is not on PATH; install it (https://go.dev/dl), or put the binaries into a folder and name it in MEZZO_ASSETS',
+      'building needs Go >= 1.26, and `go` is not on PATH; install it (https://go.dev/dl)',
       { cause: error },
     );
   });

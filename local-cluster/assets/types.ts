@@ -7,9 +7,25 @@ export interface DownloadRecipe {
   readonly members?: Readonly<Record<string, string>>;
 }
 
+/** The conda-forge package that has a unit's files in its `bin` folder. */
+export interface CondaRecipe {
+  readonly name: string;
+  /** May be older than the unit's version. */
+  readonly version: string;
+}
+
+/** How to extract a unit from Debian packages, in the version that the machine's release has. */
+export interface DebianRecipe {
+  /** The package with the programs, then those with their libraries. */
+  readonly packages: readonly [string, ...string[]];
+  /** File name → path inside the unpacked packages. */
+  readonly files: Readonly<Record<string, string>>;
+  /** Whether the files need libraries of these packages; a wrapper then sets the library path. */
+  readonly bundled?: boolean;
+}
+
 /** How to build a unit from a Go module pinned by `assets/go/<group>/go.mod` and `go.sum`. */
 export interface GoRecipe {
-  readonly kind: 'go';
   readonly group: string;
   /** File name → package to build. */
   readonly packages: Readonly<Record<string, string>>;
@@ -19,30 +35,27 @@ export interface GoRecipe {
   readonly cgoDebian?: readonly string[];
 }
 
-/** How to extract a unit from Debian packages, without installing them. */
-export interface DebianRecipe {
-  readonly kind: 'debian';
-  readonly packages: readonly string[];
-  /** File name → path inside the unpacked packages. */
-  readonly files: Readonly<Record<string, string>>;
-  /** Whether the files need libraries of these packages; a wrapper then sets the library path. */
-  readonly bundled?: boolean;
-}
-
-/** Files that are fetched or built together: one folder `<name>-<version>` in the cache. */
+/** Files that are fetched or built together, and the ways to get them. */
 export interface Unit {
   readonly name: string;
+  /** The version of the official release and of the build. */
   readonly version: string;
   readonly files: readonly string[];
   readonly download?: DownloadRecipe;
-  readonly build: GoRecipe | DebianRecipe;
+  readonly conda?: CondaRecipe;
+  readonly debian?: DebianRecipe;
+  readonly build?: GoRecipe;
 }
 
-export type Source = 'download' | 'build';
+/** Where a missing asset may come from, in the order of preference. */
+export const SOURCES = ['download', 'package', 'build'] as const;
+export type Source = (typeof SOURCES)[number];
 
 export interface AssetOptions {
-  /** The allowed sources of a missing asset; by default a download, then a build. */
-  readonly from?: Source | undefined;
+  /** The allowed sources of a missing asset; by default `MEZZO_ASSETS_FROM`, or all. */
+  readonly from?: readonly Source[] | undefined;
+  /** The version of Kubernetes; by default `MEZZO_KUBERNETES`, or `DEFAULT_KUBERNETES`. */
+  readonly kubernetes?: string | undefined;
   /** Receives one line of progress at a time. */
   readonly log?: (line: string) => void;
   readonly env?: NodeJS.ProcessEnv;

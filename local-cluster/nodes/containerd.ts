@@ -16,7 +16,7 @@ export interface ContainerdOptions {
   readonly binaries: { containerd: string; ctr: string; runc: string; cni: string; nft: string };
   readonly podCidr: string;
   readonly packetFilter: PacketFilter;
-  /** The cgroup driver, also for the kubelet, which reads it from containerd. */
+  /** The cgroup driver, which must be the same as the kubelet's. */
   readonly cgroupDriver: CgroupDriver;
 }
 
@@ -43,7 +43,7 @@ export async function startContainerd(options: ContainerdOptions): Promise<Conta
   await mkdir(cniConfig, { recursive: true });
   await writeFile(join(cniConfig, '10-mezzo.conflist'), cniConflist(options));
   const config = join(dir, 'containerd.toml');
-  await writeFile(config, containerdConfig(socket, cniConfig, options));
+  await writeFile(config, await containerdConfig(socket, cniConfig, options));
   // `nft` is for the network plugin that forwards host ports.
   const { containerd, runc, nft } = binaries;
   const bin = [dirname(containerd), dirname(runc), dirname(nft), process.env['PATH'] ?? ''];
@@ -69,13 +69,39 @@ export async function startContainerd(options: ContainerdOptions): Promise<Conta
   return { process: child, socket, importImage };
 }
 
-function containerdConfig(socket: string, cniConfig: string, options: ContainerdOptions): string {
-  const { binaries } = options;
+/** What differs between the configurations of containerd 1.x, which Debian has, and 2.x. */
+const CONFIG_FORMATS = {
+  1: {
+    version: 2,
+    disabled: ['io.containerd.internal.v1.tracing'],
+    runtime: `plugins.'io.containerd.grpc.v1.cri'`,
+    runtimeSettings: `sandbox_image = '${PAUSE_IMAGE}'`,
+    imageSettings: '',
+    cniPrograms: (dir: string) => `bin_dir = '${dir}'`,
+  },
+  2: {
+    version: 3,
+    disabled: ['io.containerd.internal.v1.tracing', 'io.containerd.nri.v1.nri'],
+    runtime: `plugins.'io.containerd.cri.v1.runtime'`,
+    runtimeSettings: '',
+    imageSettings: `[plugins.'io.containerd.cri.v1.images'.pinned_images]\n  sandbox = '${PAUSE_IMAGE}'`,
+    cniPrograms: (dir: string) => `bin_dirs = ['${dir}']`,
+  },
+} as const;
+
+async function containerdConfig(
+  socket: string,
+  cniConfig: string,
+  { binaries, cgroupDriver }: ContainerdOptions,
+): Promise<string> {
+  const isOld = / v?1\.\d/.test(await exec(binaries.containerd, ['--version']));
+  const format = CONFIG_FORMATS[isOld ? 1 : 2];
+  const { runtime } = format;
   // The node has its own /var/lib and /run, see nodeNamespace.ts.
-  return `version = 3
+  return `version = ${format.version}
 root = '/var/lib/containerd'
 state = '/run/containerd'
-disabled_plugins = ['io.containerd.internal.v1.tracing', 'io.containerd.nri.v1.nri']
+disabled_plugins = ${JSON.stringify(format.disabled)}
 
 [grpc]
   address = '${socket}'
@@ -83,24 +109,22 @@ disabled_plugins = ['io.containerd.internal.v1.tracing', 'io.containerd.nri.v1.n
 [plugins.'io.containerd.internal.v1.opt']
   path = '/var/lib/containerd-opt'
 
-[plugins.'io.containerd.cri.v1.images']
-  snapshotter = 'overlayfs'
-  [plugins.'io.containerd.cri.v1.images'.pinned_images]
-    sandbox = '${PAUSE_IMAGE}'
+${format.imageSettings}
 
-[plugins.'io.containerd.cri.v1.runtime']
+[${runtime}]
+  ${format.runtimeSettings}
   # Where a machine may not lower oom_score_adj, runc would fail without this.
   restrict_oom_score_adj = true
-  [plugins.'io.containerd.cri.v1.runtime'.cni]
-    bin_dirs = ['${binaries.cni}']
+  [${runtime}.cni]
+    ${format.cniPrograms(binaries.cni)}
     conf_dir = '${cniConfig}'
-  [plugins.'io.containerd.cri.v1.runtime'.containerd]
+  [${runtime}.containerd]
     default_runtime_name = 'runc'
-    [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc]
+    [${runtime}.containerd.runtimes.runc]
       runtime_type = 'io.containerd.runc.v2'
-      [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]
+      [${runtime}.containerd.runtimes.runc.options]
         BinaryName = '${binaries.runc}'
-        SystemdCgroup = ${options.cgroupDriver === 'systemd'}
+        SystemdCgroup = ${cgroupDriver === 'systemd'}
 `;
 }
 

@@ -1,5 +1,6 @@
+import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { delimiter, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** Root of the repository, or of the installed package, whose bundles lie as deep as this file. */
@@ -15,6 +16,14 @@ export function platform(): { os: string; arch: string } {
 /** Folder for files that are kept between runs, outside of the repository (`MEZZO_CACHE` overrides). */
 export function cacheRoot(env: NodeJS.ProcessEnv = process.env): string {
   return resolve(env['MEZZO_CACHE'] ?? join(homedir(), '.cache', 'mezzo'));
+}
+
+/** The path of a program in the first folder of `path` that has it. */
+export function findOnPath(name: string, path = process.env['PATH'] ?? ''): string | undefined {
+  return path
+    .split(delimiter)
+    .map((folder) => join(folder, name))
+    .find((file) => existsSync(file));
 }
 
 /** State folder of the cluster with this name. */

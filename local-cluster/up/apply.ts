@@ -18,13 +18,27 @@ async function yamlIn(dir: string): Promise<string> {
   return texts.join('\n---\n');
 }
 
-/** Installs the policy that converts `cpus: 0.5` to text; it takes effect a moment later. */
+/** The API version in which the server has MutatingAdmissionPolicy; undefined when it has none. */
+export async function mutatingPolicyVersion(kubectl: Kubectl): Promise<string | undefined> {
+  const group = 'admissionregistration.k8s.io';
+  const read = async <T>(path: string) => JSON.parse(await kubectl(['get', '--raw', path])) as T;
+  const { versions } = await read<{ versions: { groupVersion: string }[] }>(`/apis/${group}`);
+  for (const { groupVersion } of versions.filter((row) => !row.groupVersion.includes('alpha'))) {
+    const { resources } = await read<{ resources: { kind: string }[] }>(`/apis/${groupVersion}`);
+    if (resources.some(({ kind }) => kind === 'MutatingAdmissionPolicy')) return groupVersion;
+  }
+  return undefined;
+}
+
+/**
+ * Installs the policy that converts `cpus: 0.5` to text, where the server has that kind of policy.
+ * It takes effect a moment later.
+ */
 export async function applyFractions(kubectl: Kubectl): Promise<void> {
+  const apiVersion = await mutatingPolicyVersion(kubectl);
+  if (apiVersion === undefined) return;
   const kind = 'MutatingAdmissionPolicy';
-  const common = {
-    apiVersion: 'admissionregistration.k8s.io/v1',
-    metadata: { name: 'mezzo-fractions' },
-  };
+  const common = { apiVersion, metadata: { name: 'mezzo-fractions' } };
   const spec = load(await readFile(FRACTIONS, 'utf8'));
   const items = [
     { ...common, kind, spec },

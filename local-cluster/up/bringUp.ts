@@ -2,6 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { AssetName } from '../assets/catalog.ts';
 import { ensureAssets } from '../assets/ensure.ts';
+import { chooseKubernetes } from '../assets/kubernetesVersions.ts';
 import type { AssetOptions } from '../assets/types.ts';
 import { type ControlPlane, startControlPlane } from '../controlPlane.ts';
 import { FETCHER_IMAGE, fetcherImage } from '../images/fetcherImage.ts';
@@ -56,7 +57,11 @@ export const assetsFor = (kind: UpOptions['nodes']['kind']): readonly AssetName[
 export async function bringUp(input: BringUpInput): Promise<ClusterState> {
   const { options, dir, console } = input;
   const lifetime: Lifetime = options.detach ? 'detached' : 'parent';
-  const assets: AssetOptions = { from: options.assetsFrom, log: (line) => console.note(line) };
+  const assets: AssetOptions = {
+    from: options.assetsFrom,
+    kubernetes: options.kubernetes,
+    log: (line) => console.note(line),
+  };
   const [agentMesosPort = 0] = await freePorts(1);
   const { state, kubectl, nodes, mezzo } = options.useCurrent
     ? await useCurrentContext(input, lifetime, assets)
@@ -146,7 +151,10 @@ async function fetchBinaries({ kind, count }: UpOptions['nodes'], assets: AssetO
 async function makeCluster({ options, dir, console }: BringUpInput, own: Own): Promise<Cluster> {
   const { lifetime, assets } = own;
   const { kind, count } = options.nodes;
-  await console.step('cluster binaries', () => fetchBinaries(options.nodes, assets));
+  const kubernetes = chooseKubernetes(options.kubernetes);
+  await console.step(`the programs of Kubernetes ${kubernetes}`, () =>
+    fetchBinaries(options.nodes, assets),
+  );
   const cluster: ControlPlane = await console.step('control plane', () =>
     startControlPlane({ dir, lifetime, assets, network: kind === 'real', scheduler: true }),
   );
@@ -157,6 +165,7 @@ async function makeCluster({ options, dir, console }: BringUpInput, own: Own): P
     kubeconfigPath: cluster.kubeconfigPath,
     apiUrl: cluster.url,
     nodes: `${kind}:${count}`,
+    kubernetes,
     foreign: false,
   };
   await writeState(state);

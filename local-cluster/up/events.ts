@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { ensureAssets } from '../assets/ensure.ts';
+import type { ClusterState } from './state.ts';
 
 const COLUMNS = {
   pods: 'N:.metadata.namespace,P:.metadata.name,S:.status.phase,D:.metadata.deletionTimestamp,A:.spec.nodeName',
@@ -9,10 +10,10 @@ const COLUMNS = {
 
 /** Prints one line per change of a Pod and per event until `stop`. */
 export async function streamChanges(
-  kubeconfigPath: string,
+  { kubeconfigPath, kubernetes }: ClusterState,
   write: (text: string) => void,
 ): Promise<{ stop(): void }> {
-  const { kubectl } = await ensureAssets(['kubectl']);
+  const { kubectl } = await ensureAssets(['kubectl'], { kubernetes });
   const watch = (kind: keyof typeof COLUMNS, show: (words: readonly string[]) => string) => {
     const format = ['-o', `custom-columns=${COLUMNS[kind]}`, '--no-headers'];
     const args = ['--kubeconfig', kubeconfigPath, 'get', kind, '-A', '--watch-only', ...format];

@@ -10,15 +10,17 @@ describe('flags of up', () => {
       detach: false,
       only: undefined,
       assetsFrom: undefined,
+      kubernetes: undefined,
       cgroupDriver: undefined,
     });
     const all = ['--detach', '--name', 'two', '--nodes=fake:1', '--only=cluster'];
-    const more = ['--assets-from', 'build', '--cgroup-driver', 'cgroupfs'];
+    const more = ['--assets-from', 'build', '--kubernetes', 'v1.33', '--cgroup-driver', 'cgroupfs'];
     expect(parseUpOptions([...all, ...more])).toMatchObject({
       name: 'two',
       detach: true,
       only: 'cluster',
-      assetsFrom: 'build',
+      assetsFrom: ['build'],
+      kubernetes: '1.33.4',
       cgroupDriver: 'cgroupfs',
     });
   });
@@ -33,7 +35,11 @@ describe('flags of up', () => {
     { args: ['--cluster', 'prod'], says: '--cluster is "prod"; it takes only "current"' },
     { args: ['--only', 'crds'], says: '--only is "crds"; use cluster or mezzo' },
     { args: ['--cluster', 'current', '--nodes', 'fake:2'], says: 'leave out --nodes' },
-    { args: ['--assets-from', 'web'], says: '"web"; use "download" or "build"' },
+    { args: ['--assets-from', 'web'], says: '"web"; use download, package or build' },
+    { args: ['--kubernetes', '1.30.3'], says: '"1.30.3"; Mezzo needs 1.31 or newer' },
+    { args: ['--kubernetes', 'latest'], says: '"latest"; use a version such as 1.31.4, ' },
+    { args: ['--kubernetes', '1.35'], says: 'add the patch number, as in 1.35.0' },
+    { args: ['--cluster', 'current', '--kubernetes', '1.33'], says: 'makes no cluster' },
     { args: ['--cgroup-driver', 'docker'], says: 'use systemd or cgroupfs' },
     { args: ['--detatch'], says: "Unknown option '--detatch'" },
   ])('the error of a wrong flag says what is allowed: $args', ({ args, says }) => {

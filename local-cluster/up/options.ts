@@ -1,6 +1,11 @@
 import { parseArgs } from 'node:util';
-import { parseSource } from '../assets/chain.ts';
+import {
+  DEFAULT_KUBERNETES,
+  KUBERNETES_VERSIONS,
+  parseKubernetes,
+} from '../assets/kubernetesVersions.ts';
 import type { Source } from '../assets/types.ts';
+import { parseSources } from '../assets/ways.ts';
 import { mayMakeCgroups } from '../nodes/cgroups.ts';
 import { CGROUP_DRIVERS, type CgroupDriver } from '../nodes/systemdSlices.ts';
 import { calling } from './calling.ts';
@@ -16,7 +21,9 @@ export interface UpOptions {
   readonly detach: boolean;
   /** Stop after the cluster (no CRDs, no operator), or after Mezzo (no examples). */
   readonly only: Only | undefined;
-  readonly assetsFrom: Source | undefined;
+  readonly assetsFrom: readonly Source[] | undefined;
+  /** The version of Kubernetes that the command line asks for. */
+  readonly kubernetes: string | undefined;
   /** Who makes the cgroups of Pods; undefined: depends on the machine. */
   readonly cgroupDriver: CgroupDriver | undefined;
 }
@@ -31,8 +38,10 @@ export const UP_HELP = `${calling('up', { flags: '[flags]' })}      a local Kube
                             (default: real:2 where they are possible, otherwise fake:2)
   --cluster current         use the kubeconfig's current context instead of making a cluster
   --only cluster|mezzo      only the cluster: no CRDs, operator or examples; or that and Mezzo: no examples
-  --assets-from download|build
-                            where missing cluster binaries may come from (default: try both in order)
+  --kubernetes VERSION      the version of Kubernetes (default: ${DEFAULT_KUBERNETES}). Any release can be downloaded;
+                            ${KUBERNETES_VERSIONS.map(({ version }) => version).join(', ')} also have a package or a build
+  --assets-from download,package,build
+                            where missing cluster binaries may come from (default: all, in this order)
   --cgroup-driver systemd|cgroupfs
                             who makes the cgroups of Pods on real nodes (default: systemd where it runs
                             and the machine has cgroup v2, as kubeadm sets nodes up; otherwise cgroupfs)
@@ -40,7 +49,8 @@ export const UP_HELP = `${calling('up', { flags: '[flags]' })}      a local Kube
   --help, --version
 
 ${calling('status')} shows what runs; ${calling('down')} removes all of it. Both take --name.
-Environment: MEZZO_ASSETS (folder with binaries), MEZZO_CACHE (default ~/.cache/mezzo), MEZZO_ASSETS_FROM.
+Environment: MEZZO_ASSETS (folder with binaries), MEZZO_CACHE (default ~/.cache/mezzo), MEZZO_ASSETS_FROM,
+MEZZO_KUBERNETES.
 `;
 
 const MAX_REAL = 20;
@@ -48,7 +58,7 @@ const MAX_FAKE = 5_000;
 
 /** Parses the flags of `up`; undefined: show the help. */
 export function parseUpOptions(args: readonly string[]): UpOptions | undefined {
-  const values = parse(args);
+  const values = asUsageError(() => parse(args));
   if (values.help === true) return undefined;
   if (values.cluster !== undefined && values.cluster !== 'current') {
     throw new UsageError(`--cluster is "${values.cluster}"; it takes only "current"`);
@@ -58,8 +68,10 @@ export function parseUpOptions(args: readonly string[]): UpOptions | undefined {
     throw new UsageError(`--only is "${values.only}"; use cluster or mezzo`);
   }
   const useCurrent = values.cluster === 'current';
-  if (useCurrent && (values.nodes !== undefined || values.only !== undefined)) {
-    throw new UsageError('--cluster current makes no cluster; leave out --nodes and --only');
+  if (useCurrent && (values.nodes ?? values.only ?? values.kubernetes) !== undefined) {
+    throw new UsageError(
+      '--cluster current makes no cluster; leave out --nodes, --only and --kubernetes',
+    );
   }
   return {
     name: parseName(values.name),
@@ -67,26 +79,32 @@ export function parseUpOptions(args: readonly string[]): UpOptions | undefined {
     useCurrent,
     detach: values.detach === true,
     only,
-    assetsFrom: parseSource(values['assets-from']),
+    assetsFrom: asUsageError(() => parseSources(values['assets-from'])),
+    kubernetes: asUsageError(() => parseKubernetes(values.kubernetes)),
     cgroupDriver: parseDriver(values['cgroup-driver']),
   };
 }
 
 function parse(args: readonly string[]) {
+  return parseArgs({
+    args: [...args],
+    options: {
+      detach: { type: 'boolean' },
+      nodes: { type: 'string' },
+      cluster: { type: 'string' },
+      only: { type: 'string' },
+      kubernetes: { type: 'string' },
+      'assets-from': { type: 'string' },
+      'cgroup-driver': { type: 'string' },
+      name: { type: 'string' },
+      help: { type: 'boolean', short: 'h' },
+    },
+  }).values;
+}
+
+function asUsageError<T>(read: () => T): T {
   try {
-    return parseArgs({
-      args: [...args],
-      options: {
-        detach: { type: 'boolean' },
-        nodes: { type: 'string' },
-        cluster: { type: 'string' },
-        only: { type: 'string' },
-        'assets-from': { type: 'string' },
-        'cgroup-driver': { type: 'string' },
-        name: { type: 'string' },
-        help: { type: 'boolean', short: 'h' },
-      },
-    }).values;
+    return read();
   } catch (error) {
     throw new UsageError(error instanceof Error ? error.message : String(error));
   }

@@ -1,6 +1,6 @@
 import { relative } from 'node:path';
 import { ensureAssets } from '../assets/ensure.ts';
-import type { Kubectl } from '../kubectl.ts';
+import { type Kubectl, kubectlFor } from '../kubectl.ts';
 import { calling } from './calling.ts';
 import { readWorkload, renderTable } from './jobTable.ts';
 import { kubectlHint } from './kubectlHint.ts';
@@ -15,16 +15,19 @@ export interface Report {
 }
 
 /** Formats the running processes, and the jobs with their tasks. */
-export async function report(state: ClusterState, kubectl: Kubectl): Promise<Report> {
+export async function report(state: ClusterState): Promise<Report> {
+  const assets = { kubernetes: state.kubernetes };
+  const kubectl = await kubectlFor(state.kubeconfigPath, assets);
   const processes = await findProcesses(state.dir);
   const dead = processes.filter(({ alive }) => !alive);
   const table = await tableOrFault(state, kubectl);
-  const { kubectl: binary } = await ensureAssets(['kubectl']);
+  const { kubectl: binary } = await ensureAssets(['kubectl'], assets);
   const lines: readonly (readonly [label: string, value: string | undefined])[] = [
     ['kubeconfig', `export KUBECONFIG=${state.kubeconfigPath}`],
     ['kubectl', kubectlHint(binary)],
     ['web console', state.consoleUrl && (await loginLink(state.dir, state.consoleUrl))],
     ['API server', state.apiUrl],
+    ['Kubernetes', state.kubernetes],
     ['nodes', state.nodes],
     ['scheduler API', state.schedulerUrl && `${state.schedulerUrl}/api/v1/scheduler`],
     ['metrics', state.metricsUrl && `${state.metricsUrl}/metrics`],

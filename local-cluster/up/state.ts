@@ -10,6 +10,8 @@ export interface ClusterState {
   readonly kubeconfigPath: string;
   readonly apiUrl: string;
   readonly nodes: string;
+  /** The version of Kubernetes; absent for a user's cluster, and for one of an earlier release. */
+  readonly kubernetes?: string;
   /** True for a user's cluster, which must not be removed. */
   readonly foreign: boolean;
   /** True once all of a cluster without Mezzo runs (`--only cluster`). */

@@ -144,8 +144,8 @@ function run([program = '', ...args]: readonly string[], step: Step): Promise<En
       stdio: ['ignore', 'pipe', 'pipe'],
       detached: true, // a process group and session of its own, for `end` and `lowerPriority`
       env: {
-        // Tests build the cluster's binaries; they never ask a release host.
-        MEZZO_ASSETS_FROM: 'build',
+        // Tests take the cluster's binaries from packages or build them; they never ask a release host.
+        MEZZO_ASSETS_FROM: 'package,build',
         ...(step.lane === 'timed' && FOR_CLUSTERS),
         ...process.env,
         NODE_OPTIONS: '--experimental-vm-modules --no-warnings',

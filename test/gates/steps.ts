@@ -18,6 +18,8 @@ export interface Step {
   readonly command: readonly string[];
   /** Its output is shown as it comes: long work that reports its progress, line by line. */
   readonly isShown?: boolean;
+  /** Whether it is needed to test a version of Kubernetes: `npm run test:versions` runs these. */
+  readonly usesKubernetes?: boolean;
   /** How its tests are counted: a gate is one check, jest and the simulation report their own figures. */
   readonly counts: 'gate' | 'jest' | 'lastLine';
   readonly timeoutMinutes: number;
@@ -57,7 +59,7 @@ const remembered = (name: string): readonly string[] => [
   `node_modules/.cache/tsc/${name}.tsbuildinfo`,
 ];
 
-interface JestStep extends Pick<Step, 'tier' | 'lane' | 'timeoutMinutes'> {
+interface JestStep extends Pick<Step, 'tier' | 'lane' | 'timeoutMinutes' | 'usesKubernetes'> {
   readonly name?: string;
   /** In jest.config.mjs; that of the tier's name when left out. */
   readonly project?: string;
@@ -72,7 +74,7 @@ const jest = ({ flags, project, ...step }: JestStep): Step => ({
   counts: 'jest',
 });
 
-/** Builds what is missing while other tiers run, before a test's own time limit starts. */
+/** Fetches or builds what is missing while other tiers run, before a test's own time limit starts. */
 const binaries = (tier: Tier, name: string, ...assets: string[]): Step => ({
   tier,
   name,
@@ -80,6 +82,7 @@ const binaries = (tier: Tier, name: string, ...assets: string[]): Step => ({
   command: ['node', 'local-cluster/assets/cli.ts', 'ensure', ...assets],
   counts: 'gate',
   timeoutMinutes: 60,
+  usesKubernetes: true,
   isShown: true,
 });
 
@@ -182,17 +185,18 @@ export const STEPS: readonly Step[] = [
     command: ['node', 'console/web/dev/browser.ts'],
     counts: 'gate',
     timeoutMinutes: 15,
+    usesKubernetes: true,
     isShown: true,
   },
   binaries('integration', 'control plane', ...CONTROL_PLANE),
   binaries('integration', 'chart tools', ...CHART_TOOLS),
   binaries('e2e', 'nodes and the rest'),
-  binaries('e2e', 'metrics-server', 'metrics-server'),
   jest({
     tier: 'integration',
     lane: 'timed',
     after: ['control plane', "the web console's pages"],
     timeoutMinutes: 30,
+    usesKubernetes: true,
     // They wait more than they compute.
     flags: ['--maxWorkers=4', '--testPathIgnorePatterns', 'test/integration/chart'],
   }),
@@ -202,13 +206,15 @@ export const STEPS: readonly Step[] = [
     lane: 'timed',
     after: ['integration tests', 'chart tools'],
     timeoutMinutes: 15,
+    usesKubernetes: true,
     flags: ['--maxWorkers=3', '--testPathPatterns', 'test/integration/chart'],
   }),
   jest({
     tier: 'e2e',
     lane: 'timed',
-    after: ['chart tests', 'chart tools', 'nodes and the rest', 'metrics-server', 'browser'],
+    after: ['chart tests', 'chart tools', 'nodes and the rest', 'browser'],
     timeoutMinutes: 40,
+    usesKubernetes: true,
     isShown: true,
     flags: [
       '--maxWorkers=3',

@@ -1,0 +1,45 @@
+/**
+ * The versions of Kubernetes that can be had without the official release, oldest first: from a
+ * package of conda-forge, or by a build of the module `go/kubernetes-<version>`.
+ */
+export const KUBERNETES_VERSIONS = [
+  { version: '1.31.4', hasPackage: true, hasBuild: false },
+  { version: '1.32.3', hasPackage: true, hasBuild: false },
+  { version: '1.33.4', hasPackage: true, hasBuild: false },
+  { version: '1.34.3', hasPackage: true, hasBuild: true },
+  { version: '1.36.3', hasPackage: false, hasBuild: true },
+] as const;
+
+/** The newest version that every source has, so that all machines test the same. */
+export const DEFAULT_KUBERNETES = '1.34.3';
+
+/** The oldest version that the chart allows. */
+export const OLDEST_KUBERNETES = KUBERNETES_VERSIONS[0].version;
+
+export const NEWEST_KUBERNETES = KUBERNETES_VERSIONS.at(-1)?.version ?? DEFAULT_KUBERNETES;
+
+/** The minor number in a version: 34 for `1.34.3` and for `Kubernetes v1.34.3`. */
+export const minorVersion = (text: string): number => Number(/\d+\.(\d+)/.exec(text)?.[1]);
+
+/**
+ * Reads a version as people write it: `1.33.4`, `v1.33.4`, or `1.33` for the one in the table.
+ * Returns undefined when there is no text.
+ */
+export function parseKubernetes(text: string | undefined): string | undefined {
+  if (text === undefined || text === '') return undefined;
+  const known = KUBERNETES_VERSIONS.map(({ version }) => version);
+  const problem = (what: string) =>
+    new Error(`--kubernetes (or MEZZO_KUBERNETES) is "${text}"; ${what}`);
+  const [, minor, patch] = /^v?1\.(\d+)(?:\.(\d+))?$/.exec(text.trim()) ?? [];
+  if (minor === undefined) throw problem(`use a version such as ${known.join(', ')}`);
+  if (Number(minor) < minorVersion(OLDEST_KUBERNETES))
+    throw problem(`Mezzo needs 1.${minorVersion(OLDEST_KUBERNETES)} or newer`);
+  if (patch !== undefined) return `1.${minor}.${patch}`;
+  const match = known.find((version) => minorVersion(version) === Number(minor));
+  if (match === undefined) throw problem(`add the patch number, as in 1.${minor}.0`);
+  return match;
+}
+
+/** The version that a cluster gets: the one given, else `MEZZO_KUBERNETES`, else the default. */
+export const chooseKubernetes = (given?: string, env: NodeJS.ProcessEnv = process.env): string =>
+  given ?? parseKubernetes(env['MEZZO_KUBERNETES']) ?? DEFAULT_KUBERNETES;
