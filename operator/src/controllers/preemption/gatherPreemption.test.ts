@@ -2,10 +2,9 @@ import { expect, test } from '@jest/globals';
 import { RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { rolePath } from '../../model/ids.ts';
 import type { TaskGroup, Tier } from '../../model/job.ts';
-import { taskViewOf } from '../task/taskView.ts';
-import { mayMakeRoom } from './gatherPreemption.ts';
+import { type TaskView, taskViewOf } from '../task/taskView.ts';
+import { evictionCheck } from './gatherPreemption.ts';
 
-const OFFER = 'an offer that nobody has answered';
 const group = (tier: Tier, priority = 0): TaskGroup => ({
   jobKey: 'ServiceJob/apps/vip',
   jobUid: 'uid-vip',
@@ -17,14 +16,13 @@ const group = (tier: Tier, priority = 0): TaskGroup => ({
   constraints: [],
 });
 
-test.each<[string, boolean, TaskGroup, readonly string[]]>([
-  ['a task of a lower tier', true, group('production'), []],
-  ['a task of lower priority', true, group('preemptible', 1), []],
-  ['nobody: all are its equals', false, group('preemptible'), []],
-  ['an offer to somebody else', true, group('preemptible'), [OFFER]],
-])('what could make room for a task: %s', (_who, may, candidate, offers) => {
-  const tasks = [taskViewOf(taskPod({ status: RUNNING }))];
-  const gathered = { ledger: { tasks, foreign: new Map(), podCount: new Map() } };
-  const rankOf = ({ tier, priority }: (typeof tasks)[number]) => ({ tier, priority });
-  expect(mayMakeRoom(candidate, { gathered, offers, rankOf })).toBe(may);
+test.each<[string, boolean, TaskGroup]>([
+  ['a task of a lower tier in any role', true, { ...group('production'), role: rolePath('db') }],
+  ['the task with the lowest priority in its role', true, group('preemptible', 2)],
+  ['no task of equal priority', false, group('preemptible', 1)],
+  ['no task of another role', false, { ...group('preemptible', 9), role: rolePath('db') }],
+])('a group may evict %s', (_victim, may, candidate) => {
+  const tasks = [3, 1, 2].map((instance) => taskViewOf(taskPod({ instance, status: RUNNING })));
+  const rankOf = ({ tier, instance }: TaskView) => ({ tier, priority: instance });
+  expect(evictionCheck(tasks, rankOf)(candidate)).toBe(may);
 });

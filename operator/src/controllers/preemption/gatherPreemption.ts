@@ -26,24 +26,28 @@ import { groupPlacement } from '../job/groupPlacement.ts';
 import type { TaskView } from '../task/taskView.ts';
 import type { Claim } from './records.ts';
 
-/** False when no task may be evicted for this one and no offer can be rescinded, so that there is nothing to decide. */
-export const mayMakeRoom = (
-  group: TaskGroup,
-  {
-    gathered: { ledger },
-    offers,
-    rankOf,
-  }: {
-    readonly gathered: Pick<GatheredSnapshot, 'ledger'>;
-    readonly offers: readonly unknown[];
-    readonly rankOf: (task: TaskView) => Rank;
-  },
-): boolean =>
-  offers.length > 0 ||
-  ledger.tasks.some((task) => {
-    const { role, jobKey = '', deleting: terminating } = task;
-    return ruleFor(group, { ...rankOf(task), role, jobKey, terminating }) !== undefined;
-  });
+/**
+ * Returns a check that is false for a group that may evict none of the running tasks.
+ * It keeps only the lowest priority of each role and tier, so one check takes constant time.
+ */
+export function evictionCheck(
+  tasks: readonly TaskView[],
+  rankOf: (task: TaskView) => Rank,
+): (group: TaskGroup) => boolean {
+  const lowest = new Map<string, Parameters<typeof ruleFor>[1]>();
+  for (const task of tasks) {
+    if (task.deleting) continue;
+    const rank = rankOf(task);
+    const key = `${rank.tier} ${task.role}`;
+    if (rank.priority < (lowest.get(key)?.priority ?? Number.POSITIVE_INFINITY))
+      lowest.set(key, { ...rank, role: task.role, jobKey: '', terminating: false });
+  }
+  const belowProduction = [...lowest.values()].find(({ tier }) => tier !== 'production');
+  return (group) =>
+    [belowProduction, lowest.get(`${group.tier} ${group.role}`)].some(
+      (task) => task !== undefined && ruleFor(group, task) !== undefined,
+    );
+}
 
 /**
  * Builds the input of the preemption decision for one waiting task.
@@ -129,8 +133,14 @@ function allowedAgents(
 ): readonly AllocatorAgent[] {
   const live = ledger.tasks.filter((one) => one.jobUid === group.jobUid);
   const attributes = new Map(agents.map((agent) => [agent.id, agent.attributes]));
+  const byValue = new Map(
+    group.constraints.map(({ attribute }) => [
+      attribute,
+      Map.groupBy(live, (task) => attributes.get(task.agent)?.[attribute]),
+    ]),
+  );
   const perValue = (attribute: string, value: string): number =>
-    live.filter((one) => attributes.get(one.agent)?.[attribute] === value).length;
+    byValue.get(attribute)?.get(value)?.length ?? 0;
   const rules = cluster && new PlacementRules(groupPlacement(group), cluster);
   const isOpen = ({ schedulable, unschedulableReason, taints }: AllocatorAgent): boolean =>
     schedulable ||

@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING } from '../../../../test/support/operatorWorld.ts';
@@ -7,6 +7,7 @@ import { type KubeApi, KubeApiError, type KubeObject } from '../../ports/kubeApi
 import { DISRUPTION_BUDGETS, NODES, PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { QUOTAS, ROLES, SERVICE_JOBS, type ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import { PodPlaces } from '../capacity/podPlaces.ts';
 import { holdsOf } from './records.ts';
 
 const VIP = 'ServiceJob/apps/vip';
@@ -304,6 +305,83 @@ describe('two tasks that wait', () => {
     await operator.set.preemption.consider();
     expect(records()).toHaveLength(2);
   });
+});
+
+describe('instances that cannot run', () => {
+  const range = (count: number): number[] => Array.from({ length: count }, (_item, at) => at);
+  /** Creates production jobs that are more urgent than `vip`, which is created afterwards. */
+  async function backlog(specs: readonly object[]): Promise<void> {
+    all.make(SERVICE_JOBS, 'batch', spec(4, 'preemptible', '1'));
+    await runAll('batch');
+    for (const [at, each] of specs.entries())
+      all.make(SERVICE_JOBS, `stuck-${at}`, { ...each, priority: 9 });
+    await runAll(...specs.map((_spec, at) => `stuck-${at}`));
+    all.make(SERVICE_JOBS, 'vip', spec(1, 'production', '1'));
+    await runAll('vip');
+    await clock.advance(2_000);
+  }
+  /** Runs one pass and counts its verdicts on agents: each asks once for the agent's Pod limit. */
+  async function verdictsOfPass(): Promise<number> {
+    const left = jest.spyOn(PodPlaces.prototype, 'left');
+    await operator.set.preemption.consider();
+    const verdicts = left.mock.calls.length;
+    left.mockRestore();
+    return verdicts;
+  }
+  const nowhere = { constraints: [{ attribute: 'rack', operator: 'Exists' }] };
+
+  test.each([
+    ['are too large', spec(50, 'production', '100')],
+    ['match no agent', spec(50, 'production', '1', nowhere)],
+    ['wait at the limit of their role', spec(50, 'production', '1', { role: 'full' })],
+  ])('and %s cost one decision, and another job preempts in the same pass', async (_why, stuck) => {
+    all.make(ROLES, 'full', { path: 'full' });
+    all.make(QUOTAS, 'full', { role: 'full', limits: { cpus: '1' } });
+    all.node('node-2', { cpu: '1', memory: '8Gi', pods: '20' });
+    all.make(SERVICE_JOBS, 'first', spec(1, 'production', '1', { role: 'full', priority: 9 }));
+    await runAll('first');
+    await backlog([stuck]);
+    expect(operator.set.jobs.waiting()).toHaveLength(51);
+    // Two groups on two agents.
+    expect(await verdictsOfPass()).toBeLessThanOrEqual(4);
+    expect(records()).toHaveLength(1);
+  });
+
+  test('of more jobs than one pass judges are judged in turn, within its budget', async () => {
+    await backlog(range(120).map((at) => spec(1, 'production', String(100 + at))));
+    expect(await verdictsOfPass()).toBe(100);
+    expect(records()).toEqual([]);
+    expect(await verdictsOfPass()).toBe(100);
+    expect(records()).toHaveLength(1);
+  });
+
+  test('of a job whose status cannot be written do not stop the others', async () => {
+    await backlog([spec(1, 'production', '1')]);
+    operator.kill();
+    const refusing = new Proxy(all.kube, {
+      get:
+        (target, name: keyof KubeApi) =>
+        (...args: unknown[]) =>
+          JSON.stringify(args).includes('"Intended"') && JSON.stringify(args).includes('stuck-0')
+            ? Promise.reject(new KubeApiError('forbidden', 'denied by a webhook'))
+            : Reflect.apply(target[name], target, args),
+    });
+    operator = newOperator(refusing);
+    await runAll('stuck-0', 'vip');
+    await clock.advance(2_000);
+    for (const _pass of range(2))
+      await expect(operator.set.preemption.consider()).rejects.toThrow('denied by a webhook');
+    expect(records()).toHaveLength(1);
+  });
+});
+
+test('the more urgent of two jobs gets the only room', async () => {
+  await fullNode('4');
+  all.make(SERVICE_JOBS, 'urgent', spec(1, 'production', '4', { priority: 9 }));
+  await runAll('urgent');
+  await clock.advance(2_000);
+  await operator.set.preemption.consider();
+  expect([records('urgent').length, records('vip').length]).toEqual([1, 0]);
 });
 
 describe('a crash', () => {

@@ -1,7 +1,7 @@
 import { decidePreemption } from '../../allocator/preemption/decidePreemption.ts';
 import type { NoPreemption, PreemptionPlan } from '../../allocator/preemption/types.ts';
 import type { Allocation } from '../../allocator/types.ts';
-import type { PendingTask } from '../../model/job.ts';
+import type { PendingTask, TaskGroup } from '../../model/job.ts';
 import { ANNOTATION } from '../../model/labels.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { KubeApi } from '../../ports/kubeApi.ts';
@@ -13,9 +13,7 @@ import { decodeIndexRanges } from '../../state/indexRanges.ts';
 import { type CapacityHold } from '../capacity/capacityHold.ts';
 import type { Ledger } from '../capacity/ledger.ts';
 import { type PodPlaces, podLimitOf } from '../capacity/podPlaces.ts';
-import { byUrgency } from '../job/decideMatch.ts';
 import type { JobFramework } from '../job/jobFramework.ts';
-import { preemptsFromMs } from '../job/mayPreempt.ts';
 import type { SchedulingLoop } from '../scheduling/scheduling.ts';
 import { isoTime } from '../shared/conditions.ts';
 import type { Recorder } from '../shared/recorder.ts';
@@ -24,7 +22,9 @@ import { tryEach } from '../shared/tryEach.ts';
 import type { World } from '../shared/world.ts';
 import { type TaskView, taskViewOf, timeOf } from '../task/taskView.ts';
 import { killTask } from '../task/taskWrites.ts';
-import { gatherPreemption, mayMakeRoom, type Rank } from './gatherPreemption.ts';
+import { type Contender, decideBudget, decideTurns, queuesOf } from './decideTurns.ts';
+import { gatherCandidates } from './gatherCandidates.ts';
+import { evictionCheck, gatherPreemption, type Rank } from './gatherPreemption.ts';
 import { recordLoss } from './recordLoss.ts';
 import {
   claimsOf,
@@ -61,8 +61,8 @@ export interface PreemptionController {
   propose(task: PendingTask, besides: readonly Allocation[]): PreemptionPlan | NoPreemption;
 }
 
-/** Most waiting tasks considered per pass; the others follow in the next one. */
-const TASKS_PER_PASS = 5;
+/** Maximum number of preemptions that one pass starts. */
+const MAX_STARTS = 5;
 /** Time after which unused freed capacity is released. */
 const HOLD_MS = 180_000;
 const CHECK_MS = 1_000;
@@ -70,25 +70,13 @@ const CHECK_MS = 1_000;
 export function createPreemptionController(options: PreemptionOptions): PreemptionController {
   let considering = false;
   const { transientHolds } = options;
+  const turns: Turns = { pass: 0, last: new Map() };
   return {
     async consider() {
       if (considering) return;
       considering = true;
       try {
-        let present: ReturnType<typeof presentState> | undefined;
-        for (const task of candidates(options, transientHolds.list())) {
-          present ??= presentState(options, transientHolds.list());
-          if (!mayMakeRoom(task.group, present)) continue;
-          const plan = decidePreemption(gatherPreemption(task, present.gathered, present));
-          if (plan.kind === 'none') continue;
-          if (plan.victims.length > 0) await beginPreemption(options, task, plan);
-          else {
-            transientHolds.add(holdFor(task, plan));
-            options.scheduling.rescind(plan.rescind);
-            options.jobs.nudge(task.group.role);
-          }
-          present = undefined;
-        }
+        await runPass(options, turns);
       } finally {
         considering = false;
       }
@@ -104,6 +92,74 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
       );
     },
   };
+}
+
+/** The memory between passes. It has entries only for groups that wait. */
+interface Turns {
+  pass: number;
+  readonly last: Map<string, number>;
+}
+
+/** Judges waiting groups in turn, until the pass has used its decisions or its starts. */
+async function runPass(options: PreemptionOptions, turns: Turns): Promise<void> {
+  const held = options.transientHolds.list();
+  const waiting = [...Map.groupBy(options.jobs.waiting(), (task) => task.group)].map(
+    ([group, tasks]) => ({ group, tasks: gatherCandidates(options, group, { tasks, held }) }),
+  );
+  if (waiting.every(({ tasks }) => tasks.length === 0)) return;
+  let present = presentState(options, held);
+  const contenders = gatherContenders(waiting, present, turns);
+  const { ledger, snapshot } = present.gathered;
+  turns.pass += 1;
+  let decisions = decideBudget(snapshot.agents.length + ledger.tasks.length);
+  let starts = MAX_STARTS;
+  for (const { queues, tasks } of decideTurns(contenders, turns.last)) {
+    // The turn counts before the writes, so that a job whose writes fail does not stay first.
+    for (const queue of queues) turns.last.set(queue, turns.pass);
+    for (const task of tasks) {
+      const plan = decidePreemption(gatherPreemption(task, present.gathered, present));
+      decisions -= 1;
+      if (plan.kind !== 'none') {
+        await applyPlan(options, task, plan);
+        starts -= 1;
+      }
+      if (decisions === 0 || starts === 0) return;
+      if (plan.kind === 'none') break;
+      present = presentState(options, options.transientHolds.list());
+    }
+  }
+}
+
+/** The groups for which there is something to decide. Drops the turns of queues that are empty. */
+function gatherContenders(
+  waiting: readonly { readonly group: TaskGroup; readonly tasks: readonly PendingTask[] }[],
+  { gathered, offers, rankOf }: ReturnType<typeof presentState>,
+  turns: Turns,
+): readonly Contender[] {
+  const mayEvict = evictionCheck(gathered.ledger.tasks, rankOf);
+  const inUse = new Set<string>();
+  const contenders: Contender[] = [];
+  for (const { group, tasks } of waiting) {
+    const hasVictims = mayEvict(group);
+    if (!hasVictims && offers.length === 0) continue;
+    const queues = queuesOf(group, hasVictims);
+    for (const queue of queues) inUse.add(queue);
+    const [first, ...rest] = tasks;
+    if (first !== undefined) contenders.push({ queues, tasks: [first, ...rest] });
+  }
+  for (const queue of turns.last.keys()) if (!inUse.has(queue)) turns.last.delete(queue);
+  return contenders;
+}
+
+async function applyPlan(
+  options: PreemptionOptions,
+  task: PendingTask,
+  plan: PreemptionPlan,
+): Promise<void> {
+  if (plan.victims.length > 0) return await beginPreemption(options, task, plan);
+  options.transientHolds.add(holdFor(task, plan));
+  options.scheduling.rescind(plan.rescind);
+  options.jobs.nudge(task.group.role);
 }
 
 /** The number of further Pods that agents accept, from the ledger. */
@@ -147,33 +203,6 @@ function rankNow(world: World): (task: TaskView) => Rank {
 function holdFor(task: PendingTask, plan: PreemptionPlan): CapacityHold {
   const { role, jobKey, resources } = task.group;
   return { agent: plan.agent, role, jobKey, instance: task.instance, resources };
-}
-
-function candidates(
-  options: PreemptionOptions,
-  held: readonly CapacityHold[],
-): readonly PendingTask[] {
-  const nowMs = options.clock.nowMs();
-  return options.jobs
-    .waiting()
-    .filter((task) => {
-      const role = options.world.roles.list().find((one) => one.spec.path === task.group.role);
-      const fromMs = preemptsFromMs(role, task.sinceMs, options.delayMs);
-      const open =
-        findJob(options.world, task.group.jobKey)?.job.status?.preemptions?.filter(isOpen) ?? [];
-      const isUnderWay =
-        open.some((record) => record.instance === task.instance) ||
-        held.some((one) => one.jobKey === task.group.jobKey && one.instance === task.instance);
-      return (
-        task.group.tier !== 'revocable' &&
-        !isUnderWay &&
-        open.length < 5 &&
-        fromMs !== undefined &&
-        nowMs >= fromMs
-      );
-    })
-    .toSorted(byUrgency)
-    .slice(0, TASKS_PER_PASS);
 }
 
 /**

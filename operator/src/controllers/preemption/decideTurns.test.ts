@@ -1,0 +1,71 @@
+import { expect, test } from '@jest/globals';
+import { rolePath } from '../../model/ids.ts';
+import type { TaskGroup } from '../../model/job.ts';
+import { type Contender, decideBudget, decideTurns, queuesOf } from './decideTurns.ts';
+
+function contender(job: string, more: Partial<TaskGroup> = {}, mayEvict = true): Contender {
+  const group: TaskGroup = {
+    jobKey: job,
+    jobUid: job,
+    role: rolePath('web'),
+    tier: 'production',
+    priority: 0,
+    resources: { cpus: 1_000 },
+    revocable: {},
+    constraints: [],
+    ...more,
+  };
+  const task = { group, instance: 0, generation: 0, podName: job, sinceMs: 0 };
+  return { tasks: [task], queues: queuesOf(group, mayEvict) };
+}
+
+/** The jobs that each pass judges. */
+function passes(contenders: readonly Contender[], count: number, budget: number): string[][] {
+  const lastTurns = new Map<string, number>();
+  return Array.from({ length: count }, (_item, pass) => {
+    const judged = decideTurns(contenders, lastTurns).slice(0, budget);
+    for (const { queues } of judged) for (const queue of queues) lastTurns.set(queue, pass + 1);
+    return judged.map(({ tasks }) => tasks[0].group.jobKey);
+  });
+}
+
+const backlog = (make: (job: string, at: number) => Contender): Contender[] =>
+  Array.from({ length: 500 }, (_item, at) => make(`stuck-${at}`, at));
+const vip = contender('vip', { tier: 'preemptible' });
+
+test.each<[string, Contender[]]>([
+  ['of a higher tier', backlog((job) => contender(job, { role: rolePath(job) }))],
+  [
+    'of another role',
+    backlog((job, at) =>
+      contender(job, { tier: 'preemptible', role: rolePath('a'), priority: at }),
+    ),
+  ],
+  [
+    'of its role with equal requirements',
+    backlog((job) => contender(job, { tier: 'preemptible', priority: 9 })),
+  ],
+  [
+    'that may evict nothing',
+    backlog((job) => contender(job, { tier: 'preemptible', role: rolePath(job) }, false)),
+  ],
+])('beside 500 more urgent jobs %s, a job is judged in every pass', (_which, stuck) => {
+  for (const judged of passes([...stuck, vip], 4, 2)) expect(judged).toContain('vip');
+});
+
+test('every job has a turn before any has its second', () => {
+  const stuck = backlog((job, at) => contender(job, { resources: { cpus: at } }));
+  expect(new Set(passes(stuck, 10, 50).flat()).size).toBe(500);
+});
+
+test('jobs that had their turn in the same pass are judged by urgency', () => {
+  const jobs = [contender('low'), contender('high', { role: rolePath('db'), priority: 1 })];
+  expect(passes(jobs, 2, 5)).toEqual([
+    ['high', 'low'],
+    ['high', 'low'],
+  ]);
+});
+
+test('a pass makes fewer decisions in a larger cluster, and never none', () => {
+  expect([0, 250, 1_000, 5_000, 100_000].map(decideBudget)).toEqual([100, 100, 25, 5, 5]);
+});

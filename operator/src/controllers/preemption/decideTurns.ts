@@ -1,0 +1,70 @@
+import { shortHash } from '../../model/hash.ts';
+import type { PendingTask, TaskGroup } from '../../model/job.ts';
+import { byUrgency } from '../job/decideMatch.ts';
+
+/** Waiting instances of one group. The decision is the same for all, so one failure stands for all. */
+export interface Contender {
+  /** Most urgent first. */
+  readonly tasks: readonly [PendingTask, ...PendingTask[]];
+  /** From `queuesOf`. */
+  readonly queues: readonly string[];
+}
+
+/** For each queue, the number of the last pass in which one of its groups was judged. */
+export type LastTurns = ReadonlyMap<string, number>;
+
+/**
+ * The nested queues in which a group waits, outermost first: tier, role, requirements, job.
+ * Groups that may evict no task can only have offers rescinded. They queue apart, since a full
+ * cluster has many of them.
+ */
+export function queuesOf(group: TaskGroup, mayEvict: boolean): readonly string[] {
+  const { tier, role, priority, resources, constraints, placement, jobKey } = group;
+  const requirements = shortHash(JSON.stringify([priority, resources, constraints, placement]), 8);
+  const path = [`${tier} ${mayEvict}`, role, requirements, jobKey];
+  return path.map((_part, depth) => path.slice(0, depth + 1).join(' '));
+}
+
+/**
+ * The order in which a pass judges groups, as far as its budget reaches.
+ *
+ * Queues alternate at every level: first those that never had a turn, then those whose last turn
+ * is oldest. Urgency decides between equals.
+ * Guarantees: a backlog in one queue, however long, delays a neighbouring queue no more than a
+ * single group would.
+ */
+export function decideTurns(
+  contenders: readonly Contender[],
+  lastTurns: LastTurns,
+): readonly Contender[] {
+  const ordered = (members: readonly Contender[], depth: number): readonly Contender[] => {
+    if (members.length < 2 || members[0]?.queues[depth] === undefined) return members;
+    const queues = [...Map.groupBy(members, (member) => member.queues[depth] ?? '')].toSorted(
+      ([left], [right]) => (lastTurns.get(left) ?? 0) - (lastTurns.get(right) ?? 0),
+    );
+    return alternate(queues.map(([, inQueue]) => ordered(inQueue, depth + 1)));
+  };
+  return ordered(
+    contenders.toSorted((left, right) => byUrgency(left.tasks[0], right.tasks[0])),
+    0,
+  );
+}
+
+/** The first item of every list, then the second of every list, and so on. */
+function alternate<T>(lists: readonly (readonly T[])[]): readonly T[] {
+  const rounds: T[][] = [];
+  for (const list of lists)
+    for (const [round, item] of list.entries()) (rounds[round] ??= []).push(item);
+  return rounds.flat();
+}
+
+/** Agents and tasks that the decisions of one pass visit together; each decision visits all. */
+const VISITS_PER_PASS = 25_000;
+const MIN_DECISIONS = 5;
+const MAX_DECISIONS = 100;
+
+/** The number of decisions in one pass. `clusterSize`: agents plus running tasks. */
+export function decideBudget(clusterSize: number): number {
+  const affordable = Math.floor(VISITS_PER_PASS / clusterSize);
+  return Math.min(MAX_DECISIONS, Math.max(MIN_DECISIONS, affordable));
+}

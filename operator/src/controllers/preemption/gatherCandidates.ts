@@ -1,0 +1,38 @@
+import type { PendingTask, TaskGroup } from '../../model/job.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { CapacityHold } from '../capacity/capacityHold.ts';
+import { roleTableOf } from '../capacity/roleTable.ts';
+import { byUrgency } from '../job/decideMatch.ts';
+import { preemptsFromMs } from '../job/mayPreempt.ts';
+import type { World } from '../shared/world.ts';
+import { findJob, isOpen } from './records.ts';
+
+/** A job with this many open preemptions starts no more. */
+const MAX_OPEN = 5;
+
+/** The waiting tasks of one group that may preempt now, most urgent first. */
+export function gatherCandidates(
+  {
+    world,
+    clock,
+    delayMs,
+  }: { readonly world: World; readonly clock: Clock; readonly delayMs: number },
+  group: TaskGroup,
+  {
+    tasks,
+    held,
+  }: { readonly tasks: readonly PendingTask[]; readonly held: readonly CapacityHold[] },
+): readonly PendingTask[] {
+  const open = findJob(world, group.jobKey)?.job.status?.preemptions?.filter(isOpen) ?? [];
+  if (group.tier === 'revocable' || open.length >= MAX_OPEN) return [];
+  const holds = held.filter((hold) => hold.jobKey === group.jobKey);
+  const underWay = new Set([...open, ...holds].map(({ instance }) => instance));
+  const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
+  const nowMs = clock.nowMs();
+  return tasks
+    .filter((task) => {
+      const fromMs = preemptsFromMs(role, task.sinceMs, delayMs);
+      return !underWay.has(task.instance) && fromMs !== undefined && nowMs >= fromMs;
+    })
+    .toSorted(byUrgency);
+}
