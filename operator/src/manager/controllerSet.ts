@@ -2,6 +2,7 @@ import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
 import { decideAdhocJob, expiryOf } from '../controllers/adhocJob/decideAdhocJob.ts';
 import { createAgentController } from '../controllers/agent/agentController.ts';
 import { SuspectAgents } from '../controllers/agent/suspectAgents.ts';
+import { nodeCapacity } from '../controllers/capacity/agents.ts';
 import type { CapacityHold } from '../controllers/capacity/capacityHold.ts';
 import { keptForUpdates } from '../controllers/capacity/keptRoom.ts';
 import { KeptRoomMeter } from '../controllers/capacity/keptRoomMeter.ts';
@@ -43,7 +44,7 @@ import { SizingBook } from '../controllers/sizing/sizingBook.ts';
 import { createEndRecorder } from '../controllers/task/endRecorder.ts';
 import { createLauncher, type LaunchQueue } from '../controllers/task/launcher.ts';
 import { timeOf } from '../controllers/task/taskView.ts';
-import { agentViews, roleViews, type ViewInput } from '../controllers/views/gatherViews.ts';
+import { roleViews, type ViewInput } from '../controllers/views/gatherViews.ts';
 import { createVolumeController } from '../controllers/volume/volumeController.ts';
 import type { ImaginedJob, WhatIf } from '../controllers/whatIf/types.ts';
 import { whatIf } from '../controllers/whatIf/whatIf.ts';
@@ -323,7 +324,7 @@ function roleController({ world, kube, clock }: ControllerSetOptions, input: () 
     consumed: rememberFor(clock, FIGURES_MS, consumedNow),
     consumedNow,
     capacity: rememberFor(clock, FIGURES_MS, () =>
-      sumOf(agentViews(input()).map((agent) => agent.capacity)),
+      sumOf(world.nodes.list().map((node) => nodeCapacity(node))),
     ),
   });
   const reconcile = async (key: string): Promise<WorkResult> => {

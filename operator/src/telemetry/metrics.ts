@@ -15,9 +15,22 @@ const AGE_BUCKETS = [0.01, 0.1, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300, 900];
 /** In seconds; for tasks, which wait for an agent and their image. */
 const START_BUCKETS = [0.5, 1, 2.5, 5, 10, 30, 60, 120, 300, 900, 3600];
 
+/** The views that a scrape reads. */
+export type ScrapedViews = Pick<
+  Views,
+  | 'roles'
+  | 'jobs'
+  | 'agents'
+  | 'frameworks'
+  | 'clusterHealth'
+  | 'processHealth'
+  | 'watchStalenessSeconds'
+  | 'isLeader'
+>;
+
 export interface PromMetrics extends Metrics {
   /** Updates the gauges from the current state and renders all metrics as text. */
-  render(views: Views): Promise<string>;
+  render(views: ScrapedViews): Promise<string>;
   readonly contentType: string;
   /** A stream of this reader was opened (1) or closed (-1). */
   stream(reader: string, change: number): void;
@@ -141,7 +154,7 @@ class StateFigures {
     this.#figures = figures;
   }
 
-  read(views: Views): void {
+  read(views: ScrapedViews): void {
     for (const [name, metric] of this.#known) {
       metric.reset();
       // Reset alone would leave a zero where there are no labels.

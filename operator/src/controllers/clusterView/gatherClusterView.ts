@@ -122,6 +122,11 @@ function viewedAgents(
       .filter((one) => one.status?.observedGeneration === -1 || one.status?.agents === undefined),
     (one) => one.spec.agent ?? '',
   );
+  const drained = new Set(
+    windows
+      .filter(({ active, mode }) => active && mode === 'Drain')
+      .flatMap(({ agents }) => agents),
+  );
   return gathered.snapshot.agents.map((agent) => {
     const node = world.nodes.get({ name: agent.id });
     const here = (tasksOn.get(agent.id) ?? []).filter(
@@ -130,9 +135,7 @@ function viewedAgents(
     const ready = node?.status?.conditions?.some(
       (one) => one.type === 'Ready' && one.status === 'True',
     );
-    const draining = windows.some(
-      (one) => one.active && one.mode === 'Drain' && one.agents.includes(agent.id),
-    );
+    const draining = drained.has(agent.id);
     return {
       id: agent.id,
       hostname: hostnameOf(agent.id, node),

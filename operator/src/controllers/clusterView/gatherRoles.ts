@@ -31,6 +31,10 @@ export function viewedRoles(
   );
   const allocated = withSubRoles(rows, (one) => one.allocated);
   const offered = withSubRoles(rows, (one) => one.offered);
+  const members = Map.groupBy(
+    live.flatMap(({ id, roles }) => [...new Set(roles)].map((role) => ({ id, role }))),
+    ({ role }): string => role,
+  );
   return rows
     .map(({ role, weight, consumed, reserved, dominantSharePpm }) => ({
       role,
@@ -42,7 +46,7 @@ export function viewedRoles(
       offered: offered.get(role) ?? NO_RESOURCES,
       reserved,
       dominantSharePpm,
-      frameworks: live.filter((each) => each.roles.includes(role)).map((each) => each.id),
+      frameworks: (members.get(role) ?? []).map(({ id }) => id),
     }))
     .toSorted((left, right) => (left.role < right.role ? -1 : 1));
 }

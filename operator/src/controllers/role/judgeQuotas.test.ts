@@ -174,3 +174,13 @@ describe('a guarantee', () => {
     ).toEqual(['a']);
   });
 });
+
+test.each([
+  ['old', ['old']],
+  ['first', ['old', 'first']],
+])('the verdict on quota %s needs none on a later quota', (name, judged) => {
+  const quotas = [quota('old', { holds: 'same' }), quota('first', {}), quota('last', { made: 1 })];
+  const quotaOf = new Map(quotas.map((each) => [rolePath(each.spec.role), each]));
+  const verdicts = judgeQuotas({ table: { quotaOf }, consumed: new Map(), capacity: {} }, name);
+  expect([...verdicts.keys()]).toEqual(judged);
+});

@@ -63,8 +63,9 @@ const CHECKS = {
 /**
  * The verdict on each quota, by name of the object. All are judged together: first those in effect, then new ones, oldest
  * first. So two that do not fit together are never both accepted.
+ * `until`: stops at the verdict on the quota with this name; later ones cannot change it.
  */
-export function judgeQuotas(input: JudgeInput): ReadonlyMap<string, QuotaVerdict> {
+export function judgeQuotas(input: JudgeInput, until?: string): ReadonlyMap<string, QuotaVerdict> {
   const verdicts = new Map<string, QuotaVerdict>();
   const values = new Map<string, QuotaValues>();
   const waiting: QuotaObject[] = [];
@@ -75,6 +76,7 @@ export function judgeQuotas(input: JudgeInput): ReadonlyMap<string, QuotaVerdict
     if (!isNew) values.set(path, quotaInEffect(quota));
   }
   for (const quota of waiting.toSorted(byAge)) {
+    if (until !== undefined && verdicts.has(until)) break;
     const path = quota.spec.role;
     const asked = quotaAsked(quota);
     const tree = new GuaranteeTree(new Map(values).set(path, asked));

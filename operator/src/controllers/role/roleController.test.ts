@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, test } from '@jest/globals';
+import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { NO_RESOURCES, type Resources } from '../../model/resources.ts';
@@ -308,6 +308,16 @@ describe('a Quota', () => {
       { type: 'Ready', status: 'False', reason: 'DuplicatePath' },
     ]);
   });
+});
+
+test('the refreshes of many Quotas with tier limits share one scan of the Pods', async () => {
+  const tierLimits = [{ tier: 'production', limits: { cpus: '3' } }];
+  const roles = ['a', 'b', 'c'];
+  for (const role of roles) all.make(QUOTAS, role, { role, tierLimits, force: true });
+  const scans = jest.spyOn(all.world.pods, 'list');
+  const shared = controller();
+  for (const role of roles) await shared.reconcile(`Quota/${role}`);
+  expect(scans).toHaveBeenCalledTimes(1);
 });
 
 test('many roles are checked less often', async () => {

@@ -8,6 +8,7 @@ import { ledgerOf } from '../capacity/ledger.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import type { RoleView } from '../capacity/roleView.ts';
 import { isoTime } from '../shared/conditions.ts';
+import { rememberFor } from '../shared/rememberFor.ts';
 import { writeStatus } from '../shared/statusWriter.ts';
 import type { World } from '../shared/world.ts';
 import { isDecided, judgeQuotas, type QuotaVerdict } from './judgeQuotas.ts';
@@ -32,11 +33,15 @@ const REFRESH_MS = 5_000;
 /** Most status updates per second; with many roles, the intervals grow. */
 const CHECKS_PER_SECOND = 20;
 
+/** Maximum age of the use by tier that the statuses of Quotas share. */
+const TIER_USE_MS = 500;
+
 /** Updates the status of Role and Quota objects. Keys: `Role/<name>` and `Quota/<name>`. */
 export function createRoleController(options: RoleControllerOptions): {
   reconcile(key: string): Promise<WorkResult>;
 } {
   const { world } = options;
+  const recentTierUse = rememberFor(options.clock, TIER_USE_MS, () => tierUseNow(world));
   return {
     async reconcile(key) {
       const [kind = '', name = ''] = key.split('/');
@@ -44,7 +49,8 @@ export function createRoleController(options: RoleControllerOptions): {
       const quota = kind === 'Quota' ? world.quotas.get({ name }) : undefined;
       if (role === undefined && quota === undefined) return { kind: 'awaitChange' };
       if (role !== undefined) await writeRole(options, role);
-      const isRefused = quota !== undefined && (await writeQuota(options, quota)) === 'refused';
+      const isRefused =
+        quota !== undefined && (await writeQuota(options, quota, recentTierUse)) === 'refused';
       return { kind: 'requeueAfter', delayMs: isRefused ? REFRESH_MS : refreshMs(world) };
     },
   };
@@ -68,21 +74,22 @@ async function writeRole(options: RoleControllerOptions, role: RoleObject): Prom
 async function writeQuota(
   options: RoleControllerOptions,
   quota: QuotaObject,
+  recentTierUse: () => TierUse,
 ): Promise<QuotaVerdict['kind'] | undefined> {
+  const { world } = options;
+  const tierUse = isDecided(quota) ? recentTierUse : () => tierUseNow(world);
   const figures = {
     table: roleTableOf(options.world.roles.list(), options.world.quotas.list()),
     consumed: isDecided(quota) ? options.consumed() : options.consumedNow(),
     capacity: options.capacity(),
-    ...tierUseOfQuotas(options.world),
+    ...(world.quotas.list().some(({ spec }) => spec.tierLimits !== undefined)
+      ? { tierUse: tierUse() }
+      : {}),
   };
-  const verdict = judgeQuotas(figures).get(quota.metadata.name);
+  const verdict = judgeQuotas(figures, quota.metadata.name).get(quota.metadata.name);
   const status = quotaStatus(quota, figures, verdict, isoTime(options.clock.nowMs()));
   await writeStatus<QuotaObject>(options.kube, QUOTAS, quota, status);
   return verdict?.kind;
 }
 
-/** Computed only if a quota limits a tier. */
-function tierUseOfQuotas({ quotas, pods }: World): { readonly tierUse?: TierUse } {
-  if (!quotas.list().some((one) => one.spec.tierLimits !== undefined)) return {};
-  return { tierUse: tierUseOf(ledgerOf(pods.list(), []).tasks) };
-}
+const tierUseNow = ({ pods }: World): TierUse => tierUseOf(ledgerOf(pods.list(), []).tasks);

@@ -53,15 +53,18 @@ const WORDS = {
 /** By role, in the order in which the framework named them. */
 export function decideOfferReasons(input: OfferReasonsInput): readonly RoleReasons[] {
   const { framework, roles, closed, offers } = input;
-  const own = offers.filter((one) => one.framework === framework);
+  const own = Map.groupBy(
+    offers.filter((one) => one.framework === framework),
+    ({ role }) => role,
+  );
+  const heldBackIn = Map.groupBy(input.heldBack, ({ role }) => role);
   const withOthers = new Set(
     offers.filter((one) => one.framework !== framework).map(({ agent }) => agent),
   ).size;
   return roles.map((role) => {
-    const unanswered = own.filter((one) => one.role === role).length;
+    const unanswered = own.get(role)?.length ?? 0;
     if (closed.includes(role)) return { role, offers: unanswered, why: CLOSED, heldBack: [] };
-    const heldBack = input.heldBack
-      .filter((one) => one.role === role)
+    const heldBack = (heldBackIn.get(role) ?? [])
       .map(({ check, agents }) => ({ check, agents }))
       .toSorted((left, right) => right.agents - left.agents);
     const parts = [

@@ -2,6 +2,7 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
+import { ReadCounter } from '../../../../test/support/readCounter.ts';
 import { LABEL } from '../../model/labels.ts';
 import type { KubeObject } from '../../ports/kubeApi.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
@@ -117,6 +118,38 @@ test('agents with what is allocatable, taken by others, allocated and used', () 
     },
   ]);
 });
+
+test('an agent shows its own offers only', async () => {
+  all.node('node-2', { cpu: '1', memory: '1Gi' });
+  await operator.hoard(clock, '*');
+  const offers = operator.set.scheduling.offers();
+  expect(offers).not.toEqual([]);
+  for (const { agent, offered } of agentViews(operator.set.viewInput()))
+    expect(offered).toEqual(offers.find((offer) => offer.agent === agent)?.resources ?? {});
+});
+
+test.each([agentViews, roleViews, jobViews, taskRows])(
+  '%p reads each agent, task and allocation a fixed number of times',
+  (view) => {
+    for (let at = 0; at < 30; at += 1) {
+      all.node(`more-${at}`, { cpu: '4', memory: '8Gi' });
+      all.pod(taskPod({ job: `job-${at}`, role: `role-${at}`, agent: `more-${at}` }));
+    }
+    const { ledger, snapshot } = operator.set.viewInput().gathered;
+    const counter = new ReadCounter();
+    const tasks = counter.watch(ledger.tasks);
+    const [agents, allocations] = [
+      counter.watch(snapshot.agents),
+      counter.watch(snapshot.allocations),
+    ];
+    const gathered = {
+      ledger: { ...ledger, tasks },
+      snapshot: { ...snapshot, agents, allocations },
+    };
+    expect(view({ ...input, gathered }).length).toBeGreaterThan(30);
+    expect(counter.reads).toBeLessThan(3 * (tasks.length + agents.length + allocations.length));
+  },
+);
 
 test('one row per task, with its state', () => {
   expect(taskRows(input).find((row) => row.name === 'shop-0-0')).toEqual({

@@ -119,12 +119,14 @@ const sizingOf = (sizing: JobSizing | undefined): Pick<JobView, 'sizing'> =>
 
 export function agentViews({ world, gathered, usage }: ViewInput): readonly AgentView[] {
   const tasksOf = Map.groupBy(gathered.ledger.tasks, (task) => task.agent);
+  const offersOn = Map.groupBy(
+    gathered.snapshot.allocations.filter((allocation) => allocation.kind === 'offer'),
+    (offer) => offer.agent,
+  );
   return gathered.snapshot.agents.map((agent) => {
     const tasks = tasksOf.get(agent.id) ?? [];
     const node = world.nodes.get({ name: agent.id });
-    const offers = gathered.snapshot.allocations.filter(
-      (one) => one.kind === 'offer' && one.agent === agent.id,
-    );
+    const offers = offersOn.get(agent.id) ?? [];
     return {
       agent: agent.id,
       capacity: node === undefined ? NO_RESOURCES : nodeCapacity(node),
