@@ -18,18 +18,20 @@ import { createSystemClock } from '../../operator/src/store/system/systemClock.t
 import { silentLog } from '../../test/support/frameworkHarness.ts';
 import { NO_METRICS, OperatorWorld } from '../../test/support/operatorWorld.ts';
 import { type JournalWritten, startJournalLoad } from './journalLoad.ts';
+import { measureReads, type ReadTimes } from './measureReads.ts';
 
 // The operator's allocation loop as it runs in the operator, over an API server in memory. Every agent is full of tasks;
 // one of them ends at a time, and its resources are offered and used again. Each time that the loop blocks the event loop
-// is measured.
+// is measured. At the end, so are the refresh of a Quota's status and a scrape of the metrics.
 
-const USAGE = `usage: npm run bench:operator -- [--agents N] [--frameworks M] [--rounds R] [--pause MS] [--journal ENTRIES] [--json]
+const USAGE = `usage: npm run bench:operator -- [--agents N] [--tasks-per-agent T] [--frameworks M] [--rounds R] [--pause MS] [--journal ENTRIES] [--json]
 
 --journal plays the rounds twice more, in turns without a journal and with one that gets so many entries a minute.
 `;
 
-/** Tasks on one agent; each takes a whole part of it. */
-const TASKS = 4;
+/** The size of every task; an agent is as large as its tasks together. */
+const TASK_CPUS = 4;
+const TASK_GIB = 16;
 
 /** Milliseconds of wall time, which other programs on the machine lengthen, and of processor time. */
 interface Block {
@@ -67,6 +69,7 @@ interface Quantiles {
 
 interface Result {
   readonly agents: number;
+  readonly tasks: number;
   readonly frameworks: number;
   readonly firstCycleMs: number;
   readonly cycleMs: { readonly median: number; readonly p95: number };
@@ -86,6 +89,7 @@ async function main(): Promise<number> {
     args: process.argv.slice(2),
     options: {
       agents: { type: 'string', default: '2000' },
+      'tasks-per-agent': { type: 'string', default: '4' },
       frameworks: { type: 'string', default: '200' },
       rounds: { type: 'string', default: '300' },
       pause: { type: 'string', default: '15' },
@@ -93,8 +97,9 @@ async function main(): Promise<number> {
       json: { type: 'boolean', default: false },
     },
   });
-  const sizes = [values.agents, values.frameworks, values.rounds, values.pause].map(Number);
-  const [agents = 0, frameworks = 0, rounds = 0, pauseMs = 0] = sizes;
+  const names = ['agents', 'tasks-per-agent', 'frameworks', 'rounds', 'pause'] as const;
+  const sizes = names.map((name) => Number(values[name]));
+  const [agents = 0, tasksPerAgent = 0, frameworks = 0, rounds = 0, pauseMs = 0] = sizes;
   if (!sizes.every((size) => Number.isSafeInteger(size) && size > 0)) {
     process.stderr.write(`sizes must be whole numbers above 0\n${USAGE}`);
     return 2;
@@ -104,12 +109,11 @@ async function main(): Promise<number> {
     process.stderr.write(`--journal must be a whole number above 0\n${USAGE}`);
     return 2;
   }
-  const bench = new Bench(agents, frameworks);
+  const bench = new Bench(agents, tasksPerAgent, frameworks);
   const figures = await bench.measure(rounds, pauseMs);
-  const result =
-    entries === undefined
-      ? figures
-      : { ...figures, journal: await bench.compare(rounds, pauseMs, entries) };
+  const journal =
+    entries === undefined ? {} : { journal: await bench.compare(rounds, pauseMs, entries) };
+  const result = { ...figures, ...journal, processorMs: await bench.reads() };
   const text = values.json ? JSON.stringify(result) : JSON.stringify(result, undefined, 2);
   process.stdout.write(`${text}\n`);
   return 0;
@@ -117,6 +121,7 @@ async function main(): Promise<number> {
 
 class Bench {
   readonly #agents: number;
+  readonly #tasksPerAgent: number;
   readonly #frameworks: number;
   readonly #clock: Clock;
   readonly #all: OperatorWorld;
@@ -126,8 +131,9 @@ class Bench {
   #tasks = 0;
   #running = 0;
 
-  constructor(agents: number, frameworks: number) {
+  constructor(agents: number, tasksPerAgent: number, frameworks: number) {
     this.#agents = agents;
+    this.#tasksPerAgent = tasksPerAgent;
     this.#frameworks = frameworks;
     this.#clock = this.#timed(createSystemClock());
     this.#all = new OperatorWorld(this.#clock);
@@ -135,12 +141,17 @@ class Bench {
   }
 
   async measure(rounds: number, pauseMs: number): Promise<Result> {
-    for (let at = 0; at < this.#agents; at += 1)
-      this.#all.node(`node-${at}`, { cpu: '16', memory: '64Gi', pods: '110' });
+    const tasks = this.#agents * this.#tasksPerAgent;
+    const allocatable = {
+      cpu: String(TASK_CPUS * this.#tasksPerAgent),
+      memory: `${TASK_GIB * this.#tasksPerAgent}Gi`,
+      pods: String(Math.max(110, this.#tasksPerAgent)),
+    };
+    for (let at = 0; at < this.#agents; at += 1) this.#all.node(`node-${at}`, allocatable);
     for (let at = 0; at < this.#frameworks; at += 1) this.#join(at);
     const startedMs = performance.now();
     this.#loop.start();
-    await until(() => this.#running === this.#agents * TASKS);
+    await until(() => this.#running === tasks);
     const firstCycleMs = performance.now() - startedMs;
     await this.#calm();
     const start = longest(this.#figures.blocks);
@@ -149,6 +160,7 @@ class Bench {
     await this.#play(rounds, pauseMs);
     return {
       agents: this.#agents,
+      tasks,
       frameworks: this.#frameworks,
       firstCycleMs: round2(firstCycleMs),
       cycleMs: { median: quantile(cycles, 0.5), p95: quantile(cycles, 0.95) },
@@ -179,6 +191,12 @@ class Bench {
       if (stop !== undefined) written.push(await stop());
     }
     return { without: summaryOf(without), with: summaryOf(journaled), written };
+  }
+
+  /** Ends the rounds: the Quota that it creates would change them. */
+  reads(): Promise<ReadTimes> {
+    this.#loop.stop();
+    return measureReads(this.#all, createSystemClock(), 'role-0');
   }
 
   async #play(rounds: number, pauseMs: number): Promise<void> {
@@ -271,10 +289,10 @@ class Bench {
 
   /** Takes all of an offer, in parts as large as a task. */
   #use(offer: Offer): void {
-    const parts = Math.max(1, Math.round((offer.resources['cpus'] ?? 0) / (16_000 / TASKS)));
+    const parts = Math.max(1, Math.round((offer.resources['cpus'] ?? 0) / (TASK_CPUS * 1000)));
     const operations = Array.from({ length: parts }, () => {
       const name = `task-${this.#tasks++}`;
-      const resources = { cpus: 16_000 / TASKS, mem: 2 ** 36 / TASKS };
+      const resources = { cpus: TASK_CPUS * 1000, mem: TASK_GIB * 2 ** 30 };
       const launch = { task: taskId(name), resources, revocable: {}, pod: podOf(name, offer) };
       return { kind: 'launch' as const, launch };
     });
@@ -311,7 +329,7 @@ class Bench {
 }
 
 function podOf(name: string, { framework, role }: Offer): Pod {
-  const requests = { cpu: String(16 / TASKS), memory: `${64 / TASKS}Gi` };
+  const requests = { cpu: String(TASK_CPUS), memory: `${TASK_GIB}Gi` };
   return {
     apiVersion: 'v1',
     kind: 'Pod',

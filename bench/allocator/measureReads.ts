@@ -1,0 +1,77 @@
+import { consumptionWithoutOffers } from '../../operator/src/allocator/quotaCheck.ts';
+import { clusterHealth } from '../../operator/src/controllers/views/gatherHealth.ts';
+import {
+  agentViews,
+  jobViews,
+  liveFrameworks,
+  roleViews,
+} from '../../operator/src/controllers/views/gatherViews.ts';
+import type { Clock } from '../../operator/src/ports/clock.ts';
+import { QUOTAS, ROLES } from '../../operator/src/schema/mezzoKinds.ts';
+import { createMetrics, type ScrapedViews } from '../../operator/src/telemetry/metrics.ts';
+import { ControllersByHand } from '../../test/support/controllers.ts';
+import type { OperatorWorld } from '../../test/support/operatorWorld.ts';
+
+/** Processor time of work that reads the whole cluster, in milliseconds; medians. */
+export interface ReadTimes {
+  readonly quotaRefresh: number;
+  readonly scrape: number;
+}
+
+const SAMPLES = 3;
+/** Longer than statuses share their figures, so that every sample computes them. */
+const PAUSE_MS = 600;
+
+/** Gives `role` a Quota, then measures the refresh of its status and a scrape of the metrics. */
+export async function measureReads(
+  all: OperatorWorld,
+  clock: Clock,
+  role: string,
+): Promise<ReadTimes> {
+  all.make(ROLES, role, { path: role });
+  all.make(QUOTAS, role, { role, guarantees: { cpus: '1' } });
+  const operator = new ControllersByHand(all, clock);
+  const metrics = createMetrics();
+  const views = scrapedViews(operator, clock);
+  const quotaRefresh = await medianMs(clock, () => operator.reconcile('role', `Quota/${role}`));
+  const scrape = await medianMs(clock, () => metrics.render(views));
+  operator.kill();
+  return { quotaRefresh, scrape };
+}
+
+/** The views of the cluster as in the operator. The process has no watches, queues or lease here. */
+function scrapedViews({ set }: ControllersByHand, clock: Clock): ScrapedViews {
+  const { world } = set.viewInput();
+  const consumption = () => consumptionWithoutOffers(set.scheduling.snapshot().snapshot);
+  return {
+    roles: () => roleViews(set.viewInput()),
+    jobs: () => jobViews(set.viewInput()),
+    agents: () => agentViews(set.viewInput()),
+    frameworks: () => liveFrameworks(world),
+    clusterHealth: () => clusterHealth(world, consumption(), clock.nowMs()),
+    watchStalenessSeconds: () => new Map(),
+    isLeader: () => true,
+    processHealth: () => ({
+      leaderChanges: 0,
+      quarantineSeconds: 0,
+      connectedFrameworks: 0,
+      drifts: set.audit.found(),
+      unreadable: new Map(),
+      queues: [],
+    }),
+  };
+}
+
+/** The first run warms up and is not counted. */
+async function medianMs(clock: Clock, work: () => Promise<unknown>): Promise<number> {
+  await work();
+  const samples: number[] = [];
+  while (samples.length < SAMPLES) {
+    await new Promise<void>((resolve) => clock.setTimer(PAUSE_MS, resolve));
+    const before = process.threadCpuUsage();
+    await work();
+    const { user, system } = process.threadCpuUsage(before);
+    samples.push(Math.round((user + system) / 1000));
+  }
+  return samples.toSorted((left, right) => left - right)[Math.floor(SAMPLES / 2)] ?? 0;
+}
