@@ -36,7 +36,6 @@ ARG VERSION=0.1.0
 # The sources are copied without their history: --build-arg REVISION="$(git rev-parse HEAD)"
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="Mezzo" \
-      org.opencontainers.image.source="https://github.com/mezzo-dev/mezzo" \
       org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.version="$VERSION" \
       org.opencontainers.image.revision="$REVISION"

@@ -20,7 +20,6 @@ export const RUN = {
 
 export const LABELS = {
   'org.opencontainers.image.title': 'Mezzo',
-  'org.opencontainers.image.source': 'https://github.com/mezzo-dev/mezzo',
   'org.opencontainers.image.licenses': 'Apache-2.0',
 } as const;
 
