@@ -31,10 +31,12 @@ export async function stage(folder) {
   nameCompiledFiles(lib);
   const checkout = JSON.parse(readFileSync('package.json', 'utf8'));
   const commands = new Set(Object.values(checkout.bin));
-  for (const file of ['README.md', 'LICENSE', ...commands, ...CLUSTER_FILES]) {
+  for (const file of ['LICENSE', ...commands, ...CLUSTER_FILES]) {
     mkdirSync(dirname(join(folder, file)), { recursive: true });
     cpSync(file, join(folder, file), { recursive: true });
   }
+  // The checkout's README links to pages that the package does not have.
+  cpSync('package/packedReadme.md', join(folder, 'README.md'));
   const programs = await writeBundles(resolve(folder, PROGRAMS), SOURCES);
   const pages = await buildPages(resolve(folder, PROGRAMS, 'console-pages'));
   const sources = [...Object.values(programs).flat(), ...pages.sources];

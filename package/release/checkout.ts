@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Release } from '../../images/release/releaseImage.ts';
 import { exec } from '../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
-import type { Commit } from './changes.ts';
+import { type Changes, newestChanges } from './changes.ts';
 import type { Checkout } from './refuse.ts';
 
 const git = (...args: readonly string[]): Promise<string> =>
@@ -11,8 +11,11 @@ const git = (...args: readonly string[]): Promise<string> =>
 
 const lines = (text: string): readonly string[] => text.split('\n').filter((line) => line !== '');
 
+const read = (file: string): Promise<string> => readFile(join(REPOSITORY, file), 'utf8');
+
+export const readChanges = async (): Promise<Changes> => newestChanges(await read('CHANGELOG.md'));
+
 export async function readCheckout(): Promise<Checkout> {
-  const read = (file: string) => readFile(join(REPOSITORY, file), 'utf8');
   const chart = await read('charts/mezzo/Chart.yaml');
   const inChart = (field: string) => new RegExp(`^${field}: (.*)$`, 'm').exec(chart)?.[1] ?? 'none';
   const inDockerfile = /^ARG VERSION=(.*)$/m.exec(await read('Dockerfile'))?.[1] ?? 'none';
@@ -25,6 +28,7 @@ export async function readCheckout(): Promise<Checkout> {
       'version of Chart.yaml': inChart('version'),
       'appVersion of Chart.yaml': inChart('appVersion'),
       'VERSION of the Dockerfile': inDockerfile,
+      'the newest heading of CHANGELOG.md': (await readChanges()).heading,
     },
   };
 }
@@ -32,19 +36,4 @@ export async function readCheckout(): Promise<Checkout> {
 export async function readRelease(version: string): Promise<Release> {
   const [revision = '', seconds] = (await git('log', '-1', '--format=%H %ct')).split(' ');
   return { version, revision, created: new Date(Number(seconds) * 1000) };
-}
-
-/** What was committed since the last release, newest first; everything when there is none. */
-export async function readCommits(): Promise<{
-  readonly commits: readonly Commit[];
-  readonly isFirst: boolean;
-}> {
-  const tags = lines(await git('tag', '--list', 'v*', '--merged', 'HEAD', '--sort=-creatordate'));
-  const range = tags[0] === undefined ? 'HEAD' : `${tags[0]}..HEAD`;
-  const log = await git('log', '--no-merges', '--format=%s%x1f%b%x1e', range);
-  const commits = log.split('\x1e').map((entry) => {
-    const [subject = '', body = ''] = entry.trim().split('\x1f');
-    return { subject, body };
-  });
-  return { commits, isFirst: tags[0] === undefined };
 }

@@ -8,8 +8,7 @@ import { buildReleaseImage, type Release } from '../../images/release/releaseIma
 import { exec } from '../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { stage } from '../stage.mjs';
-import { listChanges } from './changes.ts';
-import { readCheckout, readCommits, readRelease } from './checkout.ts';
+import { readChanges, readCheckout, readRelease } from './checkout.ts';
 import { refuseRelease, tagOf } from './refuse.ts';
 import { billOfMaterials } from './sbom.ts';
 
@@ -65,8 +64,7 @@ async function writeRelease(release: Release, folder: string): Promise<void> {
   );
   const parts = billOfMaterials(release, { ...inImage, npm: [...npm.values()] });
   await writeFile(join(folder, files.parts), `${JSON.stringify(parts, null, 2)}\n`);
-  const { commits, isFirst } = await readCommits();
-  await writeFile(join(folder, 'CHANGES.md'), listChanges(release.version, commits, isFirst));
+  await writeFile(join(folder, 'CHANGES.md'), (await readChanges()).notes);
   await writeSums(folder, [...Object.values(files), 'CHANGES.md']);
 }
 

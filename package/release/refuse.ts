@@ -28,4 +28,5 @@ const setVersion = (version: string): string => `set the version, commit, and tr
   npm version ${version} --no-git-tag-version
   sed -i -E 's/^(version|appVersion): .*/\\1: ${version}/' charts/mezzo/Chart.yaml
   sed -i -E 's/^(ARG VERSION)=.*/\\1=${version}/' Dockerfile
+  sed -i 's/^## Unreleased$/## ${version}/' CHANGELOG.md
   git commit -am 'build: version ${version}'`;

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { listChanges } from './changes.ts';
+import { newestChanges } from './changes.ts';
 import { type Checkout, refuseRelease } from './refuse.ts';
 import { billOfMaterials } from './sbom.ts';
 
@@ -35,39 +35,11 @@ describe('a release is', () => {
   });
 });
 
-const commit = (subject: string, body = '') => ({ subject, body });
-
-describe('the list of changes', () => {
-  const commits = [
-    commit('fix(cli): logs end with the task'),
-    commit('feat(operator)!: jobs name their role'),
-    commit('feat(console): charts'),
-    commit('feat(api): offers', 'Why.\n\nBREAKING CHANGE: filters are\nin seconds'),
-    commit('feat(bench): more agents'),
-    commit('refactor(cli): shorter'),
-    commit('Merge'),
-  ];
-
-  test('names features, fixes and what breaks, and nothing that only developers see', () => {
-    expect(listChanges('1.2.0', commits)).toBe(`# Mezzo 1.2.0
-
-## Breaking changes
-
-- **api**: filters are in seconds
-- **operator**: jobs name their role
-
-## New
-
-- **console**: charts
-
-## Fixed
-
-- **cli**: logs end with the task
-`);
-  });
-
-  test('of a first release has no fixes', () => {
-    expect(listChanges('0.1.0', commits, true)).not.toContain('Fixed');
+test('the notes of a release are the newest section of the changelog', () => {
+  const changelog = '# Changelog\n\n## 1.2.0\n\n### Fixed\n\n- Logs end.\n\n## 1.1.0\n\n- Old.\n';
+  expect(newestChanges(changelog)).toEqual({
+    heading: '1.2.0',
+    notes: '# Mezzo 1.2.0\n\n## Fixed\n\n- Logs end.\n',
   });
 });
 
@@ -110,4 +82,9 @@ test('an image of the Dockerfile says its version', () => {
   const { version } = JSON.parse(read('package.json')) as { version: string };
   expect(/^ARG VERSION=(.*)$/m.exec(read('Dockerfile'))?.[1]).toBe(version);
   expect(read('Dockerfile')).toContain('org.opencontainers.image.version="$VERSION"');
+});
+
+test('the changelog begins with unreleased changes, or with the present version', () => {
+  const { version } = JSON.parse(read('package.json')) as { version: string };
+  expect(['Unreleased', version]).toContain(newestChanges(read('CHANGELOG.md')).heading);
 });

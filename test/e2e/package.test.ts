@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { type ExecResult, exec, tryExec } from '../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
+import { deadLinksIn } from '../support/markdownLinks.ts';
 
 /** What people get who install the package: outside of the checkout, with no packages but those it names. */
 
@@ -42,6 +43,10 @@ afterAll(async () => {
   await mezzo('down', '--name', NAME);
   await rm(folder, { recursive: true, force: true });
 }, 2 * MINUTE);
+
+test('the README of the package has no dead link', () => {
+  expect(deadLinksIn(join(folder, 'node_modules/mezzo/README.md'))).toEqual([]);
+});
 
 test(
   'mezzo up makes a cluster with jobs running, status shows them, down removes it',
