@@ -1,5 +1,6 @@
 import { clusterDir } from '../../local-cluster/support/paths.ts';
 import type { Course, Notes } from './guideSteps.ts';
+import { RUNBOOKS } from './runbookNotes.ts';
 
 /** Name of the local cluster on which the pages are tried. */
 export const CLUSTER = 'guides';
@@ -8,7 +9,12 @@ export const COURSES: readonly Course[] = [
   { reads: [['README.md', 'Install it on your cluster']] },
   {
     only: 'cluster',
-    reads: [['README.md'], ['docs/guide/journal.md'], ['docs/guide/troubleshooting.md']],
+    reads: [
+      ['README.md'],
+      ['docs/guide/journal.md'],
+      ['docs/guide/troubleshooting.md'],
+      ...Object.keys(RUNBOOKS).map((page) => [page] as const),
+    ],
   },
   { only: 'cluster', reads: [['docs/guide/install.md']] },
   {
@@ -45,20 +51,19 @@ const PUSH = { why: 'there is no registry', instead: onNodes(`import ${FILE}`) }
 const INSTALL = { first: "echo 'journal: {store: {enabled: true, size: 1Gi}}' >> mezzo.yaml" };
 
 export const NOTES: { readonly [page: string]: Notes } = {
+  ...RUNBOOKS,
   'README.md': {
     values: {
       '--detach': DETACHED,
       [KUBECONFIG]: OUR_KUBECONFIG,
+      // The reader's folder has no node_modules; mezzo is on the PATH.
+      'npx mezzo': 'mezzo',
       'npm run down': `npm run down -- --name ${CLUSTER}`,
     },
     commands: {
-      'git clone…': { why: 'the folder has a checkout' },
+      'npm test': { why: 'it is not a part of any drill' },
       'docker build…': { why: BUILD.why, instead: `(${BUILD.instead}) && ${PUSH.instead}` },
       'helm install…': INSTALL,
-    },
-    leftOut: {
-      Pages: 'it names commands of other pages',
-      'Commands for developers': 'most of them run tests, for hours',
     },
   },
   'docs/guide/install.md': {

@@ -12,11 +12,11 @@ export interface Command {
   readonly finds: boolean;
 }
 
-/** In a table, code that begins with one of these is a command. */
+/** In a table and in the sentences of a runbook, code that begins with one of these is a command. */
 const TYPED = /^(docker|git|helm|kubectl|mezzo|npm) /;
 
-/** The commands of all shell blocks and tables, in their order. */
-export function commandsIn(page: string): readonly Command[] {
+/** The commands of all shell blocks and tables, in their order; with `inProse` also those in sentences. */
+export function commandsIn(page: string, { inProse = false } = {}): readonly Command[] {
   const lines = page.split('\n');
   const commands: Command[] = [];
   let section = '';
@@ -41,7 +41,9 @@ export function commandsIn(page: string): readonly Command[] {
         for (const typed of typedInRow(cells, head))
           commands.push({ line: at + 1, section, ...typed, finds: false });
       else head = cells;
-    }
+    } else if (inProse)
+      for (const text of codeIn(line).filter((code) => TYPED.test(code)))
+        commands.push({ line: at + 1, section, text, shows: [], finds: looks(text) });
   }
   return commands;
 }

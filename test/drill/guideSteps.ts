@@ -4,6 +4,8 @@ import { type Command, commandsIn } from './guidePage.ts';
 
 /** What a page needs beyond its own text. Each entry must match something in the page. */
 export interface Notes {
+  /** The page has commands in its sentences, as runbooks do. */
+  readonly inProse?: boolean;
   /** Words that a reader replaces, such as NAME. Those that contain others come first. */
   readonly values?: { readonly [words: string]: string };
   /** By command; a key that ends with … stands for all commands that begin so. */
@@ -15,6 +17,8 @@ export interface Notes {
 export type Note =
   /** What a sentence of the page asks for before the command. */
   | { readonly first: string }
+  /** Why the command finds nothing here. It is run, and must not fail. */
+  | { readonly findsNothing: string }
   /** Why the command is not run, and what is run in its place. */
   | { readonly why: string; readonly instead?: string };
 
@@ -23,10 +27,13 @@ export interface Step extends Command {
   readonly runs: string;
 }
 
+/** True after `command | grep …` if the command worked and no line matched. */
+const GREP_FOUND_NOTHING = 'test "${PIPESTATUS[*]}" = "0 1"';
+
 /** Errors: all entries that match nothing, and all placeholders without a value. */
 export function stepsOf(page: string, text: string, notes: Notes): readonly Step[] {
   const { values = {}, commands: noted = {}, leftOut = {} } = notes;
-  const all = commandsIn(text);
+  const all = commandsIn(text, notes);
   const read = all.filter(({ section }) => !Object.hasOwn(leftOut, section));
   const fill = (command: string): string =>
     Object.entries(values).reduce(
@@ -46,6 +53,8 @@ export function stepsOf(page: string, text: string, notes: Notes): readonly Step
     for (const word of placeholdersIn(step.runs))
       if (!text.includes(`${word}=`))
         faults.push(`${page}:${command.line}: ${word} has no value; add it to the notes`);
+    if (note !== undefined && 'findsNothing' in note)
+      return [{ ...step, finds: false, runs: `${step.runs} || ${GREP_FOUND_NOTHING}` }];
     const { first } = note ?? {};
     return first === undefined
       ? [step]
@@ -118,10 +127,10 @@ export function faultOf(
   return finds && (output.trim() === '' || NOTHING.test(output)) ? 'it finds nothing' : undefined;
 }
 
-/** Amounts, spaces and capitals differ from cluster to cluster, and from format to format. */
+/** Amounts, ages, spaces and capitals differ from cluster to cluster, and from format to format. */
 const plain = (text: string): string =>
   text
     .toLowerCase()
-    .replaceAll(/\d+(\.\d+)?m?\b/g, '#')
+    .replaceAll(/\d+(\.\d+)?(m\d+s|[ms]|[kmg]i)?\b/g, '#')
     .replaceAll(/\s+/g, ' ')
     .trim();

@@ -48,6 +48,27 @@ test('a table has commands, and says what they show', () => {
   ]);
 });
 
+test('commands in sentences are read only where the notes ask for it', () => {
+  const page = 'Run `kubectl get sj`, read `spec.role`, then `mezzo cron run a`.';
+  expect(commandsIn(page)).toEqual([]);
+  expect(commandsIn(page, { inProse: true }).map(({ text, finds }) => [text, finds])).toEqual([
+    ['kubectl get sj', true],
+    ['mezzo cron run a', false],
+  ]);
+});
+
+test.each([
+  ['echo a | grep b', true],
+  ['false | grep b', false],
+  ['false', false],
+])('a command that may find nothing must still work: %s', async (command, works) => {
+  const notes = { commands: { [command]: { findsNothing: 'nothing is broken' } } };
+  const shell = new GuideShell(tmpdir(), process.env);
+  const [step] = stepsOf('page', block('sh', command), notes);
+  const { code } = await shell.run(step?.runs ?? '').finally(() => shell.close());
+  expect(code === 0).toBe(works);
+});
+
 test('an output belongs to the command before it, and its indented lines to the line before them', () => {
   const output = block('text', 'Message: 4 of 50 run,', '   46 wait', 'Reason: Pending');
   const [first, second] = commandsIn(
@@ -120,6 +141,7 @@ test.each<[string, string | undefined, Partial<Parameters<typeof faultOf>[0]>, s
     { shows: [[LACKS], ['REASON']] },
     'Reason:  None of 2 agents fits (nearest: node-2, which lacks 1 cpus)',
   ],
+  ['sizes and ages may differ too', undefined, { shows: [['web 0 13s']] }, 'web 64Mi 2m3s'],
   ['one of two texts is enough', undefined, { shows: [['Lost', 'Killed']] }, 'Killed'],
   [
     'none of them is a fault',

@@ -30,7 +30,7 @@ export const planned = (): ReturnType<typeof readingsOf> =>
 
 export const guides: Drill = {
   judges:
-    'README.md and the guides are followed on new clusters: each command works, and shows what its page says',
+    'README.md, the guides and the runbooks are followed on new clusters: each command works, and shows what its page says',
   async run(say, pages = []) {
     const unknown = pages.filter((page) => !Object.hasOwn(NOTES, page));
     if (unknown.length > 0)

@@ -1,0 +1,83 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { REPOSITORY } from '../../local-cluster/support/paths.ts';
+import { commandsIn } from './guidePage.ts';
+import type { Notes } from './guideSteps.ts';
+
+// The runbooks are followed on a cluster with the chart and the jobs of local-cluster/examples.
+
+const FOLDER = 'docs/runbooks';
+const KUBECTL = 'kubectl -n mezzo-system';
+const LOGS = `${KUBECTL} logs -l…`;
+const HELLO = { NAMESPACE: 'default', NAME: 'hello' };
+const NODE = { NODE: 'mezzo-node-1' };
+const LEADER = `$(${KUBECTL} get lease mezzo-operator -o jsonpath='{.spec.holderIdentity}' | cut -d_ -f1)`;
+const AN_OPERATOR = `$(${KUBECTL} get pods -l app.kubernetes.io/component=operator -o jsonpath='{.items[0].metadata.name}')`;
+
+/** A leader that loses its lease exits, and its container is restarted. */
+const DEPOSE_LEADER = [
+  `leader=${LEADER}`,
+  `${KUBECTL} patch lease mezzo-operator --type=merge -p '{"spec":{"holderIdentity":"other"}}'`,
+  `${KUBECTL} wait pod/$leader --for=jsonpath='{.status.containerStatuses[0].restartCount}'=1 --timeout=3m`,
+].join(' && ');
+
+/** These are followed last, in this order: their commands restart the operator or remove a node. */
+const DISRUPTIVE: { readonly [name: string]: Notes } = {
+  MezzoLeaderChanges: {
+    values: { POD: '$leader' },
+    commands: { [`${KUBECTL} logs --previous…`]: { first: DEPOSE_LEADER } },
+  },
+  MezzoLedgerDrift: {
+    values: { ...NODE, POD: AN_OPERATOR },
+    commands: { [LOGS]: { findsNothing: 'only a bug causes drift' } },
+  },
+  RestoredBackup: {},
+  MezzoMemoryHigh: {},
+  DeletedCrds: {
+    commands: { 'helm upgrade': { why: 'the page names the command; journal.md runs it' } },
+  },
+  LostNode: { values: { NODE: 'mezzo-node-2' } },
+};
+
+const HARMLESS: { readonly [name: string]: Notes } = {
+  AllocatedCpuUnused: { values: { ROLE: 'eng/web' } },
+  CronRunsMissed: { values: { NAMESPACE: 'default', NAME: 'tick' } },
+  JobOversized: {
+    values: HELLO,
+    commands: { 'kubectl get sj…': { findsNothing: 'sizing needs a longer history' } },
+  },
+  MezzoJournalBehind: { commands: { [LOGS]: { findsNothing: 'the journal works' } } },
+  MezzoReconcileErrors: {
+    values: { NAME: 'role' },
+    commands: { [LOGS]: { findsNothing: 'no controller fails' } },
+  },
+  MezzoUnreadableObjects: {
+    commands: { 'kubectl get events…': { findsNothing: 'all objects are readable' } },
+  },
+  NodeAgentSilent: { values: NODE },
+  OffersHoarded: { commands: { 'kubectl get mfw -A': { findsNothing: 'no framework runs' } } },
+  PreemptionStorm: {
+    commands: { 'kubectl get events…': { findsNothing: 'no task was preempted' } },
+  },
+  ProductionPending: { values: HELLO },
+  RevocableMemoryWithdrawn: { values: NODE },
+  SlowStart: { values: { NAMESPACE: 'default', POD: '-l mezzo.dev/job=hello' } },
+  TasksHeld: { commands: { 'kubectl get mfw -A': { findsNothing: 'no framework runs' } } },
+};
+
+const pageOf = (name: string): string => `${FOLDER}/${name}.md`;
+
+const hasCommands = (name: string): boolean =>
+  commandsIn(readFileSync(join(REPOSITORY, pageOf(name)), 'utf8'), { inProse: true }).length > 0;
+
+const others = readdirSync(join(REPOSITORY, FOLDER))
+  .map((file) => file.replace(/\.md$/, ''))
+  .filter((name) => !Object.hasOwn(DISRUPTIVE, name) && hasCommands(name));
+
+/** Every runbook that has a command, in the order in which they are followed. */
+export const RUNBOOKS: { readonly [page: string]: Notes } = Object.fromEntries(
+  [...others, ...Object.keys(DISRUPTIVE)].map((name) => [
+    pageOf(name),
+    { inProse: true, ...(DISRUPTIVE[name] ?? HARMLESS[name]) },
+  ]),
+);

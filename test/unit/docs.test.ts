@@ -1,0 +1,23 @@
+import { globSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { REPOSITORY } from '../../local-cluster/support/paths.ts';
+import { deadLinksIn, linksIn } from '../support/markdownLinks.ts';
+
+const pagesIn = (folder: string): readonly string[] =>
+  globSync('**/*.md', { cwd: folder, exclude: ['**/node_modules', '**/dist'] });
+
+test('every relative link in Markdown leads to a file, and to a heading that it has', () => {
+  const pages = pagesIn(REPOSITORY);
+  expect(pages).toContain('README.md');
+  const dead = pages.flatMap((page) =>
+    deadLinksIn(join(REPOSITORY, page)).map((link) => `${page}: ${link}`),
+  );
+  expect(dead).toEqual([]);
+});
+
+test('docs/README.md lists every page of docs', () => {
+  const docs = join(REPOSITORY, 'docs');
+  const listed = new Set(linksIn(join(docs, 'README.md')));
+  expect(pagesIn(docs).filter((page) => !listed.has(page))).toEqual(['README.md']);
+});
