@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { PODS, SERVICES } from '../../operator/src/schema/kubeKinds.ts';
 import type { Pod, Service } from '../../operator/src/schema/kubeObjects.ts';
 import { SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
+import { kubeError } from '../support/fakeApi/errors.ts';
 import { KEY, Shop } from './shop.ts';
 
 const servicesOf = (shop: Shop): readonly Service[] =>
@@ -104,3 +105,118 @@ test('a job that runs is found as soon as it asks for it, and what ran before le
   expect(new Set(stopped.keys())).toEqual(new Set(before));
   expect(Math.min(...stopped.values())).toBeGreaterThanOrEqual(4_000);
 });
+
+type Port = { readonly name: string; readonly containerPort: number; readonly protocol?: string };
+
+const HTTP: Port = { name: 'http', containerPort: 8080 };
+const ADMIN: Port = { name: 'admin', containerPort: 9090 };
+const release = (image: string, declared: readonly Port[]) => ({
+  spec: { containers: [{ name: 'web', image, ports: [...declared] }] },
+});
+const portsText = (shop: Shop): readonly string[] =>
+  (servicesOf(shop)[0]?.spec.ports ?? []).map(
+    ({ name, port, protocol, targetPort }) => `${name} ${port}/${protocol} to ${targetPort}`,
+  );
+const textOf = ({ name, containerPort, protocol = 'TCP' }: Port): string =>
+  `${name} ${containerPort}/${protocol} to ${name}`;
+
+/**
+ * Whether the Service leads from the number of a Pod's port to that port, as Kubernetes resolves
+ * it.
+ */
+const isReached = (shop: Shop, { name, containerPort, protocol = 'TCP' }: Port): boolean =>
+  (servicesOf(shop)[0]?.spec.ports ?? []).some(
+    (offered) =>
+      offered.port === containerPort &&
+      offered.protocol === protocol &&
+      [name, containerPort].includes(offered.targetPort ?? ''),
+  );
+
+test.each<{ what: string; after: readonly Port[]; isSelected?: boolean }>([
+  { what: 'renamed', after: [{ ...HTTP, name: 'web' }, ADMIN] },
+  { what: 'renumbered', after: [{ ...HTTP, containerPort: 8081 }, ADMIN] },
+  { what: 'removed', after: [ADMIN] },
+  { what: 'given another protocol', after: [{ ...HTTP, protocol: 'UDP' }, ADMIN] },
+  {
+    what: 'swapped with another',
+    after: [
+      { ...HTTP, name: 'admin' },
+      { ...ADMIN, name: 'http' },
+    ],
+  },
+  { what: 'selected and renamed', after: [{ ...HTTP, name: 'web' }, ADMIN], isSelected: true },
+  {
+    what: 'selected, renamed and renumbered',
+    after: [{ name: 'web', containerPort: 80 }, ADMIN],
+    isSelected: true,
+  },
+])(
+  'the Service reaches every ready instance when a port is $what',
+  async ({ after, isSelected = false }) => {
+    const offered = (declared: readonly Port[]): readonly Port[] =>
+      declared.slice(0, isSelected ? 1 : undefined);
+    const specOf = (image: string, declared: readonly Port[]) => ({
+      podTemplate: release(image, declared),
+      discovery: { enabled: true, ...(isSelected ? { port: declared[0]?.name ?? '' } : {}) },
+    });
+    const shop = new Shop(specOf('good:1', [HTTP, ADMIN]));
+    await shop.untilRolledOut('good:1');
+    const unreached = new Set<string>();
+    /** Checks the Service whenever time passes, until the condition holds. */
+    const watchUntil = (what: string, holds: () => boolean): Promise<void> =>
+      shop.until(
+        what,
+        () => {
+          for (const { spec } of shop.ready())
+            for (const port of offered(spec.containers[0]?.ports as readonly Port[]))
+              if (!isReached(shop, port)) unreached.add(`${textOf(port)} before ${what}`);
+          return holds();
+        },
+        300_000,
+      );
+
+    shop.change(specOf('loops:2', after));
+    await watchUntil('the rollback', shop.state('ROLLED_BACK'));
+    shop.replaceOperator('two');
+    const laterMs = shop.clock.nowMs() + 90_000;
+    await watchUntil('the next check', () => shop.clock.nowMs() > laterMs);
+    expect(portsText(shop)).toEqual(offered([HTTP, ADMIN]).map(textOf));
+
+    shop.change(specOf('good:3', after));
+    await watchUntil('half of the update', () => shop.job.status?.update?.updatedInstances === 2);
+    shop.replaceOperator('three');
+    await watchUntil('the end of the update', shop.state('ROLLED_FORWARD'));
+    expect(portsText(shop)).toEqual(offered(after).map(textOf));
+    expect([...unreached]).toEqual([]);
+  },
+);
+
+test.each([
+  ['undecided', 'failed calling webhook "lb.test"', 'ServiceRefused'],
+  ['forbidden', 'a Service needs the label team', 'ServiceRefused'],
+  ['unknownOutcome', 'the call timed out', 'ServiceNotUpdated'],
+] as const)(
+  'a job heals and keeps its revisions while its Service is %s',
+  async (code, message, reason) => {
+    const shop = new Shop({ discovery: { enabled: true } });
+    shop.admit = (ref) => {
+      if (ref === SERVICES) throw kubeError(code, message);
+    };
+    await shop.untilRolledOut('good:1');
+    await shop.lose(2);
+    await shop.until('replaced', () => shop.ready().length === 4);
+    shop.change({ image: 'crashes:2' });
+    await shop.until('rolled back', shop.state('ROLLED_BACK'));
+    shop.change({ image: 'good:3' });
+    await shop.untilRolledOut('good:3');
+    expect(shop.job.status?.revisions).toHaveLength(3);
+    expect(shop.job.status?.conditions).toMatchObject([
+      { type: 'Discoverable', reason, message: expect.stringContaining(message) },
+      { type: 'Ready', status: 'True' },
+    ]);
+
+    shop.admit = () => undefined;
+    await shop.until('Services', () => conditionText(shop)?.includes('routes to') === true, 30_000);
+    expect(servicesOf(shop)).toHaveLength(2);
+  },
+);

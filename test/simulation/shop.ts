@@ -1,6 +1,7 @@
 import { createSeededRng } from '../../operator/src/model/seededRng.ts';
+import type { KubeObject, ResourceRef } from '../../operator/src/ports/kubeApi.ts';
 import type { Webhook, WebhookAnswer } from '../../operator/src/ports/webhook.ts';
-import { PODS } from '../../operator/src/schema/kubeKinds.ts';
+import { CONTROLLER_REVISIONS, PODS, SERVICES } from '../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
 import {
   ROLES,
@@ -8,6 +9,7 @@ import {
   type ServiceJobObject,
 } from '../../operator/src/schema/mezzoKinds.ts';
 import { type Authorizer, directClient } from '../support/fakeApi/directTransport.ts';
+import { BUILT_IN_KINDS } from '../support/fakeApi/kinds.ts';
 import { FakeClock, type ProcessClock } from '../support/fakeClock.ts';
 import { silentLog } from '../support/frameworkHarness.ts';
 import { nodeOf, OperatorWorld } from '../support/operatorWorld.ts';
@@ -27,6 +29,7 @@ const FATES: Readonly<Record<string, readonly PodStep[]>> = {
     { afterMs: 1_000, crashLoop: { exitCode: 3, message: 'no such table: users\n' } },
   ],
 };
+const ADMITTED: readonly ResourceRef[] = [PODS, SERVICES, CONTROLLER_REVISIONS];
 export const KEY = { name: 'shop', namespace: 'apps' };
 
 type Spec = ServiceJobObject['spec'];
@@ -48,6 +51,8 @@ export class Shop {
   breaks: (pod: Pod) => boolean = () => false;
   /** What the API server says to a call of the operator that it forbids. */
   refusal: Authorizer = () => undefined;
+  /** Admission of new objects of the kinds in `ADMITTED`: throws the error of a refusal. */
+  admit: (ref: ResourceRef, object: KubeObject) => void = () => undefined;
   /** How long tasks of an image take to stop. */
   readonly stopMs = new Map<string, number>();
   /** Nodes that refuse each new Pod. */
@@ -59,6 +64,14 @@ export class Shop {
 
   constructor(spec: Change = {}) {
     const { api } = this.all;
+    for (const kind of BUILT_IN_KINDS.filter(({ ref }) => ADMITTED.includes(ref)))
+      api.register({
+        ...kind,
+        onCreate: (object) => {
+          this.admit(kind.ref, object);
+          return kind.onCreate?.(object) ?? object;
+        },
+      });
     pretendKubelet({
       api,
       stepsOf: (pod) => {
@@ -143,8 +156,7 @@ export class Shop {
 
   /** Images of the live tasks, by instance. */
   get images(): readonly string[] {
-    const order = (pod: Pod): number => Number(pod.metadata.labels?.['mezzo.dev/instance']);
-    return this.live.toSorted((left, right) => order(left) - order(right)).map(imageOf);
+    return this.live.toSorted((left, right) => instanceOf(left) - instanceOf(right)).map(imageOf);
   }
 
   /** Reason and message of its condition Ready. */
@@ -157,6 +169,19 @@ export class Shop {
   change({ image, ...spec }: Change): void {
     const changed = image === undefined ? spec : { ...spec, template: { image } };
     this.all.api.patch(SERVICE_JOBS, KEY, 'merge', { spec: changed });
+  }
+
+  /**
+   * Deletes the Pods of the ready instances with the highest numbers, and waits until they have
+   * ended.
+   */
+  async lose(count: number): Promise<void> {
+    const lost = this.ready()
+      .toSorted((left, right) => instanceOf(right) - instanceOf(left))
+      .slice(0, count);
+    for (const { metadata } of lost) this.all.api.delete(PODS, { ...KEY, name: metadata.name });
+    const uids = new Set(lost.map(({ metadata }) => metadata.uid));
+    await this.until('lost', () => !this.live.some(({ metadata }) => uids.has(metadata.uid)));
   }
 
   async until(what: string, holds: () => boolean, withinMs = 120_000): Promise<void> {
@@ -183,3 +208,4 @@ export class Shop {
 }
 
 export const imageOf = (pod: Pod): string => pod.spec.containers[0]?.image ?? '';
+const instanceOf = (pod: Pod): number => Number(pod.metadata.labels?.['mezzo.dev/instance']);

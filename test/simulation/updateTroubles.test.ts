@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
 import { QUOTAS, SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
+import { kubeError } from '../support/fakeApi/errors.ts';
 import { nodeOf } from '../support/operatorWorld.ts';
 import { imageOf, KEY, Shop } from './shop.ts';
 
@@ -184,8 +185,9 @@ test('a quota of the namespace that has no place for an extra instance is named,
   const shop = new Shop({ update: { maxSurge: 1 } });
   await shop.untilRolledOut('good:1');
   const refusal = 'exceeded quota: four, requested: pods=1, used: pods=4, limited: pods=4';
-  shop.refusal = (what) =>
-    what.startsWith('create pods') && shop.live.length >= 4 ? refusal : undefined;
+  shop.admit = (ref) => {
+    if (ref === PODS && shop.live.length >= 4) throw kubeError('quotaExceeded', refusal);
+  };
   shop.change({ image: 'good:2' });
   await shop.until('reported', () => shop.report.includes(refusal), 10_000);
   const message = (): string => shop.job.status?.update?.message ?? '';

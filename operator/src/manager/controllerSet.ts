@@ -372,7 +372,7 @@ function jobControllers(
     kube,
     clock,
     log,
-    jobs: world.serviceJobs,
+    world,
     causes,
     sizing,
     webhook,

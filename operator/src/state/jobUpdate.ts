@@ -34,6 +34,8 @@ export interface UpdateInput {
   readonly tolerated?: ReadonlySet<number>;
   /** Instances without a Pod that restart with their old template until it is their turn. */
   readonly behind?: ReadonlySet<number>;
+  /** True: no Pod of the target template can be created for now. */
+  readonly isTargetBlocked?: boolean | undefined;
   /** Chooses the working instances that may be stopped, since their successors find room. */
   readonly replaceable: (wish: {
     /** The candidates, in order of their turn. */
@@ -108,7 +110,7 @@ type Standing =
  * 2. A broken instance is stopped at once, since nothing is lost and the update may repair it. It waits for its turn
  *    only while the target template has been started and never became ready, so that a bad template does not spread to
  *    every instance that is briefly not ready. The same is true of an instance without a Pod: until then it restarts
- *    with its old template.
+ *    with its old template. Both also wait while the target template is blocked.
  * 3. Never stops more working instances than `disruptionsAllowed`.
  * 4. An instance is not stopped when its successor would find no room, even in the place it frees.
  * 5. An instance that waits for room delays no other, since the update may make that room. When it takes the room of a
@@ -137,7 +139,9 @@ export function decideJobUpdate(input: UpdateInput): UpdateDecision {
   if (done === input.wanted.length) return { kind: 'RolledForward', ...figures };
 
   const onTheirWay = having('Arriving', 'Replaced');
-  const isUnproven = having('Arriving', 'Failed').length > 0 && !onTarget.some(isWorking);
+  const isUnproven =
+    input.isTargetBlocked === true ||
+    (having('Arriving', 'Failed').length > 0 && !onTarget.some(isWorking));
   const open = Math.max(
     (input.limit ?? input.wanted.length) - done - onTheirWay.length - having('Waiting').length,
     0,
@@ -173,15 +177,19 @@ export function decideJobUpdate(input: UpdateInput): UpdateDecision {
 }
 
 function absencesOf(
-  { wanted, before, tolerated }: UpdateInput,
+  { wanted, before, tolerated, isTargetBlocked, targetHash }: UpdateInput,
   live: ReadonlyMap<number, UpdateInstance>,
 ): Absences {
   const stopped = wanted.filter((instance) => before.replaced.has(instance));
   const leaving = stopped.filter((instance) => isLeaving(live.get(instance)?.state));
   const gone = stopped.filter((instance) => !live.has(instance));
-  // An instance that failed returns to its own room.
+  // An instance that failed returns to its own room, and so does one that restarts with its old
+  // template while the target is blocked.
+  const isBack = (instance: number): boolean =>
+    tolerated?.has(instance) === true ||
+    (isTargetBlocked === true && live.get(instance)?.templateHash !== targetHash);
   const tookTheirRoom = [...before.waiting].filter(
-    (instance) => live.has(instance) && tolerated?.has(instance) !== true,
+    (instance) => live.has(instance) && !isBack(instance),
   ).length;
   const replaced = new Set([...leaving, ...gone.slice(tookTheirRoom)]);
   return {

@@ -1,6 +1,7 @@
 import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
 import { asItRan } from './ranImages.ts';
 import type { Revision, RevisionSpec } from './revision.ts';
+import type { TemplatesOfJob } from './revisionBook.ts';
 
 /** The templates of a job: the requested one, and the one that it runs. */
 export interface ChosenTemplates {
@@ -10,7 +11,10 @@ export interface ChosenTemplates {
   readonly target: { readonly hash: string; readonly spec: RevisionSpec };
   /** The newest template that all instances ran and that worked. */
   readonly good?: Revision;
-  /** The template before `target`: the last good one, or else the one that instances run. */
+  /**
+   * The template before `target`: one that ready instances run, or else the last good or the
+   * previous one.
+   */
   readonly former?: Revision;
   /** The known templates, newest first; absent: those in the status still apply. */
   readonly revisions?: readonly Revision[];
@@ -18,11 +22,15 @@ export interface ChosenTemplates {
   readonly unknown?: number;
 }
 
-/** `revisions`: all revisions of the job, the current one included; undefined while the job needs none. */
+/**
+ * `revisions`: all revisions of the job, the current one included; undefined while the job needs
+ * none.
+ * `working`: the template hashes of its ready tasks.
+ */
 export function chooseTemplate(
   { spec, status }: ServiceJobObject,
-  specHash: string,
-  revisions: readonly Revision[] | undefined,
+  { hash: specHash, revisions }: TemplatesOfJob,
+  working: ReadonlySet<string>,
 ): ChosenTemplates {
   const present = { hash: specHash, spec };
   if (revisions === undefined) return { asked: { hash: specHash }, target: present };
@@ -40,9 +48,7 @@ export function chooseTemplate(
   const target = back ?? wanted;
   const isPartial = status?.update !== undefined && status.update.finishedAt === undefined;
   const before = isOwn || isPartial ? status?.update?.previousHash : status?.templateHash;
-  const former = [good, byHash(before)].find(
-    (one) => one !== undefined && one.hash !== target.hash,
-  );
+  const former = chooseFormer([good, byHash(before)], revisions, { target: target.hash, working });
   return {
     asked: {
       hash: asked.hash,
@@ -54,6 +60,21 @@ export function chooseTemplate(
     revisions,
     ...(isUnknown ? { unknown: pin } : {}),
   };
+}
+
+/**
+ * A revision that ready tasks run, the `preferred` ones first; without such tasks, the first
+ * preferred one.
+ */
+function chooseFormer(
+  preferred: readonly (Revision | undefined)[],
+  revisions: readonly Revision[],
+  { target, working }: { readonly target: string; readonly working: ReadonlySet<string> },
+): Revision | undefined {
+  const isOther = (other: Revision | undefined): other is Revision =>
+    other !== undefined && other.hash !== target;
+  const candidates = [...preferred, ...revisions].filter(isOther);
+  return candidates.find(({ hash }) => working.has(hash)) ?? preferred.find(isOther);
 }
 
 const isEarlier = (pinned: Revision | undefined, revisions: readonly Revision[]): boolean =>

@@ -77,6 +77,8 @@ export interface LateCreates {
 /** What was read from the API server before the decision about a job. */
 export interface Prepared {
   readonly templates?: ChosenTemplates;
+  /** Why the requested template cannot start: see `checkTemplates`. */
+  readonly refusal?: JobFault;
   readonly discoverable?: ConditionValue;
   readonly config?: ConfigFacts;
   readonly stepAnswer?: StepAnswer;
@@ -107,7 +109,9 @@ export function gatherJob<T extends JobObject>(
   const tasks = tasksOf(options.world, group.jobUid);
   const status = (object.status ?? {}) as NonNullable<T['status']>;
   const roles = roleTableOf(options.world.roles.list(), options.world.quotas.list());
-  const fault = jobFault(object, group, roles) ?? refusalBy(trial);
+  const ownFault = jobFault(object, group, roles) ?? refusalBy(trial);
+  // If neither template can start, the user has to correct the requested one.
+  const fault = ownFault && { ...ownFault, ...rest.refusal };
   const storedSince = options.isWaitOver === true ? undefined : status.pending?.since;
   const pendingSinceMs = timeOf(storedSince) ?? options.pendingSinceMs ?? options.nowMs;
   const room = (snapshot: AllocatorSnapshot, of = group): PendingReportInput =>
@@ -137,7 +141,7 @@ export function gatherJob<T extends JobObject>(
     tasks,
     emptied: emptiedAgents(options.world),
     fault,
-    rejection: options.rejectionOf(group.jobKey),
+    ...obstacles(options.rejectionOf(group.jobKey), claims, templateHash),
     pendingReport: !mayWait
       ? undefined
       : claimHolds !== undefined
@@ -201,6 +205,15 @@ const startFacts = (
   claims: ClaimsVerdict | undefined,
   trial: Trial | undefined,
 ): ReturnType<typeof claimFacts> => ({ ...claimFacts(claims), ...boundLater(template, trial) });
+
+const obstacles = (
+  rejection: JobFault | undefined,
+  claims: ClaimsVerdict | undefined,
+  templateHash: string,
+): Pick<JobFacts<unknown, unknown>, 'rejection' | 'isTargetBlocked'> => ({
+  rejection,
+  isTargetBlocked: claims?.fault !== undefined || rejection?.templateHash === templateHash,
+});
 
 const refusalBy = (trial: Trial | undefined): JobFault | undefined =>
   trial?.kind === 'refused' ? trial.fault : undefined;

@@ -24,20 +24,16 @@ import {
 } from '../task/taskView.ts';
 import { explainDeletion, hastenEnd, killTask, letGo, releaseTask } from '../task/taskWrites.ts';
 import { bindingPlanOf } from './bindingPlan.ts';
-import type { ClaimsVerdict } from './decideClaims.ts';
+import { checkTemplates } from './checkTemplates.ts';
 import { describeKept, withKept } from './decideKept.ts';
 import { decideOrphan, type OrphanStep } from './decideOrphan.ts';
 import { FIRST_PENDING_REPORT_MS, OFFER_COMES } from './decidePendingReport.ts';
-import { gatherClaims } from './gatherClaims.ts';
 import { type GatherOptions, gatherJob, type Prepared } from './gatherJob.ts';
-import { isStarting } from './isStarting.ts';
 import type { Demand, JobFramework } from './jobFramework.ts';
 import { jobOwner } from './jobOwner.ts';
 import type { PodTrials } from './podTrials.ts';
 import type { ReadinessWatch } from './readinessWatch.ts';
-import { templateHashOf } from './revision.ts';
 import type { StatusPace } from './statusPace.ts';
-import { tryTemplate } from './tryTemplate.ts';
 import type { DemandSlot, JobFacts, JobFault, JobPlan, KillOrder } from './types.ts';
 
 type JobObject = ServiceJobObject | AdhocJobObject;
@@ -252,7 +248,8 @@ async function reconcileJob<T extends JobObject>(
       forbidden?.message ?? 'missing permission to read an object',
     );
   const checkMs = plan.demand.length === 0 ? undefined : pendingReportMs(facts);
-  const wakes = [plan.wakeAtMs, statusMs, checkMs, facts.fault?.retryAtMs, binding.wakeAtMs];
+  const retryMs = (facts.fault ?? facts.refusal)?.retryAtMs;
+  const wakes = [plan.wakeAtMs, statusMs, checkMs, retryMs, binding.wakeAtMs];
   return { ...nextCheck(options, wakes.reduce(earliest, undefined)), restMs };
 }
 
@@ -339,21 +336,7 @@ async function prepare<T extends JobObject>(
   const { namespace = '', name } = object.metadata;
   try {
     const prepared = await options.prepare?.(`${namespace}/${name}`, object);
-    const { target, former } = prepared?.templates ?? {};
-    const started = target ?? { hash: templateHashOf(object), spec: object.spec };
-    const claimsOf = ({ hash, spec }: typeof started): Promise<ClaimsVerdict | undefined> =>
-      gatherClaims(options, namespace, spec, isStarting(options.world, object, hash));
-    const claims = await claimsOf(started);
-    const formerClaims = former && (await claimsOf(former));
-    const trial = await tryTemplate(options, object, started);
-    const formerTrial = former && (await tryTemplate(options, object, former));
-    return {
-      ...prepared,
-      ...(trial === undefined ? {} : { trial }),
-      ...(formerTrial === undefined ? {} : { formerTrial }),
-      ...(claims === undefined ? {} : { claims }),
-      ...(formerClaims === undefined ? {} : { formerClaims }),
-    };
+    return await checkTemplates(options, object, prepared);
   } catch (error) {
     if (forbidden !== undefined && isKubeError(error, 'forbidden')) return undefined;
     throw error;

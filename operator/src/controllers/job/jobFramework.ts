@@ -88,6 +88,7 @@ const REJECTION_MAX_MS = 120_000;
 
 interface Rejection extends JobFault {
   readonly jobKey: string;
+  readonly templateHash: string;
   readonly count: number;
   readonly untilMs: number;
 }
@@ -163,7 +164,9 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
 
   rejectionOf(jobKey: string): JobFault | undefined {
     const found = [...this.#rejections.values()].find((one) => one.jobKey === jobKey);
-    return found && { reason: found.reason, message: found.message, retryAtMs: found.untilMs };
+    if (found === undefined) return undefined;
+    const { reason, message, untilMs, templateHash } = found;
+    return { reason, message, retryAtMs: untilMs, templateHash };
   }
 
   nudge(role: RolePath): void {
@@ -220,7 +223,8 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
     const untilMs = this.#options.clock.nowMs() + waitMs;
     const reason = `Pod${failure.reason}`;
     const message = podRefusal(failure.message, demand.task.group.tier);
-    this.#rejections.set(task, { jobKey, count, untilMs, reason, message });
+    const { templateHash } = demand;
+    this.#rejections.set(task, { jobKey, templateHash, count, untilMs, reason, message });
     this.#options.log.warn('task Pod refused', {
       job: jobKey,
       pod: demand.task.podName,

@@ -20,13 +20,17 @@ const MOST = 64;
 export const configName = ({ kind, name }: Pick<NamedConfig, 'kind' | 'name'>): string =>
   `${kind} ${name}`;
 
+/** The CRD has no types for these fields. The dry run reports a wrong one. */
+const listOf = <T>(list: readonly T[] | undefined): readonly T[] =>
+  Array.isArray(list) ? list.filter((entry) => entry !== null) : [];
+
 /** The config maps and secrets that a template names, each once; without the secrets for pulling images. */
 export function namedConfig({ spec }: PodTemplateSpec): readonly NamedConfig[] {
   const { initContainers = [], containers, volumes = [] } = spec;
   const all = [...initContainers, ...containers];
   const variables = all.flatMap(({ env = [] }) => env.map(({ valueFrom }) => valueFrom));
-  const sets = all.flatMap(({ envFrom = [] }) => envFrom);
-  const parts = volumes.flatMap(({ projected }) => projected?.sources ?? []);
+  const sets = all.flatMap(({ envFrom }) => listOf(envFrom));
+  const parts = volumes.flatMap(({ projected }) => listOf(projected?.sources));
   const configMaps: readonly (Reference | undefined)[] = [
     ...variables.map((one) => one?.configMapKeyRef),
     ...sets.map((one) => one.configMapRef),
@@ -48,7 +52,7 @@ function once(
 ): readonly NamedConfig[] {
   const found = new Map<string, NamedConfig>();
   for (const one of references) {
-    if (one === undefined || found.get(one.name)?.isOptional === false) continue;
+    if (typeof one?.name !== 'string' || found.get(one.name)?.isOptional === false) continue;
     found.set(one.name, { kind, name: one.name, isOptional: one.optional === true });
   }
   return [...found.values()];

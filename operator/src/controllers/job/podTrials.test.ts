@@ -63,7 +63,7 @@ test.each<[KubeErrorCode, boolean]>([
   ['alreadyExists', false],
   ['notFound', false],
 ])('%s is no refusal; the size is unknown: %s', async (code, isSizeUnknown) => {
-  expect(await trialsWith(code).of('a')).toEqual({ kind: 'undecided', isSizeUnknown });
+  expect(await trialsWith(code).of('a')).toMatchObject({ kind: 'undecided', isSizeUnknown });
 });
 
 test.each([

@@ -1,10 +1,11 @@
 import { LABEL } from '../../model/labels.ts';
 import type { Clock } from '../../ports/clock.ts';
-import { isKubeError, type KubeApi } from '../../ports/kubeApi.ts';
+import { isKubeError, type KubeApi, type KubeApiError } from '../../ports/kubeApi.ts';
 import { ExpiringCache } from '../../runtime/expiringCache.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { podRefusal } from '../task/podRefusal.ts';
+import { exceedsQuotaAlone } from './exceedsQuotaAlone.ts';
 import type { JobFault } from './types.ts';
 
 /** The answer of the API server to a dry run of a Pod. */
@@ -12,8 +13,17 @@ export type Trial =
   /** The Pod with defaults of the namespace, overhead of its runtime and changes by webhooks. */
   | { readonly kind: 'admitted'; readonly pod: Pod }
   | { readonly kind: 'refused'; readonly fault: JobFault }
-  /** The API server cannot answer now: the Pod counts as written. `isSizeUnknown`: a webhook that may add to it did not say. */
-  | { readonly kind: 'undecided'; readonly isSizeUnknown: boolean };
+  /** The API server cannot answer now: the Pod counts as written. */
+  | {
+      readonly kind: 'undecided';
+      /** A webhook that may add to the Pod did not answer. */
+      readonly isSizeUnknown: boolean;
+      /**
+       * Set when stopping instances would not help, as for a missing service account: an update
+       * waits.
+       */
+      readonly fault?: JobFault;
+    };
 
 const MAX_TRIALS = 2_000;
 /** Long, since defaults and webhooks change rarely, and a created Pod counts with its real values. */
@@ -30,6 +40,9 @@ const NOT_BEST_EFFORT =
 /** Mezzo would start its Pods one by one. */
 const NO_GROUPS =
   'spec.podTemplate.spec.schedulingGroup does not work in a job, as Mezzo places its Pods; leave it out, or use a Deployment';
+
+/** A webhook with side effects fails every dry run, but may admit the real Pod. */
+const NO_DRY_RUN = /does not support dry run/;
 
 /** Creates Pods as dry runs, one for each template in a namespace. */
 export class PodTrials {
@@ -65,10 +78,22 @@ export class PodTrials {
     } catch (error) {
       if (!isKubeError(error)) throw error;
       const isRefusal = isKubeError(error, 'forbidden', 'invalid', 'badRequest');
-      if (!isRefusal) return { kind: 'undecided', isSizeUnknown: isKubeError(error, 'undecided') };
+      if (!isRefusal) return this.#undecided(error);
       const reason = error.code === 'forbidden' ? 'PodForbidden' : 'PodInvalid';
       return this.#refused(reason, podRefusal(error.message, tier));
     }
+  }
+
+  #undecided({ code, message }: KubeApiError): Trial {
+    const isSizeUnknown = code === 'undecided';
+    const isCertain =
+      code === 'quotaExceeded'
+        ? exceedsQuotaAlone(message)
+        : isSizeUnknown && !NO_DRY_RUN.test(message);
+    if (!isCertain) return { kind: 'undecided', isSizeUnknown };
+    const reason = isSizeUnknown ? 'PodUnavailable' : 'PodQuotaExceeded';
+    const fault = { reason, message, retryAtMs: this.#clock.nowMs() + UNDECIDED_MS };
+    return { kind: 'undecided', isSizeUnknown, fault };
   }
 
   #refused(reason: string, message: string): Trial {

@@ -6,6 +6,7 @@ import type { Logger } from '../../ports/logger.ts';
 import { CONTROLLER_REVISIONS } from '../../schema/kubeKinds.ts';
 import { API_VERSION, type ServiceJobObject } from '../../schema/mezzoKinds.ts';
 import type { ChangeCauses } from '../shared/changeCauses.ts';
+import { REFUSALS } from '../shared/refusalCodes.ts';
 import { lastConfigChange } from './followedConfig.ts';
 import { isSameTemplate, type Revision, type RevisionSpec, templateHashOf } from './revision.ts';
 
@@ -19,6 +20,8 @@ export interface TemplatesOfJob {
   readonly hash: string;
   /** All revisions, newest first, the current one included; absent while the job needs none. */
   readonly revisions?: readonly Revision[];
+  /** Why the current template could not be recorded; `revisions` then lacks it. */
+  readonly refusal?: string;
 }
 
 /** Templates with the same hash get a number. */
@@ -69,7 +72,12 @@ export class RevisionBook {
       hash = alike.length === 0 ? plain : `${plain}-${alike.length}`;
       if (hash !== plain)
         this.#log.warn('two templates of a job have the same hash', { job: key, hash });
-      list = [await this.#record(job, hash, list, cause), ...list];
+      try {
+        list = [await this.#record(job, hash, list, cause), ...list];
+      } catch (error) {
+        if (list.length === 0 || !isKubeError(error, ...REFUSALS)) throw error;
+        return { hash, revisions: list, refusal: error.message };
+      }
       list = await this.#prune(job, list);
     }
     this.#known.set(key, { uid, list });

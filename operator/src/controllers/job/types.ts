@@ -17,6 +17,8 @@ export interface JobFault {
   readonly message: string;
   /** When it is retried automatically; absent: only after the job was corrected. */
   readonly retryAtMs?: number;
+  /** The template of the Pod that the API server refused; absent for other faults. */
+  readonly templateHash?: string;
 }
 
 /** A template of a job, with what its instances need. */
@@ -73,6 +75,16 @@ export interface JobFacts<Spec, Status> extends ClaimStarts {
   readonly emptied: ReadonlySet<string>;
   /** The job itself is wrong: nothing new starts until it is corrected. */
   readonly fault: JobFault | undefined;
+  /**
+   * Why the requested template cannot start. Its update waits, and these facts have the former
+   * template in its place.
+   */
+  readonly refusal?: JobFault;
+  /**
+   * True when new instances cannot start for now: a claim is unusable, or their last Pod was
+   * refused.
+   */
+  readonly isTargetBlocked?: boolean;
   /** Why the API server refused the last Pod. */
   readonly rejection: JobFault | undefined;
   readonly pendingReport: PendingReport | undefined;

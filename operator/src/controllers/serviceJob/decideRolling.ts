@@ -56,7 +56,7 @@ const idle = (status: UpdateStatus | undefined, more: Partial<RollingPlan> = {})
 function roll(facts: ServiceJobFacts, job: JobInstances): RollingPlan {
   const { live, instances, behind } = job;
   const former = facts.status.update;
-  if (facts.stopping || facts.fault !== undefined) return idle(former);
+  if (facts.stopping || (facts.fault ?? facts.refusal) !== undefined) return idle(former);
   const own = ownUpdate(facts);
   const wanted = new Set(instances);
   const outdated = live.some(

@@ -7,18 +7,19 @@ import { type Waiting, whyWaiting } from '../job/whyWaiting.ts';
 import type { ConditionValue } from '../shared/conditions.ts';
 import { mustLeaveFirst } from '../task/discovery.ts';
 import type { TaskView } from '../task/taskView.ts';
-import { isPinned, isStopped } from './currentUpdate.ts';
+import { askedHashOf, isPinned, isStopped } from './currentUpdate.ts';
 import { decideRolling } from './decideRolling.ts';
 import { extraForDrain } from './extraInstances.ts';
 import { troubleOf } from './lostImage.ts';
 import { statusOf } from './serviceJobStatus.ts';
-import { SERVICES_CHECK_MS } from './servicesOf.ts';
+import { servicesCheckMs } from './servicesOf.ts';
 import { givenUp, nextGivenUpMs } from './slowStops.ts';
 import type { ServiceJobFacts } from './types.ts';
 import { behindOf, surgeOf } from './updateInstances.ts';
 import {
   configCause,
   pinText,
+  refusalTrouble,
   type UpdateHeld,
   type UpdateTrouble,
   updateTrouble,
@@ -54,12 +55,13 @@ export function decideServiceJob(facts: ServiceJobFacts): JobPlan<Status> {
   }));
   const waiting: Waiting = { slots: common.slots.pending };
   const throttled = waiting.slots.filter((slot) => slot.notBeforeMs !== undefined).length;
+  const updatedHash = facts.refusal === undefined ? facts.templateHash : askedHashOf(facts);
   const counts = {
     desired,
     ...countStates(common.live),
     pending: waiting.slots.length - throttled,
     throttled,
-    updated: common.live.filter((task) => task.templateHash === facts.templateHash).length,
+    updated: common.live.filter((task) => task.templateHash === updatedHash).length,
   };
   const condition = readyCondition(facts, {
     counts,
@@ -80,13 +82,12 @@ export function decideServiceJob(facts: ServiceJobFacts): JobPlan<Status> {
     update: rolling.status,
     isProven: rolling.isProven,
   });
-  const servicesCheckMs =
-    facts.discoverable === undefined ? undefined : facts.nowMs + SERVICES_CHECK_MS;
+  const servicesDueMs = facts.discoverable && facts.nowMs + servicesCheckMs(facts.discoverable);
   const slowStopMs = nextGivenUpMs(facts);
   const wakes = [
     common.wakeAtMs,
     rolling.nextWakeMs,
-    servicesCheckMs,
+    servicesDueMs,
     slowStopMs,
     facts.config?.nextCheckMs,
   ].filter((ms) => ms !== undefined);
@@ -157,7 +158,8 @@ function readyCondition(
   { counts, live, waiting, updateHeld, update, cause, forDrain }: Standing,
 ): ConditionValue {
   const fault = faultCondition('Ready', facts);
-  if (fault !== undefined) return fault;
+  const refusal = refusalTrouble(facts);
+  if (fault !== undefined && refusal === undefined) return fault;
   const figures = `${counts.running} of ${counts.desired} instances run`;
   const not = (reason: string, standing: string): ConditionValue => ({
     type: 'Ready',
@@ -165,9 +167,10 @@ function readyCondition(
     reason,
     message: `${figures}${standing}`,
   });
-  if (update !== undefined) return not(update.reason, `; ${update.message}`);
   const { length: missing } = waiting.slots;
   const waits = missing === 0 ? '' : `, ${missing} wait: ${whyWaiting(facts, waiting)}`;
+  if (refusal !== undefined) return not(refusal.reason, `${waits}; ${refusal.message}`);
+  if (update !== undefined) return not(update.reason, `; ${update.message}`);
   const stuck = trouble(facts.tasks);
   if (counts.running < counts.desired && stuck !== undefined)
     return not(

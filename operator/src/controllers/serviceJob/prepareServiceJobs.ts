@@ -4,11 +4,15 @@ import type { Logger } from '../../ports/logger.ts';
 import type { Webhook } from '../../ports/webhook.ts';
 import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
 import { chooseTemplate } from '../job/chooseTemplate.ts';
+import { tasksOf } from '../job/gatherJob.ts';
 import type { JobControllerOptions } from '../job/jobController.ts';
 import { RevisionBook } from '../job/revisionBook.ts';
+import type { JobFault } from '../job/types.ts';
 import type { ChangeCauses } from '../shared/changeCauses.ts';
+import { missingRight } from '../shared/missingRight.ts';
+import type { World } from '../shared/world.ts';
 import type { SizingBook } from '../sizing/sizingBook.ts';
-import { ConfigReader, type ConfigReaderOptions } from './configReader.ts';
+import { ConfigReader } from './configReader.ts';
 import { ServiceReconciler } from './serviceReconciler.ts';
 import { StepGate } from './stepGate.ts';
 
@@ -16,7 +20,7 @@ export interface PreparationOptions {
   readonly kube: KubeApi;
   readonly clock: Clock;
   readonly log: Logger;
-  readonly jobs: ConfigReaderOptions['jobs'];
+  readonly world: World;
   readonly causes: ChangeCauses;
   readonly sizing: SizingBook;
   readonly webhook: Webhook;
@@ -30,14 +34,13 @@ type Preparation = Required<Pick<JobControllerOptions<ServiceJobObject>, 'prepar
 
 /** The steps that only a ServiceJob needs: its Services, revisions and config, and the webhook of its update. */
 export function prepareServiceJobs(options: PreparationOptions): Preparation {
-  const { kube, clock, log, jobs, causes, sizing, webhook, updateWebhooks, onChange } = options;
+  const { kube, clock, log, world, causes, sizing, webhook, updateWebhooks, onChange } = options;
   const revisions = new RevisionBook(kube, log, causes);
   const services = new ServiceReconciler(kube, clock);
-  const reader = new ConfigReader({ kube, clock, jobs });
+  const reader = new ConfigReader({ kube, clock, jobs: world.serviceJobs });
   const gate = new StepGate({ webhook, clock, allowed: updateWebhooks, onAnswer: onChange });
   return {
     prepare: async (key, stored) => {
-      const discoverable = await services.reconcile(key, stored);
       const stepAnswer = gate.answerFor(key, stored);
       const config = await reader.follow(stored);
       // The template hash depends on the config that the new status will record.
@@ -45,10 +48,22 @@ export function prepareServiceJobs(options: PreparationOptions): Preparation {
         config === undefined
           ? stored
           : { ...stored, status: { ...stored.status, config: config.followed } };
-      const templates = await revisions.of(key, job);
+      const recorded = await revisions.of(key, job);
+      const live = tasksOf(world, job.metadata.uid ?? '').filter((task) => !task.terminal);
+      const ready = live.filter((task) => task.readySinceMs !== undefined);
+      const templates = chooseTemplate(
+        job,
+        recorded,
+        new Set(ready.map((task) => task.templateHash)),
+      );
+      const { spec: template } = templates.former ?? templates.target;
+      const discoverable = await services.reconcile(key, job, { live, template });
+      // A rollback does not need the revision of the newest template.
+      const refusal = templates.target.hash === recorded.hash ? recorded.refusal : undefined;
       const measured = sizing.reported('ServiceJob', job);
       return {
-        templates: chooseTemplate(job, templates.hash, templates.revisions),
+        templates,
+        ...(refusal === undefined ? {} : { refusal: unrecorded(refusal, clock.nowMs()) }),
         ...(config === undefined ? {} : { config }),
         ...(discoverable === undefined ? {} : { discoverable }),
         ...(stepAnswer === undefined ? {} : { stepAnswer }),
@@ -63,3 +78,12 @@ export function prepareServiceJobs(options: PreparationOptions): Preparation {
     },
   };
 }
+
+const RECORD_RETRY_MS = 15_000;
+
+/** An update without a revision could not be approved, aborted or returned to, so it waits. */
+const unrecorded = (why: string, nowMs: number): JobFault => ({
+  reason: 'RevisionRefused',
+  message: `the namespace must allow a ControllerRevision for it: ${missingRight(why)}`,
+  retryAtMs: nowMs + RECORD_RETRY_MS,
+});

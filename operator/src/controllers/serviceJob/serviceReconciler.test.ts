@@ -1,10 +1,11 @@
 import { expect, test } from '@jest/globals';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
+import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { type KubeApi, KubeApiError } from '../../ports/kubeApi.ts';
 import { SERVICES } from '../../schema/kubeKinds.ts';
-import type { Service } from '../../schema/kubeObjects.ts';
+import type { Pod, Service } from '../../schema/kubeObjects.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import { taskViewOf } from '../task/taskView.ts';
 import { ServiceReconciler } from './serviceReconciler.ts';
 
 const container = (name: string, ...ports: readonly object[]): object => ({
@@ -31,7 +32,12 @@ test('a Service that Kubernetes refuses does not stop its job, which says why th
     get: (target, name: keyof KubeApi) => (name === 'create' ? create : target[name].bind(target)),
   });
   const job = jobOf(all, [container('web', { name: 'http', containerPort: 80 })]);
-  expect(await new ServiceReconciler(kube, clock).reconcile('apps/3d', job)).toEqual({
+  expect(
+    await new ServiceReconciler(kube, clock).reconcile('apps/3d', job, {
+      live: [],
+      template: job.spec,
+    }),
+  ).toEqual({
     type: 'Discoverable',
     status: 'False',
     reason: 'ServiceRefused',
@@ -48,10 +54,46 @@ test('two containers may give their ports the same name', async () => {
     container('web', { name: 'http', containerPort: 80 }),
     container('proxy', { name: 'http', containerPort: 8080 }),
   ]);
-  await new ServiceReconciler(all.kube, clock).reconcile('apps/3d', job);
+  await new ServiceReconciler(all.kube, clock).reconcile('apps/3d', job, {
+    live: [],
+    template: job.spec,
+  });
   const [service] = [...all.api.all(SERVICES)] as Service[];
   expect(service?.spec.ports).toEqual([
     { name: 'http', port: 80, targetPort: 'http', protocol: 'TCP' },
     { name: 'tcp-8080', port: 8080, targetPort: 8080, protocol: 'TCP' },
   ]);
+});
+
+test('a change of only the protocol reaches the Service', async () => {
+  const clock = new FakeClock();
+  const all = new OperatorWorld(clock);
+  const job = jobOf(all, [container('dns', { name: 'dns', containerPort: 53, protocol: 'UDP' })]);
+  const reconcile = () =>
+    new ServiceReconciler(all.kube, clock).reconcile('apps/3d', job, {
+      live: [],
+      template: job.spec,
+    });
+  const key = { name: '3d', namespace: 'apps' };
+  await reconcile();
+  all.api.patch(SERVICES, key, 'json', [
+    { op: 'add', path: '/spec/ports/0/protocol', value: 'TCP' },
+  ]);
+  await reconcile();
+  expect((all.api.get(SERVICES, key) as Service).spec.ports).toMatchObject([{ protocol: 'UDP' }]);
+});
+
+test('the port of an injected sidecar is not offered, even if spec.discovery.port names it', async () => {
+  const clock = new FakeClock();
+  const all = new OperatorWorld(clock);
+  const stored = jobOf(all, [container('web', { name: 'http', containerPort: 80 })]);
+  const job = { ...stored, spec: { ...stored.spec, discovery: { enabled: true, port: 'http' } } };
+  const pod = taskPod({ instance: 0 });
+  const containers = [container('mesh', { name: 'http', containerPort: 15090 })];
+  const live = [taskViewOf({ ...pod, spec: { ...pod.spec, containers } } as Pod)];
+  const reconciler = new ServiceReconciler(all.kube, clock);
+  expect(await reconciler.reconcile('apps/3d', job, { live, template: job.spec })).toMatchObject({
+    status: 'False',
+    reason: 'PortNotFound',
+  });
 });

@@ -5,11 +5,21 @@ import { SERVICES } from '../../schema/kubeKinds.ts';
 import type { Service } from '../../schema/kubeObjects.ts';
 import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
 import type { ConditionValue } from '../shared/conditions.ts';
+import { REFUSALS } from '../shared/refusalCodes.ts';
 import { instancesServiceOf } from '../task/discovery.ts';
-import { DISCOVERABLE, SERVICES_CHECK_MS, servicesOf } from './servicesOf.ts';
+import { conditionOf, describeRefusal, notUpdated } from './serviceCondition.ts';
+import type { OfferedPort, ServicePort } from './servicePorts.ts';
+import {
+  type Backends,
+  DISCOVERABLE,
+  portsInUse,
+  servicesCheckMs,
+  servicesOf,
+} from './servicesOf.ts';
 
 interface Applied {
-  readonly services: readonly Service[];
+  /** What the Services were made from. */
+  readonly input: object;
   readonly untilMs: number;
   readonly condition: ConditionValue;
 }
@@ -18,7 +28,7 @@ interface Applied {
 export class ServiceReconciler {
   readonly #kube: KubeApi;
   readonly #clock: Clock;
-  /** By job key: the Services as applied last, and until when they need no new check. */
+  /** By job key: the last result, and until when it needs no new check. */
   readonly #applied = new Map<string, Applied>();
 
   constructor(kube: KubeApi, clock: Clock) {
@@ -26,33 +36,35 @@ export class ServiceReconciler {
     this.#clock = clock;
   }
 
-  /** Returns the condition about the job's Services; undefined without any. */
-  async reconcile(key: string, job: ServiceJobObject): Promise<ConditionValue | undefined> {
-    const services = servicesOf(job);
+  /**
+   * Returns the condition about the job's Services; undefined without any.
+   * Guarantees: an error of the API server is reported in the condition and not thrown, so the job
+   * runs without its Services.
+   */
+  async reconcile(
+    key: string,
+    job: ServiceJobObject,
+    backends: Backends,
+  ): Promise<ConditionValue | undefined> {
+    const { discovery } = job.spec;
     const before = this.#applied.get(key);
-    const nowMs = this.#clock.monotonicMs();
-    if (before !== undefined && before.untilMs > nowMs && equalJson(before.services, services))
-      return before.condition;
-    if (services.length === 0) {
-      const hadSome = job.status?.conditions?.some((one) => one.type === DISCOVERABLE) === true;
-      if (hadSome || before !== undefined) await this.#removeAll(job);
-      this.#applied.delete(key);
-      return undefined;
+    const hadSome = job.status?.conditions?.some((one) => one.type === DISCOVERABLE) === true;
+    const isEnabled = discovery?.enabled === true;
+    if (!isEnabled && !hadSome && before === undefined) return undefined;
+    const revisions = isEnabled ? portsInUse(backends) : [];
+    const input = { uid: job.metadata.uid, generation: job.metadata.generation, revisions };
+    const isFresh = before !== undefined && before.untilMs > this.#clock.monotonicMs();
+    if (isFresh && equalJson(before.input, input)) return before.condition;
+    const work = isEnabled ? this.#applyAll(job, revisions) : this.#removeAll(job);
+    const condition = await work.catch((error: unknown) => {
+      if (!isKubeError(error)) throw error;
+      return notUpdated(isEnabled ? 'checked or updated' : 'deleted', error);
+    });
+    if (condition === undefined) this.#applied.delete(key);
+    else {
+      const untilMs = this.#clock.monotonicMs() + servicesCheckMs(condition);
+      this.#applied.set(key, { input, untilMs, condition });
     }
-    const foreign: string[] = [];
-    const refusals: string[] = [];
-    for (const service of services) {
-      const { name } = service.metadata;
-      try {
-        if (!(await this.#apply(service))) foreign.push(name);
-      } catch (error) {
-        // The job runs without it.
-        if (!isKubeError(error, 'invalid', 'badRequest', 'quotaExceeded')) throw error;
-        refusals.push(`Service ${name} was refused: ${error.message}`);
-      }
-    }
-    const condition = conditionOf(job, foreign, refusals);
-    this.#applied.set(key, { services, untilMs: nowMs + SERVICES_CHECK_MS, condition });
     return condition;
   }
 
@@ -70,21 +82,43 @@ export class ServiceReconciler {
     }
   }
 
-  /** False when another Service has the name. */
-  async #apply(wanted: Service): Promise<boolean> {
+  async #applyAll(
+    job: ServiceJobObject,
+    revisions: readonly (readonly OfferedPort[])[],
+  ): Promise<ConditionValue> {
+    const found = await Promise.all(keysOf(job).map((key) => this.#find(key)));
+    const current = found.find((service) => isOwnedBy(service, job))?.spec.ports ?? [];
+    const services = servicesOf(job, revisions, current);
+    const foreign: string[] = [];
+    const refusals: string[] = [];
+    for (const service of services) {
+      const { name } = service.metadata;
+      const existing = found.find((other) => other?.metadata.name === name);
+      try {
+        if (existing === undefined || isOwnedBy(existing, job))
+          await this.#apply(service, existing);
+        else foreign.push(name);
+      } catch (error) {
+        if (!isKubeError(error, ...REFUSALS)) throw error;
+        refusals.push(`Service ${name} was refused: ${describeRefusal(error)}`);
+      }
+    }
+    const hasPorts = services.some(({ spec }) => spec.ports !== undefined);
+    return conditionOf(job, { foreign, refusals, hasPorts });
+  }
+
+  async #apply(wanted: Service, found: Service | undefined): Promise<void> {
     const key = keyOf(wanted);
-    const found = await this.#find(key);
     if (found === undefined) {
       await this.#kube.create(SERVICES, wanted);
-      return true;
+      return;
     }
-    if (!isOwnedAlike(found, wanted)) return false;
     const isHeadless = (one: Service): boolean => one.spec.clusterIP === 'None';
     if (isHeadless(found) !== isHeadless(wanted)) {
       // A Service cannot get or lose its address later.
       await this.#kube.delete(SERVICES, key, uidOf(found));
       await this.#kube.create(SERVICES, wanted);
-      return true;
+      return;
     }
     const { ports = [], selector } = wanted.spec;
     const isAlike =
@@ -95,19 +129,19 @@ export class ServiceReconciler {
         { op: 'add', path: '/spec/selector', value: selector },
         { op: 'add', path: '/spec/ports', value: ports },
       ]);
-    return true;
   }
 
-  async #removeAll(job: ServiceJobObject): Promise<void> {
-    const { name, namespace, uid } = job.metadata;
-    for (const service of [name, instancesServiceOf(name)]) {
-      const key = { name: service, ...(namespace === undefined ? {} : { namespace }) };
+  async #removeAll(job: ServiceJobObject): Promise<undefined> {
+    for (const key of keysOf(job)) {
       const found = await this.#find(key);
-      if (found?.metadata.ownerReferences?.some((one) => one.uid === uid) === true)
+      if (found !== undefined && isOwnedBy(found, job))
         await this.#kube.delete(SERVICES, key, uidOf(found));
     }
   }
 }
+
+const keysOf = ({ metadata: { name, namespace = '' } }: ServiceJobObject): readonly ObjectKey[] =>
+  [name, instancesServiceOf(name)].map((service) => ({ name: service, namespace }));
 
 const keyOf = ({ metadata: { name, namespace } }: Service): ObjectKey => ({
   name,
@@ -117,45 +151,13 @@ const keyOf = ({ metadata: { name, namespace } }: Service): ObjectKey => ({
 const uidOf = ({ metadata: { uid } }: Service): { readonly uid?: string } =>
   uid === undefined ? {} : { uid };
 
-const isOwnedAlike = (found: Service, wanted: Service): boolean =>
-  found.metadata.ownerReferences?.some(
-    (one) => one.uid === wanted.metadata.ownerReferences?.[0]?.uid,
-  ) === true;
+const isOwnedBy = (service: Service | undefined, { metadata }: ServiceJobObject): boolean =>
+  service?.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid) === true;
 
 /** Without fields that the API server adds, such as the node port. */
-const portFields = ({ name, port, targetPort }: NonNullable<Service['spec']['ports']>[number]) => ({
+const portFields = ({ name, port, targetPort, protocol = 'TCP' }: ServicePort) => ({
   name,
   port,
   targetPort,
+  protocol,
 });
-
-function conditionOf(
-  { metadata: { name } }: ServiceJobObject,
-  foreign: readonly string[],
-  refusals: readonly string[],
-): ConditionValue {
-  const not = (reason: string, message: string): ConditionValue => ({
-    type: DISCOVERABLE,
-    status: 'False',
-    reason,
-    message,
-  });
-  if (refusals.length > 0)
-    return not(
-      'ServiceRefused',
-      `${refusals.join('; ').slice(0, LONGEST_REFUSAL)}; correct the ports or the name of the job, or raise the quota of its namespace`,
-    );
-  if (foreign.length > 0)
-    return not(
-      'NameTaken',
-      `Service ${foreign.join(' and ')} exists and does not belong to this job, so it is not changed; delete it, or give the job another name`,
-    );
-  return {
-    type: DISCOVERABLE,
-    status: 'True',
-    reason: 'ServiceKept',
-    message: `Service ${name} routes to the ready instances; each has a DNS name such as ${name}-0.${instancesServiceOf(name)}`,
-  };
-}
-
-const LONGEST_REFUSAL = 2_000;

@@ -1,44 +1,65 @@
 import { LABEL } from '../../model/labels.ts';
-import type { PodTemplateSpec, Service } from '../../schema/kubeObjects.ts';
+import type { Service } from '../../schema/kubeObjects.ts';
 import { API_VERSION, type ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import type { RevisionSpec } from '../job/revision.ts';
+import type { ConditionValue } from '../shared/conditions.ts';
 import { instancesServiceOf } from '../task/discovery.ts';
 import { podTemplateOf } from '../task/podTemplateOf.ts';
+import type { TaskView } from '../task/taskView.ts';
+import {
+  type OfferedPort,
+  portsOfPod,
+  portsOfTemplate,
+  type ServicePort,
+  selectPorts,
+  servicePorts,
+} from './servicePorts.ts';
 
-/** Interval of checks for Services that others changed or deleted. */
-export const SERVICES_CHECK_MS = 60_000;
 /** Type of the condition about the job's Services. */
 export const DISCOVERABLE = 'Discoverable';
 
-/** Ports of the running containers, including sidecars; with `only`, just the ports of that name. */
-function offeredPorts({ spec }: PodTemplateSpec, only: string | undefined) {
-  const sidecars = (spec.initContainers ?? []).filter((one) => one.restartPolicy === 'Always');
-  const ports = new Map<string, NonNullable<Service['spec']['ports']>[number]>();
-  for (const port of [...spec.containers, ...sidecars].flatMap((one) => one.ports ?? [])) {
-    const { name, containerPort, protocol = 'TCP' } = port;
-    if (only !== undefined && name !== only) continue;
-    const key = `${protocol} ${containerPort}`;
-    if (ports.has(key)) continue;
-    // Two containers may use the same name, two ports of a Service may not.
-    const isTaken = [...ports.values()].some((one) => one.name === name);
-    const own = isTaken ? undefined : name;
-    ports.set(key, {
-      name: own ?? `${protocol}-${containerPort}`.toLowerCase(),
-      port: containerPort,
-      targetPort: own ?? containerPort,
-      protocol,
-    });
-  }
-  return [...ports.values()];
+/**
+ * When to check the Services again: others may change or delete them, and a failure is retried
+ * sooner.
+ */
+export const servicesCheckMs = ({ status }: ConditionValue): number =>
+  status === 'True' ? 60_000 : 15_000;
+
+/** The instances behind the Services of a job. */
+export interface Backends {
+  readonly live: readonly TaskView[];
+  /** Stands in for them while the job has no task. */
+  readonly template: RevisionSpec;
+}
+
+/**
+ * The ports of each revision that runs, oldest first. They are read from Pods, which outlast
+ * revisions and restarts.
+ */
+export function portsInUse({ live, template }: Backends): readonly (readonly OfferedPort[])[] {
+  if (live.length === 0) return [portsOfTemplate(podTemplateOf(template).spec)];
+  const byAge = live.toSorted(
+    (left, right) => left.createdAtMs - right.createdAtMs || left.instance - right.instance,
+  );
+  const byRevision = new Map(byAge.map((task) => [task.templateHash, task.pod]));
+  return [...byRevision.values()].map(portsOfPod);
 }
 
 /**
  * The Services of a job: one address for all ready instances, and a DNS name for each instance. Kubernetes updates their
  * endpoints. An instance leaves them before it gets SIGTERM (`DRAIN_SECONDS`).
+ * `current`: the ports that the Services have now.
  */
-export function servicesOf({ metadata, spec }: ServiceJobObject): readonly Service[] {
-  if (spec.discovery?.enabled !== true) return [];
+export function servicesOf(
+  { metadata, spec }: ServiceJobObject,
+  revisions: readonly (readonly OfferedPort[])[],
+  current: readonly ServicePort[],
+): readonly Service[] {
   const { name, namespace, uid = '' } = metadata;
-  const ports = offeredPorts(podTemplateOf(spec), spec.discovery.port);
+  const only = spec.discovery?.port;
+  const requested = portsOfTemplate(podTemplateOf(spec).spec).filter((port) => port.name === only);
+  const known = [...requested, ...current];
+  const ports = servicePorts(revisions.map((offered) => selectPorts(offered, only, known)));
   const selector = { [LABEL.jobUid]: uid };
   const service = (of: string, more: Partial<Service['spec']>): Service => ({
     apiVersion: 'v1',

@@ -8,7 +8,7 @@ import { stepLimit } from './updateSteps.ts';
 
 /** Extra instances during an update, so that new ones are ready before old ones stop. */
 export function surgeOf(facts: ServiceJobFacts): number {
-  const surge = mostExtra(facts);
+  const surge = facts.refusal === undefined ? mostExtra(facts) : 0;
   if (surge === 0 || ownUpdate(facts)?.state === 'FAILED' || isStopped(facts)) return 0;
   const replaced = givenUp(facts);
   const outdated = facts.tasks.filter(

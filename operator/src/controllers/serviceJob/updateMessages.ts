@@ -2,6 +2,7 @@ import { isSameButConfig, isSameConfig } from '../../model/templateHash.ts';
 import { lastConfigChange } from '../job/followedConfig.ts';
 import { looseImages, ranImages } from '../job/ranImages.ts';
 import type { RevisionSpec } from '../job/revision.ts';
+import type { JobFault } from '../job/types.ts';
 import { podTemplateOf } from '../task/podTemplateOf.ts';
 import { askedHashOf, isPinned, isRollback } from './currentUpdate.ts';
 import { lostImage } from './lostImage.ts';
@@ -104,6 +105,25 @@ export const pinText = (facts: ServiceJobFacts): string =>
     ? ` revision ${facts.spec.update?.revision}, as spec.update.revision asks; to follow the template again: ${patchLine(facts, { revision: null })}`
     : '';
 
+function templateName({ templates, status }: ServiceJobFacts, hash: string | undefined): string {
+  const known = (templates?.revisions ?? status.revisions)?.find((one) => one.hash === hash);
+  return known === undefined ? `template ${hash}` : `revision ${known.revision}`;
+}
+
+/**
+ * Why the requested template is not rolled out; undefined also when the former one cannot start
+ * either.
+ */
+export function refusalTrouble(facts: ServiceJobFacts): JobFault | undefined {
+  const { refusal, fault, templateHash } = facts;
+  if (refusal === undefined || fault !== undefined) return undefined;
+  const [asked, former] = [askedHashOf(facts), templateHash].map((hash) =>
+    templateName(facts, hash),
+  );
+  const message = `new instances get ${former}, since ${asked} cannot start: ${refusal.message}`;
+  return { reason: refusal.reason, message };
+}
+
 const AGAIN = 'change the template, or give spec.update.restart a new value to try it again';
 
 /** Why an update failed, and what to do about it. */
@@ -121,12 +141,7 @@ export function updateTrouble(
   }
   // A requested rollback is no failure.
   if (update?.failedAt === undefined || update.targetHash !== askedHashOf(facts)) return undefined;
-  const nameOf = (hash: string | undefined): string => {
-    const known = (templates?.revisions ?? facts.status.revisions)?.find(
-      (one) => one.hash === hash,
-    );
-    return known === undefined ? `template ${hash}` : `revision ${known.revision}`;
-  };
+  const nameOf = (hash: string | undefined): string => templateName(facts, hash);
   const failed = `${nameOf(update.targetHash)} failed (${update.message})`;
   const nowhere = templates?.good === undefined ? ', and no earlier revision is known to work' : '';
   switch (update.state) {

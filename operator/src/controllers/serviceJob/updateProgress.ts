@@ -63,6 +63,7 @@ export function updateProgressOf(
       pending.filter((slot) => slot.notBeforeMs !== undefined).map((slot) => slot.instance),
     ),
     behind,
+    isTargetBlocked: facts.isTargetBlocked,
     tolerated,
     replaceable: ({ inTurn, count, stopped }) => {
       if (hasFailed) return [];

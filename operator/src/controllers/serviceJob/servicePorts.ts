@@ -1,0 +1,92 @@
+import type { Container, Pod, PodTemplateSpec, Service } from '../../schema/kubeObjects.ts';
+
+export type ServicePort = NonNullable<Service['spec']['ports']>[number];
+type PodSpec = PodTemplateSpec['spec'];
+
+/** A port of a template. */
+export interface OfferedPort {
+  readonly name?: string;
+  readonly port: number;
+  readonly protocol: string;
+}
+
+const keyOf = ({ port, protocol = 'TCP' }: Pick<ServicePort, 'port' | 'protocol'>): string =>
+  `${protocol}-${port}`.toLowerCase();
+
+/** The ports of a template's running containers, including sidecars. */
+export function portsOfTemplate({ containers, initContainers = [] }: PodSpec): OfferedPort[] {
+  const sidecars = initContainers.filter((container) => container.restartPolicy === 'Always');
+  const declared = [...containers, ...sidecars].flatMap((container) => container.ports ?? []);
+  return declared.map(({ name, containerPort: port, protocol = 'TCP' }) => ({
+    ...(name === undefined ? {} : { name }),
+    port,
+    protocol,
+  }));
+}
+
+/**
+ * Each number and protocol once. Two containers may use one name, which then resolves to the first
+ * of their ports.
+ */
+function distinct(offered: readonly OfferedPort[]): readonly OfferedPort[] {
+  const ports = new Map<string, OfferedPort>();
+  for (const named of offered) {
+    const { name, ...unnamed } = named;
+    const isFirst = offered.find((other) => other.name === name) === named;
+    if (!ports.has(keyOf(named))) ports.set(keyOf(named), isFirst ? named : unnamed);
+  }
+  return [...ports.values()];
+}
+
+/**
+ * Mezzo sets this variable in the containers of a template; those that a webhook injects lack it.
+ */
+const isOfTemplate = ({ env = [] }: Container): boolean =>
+  env.some(({ name }) => name === 'MEZZO_INSTANCE');
+
+/** The ports that a task got from its template. */
+export const portsOfPod = ({ spec: { containers, initContainers = [] } }: Pod): OfferedPort[] =>
+  portsOfTemplate({
+    containers: containers.filter(isOfTemplate),
+    initContainers: initContainers.filter(isOfTemplate),
+  });
+
+/**
+ * The ports of one revision that `spec.discovery.port` selects. That field names a port of the
+ * newest template. In a revision without this name it selects the ports whose number and protocol
+ * are in `known`.
+ */
+export function selectPorts(
+  ports: readonly OfferedPort[],
+  only: string | undefined,
+  known: readonly Pick<ServicePort, 'port' | 'protocol'>[],
+): readonly OfferedPort[] {
+  if (only === undefined) return ports;
+  const named = ports.filter(({ name }) => name === only);
+  const keys = new Set(known.map(keyOf));
+  return named.length > 0 ? named : ports.filter((port) => keys.has(keyOf(port)));
+}
+
+/**
+ * The ports of a Service for several revisions, oldest first: one for each number and protocol,
+ * with its oldest name. The target is the name of the container port, so that a call reaches only
+ * instances that have the port, under whichever number. Where revisions name one number
+ * differently, the target is that number.
+ * Source: Kubernetes `pkg/api/v1/pod/util.go`, FindPort.
+ */
+export function servicePorts(revisions: readonly (readonly OfferedPort[])[]): ServicePort[] {
+  const ports = new Map<string, ServicePort>();
+  for (const { name, port, protocol } of revisions.flatMap(distinct)) {
+    const key = keyOf({ port, protocol });
+    const earlier = ports.get(key);
+    const isTaken = [...ports.values()].some((other) => other.name === name);
+    const isNamedAlike = earlier === undefined || earlier.targetPort === name;
+    ports.set(key, {
+      name: earlier?.name ?? (isTaken ? undefined : name) ?? key,
+      port,
+      targetPort: (isNamedAlike ? name : undefined) ?? port,
+      protocol,
+    });
+  }
+  return [...ports.values()];
+}

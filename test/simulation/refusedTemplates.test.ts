@@ -1,0 +1,194 @@
+import { expect, test } from '@jest/globals';
+import type { KubeErrorCode } from '../../operator/src/ports/kubeApi.ts';
+import { CONTROLLER_REVISIONS, PODS } from '../../operator/src/schema/kubeKinds.ts';
+import { QUOTAS, ROLES } from '../../operator/src/schema/mezzoKinds.ts';
+import { kubeError } from '../support/fakeApi/errors.ts';
+import { Shop } from './shop.ts';
+
+/** A job replaces its lost instances while the template of an update cannot start. */
+
+type Change = Parameters<Shop['change']>[0];
+
+const pod = (image: string, container: object = {}, spec: object = {}): Change => ({
+  podTemplate: { spec: { containers: [{ name: 'web', image, ...container }], ...spec } },
+});
+
+/** Refuses objects of one kind that contain the image of the update. */
+const refuse =
+  (code: KubeErrorCode, message: string, kind = PODS) =>
+  (shop: Shop): void => {
+    shop.admit = (ref, object) => {
+      if (ref === kind && JSON.stringify(object).includes('good:2')) throw kubeError(code, message);
+    };
+  };
+
+const OLD = Array.from({ length: 4 }, () => 'good:1');
+
+interface Mistake {
+  readonly what: string;
+  readonly first?: Change;
+  readonly setUp?: (shop: Shop) => void;
+  readonly change: Change;
+  readonly report: RegExp;
+  /** The corrected spec; absent: the cluster admits the same template again. */
+  readonly corrected?: Change;
+}
+
+const MISTAKES: readonly Mistake[] = [
+  {
+    what: 'a Pod that the API server finds invalid',
+    first: pod('good:1'),
+    setUp: refuse('invalid', 'no such volume'),
+    change: pod('good:2'),
+    report:
+      /^PodInvalid: 4 of 4 instances run; new instances get revision 1, since revision 2 cannot start: no such volume$/,
+  },
+  {
+    what: 'a short template that a policy forbids',
+    setUp: refuse('forbidden', 'unsigned image'),
+    change: { image: 'good:2' },
+    report: /^PodForbidden: 4 of 4 .*unsigned image/,
+  },
+  {
+    what: 'a missing service account',
+    setUp: refuse('undecided', 'error looking up service account apps/wbe'),
+    change: { image: 'good:2' },
+    report: /^PodUnavailable: 4 of 4 .*apps\/wbe/,
+  },
+  {
+    what: 'a Pod that is larger than a ResourceQuota',
+    setUp: refuse(
+      'quotaExceeded',
+      'exceeded quota: team, requested: memory=64Gi, used: memory=256Mi, limited: memory=8Gi',
+    ),
+    change: { image: 'good:2' },
+    report: /^PodQuotaExceeded: 4 of 4 .*memory=64Gi/,
+  },
+  {
+    what: 'a revision that a quota refuses',
+    setUp: refuse('quotaExceeded', 'exceeded quota: objects', CONTROLLER_REVISIONS),
+    change: { image: 'good:2' },
+    report: /^RevisionRefused: 4 of 4 .*exceeded quota: objects/,
+  },
+  {
+    what: 'a probe of an unknown port',
+    first: pod('good:1'),
+    change: pod('good:2', { readinessProbe: { tcpSocket: { port: 'htp' } } }),
+    report: /^UnknownPort: 4 of 4 /,
+    corrected: pod('good:2'),
+  },
+  {
+    what: 'maps in place of lists',
+    first: { ...pod('good:1'), update: { followConfig: true } },
+    change: pod(
+      'good:2',
+      { envFrom: { secretRef: {} } },
+      { tolerations: { key: 'gpu' }, resourceClaims: {} },
+    ),
+    report: /^PodInvalid: 4 of 4 .*wrong type/,
+    corrected: pod('good:2', {}, { tolerations: null, resourceClaims: null }),
+  },
+  {
+    what: 'a tier that the role does not allow',
+    setUp: ({ all }) =>
+      all.api.patch(ROLES, { name: 'eng' }, 'merge', { spec: { tiers: ['preemptible'] } }),
+    change: { image: 'good:2', tier: 'production' },
+    report: /^TierNotAllowed: 4 of 4 /,
+    corrected: { tier: 'preemptible' },
+  },
+  {
+    what: 'an instance above the limit of the role',
+    first: pod('good:1'),
+    setUp: ({ all }) => all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '6' } }),
+    change: pod('good:2', { resources: { requests: { cpu: '7' } } }),
+    report: /^QuotaExceeded: 4 of 4 /,
+    corrected: pod('good:2'),
+  },
+  {
+    what: 'a claim that does not exist',
+    first: pod('good:1'),
+    change: pod(
+      'good:2',
+      {},
+      { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'dtaa' } }] },
+    ),
+    report: /^UpdateHeld: 4 of 4 .*dtaa/,
+    corrected: pod('good:2', {}, { volumes: null }),
+  },
+];
+
+test.each(MISTAKES)(
+  'a job heals during an update with $what',
+  async ({ first, setUp, change, report, corrected }) => {
+    const shop = new Shop(first);
+    await shop.untilRolledOut('good:1');
+    setUp?.(shop);
+    await shop.clock.advance(1_000);
+    shop.change(change);
+    await shop.clock.advance(90_000);
+    expect(shop.fewestReady).toBe(4);
+    await shop.lose(2);
+    await shop.until('replaced', () => shop.ready().length === 4, 20_000);
+    shop.replaceOperator('two');
+    await shop.lose(4);
+    await shop.clock.advance(120_000);
+    expect(shop.images).toEqual(OLD);
+    expect(shop.report).toMatch(report);
+    expect(shop.job.status?.counts).toMatchObject({ running: 4, updated: 0 });
+
+    shop.admit = () => undefined;
+    if (corrected !== undefined) shop.change(corrected);
+    await shop.untilRolledOut('good:2');
+    await shop.until('ready', () => shop.report === 'AllInstancesRunning: 4 of 4 instances run');
+  },
+);
+
+test('a job heals with a revision that was never known to be good', async () => {
+  const shop = new Shop({ update: { watchSeconds: 3_600 } });
+  await shop.until('running', () => shop.ready().length === 4);
+  refuse('invalid', 'no')(shop);
+  shop.change({ image: 'good:2' });
+  await shop.clock.advance(30_000);
+  await shop.lose(4);
+  await shop.until('replaced', () => shop.ready().length === 4);
+  expect(shop.images).toEqual(OLD);
+});
+
+test('a job heals with the revision that runs, not with an older good one', async () => {
+  const shop = new Shop({ image: 'good:0' });
+  await shop.untilRolledOut('good:0');
+  shop.change({ image: 'good:1', update: { watchSeconds: 3_600, batchSize: 4 } });
+  await shop.until('updated', () => shop.ready().length === 4 && !shop.images.includes('good:0'));
+  refuse('invalid', 'no')(shop);
+  shop.change({ image: 'good:2' });
+  await shop.lose(2);
+  await shop.until('replaced', () => shop.ready().length === 4);
+  expect(shop.images).toEqual(OLD);
+});
+
+test('a refusal that no dry run shows costs one batch, however many instances are lost', async () => {
+  const shop = new Shop();
+  await shop.untilRolledOut('good:1');
+  refuse('quotaExceeded', 'exceeded quota: memory')(shop);
+  shop.change({ image: 'good:2' });
+  await shop.clock.advance(90_000);
+  await shop.lose(2);
+  await shop.until('replaced', () => shop.ready().length === 3);
+  shop.fewestReady = 3;
+  await shop.clock.advance(120_000);
+  expect([shop.fewestReady, shop.report]).toEqual([3, 'PodQuotaExceeded: exceeded quota: memory']);
+  shop.admit = () => undefined;
+  await shop.untilRolledOut('good:2');
+});
+
+test('a job whose role is closed to it starts no revision', async () => {
+  const shop = new Shop();
+  await shop.untilRolledOut('good:1');
+  shop.all.api.patch(ROLES, { name: 'eng' }, 'merge', { spec: { namespaces: ['other'] } });
+  await shop.clock.advance(1_000);
+  shop.change({ image: 'good:2' });
+  await shop.lose(2);
+  await shop.clock.advance(60_000);
+  expect(shop.images).toEqual(['good:1', 'good:1']);
+  expect(shop.report).toMatch(/^NamespaceNotAllowed: role `eng` may not be used/);
+});
