@@ -31,7 +31,7 @@ export interface OperatorConfig {
   readonly preemptionDelayMs: number;
   /** No task is killed for this long after the API server was restored from a backup. */
   readonly quarantineMs: number;
-  /** A watch without an event or bookmark for this long is restarted; the server sends a bookmark about once a minute. */
+  /** A watch without an event or bookmark for this long is restarted, after a new list. */
   readonly watchSilentMs: number;
   /** The process gives up leadership when a watch had no event or bookmark for this long. */
   readonly watchStaleMs: number;

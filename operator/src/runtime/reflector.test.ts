@@ -297,6 +297,20 @@ describe('watch', () => {
     silent.send({ kind: 'added', object: pod('ghost', '99') });
     expect(names()).toEqual(['missed']);
   });
+
+  test('a silent watch causes a warning only if it missed a change', async () => {
+    const warnings: string[] = [];
+    const log = { ...silentLog, warn: (message: string) => void warnings.push(message) };
+    api.objects = [pod('old', '5')];
+    await start({ silentLimitMs: 60_000, log });
+    api.version = '20';
+    await clock.advance(60_000);
+    expect([reflector.stats().silentWatches, warnings]).toEqual([1, []]);
+    api.version = '30';
+    api.objects = [pod('old', '25')];
+    await clock.advance(60_000);
+    expect(warnings).toEqual(['silent watch missed changes']);
+  });
 });
 
 describe('stop', () => {

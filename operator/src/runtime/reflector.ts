@@ -41,7 +41,7 @@ export interface ReflectorStats {
 }
 
 const PAGE_SIZE = 500;
-/** kube-apiserver sends a bookmark about every minute. */
+/** kube-apiserver sends a bookmark about every minute; 1.31 may send none for an unchanged kind. */
 const SILENT_LIMIT_MS = 5 * 60_000;
 /** The longest pause is also how long the operator may stay blind after the API server is back. */
 const RETRY: BackOff = { firstMs: 800, longestMs: 10_000, jitter: [1, 2] };
@@ -67,6 +67,8 @@ export class Reflector<T extends KubeObject> {
   #watches = 0;
   #failures = 0;
   #silentWatches = 0;
+  /** The last version of a watch that was cut as silent, until the next list is complete. */
+  #silentAtVersion: string | undefined;
 
   constructor(options: ReflectorOptions<T>) {
     this.#options = options;
@@ -159,6 +161,7 @@ export class Reflector<T extends KubeObject> {
         log.error('the history of the API server went backward', { plural: ref.plural, ...step });
         onHistoryWentBackwards?.(step);
       }
+      this.#warnIfMissed(items);
       this.#touch();
       this.#hasSynced = true;
       this.#synced.resolve(true);
@@ -222,10 +225,10 @@ export class Reflector<T extends KubeObject> {
         onEvent,
         AbortSignal.any([this.#stopping.signal, cut.signal]),
       );
-      if (cut.signal.aborted) return this.#silent();
+      if (cut.signal.aborted) return this.#silent(resourceVersion);
       return { kind: 'watchClosed', resourceVersion, useful: useful() };
     } catch (error) {
-      if (cut.signal.aborted) return this.#silent();
+      if (cut.signal.aborted) return this.#silent(resourceVersion);
       const failure = this.#failed('watch failed', error);
       return { kind: 'watchFailed', resourceVersion, useful: brought, ...failure };
     } finally {
@@ -257,10 +260,23 @@ export class Reflector<T extends KubeObject> {
     return () => cancel();
   }
 
-  #silent(): ReflectorEvent {
+  #silent(resourceVersion: string): ReflectorEvent {
     this.#silentWatches += 1;
-    this.#options.log.warn('silent watch cut', { plural: this.#options.ref.plural });
+    this.#silentAtVersion = resourceVersion;
+    this.#options.log.debug('silent watch cut', { plural: this.#options.ref.plural });
     return { kind: 'watchSilent' };
+  }
+
+  /** Silence is normal for a kind that does not change; it is a fault if the list has newer objects. */
+  #warnIfMissed(items: readonly KubeObject[]): void {
+    const seen = this.#silentAtVersion;
+    if (seen === undefined) return;
+    this.#silentAtVersion = undefined;
+    const missed = items.filter(
+      ({ metadata }) => compareVersions(metadata.resourceVersion ?? seen, seen) > 0,
+    ).length;
+    const { log, ref } = this.#options;
+    if (missed > 0) log.warn('silent watch missed changes', { plural: ref.plural, missed });
   }
 
   #failed(message: string, error: unknown): { code: KubeErrorCode; retryAfterMs: number } {
