@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { JobObject } from '../objects.ts';
-import { explainJob } from './show.ts';
+import { describeJob, explainJob } from './show.ts';
 
 const job = (message: string, summary?: string): JobObject => ({
   kind: 'ServiceJob',
@@ -29,4 +29,18 @@ test.each([
   ],
 ])('mezzo job why of a job that %s', (_what, message, summary, text) => {
   expect(explainJob(job(message, summary))).toBe(text);
+});
+
+test('the status of a job warns about fields that the cluster drops', () => {
+  const conditions = [
+    {
+      type: 'FieldsDropped',
+      status: 'True',
+      reason: 'FieldsDropped',
+      message: 'without hostUsers',
+    },
+    { type: 'Ready', status: 'True', reason: 'AllInstancesRunning', message: '1 of 1 run' },
+  ];
+  const text = describeJob({ ...job(''), status: { conditions } }, [], new Date(0));
+  expect(text.split('\n').slice(1)).toEqual(['1 of 1 run', 'warning: without hostUsers']);
 });

@@ -57,6 +57,8 @@ export function describeJob(job: JobObject, pods: readonly PodObject[], now: Dat
     `${kind} ${metadata.name}: ${runningOf(job)} running, role ${spec.role}, tier ${spec.tier ?? '-'}`,
     explainJob(job),
   ];
+  const dropped = status?.conditions?.find(({ type }) => type === 'FieldsDropped');
+  if (dropped !== undefined) lines.push(`warning: ${dropped.message}`);
   if (update !== undefined)
     lines.push(
       `update ${update.revision === undefined ? '' : `to revision ${update.revision} `}${update.state}` +

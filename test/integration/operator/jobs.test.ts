@@ -110,8 +110,43 @@ describe('a ServiceJob', () => {
     const job = await all.get<ServiceJobObject>(SERVICE_JOBS, 'pasted');
     expect(job.metadata.generation).toBe(2);
     expect(job.status?.revisions).toHaveLength(1);
+    expect(job.status?.conditions?.map(({ type }) => type)).toEqual(['Ready']);
     expect((await all.running('pasted', 1))[0]?.metadata.uid).toBe(pod?.metadata.uid);
     await all.remove(SERVICE_JOBS, 'pasted');
+  }, 120_000);
+
+  test('reports the fields that the cluster drops from its Pods, and counts only what is kept', async () => {
+    await all.make(ROLES, 'small', { path: 'small' });
+    await all.make(QUOTAS, 'small', { role: 'small', limits: { cpus: '200m' } });
+    await all.condition(QUOTAS, 'small', { type: 'Ready', reason: 'InEffect' });
+    const requests = { cpu: '100m' };
+    const containers = [{ name: 'web', image: 'registry.example/app:1', resources: { requests } }];
+    // Every version drops the misspelt field. Versions before 1.34 also drop `resources`.
+    const resources = { requests: { cpu: '300m' } };
+    const spec = { terminationGracePeriodSeconds: 1, containers, resources, hostnme: 'web' };
+    const { minor } = JSON.parse(await all.cluster.kubectl(['get', '--raw', '/version']));
+    const keepsResources = Number.parseInt(minor, 10) >= 34;
+    await all.make(SERVICE_JOBS, 'lossy', { role: 'small', podTemplate: { spec } });
+
+    const reason = keepsResources ? 'QuotaExceeded' : 'AllInstancesRunning';
+    await all.condition(SERVICE_JOBS, 'lossy', { type: 'Ready', reason });
+    const dropped = { type: 'FieldsDropped', reason: 'FieldsDropped' };
+    const { message } = await all.condition(SERVICE_JOBS, 'lossy', dropped);
+    expect(message.match(/(?<=spec\.podTemplate\.spec\.)\w+/g)).toEqual(
+      keepsResources ? ['hostnme'] : ['hostnme', 'resources'],
+    );
+    await eventually('the warning', async () => {
+      const text = await all.cluster.kubectl(['-n', NAMESPACE, 'describe', 'sj', 'lossy']);
+      return /Warning +FieldsDropped/.test(text) ? true : undefined;
+    });
+
+    const corrected = { spec: { hostnme: null, resources: null } };
+    await all.change(SERVICE_JOBS, 'lossy', { spec: { podTemplate: corrected } });
+    await eventually('the condition to be removed', async () => {
+      const { status } = await all.get<ServiceJobObject>(SERVICE_JOBS, 'lossy');
+      return status?.conditions?.length === 1 ? true : undefined;
+    });
+    await all.remove(SERVICE_JOBS, 'lossy');
   }, 120_000);
 
   test('rolls a changed template over its instances one at a time', async () => {

@@ -3,18 +3,20 @@ import { emptiedAgents } from '../capacity/emptiedAgents.ts';
 import type { World } from '../shared/world.ts';
 import { tasksOf } from './gatherJob.ts';
 
+/** True for a job that is being deleted, or has a result. */
+export const hasEnded = ({ metadata, status }: ServiceJobObject | AdhocJobObject): boolean =>
+  metadata.deletionTimestamp !== undefined || (status !== undefined && 'result' in status);
+
 /** Whether tasks with this template may have to start: not while all instances run it where they can stay. */
 export function isStarting(
   world: World,
-  { metadata, spec, status }: ServiceJobObject | AdhocJobObject,
+  job: ServiceJobObject | AdhocJobObject,
   templateHash: string,
 ): boolean {
-  const hasEnded =
-    metadata.deletionTimestamp !== undefined || (status !== undefined && 'result' in status);
-  if (hasEnded) return false;
+  if (hasEnded(job)) return false;
   const emptied = emptiedAgents(world);
-  const staying = tasksOf(world, metadata.uid ?? '').filter(
+  const staying = tasksOf(world, job.metadata.uid ?? '').filter(
     (task) => !task.terminal && task.templateHash === templateHash && !emptied.has(task.agent),
   );
-  return staying.length < (spec.instances ?? 1);
+  return staying.length < (job.spec.instances ?? 1);
 }

@@ -25,6 +25,7 @@ import {
 import { explainDeletion, hastenEnd, killTask, letGo, releaseTask } from '../task/taskWrites.ts';
 import { bindingPlanOf } from './bindingPlan.ts';
 import { checkTemplates } from './checkTemplates.ts';
+import { droppedCondition, withDropped } from './decideDropped.ts';
 import { describeKept, withKept } from './decideKept.ts';
 import { decideOrphan, type OrphanStep } from './decideOrphan.ts';
 import { FIRST_PENDING_REPORT_MS, OFFER_COMES } from './decidePendingReport.ts';
@@ -202,7 +203,7 @@ async function reconcileJob<T extends JobObject>(
   };
   const fromMs = options.clock.monotonicMs();
   const facts = gatherJob<T>(options.kind, object, gather, prepared);
-  const plan = withKept(options.decide(facts), kept);
+  const plan = withDropped(withKept(options.decide(facts), kept), facts, prepared?.trial);
   // Must come before the first await: the plan does not know launches that begin meanwhile.
   options.jobs.setDemand(
     facts.key,
@@ -270,6 +271,9 @@ async function keepStatus<T extends JobObject>(
   const [from, to] = [object.status, status].map(desiredBy);
   if (from !== undefined && to !== undefined && from !== to)
     recorder.event(object, 'Normal', 'Scaled', `from ${from} to ${to} instances`);
+  const dropped = droppedCondition(status);
+  if (dropped !== undefined && dropped.message !== droppedCondition(object.status)?.message)
+    recorder.event(object, 'Warning', dropped.reason, dropped.message);
   if (isNew && !isComing(condition))
     recorder.event(object, isCalm ? 'Normal' : 'Warning', condition.reason, condition.message);
   return undefined;

@@ -3,9 +3,10 @@ import type { AdhocJobObject, ServiceJobObject } from '../../schema/mezzoKinds.t
 import type { World } from '../shared/world.ts';
 import { buildTaskPod } from '../task/buildTaskPod.ts';
 import { hashedTemplateOf } from '../task/podTemplateOf.ts';
+import { droppedCondition } from './decideDropped.ts';
 import { withTemplate } from './gatherJob.ts';
 import { groupOf } from './groupOf.ts';
-import { isStarting } from './isStarting.ts';
+import { hasEnded, isStarting } from './isStarting.ts';
 import { jobOwner } from './jobOwner.ts';
 import type { PodTrials, Trial } from './podTrials.ts';
 import type { Revision } from './revision.ts';
@@ -18,7 +19,8 @@ interface TryOptions {
 
 /**
  * The result of a dry run with a podTemplate or a revocable template; undefined for other templates, and while the job
- * starts no instances.
+ * starts no instances. A job from whose Pods the cluster drops fields is tried until it ends, so that it never counts as
+ * written.
  */
 export async function tryTemplate(
   { kind, world, trials }: TryOptions,
@@ -27,8 +29,11 @@ export async function tryTemplate(
 ): Promise<Trial | undefined> {
   const { name, namespace = '' } = stored.metadata;
   const isTried = spec.podTemplate !== undefined || spec.tier === 'revocable';
-  if (!isTried || !isStarting(world, stored, hash)) return undefined;
-  return await trials.of(namespace, hash, () => {
+  if (!isTried) return undefined;
+  const starts = isStarting(world, stored, hash);
+  if (!starts && (hasEnded(stored) || droppedCondition(stored.status) === undefined))
+    return undefined;
+  const trial = await trials.of(namespace, hash, () => {
     const group = groupOf(kind, withTemplate(stored, spec), { hash });
     return buildTaskPod({
       task: { group, instance: 0, generation: 0, podName: `${name}-${hash}`, sinceMs: 0 },
@@ -42,4 +47,6 @@ export async function tryTemplate(
       failures: 0,
     });
   });
+  // A refusal is no fault of a job that needs no new Pod.
+  return starts || trial.kind === 'admitted' ? trial : undefined;
 }
