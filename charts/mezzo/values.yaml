@@ -24,6 +24,7 @@ containerSecurityContext:
 image:
   # Registry host, put before the repository when set.
   registry: ""
+  # No public registry has this image: build it, push it to your registry and name it here (docs/guide/install.md).
   repository: mezzo
   # Empty: the chart's appVersion.
   tag: ""
@@ -354,8 +355,9 @@ prometheusRule:
   enabled: false
   labels: {}
   annotations: {}
-  # Put before the alert's name in runbook_url.
-  runbookUrlBase: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/
+  # Every alert names its file in the annotation `runbook`. If you publish docs/runbooks, put that address here, with its
+  # final slash: alerts then also get `runbook_url`, <runbookUrlBase><alert>.md.
+  runbookUrlBase: ""
   # Changes to single alerts, by name: `enabled: false` removes the alert, every other field replaces that of the rule.
   # alerts: {AllocatedCpuUnused: {for: 12h, labels: {severity: warning}}}
   alerts: {}

@@ -42,7 +42,7 @@ groups:
           description: >-
             Of the CPU allocated to role {{ $labels.role }} only {{ $value | humanizePercentage }} was used (95th percentile of a
             day), and more than one core is idle. Others can use it only as revocable capacity.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/AllocatedCpuUnused.md
+          runbook: docs/runbooks/AllocatedCpuUnused.md
       - alert: AllocatedMemoryUnused
         expr: >-
           role:mezzo_memory_used_per_allocated:ratio < 0.5
@@ -55,7 +55,7 @@ groups:
           description: >-
             Of the memory allocated to role {{ $labels.role }} only {{ $value | humanizePercentage }} was used at the peak of
             a day, and more than 4 GiB are idle.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/AllocatedMemoryUnused.md
+          runbook: docs/runbooks/AllocatedMemoryUnused.md
       - alert: RoleNearLimit
         expr: role:mezzo_consumed_cpu_cores:max / (role:mezzo_limit_cpu_cores:max > 0) > 0.9
         for: 15m
@@ -66,7 +66,7 @@ groups:
           description: >-
             {{ $value | humanizePercentage }} of the CPU limit of role {{ $labels.role }} is consumed, sub-roles included. At
             the limit their jobs stay pending, however much the cluster has free.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/RoleNearLimit.md
+          runbook: docs/runbooks/RoleNearLimit.md
       - alert: MezzoLedgerDrift
         expr: sum without (instance, pod, container, endpoint) (increase(mezzo_ledger_drift_total[15m])) > 0
         labels:
@@ -76,7 +76,7 @@ groups:
           description: >-
             The allocations the operator kept in memory differed {{ printf "%.0f" $value }} times in 15 minutes from the sum
             over Pods and reservations. The operator corrected it, but this is a bug: quotas may have been wrong meanwhile.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/MezzoLedgerDrift.md
+          runbook: docs/runbooks/MezzoLedgerDrift.md
       - alert: MezzoWatchStale
         expr: mezzo_watch_staleness_seconds > 120
         for: 5m
@@ -87,7 +87,7 @@ groups:
           description: >-
             The watch of {{ $labels.kind }} received neither event nor bookmark for {{ $value | humanizeDuration }}: the operator
             on {{ $labels.instance }} decides on stale data.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/MezzoWatchStale.md
+          runbook: docs/runbooks/MezzoWatchStale.md
       - alert: MezzoJournalBehind
         expr: mezzo_journal_behind_seconds > 300
         labels:
@@ -97,7 +97,7 @@ groups:
           description: >-
             The operator on {{ $labels.instance }} keeps new entries in memory until the journal stores them. They are lost
             when the operator stops, or when too many wait.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/MezzoJournalBehind.md
+          runbook: docs/runbooks/MezzoJournalBehind.md
       - alert: MezzoNoLeader
         expr: absent(mezzo_leader == 1)
         for: 5m
@@ -108,7 +108,7 @@ groups:
           description: >-
             For 5 minutes no operator has reported that it leads: none is running, none gets the lease, or none is scraped.
             Running tasks continue; nothing is started, replaced or updated.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/MezzoNoLeader.md
+          runbook: docs/runbooks/MezzoNoLeader.md
       - alert: JobOversized
         expr: >-
           max without (instance, pod, container, endpoint, service) (
@@ -126,7 +126,7 @@ groups:
             Measured for a whole week, {{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.job }} never
             used half of what it requests. More than a core, or 4 GiB, would be free for others; its
             status.sizing has the suggested request.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/JobOversized.md
+          runbook: docs/runbooks/JobOversized.md
       - alert: GuaranteesAboveCapacity
         expr: >-
           max without (instance, pod, container, endpoint, service, job, namespace) (
@@ -143,7 +143,7 @@ groups:
           description: >-
             The guarantees of all roles add up to more than the agents have: if all roles use theirs,
             some get less.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/GuaranteesAboveCapacity.md
+          runbook: docs/runbooks/GuaranteesAboveCapacity.md
       - alert: GuaranteeUnmet
         expr: max by (role) (mezzo_role_owed_tasks and on (instance) (mezzo_leader == 1)) > 0
         for: 10m
@@ -154,7 +154,7 @@ groups:
           description: >-
             For ten minutes {{ $value }} tasks of role {{ $labels.role }}, or of roles below it, have been
             pending although the guarantee of its quota has room for them.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/GuaranteeUnmet.md
+          runbook: docs/runbooks/GuaranteeUnmet.md
       - alert: RoleStarved
         expr: >-
           (
@@ -169,7 +169,7 @@ groups:
           summary: Role {{ $labels.role }} has pending tasks and none that runs.
           description: >-
             For half an hour tasks of role {{ $labels.role }} have been pending and none runs.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/RoleStarved.md
+          runbook: docs/runbooks/RoleStarved.md
       - alert: ProductionPending
         expr: >-
           max by (role) (mezzo_pending_tasks{tier="production"} and on (instance) (mezzo_leader == 1)) > 0
@@ -181,7 +181,7 @@ groups:
           description: >-
             For a quarter of an hour {{ $value }} instances of tier production have been pending in role {{
             $labels.role }}, although they may preempt others.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/ProductionPending.md
+          runbook: docs/runbooks/ProductionPending.md
       - alert: SlowAssignment
         expr: >-
           histogram_quantile(0.5, sum by (le) (increase(mezzo_task_assigned_seconds_bucket{tier="production"}[1h]))) > 30
@@ -194,7 +194,7 @@ groups:
           description: >-
             Half of the production instances that started within an hour had waited {{ $value |
             humanizeDuration }} or longer for an agent. The objective is 30 seconds.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/SlowAssignment.md
+          runbook: docs/runbooks/SlowAssignment.md
       - alert: SlowStart
         expr: >-
           histogram_quantile(0.5, sum by (le) (increase(mezzo_task_running_seconds_bucket{tier="production"}[1h]))) > 300
@@ -207,7 +207,7 @@ groups:
           description: >-
             Half of the production instances that started within an hour took {{ $value |
             humanizeDuration }} or longer until they were ready. The objective is 5 minutes.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/SlowStart.md
+          runbook: docs/runbooks/SlowStart.md
       - alert: OffersHoarded
         expr: >-
           sum by (framework) (increase(mezzo_offers_total{event="expired"}[10m])) > 0
@@ -219,7 +219,7 @@ groups:
           description: >-
             For a quarter of an hour offers to framework {{ $labels.framework }} have ended without an
             answer. Meanwhile nobody else could use the resources in them.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/OffersHoarded.md
+          runbook: docs/runbooks/OffersHoarded.md
       - alert: PreemptionStorm
         expr: >-
           sum(increase(mezzo_preemptions_total{phase="Completed"}[15m])) > 20
@@ -232,7 +232,7 @@ groups:
           description: >-
             In 15 minutes tasks were stopped {{ printf "%.0f" $value }} times to make room for others, more than
             once for every ten running tasks.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/PreemptionStorm.md
+          runbook: docs/runbooks/PreemptionStorm.md
       - alert: RevocableWithdrawn
         expr: >-
           sum(max by (role) (mezzo_role_revocable_cpu_cores and on (instance) (mezzo_leader == 1)))
@@ -245,7 +245,7 @@ groups:
           description: >-
             For ten minutes revocable tasks have held {{ printf "%.3g" $value }} cores more than the
             agents lend: the owners need them back. The tasks slow down, and no new ones start.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/RevocableWithdrawn.md
+          runbook: docs/runbooks/RevocableWithdrawn.md
       - alert: RevocableMemoryWithdrawn
         expr: >-
           sum(max by (role) (mezzo_role_revocable_memory_bytes and on (instance) (mezzo_leader == 1)))
@@ -258,7 +258,7 @@ groups:
           description: >-
             For ten minutes revocable tasks have held {{ $value | humanize1024 }}B of memory more than the
             agents lend: the owners need it back. Where a node runs short of memory these tasks are killed.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/RevocableMemoryWithdrawn.md
+          runbook: docs/runbooks/RevocableMemoryWithdrawn.md
       - alert: EstimateViolated
         expr: >-
           sum by (node) (increase(mezzo_agent_estimate_violations_total[1h]))
@@ -271,7 +271,7 @@ groups:
           description: >-
             In {{ $value | humanizePercentage }} of the samples of an hour the owners on node {{
             $labels.node }} used more CPU or memory than the estimates had kept for them.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/EstimateViolated.md
+          runbook: docs/runbooks/EstimateViolated.md
       - alert: CronRunsMissed
         expr: >-
           max by (namespace, cron_job) (increase(mezzo_missed_runs_total[1h]) and on (instance) (mezzo_leader == 1)) > 0
@@ -282,7 +282,7 @@ groups:
           description: >-
             In the last hour a scheduled start of CronJob {{ $labels.namespace }}/{{ $labels.cron_job }}
             did not happen.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/CronRunsMissed.md
+          runbook: docs/runbooks/CronRunsMissed.md
       - alert: TasksHeld
         expr: max(mezzo_held_tasks and on (instance) (mezzo_leader == 1)) > 0
         for: 15m
@@ -293,7 +293,7 @@ groups:
           description: >-
             {{ $value }} task Pods should have been removed ten minutes ago, but the finalizer of Mezzo blocks that.
             Their names cannot be reused, and their namespaces cannot be deleted.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/TasksHeld.md
+          runbook: docs/runbooks/TasksHeld.md
       - alert: NodeAgentSilent
         expr: max(mezzo_silent_agents and on (instance) (mezzo_leader == 1)) > 0
         for: 15m
@@ -304,7 +304,7 @@ groups:
           description: >-
             For a quarter of an hour the operator has received nothing, or no usage, from {{ $value }} node
             agents: what their nodes use is unknown.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/NodeAgentSilent.md
+          runbook: docs/runbooks/NodeAgentSilent.md
       - alert: MezzoUnreadableObjects
         expr: max by (kind) (mezzo_unreadable_objects) > 0
         for: 5m
@@ -315,7 +315,7 @@ groups:
           description: >-
             This version of Mezzo cannot read {{ $value }} objects of kind {{ $labels.kind }}. Their
             running tasks continue, but are neither replaced nor changed.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/MezzoUnreadableObjects.md
+          runbook: docs/runbooks/MezzoUnreadableObjects.md
       - alert: MezzoReconcileErrors
         expr: >-
           sum by (controller) (increase(mezzo_reconcile_errors_total[15m]))
@@ -328,7 +328,7 @@ groups:
           description: >-
             For a quarter of an hour {{ $value | humanizePercentage }} of the reconciliations of
             controller {{ $labels.controller }} have failed.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/MezzoReconcileErrors.md
+          runbook: docs/runbooks/MezzoReconcileErrors.md
       - alert: MezzoLeaderChanges
         expr: >-
           max(max_over_time(mezzo_leader_changes_total[1h])) - min(min_over_time(mezzo_leader_changes_total[1h])) > 3
@@ -339,7 +339,7 @@ groups:
           description: >-
             Another operator took over {{ $value }} times in an hour. Each time nothing is started or
             replaced for some seconds.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/MezzoLeaderChanges.md
+          runbook: docs/runbooks/MezzoLeaderChanges.md
       - alert: MezzoMemoryHigh
         expr: mezzo_process_memory_bytes / mezzo_process_memory_limit_bytes > 0.9
         for: 10m
@@ -350,7 +350,7 @@ groups:
           description: >-
             For ten minutes the operator on {{ $labels.instance }} has used {{ $value | humanizePercentage
             }} of its memory limit. At the limit the kernel kills it.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/MezzoMemoryHigh.md
+          runbook: docs/runbooks/MezzoMemoryHigh.md
       - alert: RestoredBackup
         expr: max(mezzo_quarantine_seconds) > 0
         labels:
@@ -360,4 +360,4 @@ groups:
           description: >-
             The API server serves an older state of the cluster. For another {{ $value | humanizeDuration }} Mezzo
             kills no task; apply again what was written since the backup.
-          runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/RestoredBackup.md
+          runbook: docs/runbooks/RestoredBackup.md

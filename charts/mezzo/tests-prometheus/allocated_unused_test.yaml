@@ -18,7 +18,7 @@ tests:
             exp_annotations:
               summary: Role eng/web uses 10% of the CPU allocated to it.
               description: Of the CPU allocated to role eng/web only 10% was used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity.
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/AllocatedCpuUnused.md
+              runbook: docs/runbooks/AllocatedCpuUnused.md
     promql_expr_test:
       - expr: role:mezzo_cpu_used_per_allocated:ratio
         eval_time: 1h
@@ -68,7 +68,7 @@ tests:
             exp_annotations:
               summary: Role eng uses 10% of the CPU allocated to it.
               description: Of the CPU allocated to role eng only 10% was used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity.
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/AllocatedCpuUnused.md
+              runbook: docs/runbooks/AllocatedCpuUnused.md
 
   - name: a lost scrape silences it and starts the wait again
     interval: 1m
@@ -101,7 +101,7 @@ tests:
             exp_annotations:
               summary: Role idle uses 10% of the CPU allocated to it.
               description: Of the CPU allocated to role idle only 10% was used (95th percentile of a day), and more than one core is idle. Others can use it only as revocable capacity.
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/AllocatedCpuUnused.md
+              runbook: docs/runbooks/AllocatedCpuUnused.md
 
   - name: memory counts its peak, and needs more than 4 GiB idle
     interval: 1m
@@ -122,4 +122,4 @@ tests:
             exp_annotations:
               summary: Role idle uses 25% of the memory allocated to it.
               description: Of the memory allocated to role idle only 25% was used at the peak of a day, and more than 4 GiB are idle.
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/AllocatedMemoryUnused.md
+              runbook: docs/runbooks/AllocatedMemoryUnused.md

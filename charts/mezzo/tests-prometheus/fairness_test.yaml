@@ -46,7 +46,7 @@ tests:
             exp_annotations:
               summary: 3 tasks of role eng wait for resources that are guaranteed.
               description: For ten minutes 3 tasks of role eng, or of roles below it, have been pending although the guarantee of its quota has room for them.
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/GuaranteeUnmet.md
+              runbook: docs/runbooks/GuaranteeUnmet.md
       - {eval_time: 45m, alertname: GuaranteeUnmet, exp_alerts: []}
 
   - name: a role of which nothing runs, with production instances
@@ -64,7 +64,7 @@ tests:
             exp_annotations:
               summary: 2 production instances of role eng are pending.
               description: For a quarter of an hour 2 instances of tier production have been pending in role eng, although they may preempt others.
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/ProductionPending.md
+              runbook: docs/runbooks/ProductionPending.md
       - {eval_time: 29m, alertname: RoleStarved, exp_alerts: []}
       - eval_time: 35m
         alertname: RoleStarved
@@ -73,7 +73,7 @@ tests:
             exp_annotations:
               summary: Role eng has pending tasks and none that runs.
               description: For half an hour tasks of role eng have been pending and none runs.
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/RoleStarved.md
+              runbook: docs/runbooks/RoleStarved.md
       - {eval_time: 75m, alertname: RoleStarved, exp_alerts: []}
       - {eval_time: 75m, alertname: ProductionPending, exp_alerts: []}
 
@@ -93,7 +93,7 @@ tests:
             exp_annotations:
               summary: More is guaranteed to roles than all agents have.
               description: 'The guarantees of all roles add up to more than the agents have: if all roles use theirs, some get less.'
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/GuaranteesAboveCapacity.md
+              runbook: docs/runbooks/GuaranteesAboveCapacity.md
       - {eval_time: 45m, alertname: GuaranteesAboveCapacity, exp_alerts: []}
 
   - name: a framework that lets every offer end
@@ -108,7 +108,7 @@ tests:
             exp_annotations:
               summary: Framework f does not answer its offers.
               description: For a quarter of an hour offers to framework f have ended without an answer. Meanwhile nobody else could use the resources in them.
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/OffersHoarded.md
+              runbook: docs/runbooks/OffersHoarded.md
       - {eval_time: 60m, alertname: OffersHoarded, exp_alerts: []}
 
   - name: preemptions without end
@@ -125,5 +125,5 @@ tests:
             exp_annotations:
               summary: 60 preemptions in 15 minutes.
               description: In 15 minutes tasks were stopped 60 times to make room for others, more than once for every ten running tasks.
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/PreemptionStorm.md
+              runbook: docs/runbooks/PreemptionStorm.md
       - {eval_time: 50m, alertname: PreemptionStorm, exp_alerts: []}

@@ -51,7 +51,7 @@ tests:
             exp_annotations:
               summary: The API server was restored from a backup; no task is killed for now.
               description: The API server serves an older state of the cluster. For another 4m 0s Mezzo kills no task; apply again what was written since the backup.
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/RestoredBackup.md
+              runbook: docs/runbooks/RestoredBackup.md
       - {eval_time: 10m, alertname: RestoredBackup, exp_alerts: []}
       - eval_time: 30m
         alertname: CronRunsMissed
@@ -60,7 +60,7 @@ tests:
             exp_annotations:
               summary: CronJob apps/tick missed a run.
               description: In the last hour a scheduled start of CronJob apps/tick did not happen.
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/CronRunsMissed.md
+              runbook: docs/runbooks/CronRunsMissed.md
       - {eval_time: 90m, alertname: CronRunsMissed, exp_alerts: []}
       - eval_time: 30m
         alertname: TasksHeld
@@ -69,7 +69,7 @@ tests:
             exp_annotations:
               summary: 3 deleted task Pods are stuck in Terminating.
               description: 3 task Pods should have been removed ten minutes ago, but the finalizer of Mezzo blocks that. Their names cannot be reused, and their namespaces cannot be deleted.
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/TasksHeld.md
+              runbook: docs/runbooks/TasksHeld.md
       - {eval_time: 55m, alertname: TasksHeld, exp_alerts: []}
       - eval_time: 30m
         alertname: NodeAgentSilent
@@ -78,7 +78,7 @@ tests:
             exp_annotations:
               summary: 2 node agents report nothing.
               description: 'For a quarter of an hour the operator has received nothing, or no usage, from 2 node agents: what their nodes use is unknown.'
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/NodeAgentSilent.md
+              runbook: docs/runbooks/NodeAgentSilent.md
       - {eval_time: 55m, alertname: NodeAgentSilent, exp_alerts: []}
       - eval_time: 30m
         alertname: MezzoMemoryHigh
@@ -87,7 +87,7 @@ tests:
             exp_annotations:
               summary: The operator on a uses 95% of its memory.
               description: For ten minutes the operator on a has used 95% of its memory limit. At the limit the kernel kills it.
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/MezzoMemoryHigh.md
+              runbook: docs/runbooks/MezzoMemoryHigh.md
       - {eval_time: 55m, alertname: MezzoMemoryHigh, exp_alerts: []}
       - eval_time: 40m
         alertname: MezzoReconcileErrors
@@ -96,7 +96,7 @@ tests:
             exp_annotations:
               summary: 50% of the reconciliations of controller role fail.
               description: For a quarter of an hour 50% of the reconciliations of controller role have failed.
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/MezzoReconcileErrors.md
+              runbook: docs/runbooks/MezzoReconcileErrors.md
       - {eval_time: 80m, alertname: MezzoReconcileErrors, exp_alerts: []}
       - eval_time: 30m
         alertname: MezzoUnreadableObjects
@@ -105,7 +105,7 @@ tests:
             exp_annotations:
               summary: 1 objects of kind ServiceJob cannot be read.
               description: This version of Mezzo cannot read 1 objects of kind ServiceJob. Their running tasks continue, but are neither replaced nor changed.
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/MezzoUnreadableObjects.md
+              runbook: docs/runbooks/MezzoUnreadableObjects.md
       - {eval_time: 60m, alertname: MezzoUnreadableObjects, exp_alerts: []}
       - eval_time: 70m
         alertname: MezzoLeaderChanges
@@ -114,5 +114,5 @@ tests:
             exp_annotations:
               summary: The leader of Mezzo changed 6 times in an hour.
               description: Another operator took over 6 times in an hour. Each time nothing is started or replaced for some seconds.
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/MezzoLeaderChanges.md
+              runbook: docs/runbooks/MezzoLeaderChanges.md
       - {eval_time: 190m, alertname: MezzoLeaderChanges, exp_alerts: []}

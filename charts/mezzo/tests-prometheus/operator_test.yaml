@@ -23,7 +23,7 @@ tests:
             exp_annotations:
               summary: Role full has consumed 95% of its CPU limit.
               description: 95% of the CPU limit of role full is consumed, sub-roles included. At the limit their jobs stay pending, however much the cluster has free.
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/RoleNearLimit.md
+              runbook: docs/runbooks/RoleNearLimit.md
 
   - name: MezzoLedgerDrift fires on one difference and ends 15 min later
     interval: 1m
@@ -38,7 +38,7 @@ tests:
             exp_annotations:
               summary: Mezzo's ledger differed from the Pods it is computed from.
               description: 'The allocations the operator kept in memory differed 1 times in 15 minutes from the sum over Pods and reservations. The operator corrected it, but this is a bug: quotas may have been wrong meanwhile.'
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/MezzoLedgerDrift.md
+              runbook: docs/runbooks/MezzoLedgerDrift.md
       - {eval_time: 45m, alertname: MezzoLedgerDrift, exp_alerts: []}
 
   - name: a restart of the operator (counter reset) and a gap are no drift
@@ -62,13 +62,15 @@ tests:
             exp_annotations:
               summary: Mezzo's ledger differed from the Pods it is computed from.
               description: 'The allocations the operator kept in memory differed 1 times in 15 minutes from the sum over Pods and reservations. The operator corrected it, but this is a bug: quotas may have been wrong meanwhile.'
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/MezzoLedgerDrift.md
+              runbook: docs/runbooks/MezzoLedgerDrift.md
 
   - name: MezzoWatchStale needs 5 min over 120 s
     interval: 1m
     input_series:
       - {series: 'mezzo_watch_staleness_seconds{instance="a",kind="Pod"}', values: '10 70 130 190 250 310 370 430 490 550 610'}
       - {series: 'mezzo_watch_staleness_seconds{instance="a",kind="Node"}', values: '10 70 130 20 60 130 10 50 130 10 50'}
+      # A kind without bookmarks, which is listed again every 150 s.
+      - {series: 'mezzo_watch_staleness_seconds{instance="a",kind="Quota"}', values: '149 59 119 29 89 149 59 119 29 89 149'}
     alert_rule_test:
       - {eval_time: 6m, alertname: MezzoWatchStale, exp_alerts: []}
       - eval_time: 8m
@@ -78,7 +80,7 @@ tests:
             exp_annotations:
               summary: The operator on a has received no Pod events for 8m 10s.
               description: 'The watch of Pod received neither event nor bookmark for 8m 10s: the operator on a decides on stale data.'
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/MezzoWatchStale.md
+              runbook: docs/runbooks/MezzoWatchStale.md
 
   - name: MezzoJournalBehind fires once entries have waited for over 5 min
     interval: 1m
@@ -93,7 +95,7 @@ tests:
             exp_annotations:
               summary: The journal has stored nothing from the operator on a for 7m 0s.
               description: The operator on a keeps new entries in memory until the journal stores them. They are lost when the operator stops, or when too many wait.
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/MezzoJournalBehind.md
+              runbook: docs/runbooks/MezzoJournalBehind.md
       - {eval_time: 30m, alertname: MezzoJournalBehind, exp_alerts: []}
 
   - name: MezzoNoLeader fires when nobody leads, when nobody is scraped, and not for a short election
@@ -112,7 +114,7 @@ tests:
             exp_annotations: &noLeader
               summary: Mezzo has no leader.
               description: 'For 5 minutes no operator has reported that it leads: none is running, none gets the lease, or none is scraped. Running tasks continue; nothing is started, replaced or updated.'
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/MezzoNoLeader.md
+              runbook: docs/runbooks/MezzoNoLeader.md
 
   - name: MezzoNoLeader fires on scrape loss
     interval: 1m

@@ -21,7 +21,7 @@ tests:
             exp_annotations:
               summary: Production instances wait 45s for an agent.
               description: Half of the production instances that started within an hour had waited 45s or longer for an agent. The objective is 30 seconds.
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/SlowAssignment.md
+              runbook: docs/runbooks/SlowAssignment.md
       - eval_time: 50m
         alertname: SlowStart
         exp_alerts:
@@ -29,7 +29,7 @@ tests:
             exp_annotations:
               summary: Production instances take 10m 0s to run.
               description: Half of the production instances that started within an hour took 10m 0s or longer until they were ready. The objective is 5 minutes.
-              runbook_url: https://github.com/mezzo-dev/mezzo/blob/main/docs/runbooks/SlowStart.md
+              runbook: docs/runbooks/SlowStart.md
       - {eval_time: 170m, alertname: SlowAssignment, exp_alerts: []}
       - {eval_time: 170m, alertname: SlowStart, exp_alerts: []}
 

@@ -27,7 +27,8 @@ tests:
     asserts:
       - equal: {path: 'spec.groups[1].rules[0].alert', value: AllocatedCpuUnused}
       - equal: {path: 'spec.groups[1].rules[0].for', value: 6h}
-      - matchRegex: {path: 'spec.groups[1].rules[0].annotations.runbook_url', pattern: /docs/runbooks/AllocatedCpuUnused\.md$}
+      - equal: {path: 'spec.groups[1].rules[0].annotations.runbook', value: docs/runbooks/AllocatedCpuUnused.md}
+      - notExists: {path: 'spec.groups[1].rules[0].annotations.runbook_url'}
       - matchRegex: {path: 'spec.groups[1].rules[0].annotations.summary', pattern: '\{\{ \$labels\.role \}\}'}
   - it: changes a single alert
     template: templates/monitoring/prometheusrule.yaml

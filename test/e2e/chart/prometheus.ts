@@ -176,7 +176,7 @@ function suite(shared: () => ChartCluster): void {
       labels: { alertname: 'AllocatedCpuUnused', role: 'idle', severity: 'info' },
     });
     expect(alert?.annotations['summary']).toMatch(/^Role idle uses [0-9.]+% of the CPU/);
-    expect(alert?.annotations['runbook_url']).toMatch(/runbooks\/AllocatedCpuUnused\.md$/);
+    expect(alert?.annotations['runbook']).toBe('docs/runbooks/AllocatedCpuUnused.md');
   }, 120_000);
 
   test('it ends when the job gives back what it does not use', async () => {

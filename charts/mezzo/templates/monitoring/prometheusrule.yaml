@@ -9,8 +9,9 @@
       {{- $_ := set $known .alert true -}}
       {{- $change := default dict (get $settings.alerts .alert) -}}
       {{- if not (and (hasKey $change "enabled") (not $change.enabled)) }}
-        {{- $url := printf "%s%s.md" $settings.runbookUrlBase .alert -}}
-        {{- $annotations := merge (deepCopy (default dict $change.annotations)) (dict "runbook_url" $url) (omit .annotations "runbook_url") -}}
+        {{- $link := dict -}}
+        {{- if $settings.runbookUrlBase }}{{ $link = dict "runbook_url" (printf "%s%s.md" $settings.runbookUrlBase .alert) }}{{ end -}}
+        {{- $annotations := merge (deepCopy (default dict $change.annotations)) $link .annotations -}}
         {{- $labels := merge (deepCopy (default dict $change.labels)) (default dict .labels) -}}
         {{- $rule := merge (deepCopy (omit $change "enabled" "annotations" "labels")) (omit . "annotations" "labels") -}}
         {{- $rules = append $rules (merge $rule (dict "annotations" $annotations "labels" $labels)) -}}
