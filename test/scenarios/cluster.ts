@@ -68,6 +68,9 @@ export class ScenarioCluster {
       ...(options.offerTimeoutSeconds === undefined
         ? {}
         : { offerTimeoutMs: Math.round(options.offerTimeoutSeconds * 1000) }),
+      ...(options.hoardAfterSeconds === undefined
+        ? {}
+        : { hoardAfterMs: Math.round(options.hoardAfterSeconds * 1000) }),
     });
   }
 

@@ -12,10 +12,12 @@ const Options = z.strictObject({
   fairnessExclude: z.array(z.string()).default([]),
   offers: z.enum(['coarse', 'fairShare']).default('coarse'),
   agentOrder: z.enum(['random', 'bestFit']).default('random'),
-  /** The masters' own region. This and the next go beyond the common format. */
+  /** The masters' own region. This option and the next two go beyond the common format. */
   region: z.string().optional(),
   /** How long an offer waits for an answer; without it for ever. */
   offerTimeoutSeconds: z.number().positive().optional(),
+  /** A framework gets no new offers in a role while it has an unanswered one older than this. */
+  hoardAfterSeconds: z.number().positive().optional(),
 });
 export type ScenarioOptions = z.infer<typeof Options>;
 

@@ -7,7 +7,9 @@ import type { AgentBook } from './agentBook.ts';
 
 /** Bits beside the engine's own (`Need`). */
 export const Need = { refinement: 8, remoteRegion: 16, singleRole: 32, topLevelRole: 64 } as const;
-const ALL_NEEDS = 8 | 16 | 32 | 64;
+/** Every agent has this need, and a framework lacks it in a role in which it hoards offers. */
+const ANSWERS_OFFERS = 128;
+const ALL_NEEDS = 8 | 16 | 32 | 64 | ANSWERS_OFFERS;
 /** Without a list. */
 const USUAL = ['MULTI_ROLE', 'RESERVATION_REFINEMENT'];
 
@@ -39,7 +41,7 @@ export function distinguishAgent({ ledger }: Core, book: AgentBook, region: stri
   const { agents, pools } = ledger;
   const agent = agents.find(book.id);
   if (agent === undefined) return;
-  agents.needs[agent] = (agents.needs[agent] as number) | needsOf(book, region);
+  agents.needs[agent] = (agents.needs[agent] as number) | needsOf(book, region) | ANSWERS_OFFERS;
   for (let pool = agents.firstPool[agent] as number; pool !== NONE; ) {
     const { stack } = book.pool(pools.spec[pool]?.reservationId ?? '') ?? { stack: [] };
     if (stack.length > 1) pools.needs[pool] = (pools.needs[pool] as number) | Need.refinement;
@@ -52,9 +54,12 @@ export function distinguishFramework(
   { ledger }: Core,
   id: string,
   capabilities: readonly string[] | undefined,
+  hoardedRoles: readonly string[],
 ): void {
   const { clients } = ledger;
   for (const [role, client] of ledger.frameworks.get(id)?.clients ?? [])
     clients.handles[client] =
-      ((clients.handles[client] as number) | ALL_NEEDS) & ~lacksOf(capabilities, role);
+      ((clients.handles[client] as number) | ALL_NEEDS) &
+      ~lacksOf(capabilities, role) &
+      ~(hoardedRoles.includes(role) ? ANSWERS_OFFERS : 0);
 }

@@ -10,6 +10,7 @@ import type { Piece } from './answers.ts';
 import type { Holder, Parts } from './events.ts';
 import { type Condition, conditionsOf, metricsOf } from './figures.ts';
 import type { Frameworks } from './frameworks.ts';
+import type { Hoarders } from './hoarders.ts';
 import type { Policies } from './policies.ts';
 import { type Reason, reasonsFor } from './reasons.ts';
 import { recount } from './recount.ts';
@@ -19,6 +20,7 @@ interface Viewed {
   readonly allocator: IncrementalAllocator;
   readonly agents: Agents;
   readonly frameworks: Frameworks;
+  readonly hoarders: Hoarders;
   readonly policies: Policies;
   readonly region: string;
 }
@@ -46,7 +48,8 @@ export class MasterView {
   /** Why a framework was not offered agents in a role, by the rules as they stand after the last run. */
   why(framework: FrameworkId, role: RolePath): readonly Reason[] {
     const capabilities = this.#of.frameworks.get(framework)?.capabilities;
-    const asking = { framework, role, capabilities };
+    const isHoarding = this.#of.hoarders.rolesOf(framework).includes(role);
+    const asking = { framework, role, capabilities, isHoarding };
     return reasonsFor(this.#of.core, asking, this.#of.agents.all(), this.#of.region);
   }
 

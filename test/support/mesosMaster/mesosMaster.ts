@@ -18,6 +18,7 @@ import { hold, type Piece, recover, unhold, use } from './answers.ts';
 import { distinguishAgent, distinguishFramework } from './capabilities.ts';
 import type { Applied, ClusterEvent, EventOf, Holder, MesosOffer } from './events.ts';
 import { Frameworks } from './frameworks.ts';
+import { Hoarders } from './hoarders.ts';
 import { type InverseOffer, InverseOffers } from './inverseOffers.ts';
 import { MasterView } from './masterView.ts';
 import { outstandingOffers } from './outstandingOffers.ts';
@@ -31,6 +32,8 @@ export interface MasterOptions extends EngineOptions {
   readonly region?: string;
   /** After this time an unanswered offer ends; absent: never. */
   readonly offerTimeoutMs?: number;
+  /** A framework gets no new offers in a role while it has an unanswered one older than this. */
+  readonly hoardAfterMs?: number;
 }
 
 export interface RunOptions {
@@ -92,6 +95,7 @@ export class MesosMaster {
   readonly #backOffs: OfferBackOffs;
   /** Frameworks that get no offers until their back-off ends. */
   readonly #backedOff = new Set<FrameworkId>();
+  readonly #hoarders = new Hoarders();
   #isRunning = false;
   #nowMs = 0;
 
@@ -108,6 +112,7 @@ export class MesosMaster {
       allocator: this.#allocator,
       agents: this.#agents,
       frameworks: this.#frameworks,
+      hoarders: this.#hoarders,
       policies: this.#policies,
       region: this.#region,
     });
@@ -118,9 +123,15 @@ export class MesosMaster {
     if (this.#isRunning) return answer(`a run is in progress; ${event.kind} must wait`);
     this.#nowMs = nowMs;
     const isMesos = this.#options.mode === 'mesos';
-    if (isMesos ? STARTS_RUN_IN_MESOS.has(event.kind) : !STARTS_NO_RUN.has(event.kind))
-      return this.#enter(event);
-    return this.#withoutRun(() => this.#enter(event));
+    const startsRun = isMesos
+      ? STARTS_RUN_IN_MESOS.has(event.kind)
+      : !STARTS_NO_RUN.has(event.kind);
+    const applied = startsRun ? this.#enter(event) : this.#withoutRun(() => this.#enter(event));
+    // A hoarder that answers may get the agents that it was denied.
+    const isAnswer = applied.kind === 'ok' && (event.kind === 'recover' || event.kind === 'use');
+    if (!isMesos && isAnswer && this.#hoarders.rolesOf(event.framework).includes(event.role))
+      this.#allocator.markAllDue();
+    return applied;
   }
 
   /** What changes meanwhile waits for the next run that takes the agent anyway. */
@@ -285,7 +296,7 @@ export class MesosMaster {
     const { facts, capabilities } = framework;
     const active = facts.active && !this.#backOffs.isBackedOff(id, this.#nowMs);
     this.#allocator.setFramework({ ...facts, active });
-    distinguishFramework(this.#core, id, capabilities);
+    distinguishFramework(this.#core, id, capabilities, this.#hoarders.rolesOf(id));
     return DONE;
   }
 
@@ -398,6 +409,7 @@ export class MesosMaster {
   begin(options: RunOptions): MesosRun {
     this.#nowMs = options.nowMs;
     this.#expireOffers();
+    this.#pauseHoarders();
     const run = this.#allocator.begin(options);
     const due = new Set(this.#core.dueAgents.map((row) => this.#core.ledger.agents.ids[row]));
     const seen = this.#agents
@@ -430,6 +442,15 @@ export class MesosMaster {
     const active = this.#frameworks.all().filter((one) => one.facts.active);
     const ids = new Set(active.map((one) => one.facts.id));
     return seen.flatMap((book) => this.#inverse.ask(book, ids));
+  }
+
+  /** Hides all agents from frameworks in the roles in which they hoard offers. */
+  #pauseHoarders(): void {
+    const { hoardAfterMs } = this.#options;
+    if (hoardAfterMs === undefined) return;
+    this.#hoarders.update(this.#agents.all(), this.#nowMs - hoardAfterMs);
+    for (const { facts, capabilities } of this.#frameworks.all())
+      distinguishFramework(this.#core, facts.id, capabilities, this.#hoarders.rolesOf(facts.id));
   }
 
   /** Ends unanswered offers, and by the operator's rule makes none for a while to whoever lets that happen repeatedly. */

@@ -4,8 +4,14 @@ import type { HeldBack } from '../../../operator/src/allocator/types.ts';
 import type { AgentBook } from './agentBook.ts';
 import { lacksOf, Need, needsOf } from './capabilities.ts';
 
-/** Checks that only Mesos makes, beside the allocator's. */
-type Check = HeldBack['check'] | 'AgentNotListed' | 'RemoteRegion' | 'AgentLacksCapability';
+/** Checks that only the master makes, beside the allocator's. */
+type Check =
+  | HeldBack['check']
+  | 'AgentNotListed'
+  | 'RemoteRegion'
+  | 'AgentLacksCapability'
+  | 'HoardingOffers'
+  | 'NotInLastRun';
 
 export interface Reason extends Pick<HeldBack, 'agents' | 'nearest'> {
   readonly check: Check;
@@ -15,17 +21,28 @@ interface Asking {
   readonly framework: string;
   readonly role: string;
   readonly capabilities: readonly string[] | undefined;
+  readonly isHoarding: boolean;
 }
 
 /** Why a framework was not offered agents in a role: the allocator's reasons, those of Mesos's own rules by their names. */
 export function reasonsFor(
   core: Core,
-  { framework, role, capabilities }: Asking,
+  { framework, role, capabilities, isHoarding }: Asking,
   agents: readonly AgentBook[],
   region: string,
 ): readonly Reason[] {
   const counts = new Map<Check, Reason>();
-  for (const one of whyNot(core, framework, role)) counts.set(one.check, one);
+  const hasGuarantees = core.ledger.quota.guaranteed.size > 0;
+  for (const one of whyNot(core, framework, role)) {
+    // The allocator also gives this reason for an agent that it could offer now.
+    const check = one.check === 'HeldForGuarantees' && !hasGuarantees ? 'NotInLastRun' : one.check;
+    counts.set(check, { ...one, check });
+  }
+  // An inactive or suppressed framework has that as its only reason.
+  if (isHoarding && !counts.has('FrameworkInactive') && !counts.has('RoleSuppressed')) {
+    const hidden = [...counts.values()].reduce((sum, reason) => sum + reason.agents, 0);
+    return hidden === 0 ? [] : [{ check: 'HoardingOffers', agents: hidden }];
+  }
   const rename = (from: Check, to: Check): void => {
     const before = counts.get(from);
     if (before === undefined) return;

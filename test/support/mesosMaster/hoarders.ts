@@ -1,0 +1,21 @@
+import type { FrameworkId, RolePath } from '../../../operator/src/model/ids.ts';
+import { isEmpty } from '../../../operator/src/model/resources.ts';
+import type { AgentBook } from './agentBook.ts';
+
+/** Frameworks that hold an unanswered offer for too long, with the roles in which they do. */
+export class Hoarders {
+  #roles: ReadonlyMap<FrameworkId, readonly RolePath[]> = new Map();
+
+  rolesOf(framework: FrameworkId): readonly RolePath[] {
+    return this.#roles.get(framework) ?? [];
+  }
+
+  /** Replaces them by the holders of the offers that were made before `limitMs`. */
+  update(agents: readonly AgentBook[], limitMs: number): void {
+    const old = agents
+      .flatMap((book) => book.rows())
+      .filter((row) => !isEmpty(row.offered) && row.offeredAtMs < limitMs);
+    const byFramework = [...Map.groupBy(old, (row) => row.framework)];
+    this.#roles = new Map(byFramework.map(([id, rows]) => [id, rows.map((row) => row.role)]));
+  }
+}
