@@ -10,7 +10,7 @@ import { TaskSandbox } from '../../agent-daemonset/src/mesos/taskSandbox.ts';
 import { AgentMetrics } from '../../agent-daemonset/src/telemetry/metrics.ts';
 import type { Clock } from '../../operator/src/ports/clock.ts';
 import { silentLog } from '../support/frameworkHarness.ts';
-import { LOG_OF_TASK, NODE } from './requests.ts';
+import { NODE, type StoredTask } from './requests.ts';
 
 export interface StoredAgent {
   readonly nodeUrl: string;
@@ -20,10 +20,15 @@ export interface StoredAgent {
 }
 
 /** What a node agent serves, with the log of one task and no executor: the operator knows what is on the node. */
-export async function startStoredAgent(operatorUrl: string, clock: Clock): Promise<StoredAgent> {
+export async function startStoredAgent(
+  operatorUrl: string,
+  clock: Clock,
+  task: StoredTask,
+): Promise<StoredAgent> {
   const home = await mkdtemp(join(tmpdir(), 'mezzo-compat-'));
-  await mkdir(join(home, LOG_OF_TASK), { recursive: true });
-  await writeFile(join(home, LOG_OF_TASK, '0.log'), 'T stdout F tock\n');
+  const logs = join(home, `default_${task.pod}_${task.uid}`, 'task');
+  await mkdir(logs, { recursive: true });
+  await writeFile(join(logs, '0.log'), 'T stdout F tock\n');
   const common = { node: NODE, host: '127.0.0.1', port: 0, clock, log: silentLog };
   const views = new HttpNodeViews({
     ...common,

@@ -1,27 +1,27 @@
-import { setTimeout as wait } from 'node:timers/promises';
-import type { KubeObject } from '../../operator/src/ports/kubeApi.ts';
-import type { FakeClock } from '../support/fakeClock.ts';
-import { serveOperator } from '../support/wholeOperator.ts';
+import { createAuthenticator } from '../../operator/src/api/auth/authenticator.ts';
+import { createJournalStoreApp } from '../../operator/src/api/journalStore.ts';
+import { startServer } from '../../operator/src/api/server.ts';
+import { silentLog } from '../support/frameworkHarness.ts';
 import { startStoredAgent } from './agentServers.ts';
-import { type Answers, ask, send } from './asking.ts';
+import { type AllAnswers, ask, send } from './asking.ts';
+import { commandAnswers } from './commandAnswers.ts';
+import { isSince, type Release } from './release.ts';
 import {
-  AGENT_REQUESTS,
-  EXECUTOR_REQUESTS,
+  agentRequests,
+  executorRequests,
+  JOURNAL_REQUESTS,
+  LENDING_REQUEST,
+  laterRequests,
   MASTER_READS,
   MASTER_WRITES,
   NODE_REQUESTS,
   RETURN,
   relayRequests,
+  TASKS,
+  TIMED_REQUESTS,
   VIEW_REQUESTS,
 } from './requests.ts';
-import { openStoredCluster } from './storedCluster.ts';
-
-export interface AllAnswers {
-  readonly operator: Answers;
-  /** Of the operator, in the place of a Mesos master. */
-  readonly master: Answers;
-  readonly agent: Answers;
-}
+import { type ServedCluster, serveStoredCluster } from './servedCluster.ts';
 
 /** Put before the paths of a Mesos master and of a Mesos agent. */
 export interface Prefixes {
@@ -29,51 +29,68 @@ export interface Prefixes {
   readonly agent: '' | '/slave(1)';
 }
 
-/** What operator and agent answer over the stored objects of a release. */
-export async function answersOver(
-  objects: readonly KubeObject[],
-  prefixes: Prefixes,
-): Promise<AllAnswers> {
-  const cluster = await openStoredCluster(objects);
-  const { clock, operator } = cluster;
-  const server = await serveOperator(operator, clock);
-  const url = `http://127.0.0.1:${server.port}`;
+/** The responses of today's programs over the stored objects of a release. */
+export async function answersOver(release: Release, prefixes: Prefixes): Promise<AllAnswers> {
+  const cluster = await serveStoredCluster(release);
+  const { clock, url } = cluster;
+  const task = TASKS[release];
   const master = url + prefixes.master;
-  const agent = await startStoredAgent(url, clock);
+  const agent = await startStoredAgent(url, clock, task);
   try {
-    const framework = await whileTimePasses(clock, send(master, 'local', RETURN));
+    const framework = await cluster.whileTimePasses(send(master, 'local', RETURN));
     // Offers are made and stand while the clock does.
     await clock.advance(1_000);
     const answers = {
       operator: {
-        ...(await ask(url, undefined, relayRequests(clock.nowMs()))),
+        ...(await ask(url, undefined, relayRequests(task, clock.nowMs()))),
         ...(await ask(url, 'local', VIEW_REQUESTS)),
       },
       master: await ask(master, 'local', MASTER_READS),
       agent: {
         ...(await ask(agent.nodeUrl, undefined, NODE_REQUESTS)),
-        ...(await ask(agent.mesosUrl + prefixes.agent, 'local', AGENT_REQUESTS)),
-        ...(await ask(agent.executorUrl + prefixes.agent, undefined, EXECUTOR_REQUESTS)),
+        ...(await ask(agent.mesosUrl + prefixes.agent, 'local', agentRequests(task))),
+        ...(await ask(agent.executorUrl + prefixes.agent, undefined, executorRequests(task))),
       },
     };
-    const written = await whileTimePasses(clock, ask(master, 'local', MASTER_WRITES));
+    const later = isSince(release, 'd61e1363') ? await laterAnswers(cluster, release) : {};
+    const written = await cluster.whileTimePasses(ask(master, 'local', MASTER_WRITES));
     await framework.body?.cancel();
-    return { ...answers, master: { ...answers.master, ...written } };
+    return {
+      ...answers,
+      ...later,
+      operator: { ...answers.operator, ...later['operator'] },
+      master: { ...answers.master, ...written },
+    };
   } finally {
     await agent.stop();
-    await whileTimePasses(clock, server.close(100));
     await cluster.stop();
   }
 }
 
-/** Requests come over real sockets, and what answers some of them waits for simulated time. */
-async function whileTimePasses<T>(clock: FakeClock, work: Promise<T>): Promise<T> {
-  const done = new AbortController();
-  const finish = (): void => done.abort();
-  work.then(finish, finish);
-  while (!done.signal.aborted) {
-    await clock.advance(50);
-    await wait(5);
+/** Responses of the routes and programs that exist since d61e1363. */
+async function laterAnswers(cluster: ServedCluster, release: Release): Promise<AllAnswers> {
+  const { url, journal, clock } = cluster;
+  const tools = { clock, log: silentLog };
+  const app = createJournalStoreApp({
+    ...tools,
+    journal,
+    authenticator: createAuthenticator({
+      bearer: { check: async (name) => ({ kind: 'principal', principal: { name, groups: [] } }) },
+    }),
+    client: 'local',
+  });
+  const store = await startServer({ ...tools, app, host: '127.0.0.1', port: 0 });
+  try {
+    return {
+      operator: {
+        ...(await ask(url, undefined, [LENDING_REQUEST])),
+        ...(await ask(url, 'local', laterRequests(TASKS[release]))),
+        ...(await cluster.whileTimePasses(ask(url, 'local', TIMED_REQUESTS))),
+      },
+      journal: await ask(`http://127.0.0.1:${store.port}`, 'local', JOURNAL_REQUESTS),
+      mezzo: await commandAnswers(cluster),
+    };
+  } finally {
+    await cluster.whileTimePasses(store.close(100));
   }
-  return work;
 }

@@ -1,3 +1,5 @@
+import type { KubeObject } from '../../operator/src/ports/kubeApi.ts';
+
 /** What a reader of an answer relies on: its status, its type, and which fields of which type are in it. */
 export interface Answer {
   readonly status: number;
@@ -9,11 +11,16 @@ export interface Answer {
 /** By method and path, without the prefix that old clients put before it. */
 export type Answers = { readonly [request: string]: Answer };
 
+/** By the program that answers; `master` is the operator in the place of a Mesos master. */
+export type AllAnswers = { readonly [program: string]: Answers };
+
 export interface Asked {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
   readonly path: string;
   /** Text is a form. */
   readonly body?: object | string;
+  /** Distinguishes requests that have the same method and path. */
+  readonly variant?: string;
   /** The answer never ends; what comes on it is for others to test. */
   readonly streams?: true;
 }
@@ -28,7 +35,7 @@ export async function ask(
   for (const asked of requests) {
     const response = await send(url, token, asked);
     const { type: call } = (asked.body ?? {}) as { readonly type?: string };
-    const name = [asked.method, asked.path.split('?')[0], call].filter(
+    const name = [asked.method, asked.path.split('?')[0], call, asked.variant].filter(
       (part) => part !== undefined,
     );
     answers[name.join(' ')] = {
@@ -67,9 +74,13 @@ async function fieldsOf(response: Response): Promise<readonly string[]> {
   return [...new Set(found)].toSorted();
 }
 
-function jsonFields(value: unknown, path = ''): readonly string[] {
+/** Paths of all values, with their types. A stored object counts by its kind and its top-level keys. */
+export function jsonFields(value: unknown, path = ''): readonly string[] {
   if (Array.isArray(value)) return value.flatMap((one) => jsonFields(one, `${path}[]`));
   if (typeof value !== 'object' || value === null) return [`${path}: ${typeof value}`];
+  const { kind, metadata } = value as Partial<KubeObject>;
+  if (kind !== undefined && metadata?.uid !== undefined)
+    return Object.keys(value).map((name) => `${path}: ${kind} with ${name}`);
   return Object.entries(value).flatMap(([name, inner]) =>
     jsonFields(inner, path === '' ? name : `${path}.${name}`),
   );

@@ -9,7 +9,8 @@ import { pack } from 'tar-stream';
 import { bundle } from '../../images/bundle.ts';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { answersOver } from './answers.ts';
-import { storedObjects } from './release.ts';
+import { commandLines } from './commandLines.ts';
+import { isRelease, RELEASES } from './release.ts';
 
 // `node test/compat/keepRelease.ts NAME`, in a checkout of the release: what its users install, and what its programs answer
 // over the objects in `NAME/objects.json`. The same sources and dependencies give the same bytes.
@@ -64,14 +65,15 @@ async function tarOf(files: Files): Promise<Buffer> {
 }
 
 const [name] = process.argv.slice(2);
-if (name === undefined || !/^[a-z0-9.-]+$/.test(name))
-  throw new Error('usage: node test/compat/keepRelease.ts NAME, such as 2b77a2c');
+if (!isRelease(name))
+  throw new Error(`usage: node test/compat/keepRelease.ts ${RELEASES.join('|')}`);
 const target = join(REPOSITORY, 'test', 'compat', name);
 await mkdir(target, { recursive: true });
 const params = { [constants.BROTLI_PARAM_LGWIN]: constants.BROTLI_MAX_WINDOW_BITS };
-const answers = await answersOver(await storedObjects(name), { master: '', agent: '' });
+const answers = await answersOver(name, { master: '', agent: '' });
 const kept = {
   'answers.json': Buffer.from(`${JSON.stringify(answers, null, 2)}\n`),
+  'commands.json': Buffer.from(`${JSON.stringify(commandLines(), null, 2)}\n`),
   'programs.tar.br': await promisify(brotliCompress)(await tarOf(await programs()), { params }),
   'chart.tgz': await promisify(gzip)(await tarOf(await chart()), { level: 9 }),
 };

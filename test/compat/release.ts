@@ -6,31 +6,43 @@ import { brotliDecompress, gunzip } from 'node:zlib';
 import { extract } from 'tar-stream';
 import type { Bundle, Program } from '../../images/bundle.ts';
 import type { KubeObject } from '../../operator/src/ports/kubeApi.ts';
-import type { AllAnswers } from './answers.ts';
+import type { AllAnswers } from './asking.ts';
 
-/** Releases whose objects may still be stored somewhere. README.md says how to add the next. */
-export const RELEASES = ['2b77a2c'] as const;
-/** The newest: what is compatible with it is compatible with those before. */
-export const RELEASE = '2b77a2c' satisfies (typeof RELEASES)[number];
+/** The releases, oldest first. README.md says how to add the next. */
+export const RELEASES = ['2b77a2c', 'd61e1363'] as const;
+export type Release = (typeof RELEASES)[number];
 
-const folderOf = (release: string): string => join(import.meta.dirname, release);
+export const isRelease = (name: unknown): name is Release =>
+  RELEASES.some((release) => release === name);
 
-/** Its chart, packed as users install it. */
-export const RELEASED_CHART: string = join(folderOf(RELEASE), 'chart.tgz');
+/** Whether a release has what `first` introduced. */
+export const isSince = (release: Release, first: Release): boolean =>
+  RELEASES.indexOf(release) >= RELEASES.indexOf(first);
+
+/** Path of a file that was recorded from a release. */
+export const releasedFile = (release: Release, name: string): string =>
+  join(import.meta.dirname, release, name);
+
+const readJson = async <T>(release: Release, name: string): Promise<T> =>
+  JSON.parse(await readFile(releasedFile(release, name), 'utf8')) as T;
+
+/** Path of the chart, packed as users install it. */
+export const releasedChart = (release: Release): string => releasedFile(release, 'chart.tgz');
 
 /** Files of that chart, by their path in it: `values.yaml`, `files/crds/mezzo.dev_roles.yaml`. */
-export async function releasedChartFiles(): Promise<ReadonlyMap<string, string>> {
-  const files = await unpacked(await promisify(gunzip)(await readFile(RELEASED_CHART)));
+export async function releasedChartFiles(release: Release): Promise<ReadonlyMap<string, string>> {
+  const files = await unpacked(await promisify(gunzip)(await readFile(releasedChart(release))));
   return new Map(
     [...files].map(([path, content]) => [path.replace(/^mezzo\//, ''), content.toString('utf8')]),
   );
 }
 
-/** Writes the programs of its image into a new folder. */
+/** Writes the programs of the image into a new folder. */
 export async function writeReleasedPrograms(
+  release: Release,
   folder: string,
 ): Promise<readonly Pick<Bundle, 'program' | 'path'>[]> {
-  const packed = await readFile(join(folderOf(RELEASE), 'programs.tar.br'));
+  const packed = await readFile(releasedFile(release, 'programs.tar.br'));
   const files = await unpacked(await promisify(brotliDecompress)(packed));
   await mkdir(folder, { recursive: true });
   return Promise.all(
@@ -42,15 +54,23 @@ export async function writeReleasedPrograms(
   );
 }
 
-/** What its programs answer over those objects. */
-export async function releasedAnswers(): Promise<AllAnswers> {
-  return JSON.parse(await readFile(join(folderOf(RELEASE), 'answers.json'), 'utf8')) as AllAnswers;
+/** The responses of the programs over the stored objects. */
+export const releasedAnswers = (release: Release): Promise<AllAnswers> =>
+  readJson(release, 'answers.json');
+
+/** The commands, arguments and flags of `mezzo`, as `commandLines.ts` lists them. */
+export const releasedCommandLines = (release: Release): Promise<readonly string[]> =>
+  readJson(release, 'commands.json');
+
+/** The objects that a cluster of the release had stored. */
+export async function storedObjects(release: Release): Promise<readonly KubeObject[]> {
+  return (await readJson<{ readonly items: readonly KubeObject[] }>(release, 'objects.json')).items;
 }
 
-/** What a cluster of a release had stored. */
-export async function storedObjects(release: string): Promise<readonly KubeObject[]> {
-  const text = await readFile(join(folderOf(release), 'objects.json'), 'utf8');
-  return (JSON.parse(text) as { readonly items: readonly KubeObject[] }).items;
+/** Writes a copy of the SQLite file of the release's journal. */
+export async function writeStoredJournal(release: Release, path: string): Promise<void> {
+  const packed = await readFile(releasedFile(release, 'journal.db.gz'));
+  await writeFile(path, await promisify(gunzip)(packed));
 }
 
 async function unpacked(tar: Buffer): Promise<ReadonlyMap<string, Buffer>> {

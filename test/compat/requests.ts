@@ -1,18 +1,34 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Asked } from './asking.ts';
+import type { Release } from './release.ts';
 
-// Every path of the released programs, asked in this order. Names are those of the stored objects of the first release.
+// Every path of the released programs, requested in this order. Names are those of the stored
+// objects.
 
 export const NODE = 'mezzo-node-1';
-/** The task of a framework on it. */
-const TASK = {
-  id: 'tick-tock.tock-1.99a6b7bb-5362-448b-b669-5454ce13c56e',
-  framework: 'mezzo-1-0000',
-  pod: 'tick-tock-tock-1-99a6b7bb-5362-448b-b669-5454ce13c-thkwvqd55zb4',
-  uid: 'b85c5f83-4512-4f73-9d58-6d0bb0209927',
+/** The framework that was connected when the objects were stored. */
+const FRAMEWORK = 'mezzo-1-0000';
+
+/** The task of that framework. */
+export interface StoredTask {
+  readonly id: string;
+  readonly pod: string;
+  readonly uid: string;
+}
+
+export const TASKS: Readonly<Record<Release, StoredTask>> = {
+  '2b77a2c': {
+    id: 'tick-tock.tock-1.99a6b7bb-5362-448b-b669-5454ce13c56e',
+    pod: 'tick-tock-tock-1-99a6b7bb-5362-448b-b669-5454ce13c-thkwvqd55zb4',
+    uid: 'b85c5f83-4512-4f73-9d58-6d0bb0209927',
+  },
+  d61e1363: {
+    id: 'tock-1798274382382',
+    pod: 'tock-1798274382382-yw4deqwhaumn',
+    uid: '9b026e58-6e69-4ab0-8b8d-41f1ac9fb159',
+  },
 };
-const DIRECTORY = `/var/lib/mesos/slaves/${NODE}/frameworks/${TASK.framework}/executors/${TASK.id}/runs/${TASK.uid}`;
-/** Where the kubelet writes what it says. */
-export const LOG_OF_TASK = `default_${TASK.pod}_${TASK.uid}/task`;
 
 const gets = (...paths: readonly string[]): readonly Asked[] =>
   paths.map((path) => ({ method: 'GET', path }));
@@ -76,22 +92,25 @@ export const MASTER_WRITES: readonly Asked[] = [
   post('/teardown', form({ frameworkId: 'nobody' })),
 ];
 
-/** The framework that was connected comes back, over its stream. */
-export const RETURN: Asked = {
+/** A stored framework subscribes again with its id. */
+export const resubscription = (
+  id: string,
+  info: object,
+  suppressed?: readonly string[],
+): Asked => ({
   ...post('/api/v1/scheduler', {
     type: 'SUBSCRIBE',
-    framework_id: { value: TASK.framework },
+    framework_id: { value: id },
     subscribe: {
-      framework_info: {
-        id: { value: TASK.framework },
-        user: 'nobody',
-        name: 'tick-tock',
-        failover_timeout: 604_800,
-      },
+      framework_info: { id: { value: id }, user: 'nobody', failover_timeout: 604_800, ...info },
+      suppressed_roles: suppressed,
     },
   }),
   streams: true,
-};
+});
+
+/** The framework that was connected subscribes again. */
+export const RETURN: Asked = resubscription(FRAMEWORK, { name: 'tick-tock' });
 
 /** What only the operator serves. */
 export const VIEW_REQUESTS: readonly Asked[] = gets(
@@ -105,12 +124,12 @@ export const VIEW_REQUESTS: readonly Asked[] = gets(
 );
 
 /** What the agents ask the operator: while a release is rolled out, those of the former one still do. */
-export const relayRequests = (nowMs: number): readonly Asked[] => [
+export const relayRequests = (task: StoredTask, nowMs: number): readonly Asked[] => [
   post('/agent/v1/report', {
     node: NODE,
     atMs: nowMs,
     nodeUsage: { cpuMillis: 1, memoryBytes: 1 },
-    pods: [{ uid: TASK.uid, cpuMillis: 50, memoryBytes: 1_048_576 }],
+    pods: [{ uid: task.uid, cpuMillis: 50, memoryBytes: 1_048_576 }],
   }),
   post('/agent/v1/view', { node: NODE, authorization: 'Bearer local' }),
   post('/agent/v1/executor-calls', { node: NODE, peer: '10.0.0.1', call: { type: 'SUBSCRIBE' } }),
@@ -124,23 +143,55 @@ export const relayRequests = (nowMs: number): readonly Asked[] => [
 export const NODE_REQUESTS: readonly Asked[] = gets('/healthz', '/usage', '/metrics');
 
 /** Where executors are served, also under `/slave(1)`. */
-export const EXECUTOR_REQUESTS: readonly Asked[] = [
+export const executorRequests = (task: StoredTask): readonly Asked[] => [
   post('/api/v1/executor', {
     type: 'SUBSCRIBE',
-    framework_id: { value: TASK.framework },
-    executor_id: { value: TASK.id },
+    framework_id: { value: FRAMEWORK },
+    executor_id: { value: task.id },
     subscribe: {},
   }),
 ];
 
 /** What an agent serves as a Mesos agent does, each path also under `/slave(1)`. */
-export const AGENT_REQUESTS: readonly Asked[] = gets(
-  '/health',
-  '/state',
-  '/monitor/statistics',
-  '/metrics/snapshot',
-  '/files/debug',
-  `/files/browse?path=${DIRECTORY}`,
-  `/files/read?path=${DIRECTORY}/stdout&offset=0`,
-  `/files/download?path=${DIRECTORY}/stdout`,
-);
+export function agentRequests({ id, uid }: StoredTask): readonly Asked[] {
+  const directory = `/var/lib/mesos/slaves/${NODE}/frameworks/${FRAMEWORK}/executors/${id}/runs/${uid}`;
+  return gets(
+    '/health',
+    '/state',
+    '/monitor/statistics',
+    '/metrics/snapshot',
+    '/files/debug',
+    `/files/browse?path=${directory}`,
+    `/files/read?path=${directory}/stdout&offset=0`,
+    `/files/download?path=${directory}/stdout`,
+  );
+}
+
+/** Routes of the operator since d61e1363. */
+export const laterRequests = ({ pod, uid }: StoredTask): readonly Asked[] => [
+  ...gets('/api/health', '/api/journal?limit=300', `/api/why-no-offers?framework=${FRAMEWORK}`),
+  ...gets(`/api/usage?pod=${uid}`),
+  { method: 'GET', path: `/api/usage?task=default/${pod}`, variant: 'of tasks' },
+];
+
+/** A job of which one instance fits. */
+const IMAGINED_JOB = readFileSync(join(import.meta.dirname, 'inputs', 'job.json'), 'utf8');
+
+/** Routes since d61e1363 that answer only while the clock advances. */
+export const TIMED_REQUESTS: readonly Asked[] = [
+  post('/api/what-if', JSON.parse(IMAGINED_JOB) as object),
+  { method: 'GET', path: '/console/feed', streams: true },
+];
+
+/** The request of an actuator to the operator, since d61e1363. */
+export const LENDING_REQUEST: Asked = post('/agent/v1/lending', { node: NODE, isLimiting: false });
+
+/** Requests of operators to `operator journal serve`, since d61e1363. */
+export const JOURNAL_REQUESTS: readonly Asked[] = [
+  ...gets('/livez'),
+  ...[
+    { method: 'read', query: { kind: 'task', limit: 100 } },
+    { method: 'append', entries: [{ id: 'incomplete' }] },
+    { method: 'prune', beforeMs: 0, limit: 1 },
+  ].map((call) => ({ ...post('/journal/v1', call), variant: call.method })),
+];

@@ -1,13 +1,18 @@
 import type { Operator } from '../../operator/src/manager/operator.ts';
 import { LABEL } from '../../operator/src/model/labels.ts';
+import type { Journal } from '../../operator/src/ports/journal.ts';
 import type { KubeObject, ResourceRef } from '../../operator/src/ports/kubeApi.ts';
+import { JournalBuffer } from '../../operator/src/runtime/journalBuffer.ts';
 import { KIND_TABLE } from '../../operator/src/schema/kindTable.ts';
 import {
+  CONFIG_MAPS,
+  CONTROLLER_REVISIONS,
   LEASES,
   NODES,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
   PODS,
+  SERVICES,
 } from '../../operator/src/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../operator/src/schema/kubeObjects.ts';
 import type { AgentObject } from '../../operator/src/schema/mezzoKinds.ts';
@@ -15,15 +20,20 @@ import { GarbageCollector } from '../support/fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../support/fakeApiServer.ts';
 import { FakeClock } from '../support/fakeClock.ts';
+import { silentLog } from '../support/frameworkHarness.ts';
 import { startOperatorIn } from '../support/operatorInMemory.ts';
 import { NO_METRICS, nodeOf } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
+import { WHOLE_CONFIG } from '../support/wholeOperator.ts';
 
-/** Kinds whose objects Mezzo makes or owns. */
+/** Kinds whose objects Mezzo creates, owns or follows. */
 export const STORED_KINDS: readonly ResourceRef[] = [
   ...KIND_TABLE.map(({ ref }) => ref),
   PERSISTENT_VOLUMES,
   PERSISTENT_VOLUME_CLAIMS,
+  CONTROLLER_REVISIONS,
+  SERVICES,
+  CONFIG_MAPS,
   PODS,
 ];
 
@@ -40,7 +50,10 @@ export interface StoredCluster {
  * Today's operator over what a release had stored, from the second in which it takes the lead: the release's own operator
  * fell silent at once after it was stored. Nodes and their kubelets go on; time is simulated.
  */
-export async function openStoredCluster(objects: readonly KubeObject[]): Promise<StoredCluster> {
+export async function openStoredCluster(
+  objects: readonly KubeObject[],
+  journal?: Journal,
+): Promise<StoredCluster> {
   const lease = objects.find(({ kind }) => kind === 'Lease') as KubeObject & {
     readonly spec: { readonly renewTime: string };
   };
@@ -60,7 +73,17 @@ export async function openStoredCluster(objects: readonly KubeObject[]): Promise
     stepsOf: (pod) => (isBounded(pod) ? [{ afterMs: 1_000, exitCode: 0 }] : []),
   });
   const illegal: string[] = [];
+  const buffer =
+    journal &&
+    new JournalBuffer({
+      journal,
+      clock,
+      log: silentLog,
+      scheduler: WHOLE_CONFIG.identity,
+      onLost: () => undefined,
+    });
   const operator = await startOperatorIn(api, clock, {
+    ...(buffer && { journal: buffer }),
     metrics: { ...NO_METRICS, illegalTransition: (from, to) => illegal.push(`${from} to ${to}`) },
   });
   return {
@@ -69,7 +92,7 @@ export async function openStoredCluster(objects: readonly KubeObject[]): Promise
     operator,
     illegal,
     stop: async () => {
-      await Promise.all([operator.stop(), clock.advance(1_000)]);
+      await Promise.all([operator.stop(), buffer?.stop(), clock.advance(1_000)]);
     },
   };
 }

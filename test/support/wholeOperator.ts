@@ -135,7 +135,12 @@ export const WHOLE_CONFIG = {
 export async function serveOperator(
   operator: Operator,
   clock: Clock,
-  { access, metricsAccess, journal }: ServeOptions = {},
+  {
+    access,
+    metricsAccess,
+    journal,
+    anonymousPrincipal,
+  }: ServeOptions & { readonly anonymousPrincipal?: string } = {},
 ): Promise<RunningServer & Pick<WholeOperator, 'app'>> {
   const { ip, port } = WHOLE_CONFIG.frameworks.advertised;
   const fine = () => ({ ok: true, detail: {} });
@@ -154,7 +159,7 @@ export async function serveOperator(
           ),
       },
       basic: undefined,
-      anonymousPrincipal: undefined,
+      anonymousPrincipal,
     }),
     advertisedAddress: `${ip}:${port}`,
     probes: { live: fine, ready: fine },

@@ -47,7 +47,7 @@ interface ServeFlags {
 
 /** The subcommand `journal serve`. Exit codes: 0 stopped on request, 1 fault, 2 wrong flags. */
 export async function serveJournal(args: readonly string[], tools: ServeTools): Promise<number> {
-  const flags = parse(args);
+  const flags = parseServeFlags(args);
   if (!flags.ok) {
     process.stderr.write(`${flags.refusal}\n\n${USAGE}`);
     return 2;
@@ -70,7 +70,8 @@ export async function serveJournal(args: readonly string[], tools: ServeTools): 
   return 0;
 }
 
-function parse(args: readonly string[]): Result<ServeFlags, string> {
+/** Parses the flags of `journal serve`; a refusal names the wrong flag. */
+export function parseServeFlags(args: readonly string[]): Result<ServeFlags, string> {
   let values: ReturnType<typeof read>;
   try {
     values = read(args);

@@ -1,15 +1,22 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { load } from 'js-yaml';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { exec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { type Lines, linesOf, lostEffects, valuePaths } from '../chartEffects.ts';
-import { RELEASED_CHART, releasedChartFiles } from '../release.ts';
+import { RELEASES, type Release, releasedChart, releasedChartFiles } from '../release.ts';
 
 // Instead of one rendering per value: few, in which values do not hide each other. Together the files set every value.
-const FILES = ['on.yaml', 'off.yaml', 'partly.yaml'] as const;
+const RENDERINGS: Readonly<Record<Release, readonly (readonly string[])[]>> = {
+  '2b77a2c': [['on.yaml'], ['off.yaml'], ['partly.yaml']],
+  d61e1363: [
+    ['on.yaml', 'on-d61e1363.yaml'],
+    ['off.yaml'],
+    ['partly.yaml', 'partly-d61e1363.yaml'],
+  ],
+};
 const pathOf = (file: string): string => join(import.meta.dirname, '..', 'values', file);
 
 const TODAY = join(REPOSITORY, 'charts', 'mezzo');
@@ -50,39 +57,52 @@ const MOVED: { readonly [effect: string]: string } = {
 /** Sentences for people, which may become clearer. */
 const ALERT_TEXT = /^missing: PrometheusRule .*\.annotations\.(summary|description) = /;
 
-test.each(FILES)('values of the release do to the chart what they did: %s', async (file) => {
-  const released = {
-    plain: await render(RELEASED_CHART),
-    set: await render(RELEASED_CHART, '--values', pathOf(file)),
-  };
-  const today = await render(TODAY, '--values', pathOf(file));
-  const lost = lostEffects(released, today).filter((effect) => !ALERT_TEXT.test(effect));
-  expect(lost.filter((effect) => !(effect in MOVED))).toEqual([]);
-});
+describe.each(RELEASES)('values of %s', (release) => {
+  const chart = releasedChart(release);
+  let plain: Lines;
+  let defaults: unknown;
 
-test('every value of the release is set in one of these files', async () => {
-  const defaults = load((await releasedChartFiles()).get('values.yaml') ?? '');
-  const texts = await Promise.all(FILES.map((file) => readFile(pathOf(file), 'utf8')));
-  const set = texts.map((text) => load(text));
-  const isSet = (path: string): boolean =>
-    set.some((values) => ![undefined, at(defaults, path)].includes(at(values, path)));
-  expect(valuePaths(defaults).filter((path) => !isSet(path))).toEqual([]);
-});
+  beforeAll(async () => {
+    plain = await render(chart);
+    defaults = load((await releasedChartFiles(release)).get('values.yaml') ?? '');
+  });
 
-test('an upgrade with --reuse-values, which brings none of the newer values, gets their defaults', async () => {
-  const released = valuePaths(load((await releasedChartFiles()).get('values.yaml') ?? ''));
-  const today = valuePaths(load(await readFile(join(TODAY, 'values.yaml'), 'utf8')));
-  const isReleased = (path: string): boolean =>
-    released.some((one) => one === path || one.startsWith(`${path}.`));
-  /** The topmost part that the release lacks, since that is what its values lack. */
-  const missingPart = (path: string): readonly string[] => {
-    const names = path.split('.');
-    const parts = names.map((_, index) => names.slice(0, index + 1).join('.'));
-    return parts.filter((part) => !isReleased(part)).slice(0, 1);
-  };
-  const newer = new Set(today.flatMap(missingPart));
-  const without = await render(TODAY, ...[...newer].map((path) => `--set=${path}=null`));
-  expect(without).toEqual(await render(TODAY));
+  test.each(RENDERINGS[release].map((files) => ({ files })))(
+    'do to the chart what they did: $files',
+    async ({ files }) => {
+      const values = files.map((file) => `--values=${pathOf(file)}`);
+      const released = { plain, set: await render(chart, ...values) };
+      const today = await render(TODAY, ...values);
+      const lost = lostEffects(released, today).filter((effect) => !ALERT_TEXT.test(effect));
+      expect(lost.filter((effect) => !(effect in MOVED))).toEqual([]);
+    },
+  );
+
+  test('are each set in one of these files', async () => {
+    const texts = await Promise.all(
+      RENDERINGS[release].flat().map((file) => readFile(pathOf(file), 'utf8')),
+    );
+    const set = texts.map((text) => load(text));
+    const isSet = (path: string): boolean =>
+      set.some((values) => ![undefined, at(defaults, path)].includes(at(values, path)));
+    expect(valuePaths(defaults).filter((path) => !isSet(path))).toEqual([]);
+  });
+
+  test('an upgrade with --reuse-values, which brings none of the newer values, gets their defaults', async () => {
+    const released = valuePaths(defaults);
+    const today = valuePaths(load(await readFile(join(TODAY, 'values.yaml'), 'utf8')));
+    const isReleased = (path: string): boolean =>
+      released.some((one) => one === path || one.startsWith(`${path}.`));
+    /** The topmost part that the release lacks, since that is what its values lack. */
+    const missingPart = (path: string): readonly string[] => {
+      const names = path.split('.');
+      const parts = names.map((_, index) => names.slice(0, index + 1).join('.'));
+      return parts.filter((part) => !isReleased(part)).slice(0, 1);
+    };
+    const newer = new Set(today.flatMap(missingPart));
+    const without = await render(TODAY, ...[...newer].map((path) => `--set=${path}=null`));
+    expect(without).toEqual(await render(TODAY));
+  });
 });
 
 /** As JSON; undefined where there is nothing. */

@@ -6,7 +6,7 @@ import { loadAll } from 'js-yaml';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { exec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
-import { writeReleasedPrograms } from '../release.ts';
+import { RELEASES, writeReleasedPrograms } from '../release.ts';
 
 interface Manifest {
   readonly spec?: {
@@ -31,9 +31,9 @@ function flagsIn(manifests: readonly (Manifest | null)[]): readonly string[] {
   });
 }
 
-test(
-  'an upgrade of the chart that keeps the image of the release gives it no flag that it refuses',
-  async () => {
+test.each(RELEASES)(
+  'an upgrade of the chart that keeps the image of %s gives it no flag that it refuses',
+  async (release) => {
     const { helm } = await ensureAssets(['helm']);
     const chart = join(REPOSITORY, 'charts', 'mezzo');
     const template = ['template', 'mezzo', chart, '--kube-version=1.36.0', '--is-upgrade'];
@@ -41,14 +41,15 @@ test(
     expect(flags).toContain('operator stop-timeout-seconds');
 
     const folder = await mkdtemp(join(tmpdir(), 'released-'));
-    const programs = await writeReleasedPrograms(folder);
+    const programs = await writeReleasedPrograms(release, folder);
     const texts = new Map<string, string>();
     for (const { program, path } of programs) texts.set(program, await readFile(path, 'utf8'));
     await rm(folder, { recursive: true });
-    // The programs are minified: a flag is a key of the options that they parse.
+    // The programs are minified: a flag is a key of the options that they parse, or a line of the
+    // usage text from which the operator derives those.
     const isKnown = (flag: string): boolean => {
       const [program = '', name = ''] = flag.split(' ');
-      return new RegExp(`[{,]"?${name}"?:\\{`).test(texts.get(program) ?? '');
+      return new RegExp(`[{,]"?${name}"?:\\{|^  --${name} `, 'm').test(texts.get(program) ?? '');
     };
     expect(flags.filter((flag) => !isKnown(flag))).toEqual([]);
   },

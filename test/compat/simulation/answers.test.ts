@@ -1,18 +1,20 @@
 import { expect, test } from '@jest/globals';
 import { answersOver } from '../answers.ts';
 import { answerLosses } from '../asking.ts';
-import { RELEASE, releasedAnswers, storedObjects } from '../release.ts';
+import { RELEASES, releasedAnswers } from '../release.ts';
 
-test.each([
+const PREFIXES = [
   { master: '', agent: '' },
   { master: '/master', agent: '/slave(1)' },
-] as const)(
-  'every route answers as the release did, under "$master" and "$agent"',
-  async (prefixes) => {
-    const released = await releasedAnswers();
-    const today = await answersOver(await storedObjects(RELEASE), prefixes);
-    const losses = (['operator', 'master', 'agent'] as const).flatMap((who) =>
-      answerLosses(released[who], today[who]).map((loss) => `${who}: ${loss}`),
+] as const;
+
+test.each(RELEASES.flatMap((release) => PREFIXES.map((prefixes) => ({ release, ...prefixes }))))(
+  'every route and command answers as $release did, under "$master" and "$agent"',
+  async ({ release, ...prefixes }) => {
+    const released = await releasedAnswers(release);
+    const today = await answersOver(release, prefixes);
+    const losses = Object.entries(released).flatMap(([who, answers]) =>
+      answerLosses(answers, today[who] ?? {}).map((loss) => `${who}: ${loss}`),
     );
     expect(losses).toEqual([]);
   },

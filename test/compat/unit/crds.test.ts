@@ -8,7 +8,7 @@ import { PULLABLE } from '../../../operator/src/schema/crd/image.ts';
 import { templateRules } from '../../../operator/src/schema/crd/jobFields.ts';
 import type { StructuralSchema } from '../../../operator/src/schema/generate/structuralSchema.ts';
 import { type Crd, crdLosses } from '../crdLosses.ts';
-import { releasedChartFiles } from '../release.ts';
+import { RELEASES, type Release, releasedChartFiles } from '../release.ts';
 
 const IMAGE_RULE = `there is a new rule, self.matches(${celString(PULLABLE.source)})`;
 const NEVER_PULLED = 'no node has ever pulled what it refuses, and stored objects may keep it';
@@ -44,6 +44,10 @@ const AGENT_AMOUNTS = [
   `self.all(k, [self[k]].${PASSES}.isGreaterThan(quantity('0'))))`,
   `self.all(k, k in ['cpus', 'mem', 'disk'] || [self[k]].${PASSES}.isInteger()))`,
 ];
+const SIZE_LIMIT = [
+  `!has(self.sizeLimit) || [self.sizeLimit].${HAS_FORM}`,
+  `!has(self.sizeLimit) || [self.sizeLimit].${PASSES}.compareTo(quantity('1Mi')) >= 0)`,
+];
 /** Released rules on "integer or string" fields, in the form that API servers before 1.34 accept. */
 const rewritten = (where: string, rules: readonly string[]) =>
   Object.fromEntries(
@@ -53,11 +57,13 @@ const rewritten = (where: string, rules: readonly string[]) =>
     ]),
   );
 
+type Findings = { readonly [finding: string]: string };
+
 /**
  * Findings that cost no user anything, each with the reason: a pattern that takes all it took before and more, a rule about
  * fields that are new.
  */
-const HARMLESS: { readonly [finding: string]: string } = {
+const HARMLESS_SINCE_2B77A2C: Findings = {
   ['adhocjobs.mezzo.dev: the object: there is a new rule, ' +
     'has(self.spec.parameters) == has(oldSelf.spec.parameters) && ' +
     '(!has(self.spec.parameters) || self.spec.parameters == oldSelf.spec.parameters) || ' +
@@ -85,6 +91,10 @@ const HARMLESS: { readonly [finding: string]: string } = {
   ...ofTemplates('servicejobs.mezzo.dev: spec', HAS_PORT),
   [`servicejobs.mezzo.dev: spec.template.image: ${IMAGE_RULE}`]: NEVER_PULLED,
   [`servicejobs.mezzo.dev: spec.template.env[]: ${ENV_RULE}`]: HAD_A_VALUE,
+};
+
+/** Both releases have the rules that these replace. */
+const REWRITTEN_RULES: Findings = {
   ...rewritten('adhocjobs.mezzo.dev: spec.template.resources', AGENT_AMOUNTS),
   ...rewritten('cronjobs.mezzo.dev: spec.jobTemplate.spec.template.resources', AGENT_AMOUNTS),
   ...rewritten('servicejobs.mezzo.dev: spec.template.resources', AGENT_AMOUNTS),
@@ -102,21 +112,40 @@ const HARMLESS: { readonly [finding: string]: string } = {
   ]),
 };
 
-test('every field of the released CRDs is there, with its type, and takes what it took', async () => {
-  const released = [...(await releasedChartFiles())].filter(([path]) =>
-    path.startsWith('files/crds/'),
-  );
-  expect(released).toHaveLength(9);
-  const losses: string[] = [];
-  for (const [path, text] of released) {
-    const file = join(REPOSITORY, 'crds', path.slice('files/crds/'.length));
-    const today = await readFile(file, 'utf8').catch(() => undefined);
-    losses.push(
-      ...crdLosses(load(text) as Crd, today === undefined ? undefined : (load(today) as Crd)),
+const HARMLESS: Readonly<Record<Release, Findings>> = {
+  '2b77a2c': { ...HARMLESS_SINCE_2B77A2C, ...REWRITTEN_RULES },
+  d61e1363: {
+    ...REWRITTEN_RULES,
+    ...rewritten('adhocjobs.mezzo.dev: spec.template.volumes[].emptyDir', SIZE_LIMIT),
+    ...rewritten(
+      'cronjobs.mezzo.dev: spec.jobTemplate.spec.template.volumes[].emptyDir',
+      SIZE_LIMIT,
+    ),
+    ...rewritten('servicejobs.mezzo.dev: spec.template.volumes[].emptyDir', SIZE_LIMIT),
+    ...rewritten('servicejobs.mezzo.dev: spec.update.steps[]', [
+      "!has(self.instances) || [self.instances].all(v, type(v) == int || v.matches('^([1-9][0-9]?|100)%$'))",
+    ]),
+  },
+};
+
+test.each(RELEASES)(
+  'every field of the CRDs of %s is there, with its type, and takes what it took',
+  async (release) => {
+    const released = [...(await releasedChartFiles(release))].filter(([path]) =>
+      path.startsWith('files/crds/'),
     );
-  }
-  expect(losses.toSorted()).toEqual(Object.keys(HARMLESS).toSorted());
-});
+    expect(released).toHaveLength(9);
+    const losses: string[] = [];
+    for (const [path, text] of released) {
+      const file = join(REPOSITORY, 'crds', path.slice('files/crds/'.length));
+      const today = await readFile(file, 'utf8').catch(() => undefined);
+      losses.push(
+        ...crdLosses(load(text) as Crd, today === undefined ? undefined : (load(today) as Crd)),
+      );
+    }
+    expect(losses.toSorted()).toEqual(Object.keys(HARMLESS[release]).toSorted());
+  },
+);
 
 /** Paths of all fields, and which of them the API server fills in. */
 function fieldsOf(schema: StructuralSchema, path = ''): ReadonlyMap<string, boolean> {
@@ -132,25 +161,28 @@ function fieldsOf(schema: StructuralSchema, path = ''): ReadonlyMap<string, bool
   ]);
 }
 
-test('no new field of a template is filled in for jobs that run: their tasks would all be replaced', async () => {
-  const name = 'mezzo.dev_servicejobs.yaml';
-  const released = (await releasedChartFiles()).get(`files/crds/${name}`) ?? '';
-  const today = await readFile(join(REPOSITORY, 'crds', name), 'utf8');
-  const [before, now] = [released, today].map((text) => {
-    const { spec } = load(text) as Crd;
-    return fieldsOf(spec.versions[0]?.schema.openAPIV3Schema ?? {});
-  });
-  const parentOf = (path: string): string => path.replace(/(\.[^.[]+|\[\])$/, '');
-  const filledIn = [...(now ?? [])].filter(
-    ([path, isFilled]) =>
-      isFilled &&
-      /^\.spec\.(template|tier|constraints)/.test(path) &&
-      before?.get(path) !== true &&
-      before?.has(parentOf(path)) === true,
-  );
-  expect(before?.get('.spec.template.killGraceSeconds')).toBe(true);
-  expect(filledIn).toEqual([]);
-});
+test.each(RELEASES)(
+  'no new field of a template is filled in for jobs of %s: their tasks would all be replaced',
+  async (release) => {
+    const name = 'mezzo.dev_servicejobs.yaml';
+    const released = (await releasedChartFiles(release)).get(`files/crds/${name}`) ?? '';
+    const today = await readFile(join(REPOSITORY, 'crds', name), 'utf8');
+    const [before, now] = [released, today].map((text) => {
+      const { spec } = load(text) as Crd;
+      return fieldsOf(spec.versions[0]?.schema.openAPIV3Schema ?? {});
+    });
+    const parentOf = (path: string): string => path.replace(/(\.[^.[]+|\[\])$/, '');
+    const filledIn = [...(now ?? [])].filter(
+      ([path, isFilled]) =>
+        isFilled &&
+        /^\.spec\.(template|podTemplate|tier|constraints)/.test(path) &&
+        before?.get(path) !== true &&
+        before?.has(parentOf(path)) === true,
+    );
+    expect(before?.get('.spec.template.killGraceSeconds')).toBe(true);
+    expect(filledIn).toEqual([]);
+  },
+);
 
 describe('a loss is reported by its field', () => {
   const FIELDS: StructuralSchema = {

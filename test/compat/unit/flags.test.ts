@@ -1,6 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
+import { parseFlags as parseActuatorFlags } from '../../../agent-daemonset/src/actuator/flags.ts';
 import { parseConfig } from '../../../agent-daemonset/src/config.ts';
+import { parseFlags as parseConsoleFlags } from '../../../console/server/flags.ts';
 import { parseFlags } from '../../../operator/src/flags.ts';
+import { parseServeFlags } from '../../../operator/src/journal/serve.ts';
 import type { Result } from '../../../operator/src/model/result.ts';
 import { parseUninstallFlags } from '../../../operator/src/uninstall/command.ts';
 
@@ -15,7 +18,13 @@ function meaningOf(parsed: Result<object, string>): Settings {
   return parsed.value as Settings;
 }
 
+/** The variable that stands for a flag of the agent or the actuator. */
+const variableOf = (flag: string): string =>
+  flag === 'node' ? 'MEZZO_NODE_NAME' : `MEZZO_${flag.replaceAll('-', '_').toUpperCase()}`;
+
 describe('operator', () => {
+  const SERVED = ['--journal', 'https://journal.test:8080'];
+
   test('without flags', () => {
     expect(meaningOf(parseFlags([], {}))).toMatchObject({
       httpHost: '0.0.0.0',
@@ -37,6 +46,14 @@ describe('operator', () => {
       lostAfterSeconds: 300,
       logLevel: 'info',
       limits: {},
+      labelNodes: false,
+      withoutAgents: false,
+      leaseSeconds: 15,
+      quarantineSeconds: 300,
+      sizingWindowSeconds: 604_800,
+      updateWebhooks: [],
+      journal: undefined,
+      journalDays: 30,
     });
   });
 
@@ -79,6 +96,32 @@ describe('operator', () => {
     ['--stream-buffer-kb', ['64'], { limits: { streamBufferBytes: 65_536 } }],
     ['--calls-per-second', ['1'], { limits: { callsPerSecond: 1, burst: 2 } }],
     ['--body-max-kb', ['16'], { limits: { bodyBytes: 16_384 } }],
+    ['--fetcher-pull-secrets', ['a,b'], { fetcherPullSecrets: ['a', 'b'] }],
+    ['--label-nodes', [], { labelNodes: true }],
+    ['--without-agents', [], { withoutAgents: true }],
+    ['--lease-seconds', ['10'], { leaseSeconds: 10 }],
+    ['--quarantine-seconds', ['0'], { quarantineSeconds: 0 }],
+    ['--sizing-window-seconds', ['7'], { sizingWindowSeconds: 7 }],
+    [
+      '--update-webhooks',
+      ['http://a.test/,http://b.test/'],
+      { updateWebhooks: ['http://a.test/', 'http://b.test/'] },
+    ],
+    [
+      '--priority-classes',
+      ['production=a,preemptible=b,revocable=c'],
+      { priorityClasses: { production: 'a', preemptible: 'b', revocable: 'c' } },
+    ],
+    ['--journal', ['/j.db'], { journal: { kind: 'file', path: '/j.db' } }],
+    [
+      '--journal-password-file',
+      ['/p', '--journal', 'postgres://mezzo@db.test/mezzo'],
+      { journal: { kind: 'postgres', passwordFile: '/p' } },
+    ],
+    ['--journal-token-file', ['/t', ...SERVED], { journal: { kind: 'http', tokenFile: '/t' } }],
+    ['--journal-ca-file', ['/ca', ...SERVED], { journal: { caFile: '/ca' } }],
+    ['--journal-tls-name', ['name', ...SERVED], { journal: { tlsName: 'name' } }],
+    ['--journal-days', ['1'], { journalDays: 1 }],
   ])('%s %j', (flag, values, meaning) => {
     expect(meaningOf(parseFlags([flag, ...values], {}))).toMatchObject(meaning);
   });
@@ -88,6 +131,9 @@ describe('operator', () => {
     ['POD_IP', '10.0.0.1', { advertiseIp: '10.0.0.1' }],
     ['LOG_LEVEL', 'debug', { logLevel: 'debug' }],
     ['MEZZO_AGENT_SERVICE_ACCOUNT', 'sa', { agentServiceAccount: 'sa' }],
+    ['MEZZO_LEASE_SECONDS', '3600', { leaseSeconds: 3_600 }],
+    ['MEZZO_PRIORITY_CLASSES', 'revocable=c', { priorityClasses: { revocable: 'c' } }],
+    ['MEZZO_JOURNAL', '/j.db', { journal: { kind: 'file', path: '/j.db' } }],
   ])('%s=%s', (name, value, meaning) => {
     expect(meaningOf(parseFlags([], { [name]: value }))).toMatchObject(meaning);
   });
@@ -105,6 +151,46 @@ describe('operator', () => {
       stopTimeoutMs: 1_000,
     });
   });
+
+  test('uninstall in a Job', () => {
+    const who = ['--namespace', 'ns', '--deployment', 'd', '--task-namespaces', 'a,b'];
+    const flags = ['--operator-pods', 'a=b', '--job', 'j', '--job-seconds', '1'];
+    const variables = {
+      MEZZO_OPERATOR_PODS: 'a=b',
+      MEZZO_UNINSTALL_JOB: 'j',
+      MEZZO_UNINSTALL_JOB_SECONDS: '1',
+    };
+    const meaning = { namespaces: ['a', 'b'], podLabels: 'a=b', job: { name: 'j', seconds: 1 } };
+    expect(meaningOf(parseUninstallFlags([...who, ...flags]))).toMatchObject(meaning);
+    expect(meaningOf(parseUninstallFlags(who, variables))).toMatchObject(meaning);
+  });
+
+  test('journal serve', () => {
+    const required = ['--file', '/j.db', '--client', 'c'];
+    const optional = [
+      '--volume-size',
+      '1Gi',
+      '--audience',
+      'a',
+      '--port',
+      '1',
+      '--tls-dir',
+      '/tls',
+    ];
+    expect(meaningOf(parseServeFlags(required))).toMatchObject({
+      file: '/j.db',
+      client: 'c',
+      audience: 'mezzo-journal',
+      port: 8080,
+      maxBytes: undefined,
+    });
+    expect(meaningOf(parseServeFlags([...required, ...optional]))).toMatchObject({
+      audience: 'a',
+      port: 1,
+      tlsDir: '/tls',
+      maxBytes: expect.any(Number),
+    });
+  });
 });
 
 describe('agent', () => {
@@ -116,6 +202,8 @@ describe('agent', () => {
     MEZZO_MESOS_PORT: '5051',
     MEZZO_EXECUTOR_PORT: '5061',
     MEZZO_EXECUTOR_ADVERTISE: 'executors.test',
+    MEZZO_LENDING_FILE: '/lending',
+    MEZZO_LEND_MEMORY: 'true',
   };
   const configOf = (args: readonly string[], env: Environment) => meaningOf(parseConfig(args, env));
 
@@ -129,6 +217,8 @@ describe('agent', () => {
       intervalMs: 5000,
       tokenFile: '/var/run/secrets/kubernetes.io/serviceaccount/token',
       logLevel: 'info',
+      lendingFile: undefined,
+      memory: undefined,
     });
     const { mesos, executors } = configOf([], SERVING);
     const kubelet = { podsDir: '/var/lib/kubelet/pods', logsDir: '/var/log/pods' };
@@ -164,14 +254,86 @@ describe('agent', () => {
     ['grow-percent', '100', { estimator: { growPercent: 100 } }],
     ['calm-samples', '1000', { estimator: { calmSamples: 1000 } }],
     ['lend-guaranteed', 'false', { estimator: { lendGuaranteed: false } }],
+    ['room-percent', '100', { estimator: { roomPercent: 100 } }],
+    ['lending-file', '/l', { lendingFile: '/l' }],
+    ['lend-memory', 'false', { memory: undefined }],
+    ['memory-margin-percent', '1000', { memory: { marginPercent: 1000 } }],
+    ['memory-reserve-percent', '100', { memory: { reservePercent: 100 } }],
   ])('--%s %s', (flag, value, meaning) => {
     test('as a flag', () => {
       expect(configOf([`--${flag}`, value], SERVING)).toMatchObject(meaning);
     });
-    const variable =
-      flag === 'node' ? 'MEZZO_NODE_NAME' : `MEZZO_${flag.replaceAll('-', '_').toUpperCase()}`;
+    const variable = variableOf(flag);
     test(`as ${variable}`, () => {
       expect(configOf([], { ...SERVING, [variable]: value })).toMatchObject(meaning);
     });
+  });
+});
+
+describe('actuator', () => {
+  const REQUIRED = { MEZZO_NODE_NAME: 'node-1', MEZZO_REPORT_URL: 'http://operator.test/r' };
+
+  test('without flags', () => {
+    expect(meaningOf(parseActuatorFlags([], REQUIRED))).toMatchObject({
+      cgroupRoot: '/',
+      paths: { proc: '/proc', sys: '/sys' },
+      liftOnly: false,
+      logLevel: 'info',
+    });
+  });
+
+  test.each<[string, string, Settings]>([
+    ['node', 'node-2', { node: 'node-2' }],
+    ['cgroup-root', '/c', { cgroupRoot: '/c' }],
+    ['proc', '/host/proc', { paths: { proc: '/host/proc' } }],
+    ['sys', '/host/sys', { paths: { sys: '/host/sys' } }],
+    ['report-url', 'https://o/r', { operator: { url: 'https://o/r' } }],
+    ['report-ca-file', '/ca', { operator: { caFile: '/ca' } }],
+    ['token-file', '/t', { operator: { tokenFile: '/t' } }],
+    ['lending-file', '/l', { lendingFile: '/l' }],
+    ['evict-after-seconds', '1', { config: { longestMs: 1_000 } }],
+    ['lift-limits', 'true', { liftOnly: true }],
+    ['log-level', 'warn', { logLevel: 'warn' }],
+  ])('--%s %s, as a flag and as a variable', (flag, value, meaning) => {
+    expect(meaningOf(parseActuatorFlags([`--${flag}`, value], REQUIRED))).toMatchObject(meaning);
+    const variables = { ...REQUIRED, [variableOf(flag)]: value };
+    expect(meaningOf(parseActuatorFlags([], variables))).toMatchObject(meaning);
+  });
+});
+
+describe('console', () => {
+  const flagsOf = (args: readonly string[], env: Environment = {}) =>
+    meaningOf(parseConsoleFlags(['--operator-url', 'http://operator.test', ...args], env));
+
+  test('without flags', () => {
+    expect(flagsOf([])).toMatchObject({
+      operatorUrl: 'http://operator.test',
+      httpHost: '127.0.0.1',
+      httpPort: 8090,
+      readOnly: false,
+      logLevel: 'info',
+    });
+  });
+
+  test.each<[string, readonly string[], Settings]>([
+    ['--operator-token-file', ['/t'], { operatorTokenFile: '/t' }],
+    ['--operator-ca-file', ['/ca'], { operatorCaFile: '/ca' }],
+    ['--prometheus-url', ['http://p.test:9090/p'], { prometheusUrl: 'http://p.test:9090/p' }],
+    ['--kubeconfig', ['/k'], { kubeconfig: '/k' }],
+    ['--http-port', ['1'], { httpPort: 1 }],
+    ['--http-host', ['10.0.0.1'], { httpHost: '10.0.0.1' }],
+    ['--tls-dir', ['/tls'], { tlsDir: '/tls' }],
+    ['--pages', ['/p'], { pages: '/p' }],
+    ['--cluster-name', ['c'], { clusterName: 'c' }],
+    ['--read-only', [], { readOnly: true }],
+    ['--login-code-file', ['/l'], { loginCodeFile: '/l' }],
+    ['--log-level', ['trace'], { logLevel: 'trace' }],
+  ])('%s %j', (flag, values, meaning) => {
+    expect(flagsOf([flag, ...values])).toMatchObject(meaning);
+  });
+
+  test('variables', () => {
+    const variables = { LOG_LEVEL: 'debug', KUBERNETES_SERVICE_HOST: '10.96.0.1' };
+    expect(flagsOf([], variables)).toMatchObject({ logLevel: 'debug', httpHost: '0.0.0.0' });
   });
 });

@@ -1,26 +1,50 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { buildMezzoImage, MEZZO_IMAGE } from '../../../images/build.ts';
-import { RELEASE, RELEASED_CHART, writeReleasedPrograms } from '../../compat/release.ts';
+import {
+  chooseKubernetes,
+  minorVersion,
+} from '../../../local-cluster/assets/kubernetesVersions.ts';
+import {
+  isRelease,
+  RELEASES,
+  type Release,
+  releasedChart,
+  writeReleasedPrograms,
+} from '../../compat/release.ts';
 import { CHART, type ChartCluster, RELEASE as NAME, NAMESPACE } from './cluster.ts';
 import { LastingJobs } from './lastingJobs.ts';
 
 const WAITING = ['--namespace', NAMESPACE, '--wait', '--timeout=4m'];
 const STEP_MS = 400_000;
 
+/** The oldest release, or the one that MEZZO_UPGRADE_FROM names. */
+function chosenRelease(): Release {
+  const name = process.env['MEZZO_UPGRADE_FROM'] ?? RELEASES[0];
+  if (isRelease(name)) return name;
+  throw new Error(`MEZZO_UPGRADE_FROM is "${name}"; use one of ${RELEASES.join(', ')}`);
+}
+
 /** Chart and image of the release, then today's, then the release's again, while tasks run. Needs a cluster without Mezzo. */
 export function upgradeSuite(cluster: () => ChartCluster): void {
+  const release = chosenRelease();
   const jobs = new LastingJobs(cluster);
 
-  describe(`from ${RELEASE} to today's and back`, () => {
+  const name = `from ${release} to today's and back`;
+  const canInstall = minorVersion(chooseKubernetes()) >= 34;
+  const suite = canInstall ? describe : describe.skip;
+
+  suite(canInstall ? name : `${name} (its CRDs do not install before Kubernetes 1.34)`, () => {
     beforeAll(async () => {
       const { scratch, realNodes, values } = cluster();
-      const reference = `${MEZZO_IMAGE.repository}:${RELEASE}`;
+      const reference = `${MEZZO_IMAGE.repository}:${release}`;
       const target = join(scratch, 'release.tar');
-      const image = await buildMezzoImage(target, reference, writeReleasedPrograms);
+      const image = await buildMezzoImage(target, reference, (folder) =>
+        writeReleasedPrograms(release, folder),
+      );
       await realNodes?.importImage(image.path);
-      const install = ['install', NAME, RELEASED_CHART, '--create-namespace', ...WAITING];
-      await cluster().helm('helm', ...install, ...values, `--set=image.tag=${RELEASE}`);
+      const install = ['install', NAME, releasedChart(release), '--create-namespace', ...WAITING];
+      await cluster().helm('helm', ...install, ...values, `--set=image.tag=${release}`);
       await jobs.start();
     }, STEP_MS);
 

@@ -1,0 +1,100 @@
+import { readFile } from 'node:fs/promises';
+import { Cluster, type Manifest } from '../../cli/src/cluster.ts';
+import type { KubeObject } from '../../cli/src/objects.ts';
+import type { ResourceRef } from '../../operator/src/ports/kubeApi.ts';
+import { LEASES } from '../../operator/src/schema/kubeKinds.ts';
+import type { ServedCluster } from './servedCluster.ts';
+import { STORED_KINDS } from './storedCluster.ts';
+
+/** The kind behind a name that kubectl accepts: `pods`, `roles.mezzo.dev`, `Role.v1.mezzo.dev`. */
+function refOf(resource: string): ResourceRef {
+  const [name] = resource.split('.');
+  const ref = STORED_KINDS.find(({ plural, kind }) => name === plural || name === kind);
+  if (ref === undefined) throw new Error(`${resource} is not among STORED_KINDS; add it there`);
+  return ref;
+}
+
+/** The cluster of a `mezzo` command, over the API server in memory instead of kubectl. */
+export class ClusterInMemory extends Cluster {
+  readonly #served: ServedCluster;
+  readonly #namespace: string;
+
+  constructor(served: ServedCluster, namespace = 'default') {
+    super({ namespace });
+    this.#served = served;
+    this.#namespace = namespace;
+  }
+
+  /** Every call of kubectl begins here, so none can reach a real cluster. */
+  override argsOf(...args: readonly string[]): never {
+    throw new Error(`ClusterInMemory has no replacement for kubectl ${args.join(' ')}; add one`);
+  }
+
+  override in(namespace: string | undefined): Cluster {
+    return new ClusterInMemory(this.#served, namespace ?? this.#namespace);
+  }
+
+  override async list<T extends KubeObject>(
+    kinds: string,
+    ...flags: readonly string[]
+  ): Promise<readonly T[]> {
+    const labelSelector = flags
+      .find((flag) => flag.startsWith('--selector='))
+      ?.replace('--selector=', '');
+    return kinds
+      .split(',')
+      .map(refOf)
+      .flatMap((ref) => {
+        const isEverywhere = !ref.namespaced || flags.includes('--all-namespaces');
+        const { items } = this.#served.api.list(ref, {
+          ...(isEverywhere ? {} : { namespace: this.#namespace }),
+          ...(labelSelector === undefined ? {} : { labelSelector }),
+        });
+        return items as readonly object[] as readonly T[];
+      });
+  }
+
+  override async find<T extends KubeObject>(...names: readonly string[]): Promise<readonly T[]> {
+    return names.flatMap((both) => {
+      const [resource = '', name = ''] = both.split('/');
+      if (resource.startsWith(LEASES.plural)) return [this.#lease(name) as T];
+      const ref = refOf(resource);
+      return (this.#served.api.peek(ref, this.#key(ref, name)) as T | undefined) ?? [];
+    });
+  }
+
+  override async patch(kind: string, name: string, patch: object): Promise<KubeObject> {
+    const ref = refOf(kind);
+    return this.#served.api.patch(ref, this.#key(ref, name), 'merge', patch) as KubeObject;
+  }
+
+  override async create(object: object): Promise<KubeObject> {
+    const given = object as KubeObject;
+    return this.#served.api.create(refOf(given.kind), given) as KubeObject;
+  }
+
+  /** The manifest is one object in JSON. */
+  override async tryOut({ file, text }: Manifest): Promise<readonly KubeObject[]> {
+    return [JSON.parse(text ?? (await readFile(file, 'utf8'))) as KubeObject];
+  }
+
+  /** The manifest is one new object. */
+  override async apply(manifest: Manifest): Promise<readonly KubeObject[]> {
+    return await Promise.all((await this.tryOut(manifest)).map((object) => this.create(object)));
+  }
+
+  override async remove(kind: string, name: string): Promise<void> {
+    const ref = refOf(kind);
+    this.#served.api.delete(ref, this.#key(ref, name));
+  }
+
+  #key({ namespaced }: ResourceRef, name: string) {
+    return namespaced ? { name, namespace: this.#namespace } : { name };
+  }
+
+  /** A lease that sends the command to the operator's port on loopback. */
+  #lease(name: string): object {
+    const annotations = { 'mezzo.dev/leader-address': new URL(this.#served.url).host };
+    return { kind: 'Lease', metadata: { name, annotations }, spec: { holderIdentity: 'today' } };
+  }
+}

@@ -1,0 +1,235 @@
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
+import { histogramOf } from '../../../operator/src/model/histogram.ts';
+import { LABEL } from '../../../operator/src/model/labels.ts';
+import type { KubeObject, ResourceRef } from '../../../operator/src/ports/kubeApi.ts';
+import {
+  CONFIG_MAPS,
+  CONTROLLER_REVISIONS,
+  PODS,
+  SERVICES,
+} from '../../../operator/src/schema/kubeKinds.ts';
+import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
+import {
+  ADHOC_JOBS,
+  AGENTS,
+  type AgentObject,
+  FRAMEWORKS,
+  SERVICE_JOBS,
+} from '../../../operator/src/schema/mezzoKinds.ts';
+import { MEZZO_KINDS } from '../../support/fakeApi/mezzoKinds.ts';
+import { FakeApiServer } from '../../support/fakeApiServer.ts';
+import { FakeClock } from '../../support/fakeClock.ts';
+import { send } from '../asking.ts';
+import { nodeAgentInMemory } from '../nodeAgentInMemory.ts';
+import { storedObjects } from '../release.ts';
+import { NODE, resubscription } from '../requests.ts';
+import { type ServedCluster, serveStoredCluster } from '../servedCluster.ts';
+import { LONGER_THAN_ANY_TIMEOUT_MS, storedChanges } from '../storedChanges.ts';
+
+// The promises to users of d61e1363, numbered as in README.md. Promise 7 is in journal.test.ts.
+
+const objects = await storedObjects('d61e1363');
+const stored = ({ kind }: ResourceRef) => objects.filter((object) => object.kind === kind);
+
+let cluster: ServedCluster;
+let streams: Response[];
+/** Names of the Pods that today's operator has created, in order. */
+let created: string[];
+
+async function start(): Promise<void> {
+  cluster = await serveStoredCluster('d61e1363');
+  streams = [];
+  const known = new Set(stored(PODS).map(({ metadata }) => metadata.uid));
+  created = pods()
+    .filter(({ metadata }) => !known.has(metadata.uid))
+    .map(({ metadata }) => metadata.name);
+  cluster.api.onCommit(({ ref, change }) => {
+    if (ref.kind === 'Pod' && change.type === 'added') created.push(change.object.metadata.name);
+  });
+  // The connected framework follows the new leader; otherwise its failover timeout ends its task.
+  await subscribe('mezzo-1-0000', { name: 'tick-tock', failover_timeout: 60 }, ['*']);
+}
+
+async function stop(): Promise<void> {
+  for (const { body } of streams) if (body?.locked === false) await body.cancel();
+  await cluster.stop();
+}
+
+async function subscribe(...args: Parameters<typeof resubscription>): Promise<Response> {
+  const stream = await cluster.whileTimePasses(send(cluster.url, 'local', resubscription(...args)));
+  streams.push(stream);
+  expect(stream.status).toBe(200);
+  return stream;
+}
+
+const pods = () => [...cluster.api.all(PODS)] as Pod[];
+const podsOf = (job: string) =>
+  pods().filter(({ metadata }) => metadata.labels?.[LABEL.job] === job);
+const createdFor = (job: string) => created.filter((name) => name.startsWith(`${job}-`));
+const inShop = (name: string) => ({ namespace: 'shop', name });
+const inDefault = (name: string) => ({ namespace: 'default', name });
+const nameOf = ({ metadata }: KubeObject) => metadata.name;
+
+/** The value of VERSION in each running Pod of the canary. */
+const canaryVersions = () =>
+  podsOf('canary')
+    .filter(({ status }) => status?.phase === 'Running')
+    .map(({ spec }) => spec.containers[0]?.env?.find(({ name }) => name === 'VERSION')?.value ?? '')
+    .toSorted();
+
+/** Changes that follow from time, from the silent node agent, or from fields of later versions. */
+const EXPECTED_CHANGES: readonly RegExp[] = [
+  /: status\.\S+: nothing became /,
+  /^CronJob \S+: status\.(last\w+Time|nextScheduleTime|conditions\.Ready\.message): /,
+  // A cron job keeps only its newest runs, and the Pod of a finished run is deleted after a while.
+  /^(AdhocJob|Pod) (tick|report)-\d+\S* is gone$/,
+  /^Framework mezzo-1-0000: status\.subscribedAt: /,
+  /^Agent \S+: status\.(conditions\.(Ready|Lending)\.\w+|revocablePublished\.cpus): /,
+  /^Role \S+: status\.(used|dominantShare): /,
+  /^MaintenanceWindow \S+: status\.agents\.0\.(tasksLeft|answers): /,
+  // A new leader watches the updated instances for `watchSeconds` again, and records that.
+  /^ServiceJob canary: status\.update\.events: /,
+];
+
+describe('six minutes after the upgrade', () => {
+  beforeAll(async () => {
+    await start();
+    await cluster.clock.advance(LONGER_THAN_ANY_TIMEOUT_MS);
+  });
+  afterAll(stop);
+
+  test('1, 6: every stored object is unchanged, including Pods, Services and volumes', () => {
+    const changes = storedChanges(objects, cluster.api);
+    expect(
+      changes.filter((change) => !EXPECTED_CHANGES.some((known) => known.test(change))),
+    ).toEqual([]);
+    expect(cluster.illegal).toEqual([]);
+  });
+
+  test('1, 3, 6: only runs of cron jobs get Pods, and there is no new revision or Service', () => {
+    expect(created.filter((name) => !/^(tick|report)-\d+-/.test(name))).toEqual([]);
+    for (const ref of [CONTROLLER_REVISIONS, SERVICES])
+      expect([...cluster.api.all(ref)].map(nameOf).toSorted()).toEqual(
+        stored(ref).map(nameOf).toSorted(),
+      );
+  });
+
+  test('2: the canary stays paused with 2 of 4 instances updated', () => {
+    expect(cluster.api.get(SERVICE_JOBS, inShop('canary'))).toMatchObject({
+      status: { update: { state: 'ROLL_FORWARD_PAUSED', revision: 2, updatedInstances: 2 } },
+    });
+    expect(canaryVersions()).toEqual(['one', 'one', 'two', 'two']);
+  });
+
+  test('4: report starts its next run and repeats none', () => {
+    expect(createdFor('report')).toEqual([expect.stringMatching(/^report-29971255-\w+-0-0$/)]);
+  });
+
+  test('5: failed, waiting, preempting and revocable jobs keep their state', () => {
+    const { api } = cluster;
+    expect(api.get(ADHOC_JOBS, inShop('migrate'))).toMatchObject({ status: { result: 'Failed' } });
+    expect(api.get(SERVICE_JOBS, inDefault('giant'))).toMatchObject({
+      status: { counts: { running: 0, pending: 1 } },
+    });
+    expect(api.get(SERVICE_JOBS, inDefault('filler'))).toMatchObject({
+      status: { counts: { running: 1, pending: 3 } },
+    });
+    expect(api.get(SERVICE_JOBS, inDefault('urgent'))).toMatchObject({
+      status: { preemptions: [{ id: 'urgent-rjj5u-1-0.1', phase: 'Completed' }] },
+    });
+    expect(cluster.operator.views.jobs().find(({ job }) => job === 'borrower')).toMatchObject({
+      revocable: { cpus: 50 },
+    });
+  });
+});
+
+describe('after the upgrade', () => {
+  beforeEach(start);
+  afterEach(stop);
+
+  const endPod = (name: string, status: object) =>
+    cluster.api.patch(PODS, inShop(name), 'merge', { status }, { subresource: 'status' });
+
+  test.each([
+    { update: { approved: '2/2' }, version: 'two', state: 'ROLLED_FORWARD' },
+    { update: { revision: 1 }, version: 'one', state: 'ROLLED_BACK' },
+  ])('2: $update brings the canary to VERSION=$version', async ({ update, version, state }) => {
+    cluster.api.patch(SERVICE_JOBS, inShop('canary'), 'merge', { spec: { update } });
+    await cluster.clock.advance(60_000);
+    expect(canaryVersions()).toEqual([version, version, version, version]);
+    expect(createdFor('canary')).toHaveLength(2);
+    expect(cluster.api.get(SERVICE_JOBS, inShop('canary'))).toMatchObject({
+      status: { update: { state } },
+    });
+  });
+
+  test('3: web is replaced when its config map changes', async () => {
+    cluster.api.patch(CONFIG_MAPS, inShop('web'), 'merge', { data: { COLOUR: 'green' } });
+    await cluster.clock.advance(60_000);
+    expect(createdFor('web')).toHaveLength(1);
+    expect(cluster.api.get(SERVICE_JOBS, inShop('web'))).toMatchObject({
+      status: { update: { state: 'ROLLED_FORWARD', revision: 4 } },
+    });
+  });
+
+  test('4: the next Pod of notes has the same claim', async () => {
+    endPod('notes-sxu2m-0-0', { phase: 'Failed', reason: 'Evicted' });
+    await cluster.clock.advance(15_000);
+    expect(createdFor('notes')).toEqual(['notes-sxu2m-0-1']);
+    const { spec } = cluster.api.get(PODS, inShop('notes-sxu2m-0-1')) as Pod;
+    expect(spec.volumes).toContainEqual({
+      name: 'notes',
+      persistentVolumeClaim: { claimName: 'notes' },
+    });
+  });
+
+  test('4: export starts instance 2 when 1 has finished, and never 0', async () => {
+    await cluster.clock.advance(15_000);
+    expect(createdFor('export')).toEqual([]);
+    const state = { terminated: { exitCode: 0, reason: 'Completed' } };
+    const containerStatuses = [{ name: 'export', ready: false, restartCount: 0, state }];
+    endPod('export-oa8r5-1-0', { phase: 'Succeeded', containerStatuses });
+    await cluster.clock.advance(15_000);
+    expect(createdFor('export')).toEqual(['export-oa8r5-2-0']);
+    expect(cluster.api.get(ADHOC_JOBS, inShop('export'))).toMatchObject({
+      status: { result: 'Succeeded', finished: '0-2' },
+    });
+  });
+
+  test('6: mezzo-1-0001 subscribes with its id and is offered its reservation and volume', async () => {
+    const capabilities = [{ type: 'MULTI_ROLE' }, { type: 'RESERVATION_REFINEMENT' }];
+    const info = { name: 'persistent-counter', roles: ['eng/batch'], capabilities };
+    const { body } = await subscribe('mezzo-1-0001', info);
+    await cluster.clock.advance(15_000);
+    expect(cluster.api.get(FRAMEWORKS, inDefault('mezzo-1-0001'))).toMatchObject({
+      status: { connected: true },
+    });
+    let events = '';
+    // The stream has two heartbeats by now, so the loop ends whether or not there is an offer.
+    for await (const text of body?.pipeThrough(new TextDecoderStream()) ?? []) {
+      events += text;
+      if (events.split('HEARTBEAT').length > 2) break;
+    }
+    expect(events).toContain('"framework_id":{"value":"mezzo-1-0001"}');
+    expect(events).toMatch(/"persistence":\{"id":"counter"/);
+  });
+});
+
+test('8: a node agent that starts continues from status.cpuRises', async () => {
+  const [before] = stored(AGENTS) as [AgentObject];
+  const clock = new FakeClock({ startMs: Date.parse(before.status?.agentHeartbeat ?? '') });
+  const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
+  api.restore(AGENTS, before);
+  const stopping = new AbortController();
+  const running = nodeAgentInMemory(api, clock).run(stopping.signal);
+  await clock.advance(11 * 60_000);
+  stopping.abort();
+  await running;
+
+  const { cpuRises } = (api.get(AGENTS, { name: NODE }) as AgentObject).status ?? {};
+  expect(cpuRises).not.toBe(before.status?.cpuRises);
+  // The machine is idle, so only the first bucket grows; the others are those of the stored text.
+  const [idle, ...rises] = histogramOf(cpuRises)?.weights.map(Math.round) ?? [];
+  expect(idle).toBeGreaterThan(1_283);
+  expect(rises).toEqual([2, 0, 2, 4, 0, 0, 2, 5, 2, 4, 3, 1, 3, 0, 1, 0, 1, 0, 2, 1]);
+});
