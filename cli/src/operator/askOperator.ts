@@ -3,7 +3,7 @@ import { request as requestTls } from 'node:https';
 import { text as textOf } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '../cluster.ts';
-import type { Call, OptionEntry, Options } from '../command.ts';
+import type { Call, OptionEntry } from '../command.ts';
 import { kubectl } from '../kubectl.ts';
 import { findOperator } from './findOperator.ts';
 import { throughTunnel } from './tunnel.ts';
@@ -22,7 +22,7 @@ export const OPERATOR_OPTIONS: readonly OptionEntry[] = [
   OPERATOR_NAMESPACE,
   [
     '--service-account <name>',
-    'account whose token is sent to the operator: it shows what that account may list, and its own namespace; by default the account named default, or the token in MEZZO_TOKEN',
+    'account whose token is sent to the operator: it shows what that account may list, and its own namespace; without it: the token in MEZZO_TOKEN, else for administrators the account of the operator, else the account named default',
   ],
 ];
 
@@ -49,19 +49,41 @@ export async function withOperator<T>(
   const home = homeOf({ cluster, options });
   const place = await findOperator(home);
   if (place.kind === 'here') return await work(asking({ url: place.url, absent }));
-  const token = await tokenFor(cluster, place.audience, options);
+  const token = await tokenFor({ cluster, options }, place);
   return await throughTunnel(home, place, (port) =>
     work(asking({ url: `${place.scheme}://127.0.0.1:${port}`, absent, token })),
   );
 }
 
-async function tokenFor(cluster: Cluster, audience: string, options: Options): Promise<string> {
-  const given = process.env['MEZZO_TOKEN'] ?? '';
+/**
+ * The token of the first of these: `--service-account`; `MEZZO_TOKEN`; the operator's own account,
+ * for administrators, who may use it; the account `default` of the current namespace.
+ */
+async function tokenFor(
+  { cluster, options }: Pick<Call, 'cluster' | 'options'>,
+  { audience, account }: { readonly audience: string; readonly account: string | undefined },
+): Promise<string> {
+  const create = async (where: Cluster, name: string): Promise<string> => {
+    const flags = [`--audience=${audience}`, '--duration=10m'];
+    return (await kubectl(where.argsOf('create', 'token', name, ...flags))).trim();
+  };
   const { serviceAccount } = options;
-  if (given !== '' && serviceAccount === undefined) return given;
-  const name = String(serviceAccount ?? 'default');
-  const flags = [`--audience=${audience}`, '--duration=10m'];
-  return (await kubectl(cluster.argsOf('create', 'token', name, ...flags))).trim();
+  if (serviceAccount !== undefined) return await create(cluster, String(serviceAccount));
+  const given = process.env['MEZZO_TOKEN'] ?? '';
+  if (given !== '') return given;
+  const home = homeOf({ cluster, options });
+  if (account !== undefined && (await mayCreateToken(home, account)))
+    return await create(home, account);
+  return await create(cluster, 'default');
+}
+
+/** `kubectl auth can-i` fails when the answer is no. */
+function mayCreateToken(cluster: Cluster, account: string): Promise<boolean> {
+  const question = ['create', `serviceaccounts/${account}`, '--subresource=token'];
+  return kubectl(cluster.argsOf('auth', 'can-i', ...question)).then(
+    () => true,
+    () => false,
+  );
 }
 
 interface Target {

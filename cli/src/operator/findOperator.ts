@@ -13,6 +13,8 @@ export type OperatorPlace =
       readonly scheme: 'http' | 'https';
       /** Audience of the tokens it accepts. */
       readonly audience: string;
+      /** Its own service account, which may list everything that it shows. */
+      readonly account: string | undefined;
     };
 
 interface LeaseObject extends KubeObject {
@@ -20,7 +22,10 @@ interface LeaseObject extends KubeObject {
 }
 
 export interface OperatorPod extends KubeObject {
-  readonly spec: { readonly containers: readonly Pick<Container, 'name' | 'args' | 'ports'>[] };
+  readonly spec: {
+    readonly serviceAccountName?: string;
+    readonly containers: readonly Pick<Container, 'name' | 'args' | 'ports'>[];
+  };
 }
 
 const LEASE = 'leases.coordination.k8s.io/mezzo-operator';
@@ -56,6 +61,7 @@ export function placeIn({ metadata, spec }: OperatorPod): OperatorPlace {
     port: ports.find(({ name }) => name === 'http')?.containerPort ?? 8080,
     scheme: valueOf(args, '--tls-dir') === undefined ? 'http' : 'https',
     audience: valueOf(args, '--audience') ?? 'mezzo',
+    account: spec.serviceAccountName,
   };
 }
 

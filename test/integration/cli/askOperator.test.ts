@@ -170,9 +170,24 @@ test('an operator in a Pod is asked through a port forward, by those who may', a
     code: 1,
     stderr: expect.stringContaining('start it with --journal'),
   });
-  const { stdout } = await mezzo('what-if', '-f', await twoManifests());
+  await bind('-n', 'default', '--clusterrole=edit');
+  const { stdout } = await mezzo('what-if', '-f', await twoManifests(), '--as=ann');
   expect(stdout.match(/^web: 2 of 2 instances would start now$/gm)).toHaveLength(2);
 }, 180_000);
+
+test('through the port forward an administrator sees everything, and a user a part', async () => {
+  // The permissions of the account that the operator's Pod has here.
+  const account = ['--serviceaccount=mezzo-system:default', '--clusterrole=cluster-admin'];
+  await all.cluster.kubectl(['create', 'clusterrolebinding', 'operator', ...account]);
+  expect(await run('top', 'agents')).toMatchObject({
+    stdout: expect.stringContaining('mezzo-fake-'),
+    stderr: '',
+  });
+  expect(await run('top', 'agents', '--as=ann')).toMatchObject({
+    stdout: expect.stringContaining('no agents, as far as this service account may list them'),
+    stderr: expect.stringContaining('are left out'),
+  });
+}, 60_000);
 
 async function callerRole(): Promise<string> {
   const { helm } = await ensureAssets(['helm']);
