@@ -1,26 +1,27 @@
 #!/usr/bin/env node
 // Starts the command: from its sources in a checkout, from compiled files in an installed package.
 import { existsSync, readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 
-const sources = new URL('./main.ts', import.meta.url);
-const isCheckout = existsSync(sources);
-const manifest = new URL('../package.json', import.meta.url);
-/** `>=20.3` */
-const { node } = JSON.parse(readFileSync(manifest, 'utf8')).engines;
-const oldest = node.replace('>=', '');
+const near = (path) => new URL(path, import.meta.url);
+const isCheckout = existsSync(near('main.ts'));
+const { engines } = JSON.parse(readFileSync(near('../package.json'), 'utf8'));
+/** The oldest Node that runs the sources, or the compiled files. */
+const oldest = isCheckout ? '22.19' : engines.node.replace('>=', '');
 const [major, minor] = process.version.slice(1).split('.').map(Number);
 const [least, leastMinor] = oldest.split('.').map(Number);
-if (major < least || (major === least && minor < leastMinor)) {
-  const what = isCheckout ? 'a checkout' : 'this package';
-  const otherwise = isCheckout
-    ? ', or the package, which takes Node 20.3: npm run package && npm install --global ./dist/mezzo-*.tgz'
-    : '';
+const isTooOld = major < least || (major === least && minor < leastMinor);
+
+if (isCheckout && (isTooOld || !existsSync(near('../node_modules')))) {
+  // As for `npm run up`: installs the dependencies, and runs this file with the Node among them.
+  process.argv.splice(2, 0, fileURLToPath(import.meta.url));
+  await import(near('../local-cluster/bootstrap.mjs').href);
+} else if (isTooOld) {
   process.stderr.write(
-    `mezzo: ${what} needs Node ${oldest} or newer, and this is ${process.version}; install a newer one${otherwise}\n`,
+    `mezzo: this package needs Node ${oldest} or newer, and this is ${process.version}; install a newer one\n`,
   );
   process.exitCode = 1;
 } else {
-  const program = isCheckout ? sources : new URL('../lib/cli/main.js', import.meta.url);
-  const { main } = await import(program.href);
+  const { main } = await import(near(isCheckout ? 'main.ts' : '../lib/cli/main.js').href);
   process.exitCode = await main(process.argv);
 }

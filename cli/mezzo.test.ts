@@ -14,18 +14,9 @@ function runWith(version: string, mezzo = MEZZO): Promise<ExecResult> {
   return tryExec(process.execPath, ['--import', preload, mezzo, '--version']);
 }
 
-test.each(['v18.20.8', 'v20.20.0', 'v22.18.0'])(
-  'a checkout says in one line that Node %s is too old, and what to do',
-  async (version) => {
-    const { code, stdout, stderr } = await runWith(version);
-    expect({ code, stdout }).toEqual({ code: 1, stdout: '' });
-    expect(stderr).toMatch(/^mezzo: a checkout needs Node 22\.19 or newer, and this is .*\n$/);
-    expect(stderr).toContain(`this is ${version}; install a newer one, or the package`);
-  },
-);
-
-test.each(['v22.19.0', 'v24.0.0'])('a checkout runs with Node %s', async (version) => {
-  expect(await runWith(version)).toMatchObject({ code: 0 });
+test.each(['v18.20.8', 'v20.20.0', 'v22.19.0'])('a checkout runs with Node %s', async (version) => {
+  const stdout = expect.stringMatching(/^\d+\.\d+\.\d+\n$/);
+  expect(await runWith(version)).toEqual({ code: 0, stdout, stderr: '' });
 });
 
 test('an installed package names the oldest Node that it takes, and runs with that', async () => {

@@ -14,8 +14,8 @@ mezzo job list -A
 kubectl mezzo job why web                                   # the same command, as a plugin of kubectl
 \`\`\`
 
-In a checkout, \`node cli/mezzo.mjs\` runs it without an installation. \`mezzo up\` is [a cluster on this machine](../guide/local-cluster.md)
-to try it on. Both take Node 22.19 or newer, and so does \`mezzo journal copy\`.
+In a checkout, \`npx mezzo\` runs it without an installation, from Node 18 on. \`mezzo up\` is [a cluster on this machine](../guide/local-cluster.md)
+to try it on. In the installed package, that command and \`mezzo journal copy\` need Node 22.19 or newer.
 `;
 
 const CLOSING = `\`task history\` reads [the journal](../guide/journal.md) of the operator.
