@@ -1,8 +1,14 @@
-{{- /* API servers before 1.36 do not serve this kind of policy: there a fraction must be written as a string. */}}
-{{- if and .Values.crds.enabled (.Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/MutatingAdmissionPolicy") }}
+{{- /* API servers serve this kind of policy from 1.36, and from 1.34 if its beta is turned on. Elsewhere a fraction must be written as a string. */}}
+{{- $apiVersion := "" }}
+{{- range list "admissionregistration.k8s.io/v1beta1" "admissionregistration.k8s.io/v1" }}
+{{- if $.Capabilities.APIVersions.Has (printf "%s/MutatingAdmissionPolicy" .) }}
+{{- $apiVersion = . }}
+{{- end }}
+{{- end }}
+{{- if and .Values.crds.enabled $apiVersion }}
 {{- $name := printf "%s-fractions" (include "mezzo.clusterName" .) }}
 {{- $labels := include "mezzo.labels" (dict "root" . "component" "crds") }}
-apiVersion: admissionregistration.k8s.io/v1
+apiVersion: {{ $apiVersion }}
 kind: MutatingAdmissionPolicy
 metadata:
   name: {{ $name }}
@@ -11,7 +17,7 @@ metadata:
 spec:
   {{- .Files.Get "files/fractions.yaml" | nindent 2 }}
 ---
-apiVersion: admissionregistration.k8s.io/v1
+apiVersion: {{ $apiVersion }}
 kind: MutatingAdmissionPolicyBinding
 metadata:
   name: {{ $name }}
