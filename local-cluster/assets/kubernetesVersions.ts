@@ -3,7 +3,7 @@
  * package of conda-forge, or by a build of the module `go/kubernetes-<version>`.
  */
 export const KUBERNETES_VERSIONS = [
-  { version: '1.31.4', hasPackage: true, hasBuild: false },
+  { version: '1.31.4', hasPackage: true, hasBuild: true },
   { version: '1.32.3', hasPackage: true, hasBuild: false },
   { version: '1.33.4', hasPackage: true, hasBuild: false },
   { version: '1.34.3', hasPackage: true, hasBuild: true },

@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 
 /** Jest itself knows only how long a file took in an earlier run of the same clone, else how large it is. */
-const LONGEST = ['chart', 'localCluster', 'frameworks', 'jobs'];
+const LONGEST = ['chart', 'localCluster', 'frameworks', 'jobs', 'oldestVersion'];
 
 interface TestFile {
   readonly path: string;

@@ -1,3 +1,5 @@
+import { OLDEST_KUBERNETES } from '../../local-cluster/assets/kubernetesVersions.ts';
+
 /** Tiers, cheapest first; `npm run check` is `gates` and `unit`. `slow`: the unit tests that it leaves out. */
 export const TIERS = ['gates', 'unit', 'slow', 'simulation', 'integration', 'e2e'] as const;
 export type Tier = (typeof TIERS)[number];
@@ -87,6 +89,14 @@ const binaries = (tier: Tier, name: string, ...assets: string[]): Step => ({
 });
 
 const CONTROL_PLANE = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kubectl', 'kwok'];
+const KUBERNETES = [
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'kube-proxy',
+  'kubelet',
+  'kubectl',
+];
 const CHART_TOOLS = ['helm', 'helm3', 'helm-unittest', 'kubeconform', 'promtool'];
 
 /** Builds leave no gaps, and the tests on real kubelets do: what is kept for them costs no time. */
@@ -190,6 +200,7 @@ export const STEPS: readonly Step[] = [
   },
   binaries('integration', 'control plane', ...CONTROL_PLANE),
   binaries('integration', 'chart tools', ...CHART_TOOLS),
+  binaries('e2e', 'the oldest Kubernetes', `--kubernetes=${OLDEST_KUBERNETES}`, ...KUBERNETES),
   binaries('e2e', 'nodes and the rest'),
   jest({
     tier: 'integration',
@@ -212,7 +223,7 @@ export const STEPS: readonly Step[] = [
   jest({
     tier: 'e2e',
     lane: 'timed',
-    after: ['chart tests', 'chart tools', 'nodes and the rest', 'browser'],
+    after: ['chart tests', 'chart tools', 'the oldest Kubernetes', 'nodes and the rest', 'browser'],
     timeoutMinutes: 40,
     usesKubernetes: true,
     isShown: true,

@@ -8,7 +8,11 @@ import { cgroupProcesses } from '../../../local-cluster/nodes/cgroups.ts';
 import { type ExecResult, tryExec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { waitFor } from '../../../local-cluster/support/waitFor.ts';
-import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
+import {
+  startTestCluster,
+  type TestCluster,
+  type TestClusterOptions,
+} from '../../../local-cluster/testCluster.ts';
 import { Reader } from '../../support/reader.ts';
 
 export const CHART = join(REPOSITORY, 'charts', 'mezzo');
@@ -32,11 +36,16 @@ export interface ChartCluster extends TestCluster {
 const HELM_TIMEOUT_MS = 6 * 60_000;
 
 /** Real kubelets with the image built from local files, and the scheduler that Deployments and DaemonSets need. */
-export async function startChartCluster(): Promise<ChartCluster> {
+export async function startChartCluster(options: TestClusterOptions = {}): Promise<ChartCluster> {
   const binaries = await ensureAssets(['helm', 'helm3']);
   const scratch = await mkdtemp(join(tmpdir(), 'mezzo-chart-e2e-'));
   const building = buildMezzoImage(join(scratch, 'mezzo.tar'));
-  const cluster = await startTestCluster({ realNodes: 2, scheduler: true, volumes: true });
+  const cluster = await startTestCluster({
+    realNodes: 2,
+    scheduler: true,
+    volumes: true,
+    ...options,
+  });
   try {
     await cluster.realNodes?.importImage((await building).path);
   } catch (error) {

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
+import { mutatingPolicyVersion } from '../../../local-cluster/up/apply.ts';
 import {
   CHART,
   type ChartCluster,
@@ -20,11 +21,12 @@ let cluster: ChartCluster;
 
 /** Everything that bears a release's labels, in any namespace. */
 async function leftovers(release: string): Promise<readonly string[]> {
+  const hasMutatingPolicies = (await mutatingPolicyVersion(cluster.kubectl)) !== undefined;
   const kinds =
     'deployments,daemonsets,jobs,pods,services,serviceaccounts,configmaps,poddisruptionbudgets,networkpolicies,' +
     'roles.rbac.authorization.k8s.io,rolebindings,clusterroles,clusterrolebindings,' +
-    'validatingadmissionpolicies,validatingadmissionpolicybindings,' +
-    'mutatingadmissionpolicies,mutatingadmissionpolicybindings';
+    'validatingadmissionpolicies,validatingadmissionpolicybindings' +
+    (hasMutatingPolicies ? ',mutatingadmissionpolicies,mutatingadmissionpolicybindings' : '');
   const selector = `app.kubernetes.io/instance=${release}`;
   return await names(kinds, '-A', '-l', selector);
 }

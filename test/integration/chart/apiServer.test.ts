@@ -4,9 +4,11 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { dump, loadAll } from 'js-yaml';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
+import { chooseKubernetes } from '../../../local-cluster/assets/kubernetesVersions.ts';
 import { exec, tryExec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
+import { mutatingPolicyVersion } from '../../../local-cluster/up/apply.ts';
 import {
   persistentVolume,
   persistentVolumeClaim,
@@ -61,13 +63,14 @@ const toYaml = (objects: readonly object[]): string =>
   objects.map((object) => dump(object)).join('---\n');
 
 async function render(...args: string[]): Promise<readonly Manifest[]> {
+  const mutating = await mutatingPolicyVersion(cluster.kubectl);
   const text = await exec(binaries.helm, [
     'template',
     'mezzo',
     CHART,
     `--namespace=${NAMESPACE}`,
-    '--kube-version=1.36.0',
-    '--api-versions=admissionregistration.k8s.io/v1/MutatingAdmissionPolicy',
+    `--kube-version=${chooseKubernetes()}`,
+    ...(mutating === undefined ? [] : [`--api-versions=${mutating}/MutatingAdmissionPolicy`]),
     ...args,
   ]);
   return (loadAll(text) as (Manifest | null)[]).filter((manifest) => manifest !== null);

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { type ExecResult, tryExec } from '../../../local-cluster/support/exec.ts';
 import { startTestCluster } from '../../../local-cluster/testCluster.ts';
-import { applyFractions } from '../../../local-cluster/up/apply.ts';
+import { applyFractions, mutatingPolicyVersion } from '../../../local-cluster/up/apply.ts';
 import { KIND_TABLE } from '../../../operator/src/schema/kindTable.ts';
 import { RawApi } from './rawApi.ts';
 
@@ -13,7 +13,7 @@ export interface CrdCluster {
   readonly api: RawApi;
   readonly kubeconfigPath: string;
   readonly kubectlPath: string;
-  /** True if the policy that converts `cpus: 0.5` is installed; servers before 1.36 lack its kind. */
+  /** True if the policy that converts `cpus: 0.5` is installed; servers before 1.34 lack its kind. */
   readonly convertsFractions: boolean;
   /** Runs kubectl to its end, whatever its exit code; warnings are on its standard error. */
   kubectl(args: readonly string[]): Promise<ExecResult>;
@@ -33,9 +33,8 @@ export async function startCrdCluster(): Promise<CrdCluster> {
     '--timeout=30s',
     ...KIND_TABLE.map(({ ref }) => `crd/${ref.plural}.${ref.group}`),
   ]);
-  const served = await cluster.kubectl(['get', '--raw', '/apis/admissionregistration.k8s.io/v1']);
-  const convertsFractions = served.includes('"MutatingAdmissionPolicy"');
-  if (convertsFractions) await applyFractions(cluster.kubectl);
+  const convertsFractions = (await mutatingPolicyVersion(cluster.kubectl)) !== undefined;
+  await applyFractions(cluster.kubectl);
   return {
     api: new RawApi(cluster.kubeconfigPath),
     kubeconfigPath: cluster.kubeconfigPath,

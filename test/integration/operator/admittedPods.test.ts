@@ -5,33 +5,19 @@ import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
 import { ROLES, SERVICE_JOBS } from '../../../operator/src/schema/mezzoKinds.ts';
 import { eventually, NAMESPACE, OperatorCluster } from './operatorCluster.ts';
+import { type PodWebhook, startPodWebhook } from './podWebhook.ts';
 
 /** What a namespace makes of a Pod, or refuses, counts before an agent is chosen and before anything is stopped. */
 
 let all: OperatorCluster;
+let mesh: PodWebhook;
 
-/** Stands for the webhook of a service mesh, which makes Pods larger. */
-const LARGER = `
-apiVersion: admissionregistration.k8s.io/v1
-kind: MutatingAdmissionPolicy
-metadata: {name: larger}
-spec:
-  failurePolicy: Fail
-  reinvocationPolicy: Never
-  matchConstraints:
-    objectSelector: {matchLabels: {app: meshed}}
-    resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
-  mutations:
-    - patchType: JSONPatch
-      jsonPatch:
-        expression: >-
-          [JSONPatch{op: 'add', path: '/spec/containers/0/resources', value: {'requests': {'cpu': '1200m'}}}]
----
-apiVersion: admissionregistration.k8s.io/v1
-kind: MutatingAdmissionPolicyBinding
-metadata: {name: larger}
-spec: {policyName: larger}
----
+/** What the webhook of a service mesh does: it makes Pods larger. */
+const LARGER = [
+  { op: 'add', path: '/spec/containers/0/resources', value: { requests: { cpu: '1200m' } } },
+];
+
+const DEFAULTS = `
 apiVersion: v1
 kind: LimitRange
 metadata: {name: defaults, namespace: ${NAMESPACE}}
@@ -40,12 +26,14 @@ spec: {limits: [{type: Container, defaultRequest: {cpu: 900m}}]}
 
 beforeAll(async () => {
   all = await OperatorCluster.start();
-  await all.cluster.apply(LARGER);
+  mesh = await startPodWebhook(all.cluster, { app: 'meshed' }, LARGER);
+  await all.cluster.apply(DEFAULTS);
   await all.make(ROLES, 'web', { path: 'web' });
   await all.startOperator();
 }, 240_000);
 afterAll(async () => {
   await all?.stop();
+  mesh?.stop();
 }, 60_000);
 
 const PENDING = { type: 'Ready', reason: 'InstancesPending' };

@@ -1,0 +1,42 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { load } from 'js-yaml';
+import { minorVersion, OLDEST_KUBERNETES } from '../../local-cluster/assets/kubernetesVersions.ts';
+import { CHART, type ChartCluster, installChart, startChartCluster } from './chart/cluster.ts';
+import { listOf, quotaOf, roleOf, sleepers } from './chart/manifests.ts';
+import { realNodesSuite } from './realNodes.ts';
+
+// It takes the old binaries: a newer API server with --emulated-version accepts CRDs that they refuse.
+
+const MINUTE = 60_000;
+
+realNodesSuite('on the oldest Kubernetes that the chart allows', () => {
+  let cluster: ChartCluster;
+  beforeAll(async () => {
+    cluster = await startChartCluster({ realNodes: 1, assets: { kubernetes: OLDEST_KUBERNETES } });
+  }, 10 * MINUTE);
+  afterAll(() => cluster?.stop(), 2 * MINUTE);
+
+  test('API server and kubelet have the version in Chart.yaml', async () => {
+    const chart = load(await readFile(join(CHART, 'Chart.yaml'), 'utf8'));
+    const oldest = minorVersion((chart as { kubeVersion: string }).kubeVersion);
+    const server = JSON.parse(await cluster.kubectl(['get', '--raw', '/version'])) as object;
+    expect(server).toMatchObject({ minor: String(oldest) });
+    const kubelet = ['get', 'nodes', '-o', 'jsonpath={..nodeInfo.kubeletVersion}'];
+    expect(minorVersion(await cluster.kubectl(kubelet))).toBe(oldest);
+  });
+
+  test(
+    'helm installs the chart, and a job runs under a quota',
+    async () => {
+      await installChart(cluster, '--set=operator.replicas=1');
+      const job = sleepers('ServiceJob', { name: 'web', role: 'eng', instances: 2 });
+      await cluster.apply(listOf(roleOf('eng'), quotaOf('eng', { limits: { cpus: '1' } }), job));
+      await cluster.kubectl(['wait', '--for=condition=Ready', 'sj/web', '--timeout=110s']);
+      const phases = ['pods', '-l', 'mezzo.dev/job=web', '-o', 'jsonpath={.items[*].status.phase}'];
+      expect(await cluster.kubectl(['get', ...phases])).toBe('Running Running');
+    },
+    8 * MINUTE,
+  );
+});
