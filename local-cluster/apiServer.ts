@@ -1,6 +1,7 @@
 import { type ApiAccess, apiGet } from './apiProbe.ts';
 import { minorVersion } from './assets/kubernetesVersions.ts';
 import { type ClusterPki, FRONT_PROXY } from './clusterPki.ts';
+import { reportsWatchProgress } from './etcd.ts';
 import { exec } from './support/exec.ts';
 import { type Lifetime, type ManagedProcess, startProcess } from './support/managedProcess.ts';
 import { waitForStart } from './support/waitForStart.ts';
@@ -26,7 +27,7 @@ export async function startApiServer(options: ApiServerOptions): Promise<Managed
     command: options.binary,
     dir: options.dir,
     lifetime: options.lifetime,
-    args: [...(await featureFlags(options.binary)), ...flags(options)],
+    args: [...(await featureFlags(options)), ...flags(options)],
   });
   try {
     await waitReady(options, process);
@@ -37,13 +38,18 @@ export async function startApiServer(options: ApiServerOptions): Promise<Managed
   return process;
 }
 
-/** MutatingAdmissionPolicy, which lets users write `cpus: 0.5`, is beta and off in 1.34 and 1.35. */
-async function featureFlags(binary: string): Promise<readonly string[]> {
+/** The features that depend on the versions of the API server and of etcd. */
+async function featureFlags({ binary, etcdUrl }: ApiServerOptions): Promise<readonly string[]> {
   const minor = minorVersion(await exec(binary, ['--version']));
-  if (minor !== 34 && minor !== 35) return [];
-  return [
+  // MutatingAdmissionPolicy, which lets users write `cpus: 0.5`, is beta and off in 1.34 and 1.35.
+  const mutatingPolicies = [
     '--feature-gates=MutatingAdmissionPolicy=true',
     '--runtime-config=admissionregistration.k8s.io/v1beta1=true',
+  ];
+  return [
+    ...(minor === 34 || minor === 35 ? mutatingPolicies : []),
+    // The API server would accept a watch that streams a list and then fail it, which stalls kwok.
+    ...((await reportsWatchProgress(etcdUrl)) ? [] : ['--feature-gates=WatchList=false']),
   ];
 }
 

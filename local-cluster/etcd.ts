@@ -54,6 +54,13 @@ export async function startEtcd(options: EtcdOptions): Promise<Etcd> {
   };
 }
 
+/** Whether Kubernetes trusts this etcd to report the progress of watches; that of Debian 12 is too old. */
+export async function reportsWatchProgress(url: string): Promise<boolean> {
+  const { etcdserver } = (await (await fetch(`${url}/version`)).json()) as { etcdserver: string };
+  const [, minor = 0, patch = 0] = etcdserver.split('.').map((part) => Number.parseInt(part, 10));
+  return minor > 5 || (minor === 5 && patch >= 13) || (minor === 4 && patch >= 31);
+}
+
 const dataOf = (dir: string): string => join(dir, 'etcd');
 const backupOf = (dir: string): string => join(dir, 'etcd-backup');
 

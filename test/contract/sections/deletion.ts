@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { CONFIG_MAPS, PODS } from '../../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
+import { testFrom } from '../../support/kubernetesVersion.ts';
 import {
   type ContractEnv,
   configMap,
@@ -219,9 +220,13 @@ export function deletionContract(env: () => ContractEnv): void {
       expect(await secondDeletion(5)).toBe(0);
     }, 20_000);
 
-    test("the kubelet's last step, without grace, forgets when the first request came", async () => {
-      expect(await secondDeletion(0)).toBeGreaterThanOrEqual(2000);
-    }, 20_000);
+    testFrom(33)(
+      "the kubelet's last step, without grace, forgets when the first request came",
+      async () => {
+        expect(await secondDeletion(0)).toBeGreaterThanOrEqual(2000);
+      },
+      20_000,
+    );
 
     test('a grace period asked for overrides that of the Pod', async () => {
       const { kube, namespace } = env();

@@ -3,6 +3,7 @@ import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
 import { CONFIG_MAPS, LEASES, NODES, PODS } from '../../../operator/src/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../operator/src/schema/kubeObjects.ts';
 import type { ServiceJobObject } from '../../../operator/src/schema/mezzoKinds.ts';
+import { testFrom } from '../../support/kubernetesVersion.ts';
 import {
   type ContractEnv,
   configMap,
@@ -78,8 +79,13 @@ export function writeContract(env: () => ContractEnv): void {
       const asked: Pod = { ...podOf(namespace, freshName('pod')), status: { phase: 'Running' } };
       const made = await kube.create(PODS, asked);
       expect(made.status?.phase).toBe('Pending');
-      expect(made.metadata.generation).toBe(1);
       expect(made.spec.terminationGracePeriodSeconds).toBe(30);
+    });
+
+    testFrom(33)('a Pod has a generation', async () => {
+      const { kube, namespace } = env();
+      const made = await kube.create(PODS, podOf(namespace, freshName('pod')));
+      expect(made.metadata.generation).toBe(1);
     });
 
     test('a Node keeps the status it was sent with', async () => {
@@ -157,12 +163,18 @@ export function writeContract(env: () => ContractEnv): void {
       expect(third.metadata.resourceVersion).toBe(second.metadata.resourceVersion);
     });
 
-    test('a missing object is notFound, another uid a conflict', async () => {
+    test('another uid is a conflict', async () => {
       const { kube, namespace } = env();
       const made = await kube.create(CONFIG_MAPS, configMap(namespace, freshName('uid')));
       const uid = '00000000-0000-4000-8000-000000000000';
       const other = { ...made, metadata: { ...made.metadata, uid } };
       await expect(kube.update(CONFIG_MAPS, other)).rejects.toMatchObject({ code: 'conflict' });
+    });
+
+    // Older versions answer with a conflict, since the uid differs from that of no object.
+    testFrom(34)('a missing object is notFound', async () => {
+      const { kube, namespace } = env();
+      const made = await kube.create(CONFIG_MAPS, configMap(namespace, freshName('missing')));
       await kube.delete(CONFIG_MAPS, made.metadata);
       await expect(kube.update(CONFIG_MAPS, made)).rejects.toMatchObject({ code: 'notFound' });
     });

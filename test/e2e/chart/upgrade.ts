@@ -2,16 +2,13 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { buildMezzoImage, MEZZO_IMAGE } from '../../../images/build.ts';
 import {
-  chooseKubernetes,
-  minorVersion,
-} from '../../../local-cluster/assets/kubernetesVersions.ts';
-import {
   isRelease,
   RELEASES,
   type Release,
   releasedChart,
   writeReleasedPrograms,
 } from '../../compat/release.ts';
+import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { CHART, type ChartCluster, RELEASE as NAME, NAMESPACE } from './cluster.ts';
 import { LastingJobs } from './lastingJobs.ts';
 
@@ -31,7 +28,7 @@ export function upgradeSuite(cluster: () => ChartCluster): void {
   const jobs = new LastingJobs(cluster);
 
   const name = `from ${release} to today's and back`;
-  const canInstall = minorVersion(chooseKubernetes()) >= 34;
+  const canInstall = hasKubernetes(34);
   const suite = canInstall ? describe : describe.skip;
 
   suite(canInstall ? name : `${name} (its CRDs do not install before Kubernetes 1.34)`, () => {

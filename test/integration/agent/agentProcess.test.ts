@@ -134,9 +134,7 @@ async function statusWhen(
 }
 
 const makeAgent = () =>
-  cluster.apply(
-    `{apiVersion: mezzo.dev/v1alpha1, kind: Agent, metadata: {name: ${NODE}}, spec: {}}`,
-  );
+  cluster.apply(`apiVersion: mezzo.dev/v1alpha1\nkind: Agent\nmetadata: {name: ${NODE}}\nspec: {}`);
 
 describe('the agent process', () => {
   let agent: AgentProcess;

@@ -19,6 +19,7 @@ import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
 import { AGENTS } from '../../../operator/src/schema/mezzoKinds.ts';
 import { createKubeApi } from '../../../operator/src/store/kube/createKubeApi.ts';
 import { createSystemClock } from '../../../operator/src/store/system/systemClock.ts';
+import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { loadExamples } from '../crds/examples.ts';
 import { type OpenApi, SCHEMA_LOCATION, writeJsonSchemas } from './jsonSchemas.ts';
 
@@ -250,17 +251,26 @@ describe('RBAC', () => {
     [AGENT, mayNot, 'get', 'servicejobs.mezzo.dev', 'web'],
   ])('%s %s %s %s (namespace %s)', async (user, verdict, verb, resource, namespace) => {
     const [kind = '', subresource] = resource.split('/');
-    const answer = await tryExec(binaries.kubectl, [
-      `--kubeconfig=${cluster.kubeconfigPath}`,
-      'auth',
-      'can-i',
+    // Not `kubectl auth can-i`, which knows only the resources that this version serves.
+    const [plural, ...group] = kind.split('.');
+    const resourceAttributes = {
       verb,
-      kind,
-      `--as=${user}`,
-      ...(subresource === undefined ? [] : [`--subresource=${subresource}`]),
-      ...(namespace === undefined ? [] : [`--namespace=${namespace}`]),
-    ]);
-    expect(answer.stdout.trim()).toBe(verdict === may ? 'yes' : 'no');
+      group: group.join('.'),
+      resource: plural,
+      subresource,
+      namespace,
+    };
+    const review = {
+      apiVersion: 'authorization.k8s.io/v1',
+      kind: 'SelfSubjectAccessReview',
+      spec: { resourceAttributes },
+    };
+    const path = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
+    const answer = await cluster.kubectl(
+      ['create', '--raw', path, '-f', '-', `--as=${user}`],
+      JSON.stringify(review),
+    );
+    expect(JSON.parse(answer)).toMatchObject({ status: { allowed: verdict === may } });
   });
 
   test('the operator reads config only by the names that a namespace has opened', async () => {
@@ -446,21 +456,25 @@ describe("the fence around the operator's account", () => {
       expect(await create(pod)).toMatchObject({ code: 0 });
     });
 
-    test.each<[string, string, (pod: TaskPod) => void]>([
+    type Case = [privilege: string, named: string, change: (pod: TaskPod) => void];
+    const unmaskedProc: Case = [
+      'privileged',
+      '/proc',
+      (pod) => {
+        secured({ procMount: 'Unmasked' })(pod);
+        asks({ hostUsers: false })(pod);
+      },
+    ];
+
+    test.each<Case>([
       ['host-path', 'hostPath', HOST_PATH],
       ['host-network', 'hostNetwork', asks({ hostNetwork: true })],
       ['capabilities', 'NET_BIND_SERVICE', secured({ capabilities: { add: ['SYS_ADMIN'] } })],
       ['privileged', 'privileged', secured({ privileged: true })],
       ['privileged', 'hostPID', asks({ hostPID: true })],
       ['privileged', 'hostIPC', asks({ hostIPC: true })],
-      [
-        'privileged',
-        '/proc',
-        (pod) => {
-          secured({ procMount: 'Unmasked' })(pod);
-          asks({ hostUsers: false })(pod);
-        },
-      ],
+      // Versions before 1.33 drop the field.
+      ...(hasKubernetes(33) ? [unmaskedProc] : []),
       ['privileged', 'AppArmor', secured({ appArmorProfile: { type: 'Unconfined' } })],
       ['privileged', 'SELinux', secured({ seLinuxOptions: { type: 'spc_t' } })],
       ['privileged', 'cluster administrator', asks({ serviceAccountName: 'root' })],

@@ -151,7 +151,7 @@ test('an operator in a Pod is asked through a port forward, by those who may', a
   await all.cluster.pki.issueTo('tls', { commonName: 'operator', hosts: ['mezzo.mezzo-system'] });
   // At an address of its own it counts as one in a Pod.
   const flags = ['--advertise-ip', '192.0.2.1', '--tls-dir', all.cluster.pki.dir];
-  operator = await all.startOperator('third', flags);
+  operator = await all.startOperator('third', flags, { checksCallers: true });
   await eventually('the next operator to lead', async () =>
     (await operator.isLeading()) ? true : undefined,
   );

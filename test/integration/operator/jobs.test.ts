@@ -11,6 +11,7 @@ import {
   type ServiceJobObject,
 } from '../../../operator/src/schema/mezzoKinds.ts';
 import { templateOfDeployment } from '../../support/deployment.ts';
+import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import {
   eventually,
   NAMESPACE,
@@ -116,17 +117,16 @@ describe('a ServiceJob', () => {
   }, 120_000);
 
   test('reports the fields that the cluster drops from its Pods, and counts only what is kept', async () => {
-    await all.make(ROLES, 'small', { path: 'small' });
-    await all.make(QUOTAS, 'small', { role: 'small', limits: { cpus: '200m' } });
-    await all.condition(QUOTAS, 'small', { type: 'Ready', reason: 'InEffect' });
+    await all.make(ROLES, 'lossy', { path: 'lossy' });
+    await all.make(QUOTAS, 'lossy', { role: 'lossy', limits: { cpus: '200m' } });
+    await all.condition(QUOTAS, 'lossy', { type: 'Ready', reason: 'InEffect' });
     const requests = { cpu: '100m' };
     const containers = [{ name: 'web', image: 'registry.example/app:1', resources: { requests } }];
     // Every version drops the misspelt field. Versions before 1.34 also drop `resources`.
     const resources = { requests: { cpu: '300m' } };
     const spec = { terminationGracePeriodSeconds: 1, containers, resources, hostnme: 'web' };
-    const { minor } = JSON.parse(await all.cluster.kubectl(['get', '--raw', '/version']));
-    const keepsResources = Number.parseInt(minor, 10) >= 34;
-    await all.make(SERVICE_JOBS, 'lossy', { role: 'small', podTemplate: { spec } });
+    const keepsResources = hasKubernetes(34);
+    await all.make(SERVICE_JOBS, 'lossy', { role: 'lossy', podTemplate: { spec } });
 
     const reason = keepsResources ? 'QuotaExceeded' : 'AllInstancesRunning';
     await all.condition(SERVICE_JOBS, 'lossy', { type: 'Ready', reason });
@@ -147,6 +147,8 @@ describe('a ServiceJob', () => {
       return status?.conditions?.length === 1 ? true : undefined;
     });
     await all.remove(SERVICE_JOBS, 'lossy');
+    await all.remove(QUOTAS, 'lossy');
+    await all.remove(ROLES, 'lossy');
   }, 120_000);
 
   test('rolls a changed template over its instances one at a time', async () => {

@@ -42,6 +42,8 @@ export interface NodeOptions {
   readonly flags?: readonly string[];
   /** The operator's program; by default its sources. */
   readonly program?: string;
+  /** Whether callers need a token, and see only what it allows (default: no). */
+  readonly checksCallers?: boolean;
 }
 
 /** A real API server with fake nodes, the committed CRDs, and operators as processes of their own. */
@@ -98,7 +100,7 @@ export class OperatorCluster {
         String(metricsPort),
         '--namespace',
         SYSTEM,
-        '--insecure-loopback',
+        node.checksCallers === true ? '--http-host=127.0.0.1' : '--insecure-loopback',
         ...flags,
       ],
       dir: this.cluster.dir,

@@ -3,6 +3,7 @@ import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
 import { NODES, PERSISTENT_VOLUME_CLAIMS } from '../../../operator/src/schema/kubeKinds.ts';
 import type { PersistentVolumeClaim } from '../../../operator/src/schema/kubeObjects.ts';
 import { ROLES, SERVICE_JOBS } from '../../../operator/src/schema/mezzoKinds.ts';
+import { testFrom } from '../../support/kubernetesVersion.ts';
 import { eventually, NAMESPACE, OperatorCluster, template } from './operatorCluster.ts';
 
 /** What Mezzo leaves to the real kube-scheduler: claims that get their volume or devices with a Pod. */
@@ -85,23 +86,27 @@ metadata: {name: one-gpu, namespace: ${NAMESPACE}}
 spec: {spec: {devices: {requests: [{name: gpu, exactly: {deviceClassName: gpu}}]}}}
 `;
 
-test('a task gets a device where one is free, and the next waits for another', async () => {
-  const { items } = await all.kube.list<KubeObject>(NODES, {});
-  const [one = '', other = ''] = items.map(({ metadata }) => metadata.name);
-  await all.cluster.apply(CLASS_AND_TEMPLATE);
-  await all.cluster.apply(devicesOf(other));
-  const containers = [{ name: 'main', image: 'registry.example/app:1' }];
-  const resourceClaims = [{ name: 'gpu', resourceClaimTemplateName: 'one-gpu' }];
-  const podTemplate = { spec: { containers, resourceClaims } };
-  await all.make(SERVICE_JOBS, 'trainer', { role: 'web', instances: 2, podTemplate });
-  const [first] = await all.running('trainer', 1);
-  expect(first?.spec.nodeName).toBe(other);
-  await eventually('it to say what is short', async () => {
-    const pending = { type: 'Ready', reason: 'InstancesPending' };
-    const { message } = await all.condition(SERVICE_JOBS, 'trainer', pending);
-    return message.includes('no devices are free for ResourceClaimTemplate one-gpu') || undefined;
-  });
-  await all.cluster.apply(devicesOf(one));
-  const pods = await all.running('trainer', 2);
-  expect(new Set(pods.map(({ spec }) => spec.nodeName))).toEqual(new Set([one, other]));
-}, 180_000);
+testFrom(34)(
+  'a task gets a device where one is free, and the next waits for another',
+  async () => {
+    const { items } = await all.kube.list<KubeObject>(NODES, {});
+    const [one = '', other = ''] = items.map(({ metadata }) => metadata.name);
+    await all.cluster.apply(CLASS_AND_TEMPLATE);
+    await all.cluster.apply(devicesOf(other));
+    const containers = [{ name: 'main', image: 'registry.example/app:1' }];
+    const resourceClaims = [{ name: 'gpu', resourceClaimTemplateName: 'one-gpu' }];
+    const podTemplate = { spec: { containers, resourceClaims } };
+    await all.make(SERVICE_JOBS, 'trainer', { role: 'web', instances: 2, podTemplate });
+    const [first] = await all.running('trainer', 1);
+    expect(first?.spec.nodeName).toBe(other);
+    await eventually('it to say what is short', async () => {
+      const pending = { type: 'Ready', reason: 'InstancesPending' };
+      const { message } = await all.condition(SERVICE_JOBS, 'trainer', pending);
+      return message.includes('no devices are free for ResourceClaimTemplate one-gpu') || undefined;
+    });
+    await all.cluster.apply(devicesOf(one));
+    const pods = await all.running('trainer', 2);
+    expect(new Set(pods.map(({ spec }) => spec.nodeName))).toEqual(new Set([one, other]));
+  },
+  180_000,
+);
