@@ -88,23 +88,34 @@ export function readCronFields(schedule: string): Result<CronFields, string> {
  * list whose items overlap, such as `1-5,3`.
  */
 function readField(text: string, field: Field): Result<readonly number[], string> {
-  const { name, values: allowed, pattern } = FIELDS[field];
+  const { name, pattern } = FIELDS[field];
   const values = new Set<number>();
   for (const item of text.split(',')) {
     const itemValues = pattern.test(item) ? readItem(item, field) : undefined;
     if (itemValues === undefined)
-      return refuse(
-        `cannot be read: its ${name} \`${item}\` must be *, a value from ${allowed}, a range such as 1-5 or a step such as */5`,
-      );
+      return refuse(`cannot be read: its ${name} \`${item}\` ${describeMistake(item, field)}`);
     for (const value of itemValues) values.add(value);
   }
   return ok([...values].toSorted((left, right) => left - right));
 }
 
+function describeMistake(item: string, field: Field): string {
+  const { values, pattern } = FIELDS[field];
+  const [, , from, , to] = pattern.exec(item) ?? [];
+  const isBackwards = to !== undefined && readItem(`${to}-${from}`, field) !== undefined;
+  return isBackwards && readItem(`${from}-${to}`, field) === undefined
+    ? 'runs backwards; write it as a list of ranges that go forwards, such as FRI-SUN,MON or DEC,JAN-FEB'
+    : `must be *, a value from ${values}, a range such as 1-5 or a step such as */5`;
+}
+
+/** `SUN` at the end of a range from another day, where it means 7. */
+const SUNDAY_AT_END = /(?<=^(?!sun|0+-)\w+-)sun/i;
+
 /** The values of one item; undefined when cron-parser refuses it. */
 function readItem(item: string, field: Field): readonly number[] | undefined {
   // 1 is valid in every field, and January has every day of the month.
-  const expression = Object.keys(FIELDS).map((other) => (other === field ? item : '1'));
+  const text = field === 'dayOfWeek' ? item.replace(SUNDAY_AT_END, '7') : item;
+  const expression = Object.keys(FIELDS).map((other) => (other === field ? text : '1'));
   try {
     return CronExpressionParser.parse(expression.join(' '), PURE).fields[field].values.map(Number);
   } catch {

@@ -138,8 +138,8 @@ spec:
                         self.split(' ').size() != 5 || self.split('
                         ')[2].matches('^(\\*|(3[01]|[12][0-9]|0?[1-9])(-(3[01]|[12][0-9]|0?[1-9]))?)(/[1-9][0-9]*)?(,(\\*|(3[01]|[12][0-9]|0?[1-9])(-(3[01]|[12][0-9]|0?[1-9]))?)(/[1-9][0-9]*)?)*$|^L$')
                       message: >-
-                        day of the month (third field) must be *, 1 to 31, or L for the last day, a range, a
-                        step such as */5, or a list of these
+                        day of the month (third field) must be *, 1 to 31 (or L alone, for the last day), a
+                        range, a step such as */5, or a list of these
                     - rule: >-
                         self.split(' ').size() != 5 || self.split('
                         ')[3].matches('^(\\*|(1[0-2]|0?[1-9]|(?i:JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC))(-(1[0-2]|0?[1-9]|(?i:JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC)))?)(/[1-9][0-9]*)?(,(\\*|(1[0-2]|0?[1-9]|(?i:JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC))(-(1[0-2]|0?[1-9]|(?i:JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC)))?)(/[1-9][0-9]*)?)*$')

@@ -198,6 +198,11 @@ describe('a schedule that cannot be is refused with the field at fault', () => {
       'spec.schedule `61 * * * *` cannot be read: its minute `61` must be *, a value from 0 to 59, a range such as 1-5 or a step such as */5',
     ],
     [
+      '0 9 * DEC-FEB *',
+      'Etc/UTC',
+      'spec.schedule `0 9 * DEC-FEB *` cannot be read: its month `DEC-FEB` runs backwards; write it as a list of ranges that go forwards, such as FRI-SUN,MON or DEC,JAN-FEB',
+    ],
+    [
       '0 0 30 2 *',
       'Etc/UTC',
       'spec.schedule `0 0 30 2 *` never fires: none of its months has such a day',

@@ -34,7 +34,7 @@ export const CRON_FIELDS: readonly CronField[] = [
   field(
     'day of the month (third field)',
     `${patternOf('(3[01]|[12][0-9]|0?[1-9])')}|^L$`,
-    '1 to 31, or L for the last day',
+    '1 to 31 (or L alone, for the last day)',
   ),
   field(
     'month (fourth field)',
