@@ -151,6 +151,22 @@ describe('a ServiceJob', () => {
     await all.remove(ROLES, 'lossy');
   }, 120_000);
 
+  test('runs without its devices where the cluster drops their claims, and else waits for them', async () => {
+    const containers = [{ name: 'web', image: 'registry.example/app:1' }];
+    const resourceClaims = [{ name: 'gpu', resourceClaimTemplateName: 'absent' }];
+    const spec = { terminationGracePeriodSeconds: 1, containers, resourceClaims };
+    await all.make(SERVICE_JOBS, 'trainer', { role: 'web', podTemplate: { spec } });
+    const expected = hasKubernetes(34)
+      ? 'ResourceClaimTemplate absent does not exist'
+      : '1 of 1 instances run';
+    await eventually(`the status to have "${expected}"`, async () => {
+      const { status } = await all.get<ServiceJobObject>(SERVICE_JOBS, 'trainer');
+      return status?.conditions?.find(({ message }) => message.includes(expected));
+    });
+    expect(await all.podsOf('trainer')).toHaveLength(hasKubernetes(34) ? 0 : 1);
+    await all.remove(SERVICE_JOBS, 'trainer');
+  }, 120_000);
+
   test('rolls a changed template over its instances one at a time', async () => {
     await all.make(SERVICE_JOBS, 'roll', {
       role: 'web',

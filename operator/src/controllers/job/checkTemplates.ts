@@ -75,9 +75,18 @@ function isRunByAll(world: World, { metadata }: JobObject, { hash }: Template): 
 
 async function check(options: CheckOptions, job: JobObject, template: Template): Promise<Checks> {
   const starts = isStarting(options.world, job, template.hash);
-  const claims = await gatherClaims(options, job.metadata.namespace ?? '', template.spec, starts);
   const trial = await tryTemplate(options, job, template);
+  const spec = withAdmittedDevices(template.spec, trial);
+  const claims = await gatherClaims(options, job.metadata.namespace ?? '', spec, starts);
   return { ...(claims === undefined ? {} : { claims }), ...(trial === undefined ? {} : { trial }) };
+}
+
+/** The template without its claims for devices if the cluster drops them, as it does before 1.34. */
+function withAdmittedDevices(spec: Template['spec'], trial: Trial | undefined): Template['spec'] {
+  if (spec.podTemplate === undefined || trial?.kind !== 'admitted') return spec;
+  if (trial.pod.spec.resourceClaims !== undefined) return spec;
+  const podSpec = { ...spec.podTemplate.spec, resourceClaims: undefined };
+  return { ...spec, podTemplate: { ...spec.podTemplate, spec: podSpec } };
 }
 
 /** The checks of the template of an update, or the reason why none of its Pods can be created. */
