@@ -30,7 +30,7 @@ export function parseKubernetes(text: string | undefined): string | undefined {
   const known = KUBERNETES_VERSIONS.map(({ version }) => version);
   const problem = (what: string) =>
     new Error(`--kubernetes (or MEZZO_KUBERNETES) is "${text}"; ${what}`);
-  const [, minor, patch] = /^v?1\.(\d+)(?:\.(\d+))?$/.exec(text.trim()) ?? [];
+  const [, minor, patch] = /^v?1\.(\d\d?)(?:\.(\d+))?$/.exec(text.trim()) ?? [];
   if (minor === undefined) throw problem(`use a version such as ${known.join(', ')}`);
   if (Number(minor) < minorVersion(OLDEST_KUBERNETES))
     throw problem(`Mezzo needs 1.${minorVersion(OLDEST_KUBERNETES)} or newer`);

@@ -38,6 +38,7 @@ describe('flags of up', () => {
     { args: ['--assets-from', 'web'], says: '"web"; use download, package or build' },
     { args: ['--kubernetes', '1.30.3'], says: '"1.30.3"; Mezzo needs 1.31 or newer' },
     { args: ['--kubernetes', 'latest'], says: '"latest"; use a version such as 1.31.4, ' },
+    { args: ['--kubernetes', '1.333'], says: '"1.333"; use a version such as' },
     { args: ['--kubernetes', '1.35'], says: 'add the patch number, as in 1.35.0' },
     { args: ['--cluster', 'current', '--kubernetes', '1.33'], says: 'makes no cluster' },
     { args: ['--cgroup-driver', 'docker'], says: 'use systemd or cgroupfs' },

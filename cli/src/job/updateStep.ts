@@ -26,6 +26,7 @@ export function updateStepOf(job: JobObject, generation: number): UpdateStep {
   // It may end with failed instances, as spec.update.maxFailedInstances allows.
   const isTolerated = state === 'ROLLED_FORWARD' && update?.failed !== undefined;
   if (isOver && (condition?.status === 'True' || isTolerated)) return { state: 'done', text };
-  const to = revision === undefined ? '' : ` to revision ${revision}`;
+  // In a roll-back `revision` may be the one that failed; the text names the target.
+  const to = revision === undefined || state.includes('_BACK') ? '' : ` to revision ${revision}`;
   return { state: 'under way', text: isOver ? text : `${state}${to}: ${text}` };
 }

@@ -24,7 +24,7 @@ const REMEDIES: { readonly [code in KubeErrorCode]?: string } = {
 
 /** Why the API server refused a Service, and what to do. */
 export const describeRefusal = ({ code, message }: KubeApiError): string =>
-  `${missingRight(message).slice(0, MAX_ERROR_LENGTH)}; ${REMEDIES[code] ?? 'correct the ports or the name of the job, or raise the quota of its namespace'}`;
+  `${missingRight(message).slice(0, MAX_ERROR_LENGTH)}; ${REMEDIES[code] ?? 'correct the ports or the name of the job, or ask an administrator if a policy refuses it'}`;
 
 /** The condition after an error that leaves the state of the Services open. */
 export const notUpdated = (action: string, { message }: KubeApiError): ConditionValue => ({

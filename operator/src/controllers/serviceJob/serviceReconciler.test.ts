@@ -42,7 +42,7 @@ test('a Service that Kubernetes refuses does not stop its job, which says why th
     status: 'False',
     reason: 'ServiceRefused',
     message:
-      'Service 3d was refused: metadata.name: Invalid value: "3d": must start with a-z; correct the ports or the name of the job, or raise the quota of its namespace',
+      'Service 3d was refused: metadata.name: Invalid value: "3d": must start with a-z; correct the ports or the name of the job, or ask an administrator if a policy refuses it',
   });
   expect([...all.api.all(SERVICES)].map(({ metadata }) => metadata.name)).toEqual(['3d-instances']);
 });

@@ -100,7 +100,11 @@ export class ServiceReconciler {
         else foreign.push(name);
       } catch (error) {
         if (!isKubeError(error, ...REFUSALS)) throw error;
-        refusals.push(`Service ${name} was refused: ${describeRefusal(error)}`);
+        const outcome =
+          existing === undefined
+            ? 'was refused'
+            : 'keeps its former ports, which new instances may lack; its change was refused';
+        refusals.push(`Service ${name} ${outcome}: ${describeRefusal(error)}`);
       }
     }
     const hasPorts = services.some(({ spec }) => spec.ports !== undefined);
