@@ -57,6 +57,13 @@ function registration(address: string, port: number): object {
       metadata,
       spec: { ports: [{ name: 'https', port: 443 }] },
     },
+    // API servers before 1.34 look for the address here.
+    {
+      apiVersion: 'v1',
+      kind: 'Endpoints',
+      metadata: { ...metadata, labels: { 'endpointslice.kubernetes.io/skip-mirror': 'true' } },
+      subsets: [{ addresses: [{ ip: address }], ports: [{ name: 'https', port }] }],
+    },
     {
       apiVersion: 'discovery.k8s.io/v1',
       kind: 'EndpointSlice',
