@@ -9,6 +9,7 @@ import { MEZZO_IMAGE } from '../../../images/build.ts';
 import { createAuthority, issue } from '../../../local-cluster/pki/certificate.ts';
 import { exec } from '../../../local-cluster/support/exec.ts';
 import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
+import { testFrom } from '../../support/kubernetesVersion.ts';
 import { MesosHttpClient, type PlannedTask } from '../../support/mesosHttpClient.ts';
 import { OwnExecutor } from '../ownExecutor.ts';
 import { CHART, type ChartCluster, eventually, killInPod, NAMESPACE, RELEASE } from './cluster.ts';
@@ -401,7 +402,7 @@ function suite(shared: () => ChartCluster): void {
     5 * MINUTE,
   );
 
-  test(
+  testFrom(33)(
     "a task in its framework's own executor outlives the leader and the agent's Pod",
     async () => {
       const own = await OwnExecutor.in(`${MEZZO_IMAGE.repository}:${MEZZO_IMAGE.tag}`);

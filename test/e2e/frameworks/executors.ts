@@ -3,6 +3,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
+import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { MesosHttpClient, type PlannedTask } from '../../support/mesosHttpClient.ts';
 import { type ExecutorAnswer, OwnExecutor } from '../ownExecutor.ts';
 import { until } from '../until.ts';
@@ -72,7 +73,9 @@ async function serveGo(): Promise<void> {
 
 export function executorsSuite(shared: HostMezzo): void {
   mezzo = shared;
-  describe('custom executors on a real kubelet', suite);
+  const name = 'custom executors on a real kubelet';
+  if (hasKubernetes(33)) describe(name, suite);
+  else describe.skip(`${name} (needs Kubernetes 1.33)`, suite);
 }
 
 function suite(): void {

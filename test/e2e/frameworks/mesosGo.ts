@@ -4,6 +4,7 @@ import { freePorts } from '../../../local-cluster/support/freePorts.ts';
 import { waitFor } from '../../../local-cluster/support/waitFor.ts';
 import { executorViewOf } from '../../../operator/src/controllers/framework/executor/executorRecord.ts';
 import { ForeignProgram } from '../../support/foreignProgram.ts';
+import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { MesosFrameworkClient } from '../../support/mesosFrameworkClient.ts';
 import { type FrameworkPod, type HostMezzo, UNTIL_STOPPED } from './hostMezzo.ts';
 
@@ -178,8 +179,8 @@ function suite(): void {
     4 * MINUTE,
   );
 
-  test.each(['protobuf', 'json'])(
-    'example-scheduler of mesos-go, in %s, lives through kill -9 of the operator: its executor and each task once',
+  (hasKubernetes(33) ? test : test.skip).each(['protobuf', 'json'])(
+    'example-scheduler of mesos-go, in %s, lives through kill -9 of the operator: its executor and each task once (needs Kubernetes 1.33)',
     async (codec) => {
       const one = await runExampleScheduler(codec);
       await until('the first tasks to finish', () => hasBegun(one), 3 * MINUTE);
