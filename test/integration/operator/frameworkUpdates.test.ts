@@ -52,7 +52,7 @@ async function acknowledge(status: WireStatus): Promise<void> {
 }
 /** Plays the kubelet: every container ended with this code, so long ago that no later deletion can have been the cause. */
 async function end(pod: Pod, ...exitCodes: readonly number[]): Promise<void> {
-  const at = new Date(Date.now() - 5_000).toISOString().replace(/\.\d+Z$/, 'Z');
+  const at = new Date(Date.now() - 60_000).toISOString().replace(/\.\d+Z$/, 'Z');
   const containerStatuses: ContainerStatus[] = exitCodes.map((exitCode, index) => ({
     name: pod.spec.containers[index]?.name ?? '',
     image: 'x',
