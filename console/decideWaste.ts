@@ -1,6 +1,6 @@
 import type { WastePart, WasteRow } from './wire.ts';
 
-const MOST_ROWS = 25;
+const MAX_ROWS = 25;
 
 const unusedOf = ({ allocated, used }: WasteRow): number => Math.max(0, allocated - used);
 
@@ -12,7 +12,7 @@ export function decideWaste(rows: readonly WasteRow[]): WastePart {
       .toSorted(
         (left, right) => unusedOf(right) - unusedOf(left) || (left.name < right.name ? -1 : 1),
       )
-      .slice(0, MOST_ROWS),
+      .slice(0, MAX_ROWS),
     unused: wasteful.reduce((sum, row) => sum + unusedOf(row), 0),
   };
 }

@@ -13,7 +13,7 @@ export interface Outcome {
 }
 
 /** After a gap of more steps the loan has expired: the agent did not run. */
-const LONGEST_GAP = 3;
+const MAX_GAP = 3;
 
 /** The median time between two intervals. */
 export function stepOf({ intervals }: Trace): number {
@@ -34,7 +34,7 @@ export function replay(
   let lent = 0;
   let beforeMs = Number.NEGATIVE_INFINITY;
   for (const interval of intervals) {
-    if (interval.atMs - beforeMs > LONGEST_GAP * stepMs) lent = 0;
+    if (interval.atMs - beforeMs > MAX_GAP * stepMs) lent = 0;
     const use = interval.pods.reduce((sum, pod) => sum + pod.cpuMillis, 0);
     const free = Math.max(0, capacityMillis - use);
     unused += free;

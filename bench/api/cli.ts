@@ -24,7 +24,7 @@ nothing: ratioBare is the operator's rate by that one's.
 const CONTAINER_HEAP = '--max-old-space-size=512';
 
 const WARMING_CYCLES = 10_000;
-const LONGEST_WARMING_MS = 60_000;
+const MAX_WARMING_MS = 60_000;
 
 interface Flags {
   readonly frameworks: number;
@@ -199,7 +199,7 @@ async function measureBusy(flags: Flags, say: (text: string) => void) {
 
 /** Warm-up: the operator runs for weeks, so compiled code is measured, and a few hundred calls compile none. */
 async function warm(load: Load): Promise<void> {
-  const untilMs = performance.now() + LONGEST_WARMING_MS;
+  const untilMs = performance.now() + MAX_WARMING_MS;
   while (load.cycles < WARMING_CYCLES && performance.now() < untilMs) await pause(0.2);
 }
 

@@ -110,7 +110,7 @@ async function main(agents: number): Promise<void> {
 }
 
 const CALM_MS = 1_000;
-const LONGEST_SETTLING_MS = 300_000;
+const MAX_SETTLING_MS = 300_000;
 
 /** Waits until the operator has made and filled the objects of all agents. Heartbeats of the lease do not count. */
 async function agentsReady(api: FakeApiServer): Promise<void> {
@@ -118,7 +118,7 @@ async function agentsReady(api: FakeApiServer): Promise<void> {
   api.onCommit(({ ref }) => {
     if (ref.plural !== 'leases') lastChangeMs = performance.now();
   });
-  const deadlineMs = lastChangeMs + LONGEST_SETTLING_MS;
+  const deadlineMs = lastChangeMs + MAX_SETTLING_MS;
   while (performance.now() - lastChangeMs < CALM_MS && performance.now() < deadlineMs)
     await new Promise((resolve) => setTimeout(resolve, 100));
 }

@@ -29,7 +29,7 @@ export interface FleetSize {
 
 const SMALL = { resources: { cpus: '10m', mem: '16Mi' } };
 /** Until every node has its Agent. */
-const MOST_RESTS_AT_FIRST = 100;
+const MAX_RESTS_AT_FIRST = 100;
 /**
  * A new API server has small buffers for watches, and ends those that fall behind; kwok then reads all Pods again and reports
  * starts twice. That would slow whatever is measured first. The buffers grow with so many Pods.
@@ -69,7 +69,7 @@ export class JobFleet {
     startOperator: () => Promise<OperatorProcess>,
   ): Promise<JobFleet> {
     const operator = await startOperator();
-    const rested = () => restedRequests(operator.metricsUrl, MOST_RESTS_AT_FIRST);
+    const rested = () => restedRequests(operator.metricsUrl, MAX_RESTS_AT_FIRST);
     await all.make(ROLES, 'web', { path: 'web' });
     await rested();
     report('warms up');

@@ -3,14 +3,14 @@ import { cpuMsOf } from '../launch/cpuClock.ts';
 import { readRequests, restedRequests } from '../launch/operatorRequests.ts';
 import { report } from '../launch/until.ts';
 import type { JobFleet } from './jobFleet.ts';
-import { MOST_RESTS } from './measureJob.ts';
+import { MAX_RESTS } from './measureJob.ts';
 import { measured, memoryOf, round } from './phase.ts';
 import { measureRaw, prepareRaw } from './rawPods.ts';
 
 /** Starts the jobs, replaces their Pods, restarts the operator, deletes the jobs; then creates and deletes the same Pods directly. */
 export async function measureFleet(fleet: JobFleet, all: OperatorCluster) {
   const { dir } = all.cluster;
-  const rested = () => restedRequests(fleet.operator.metricsUrl, MOST_RESTS);
+  const rested = () => restedRequests(fleet.operator.metricsUrl, MAX_RESTS);
   await prepareRaw(all);
   const start = await measured(fleet, dir, 'start');
   await rested();

@@ -5,7 +5,7 @@ import { measured, memoryOf, round } from './phase.ts';
 import { measureRaw, prepareRaw } from './rawPods.ts';
 
 /** The status of the job is written some time after the last Pod changed. */
-export const MOST_RESTS = 8;
+export const MAX_RESTS = 8;
 
 /** Makes the jobs, waits for all instances, deletes them and waits until nothing is left; then does the same with the Pods alone. */
 export async function measureJob(fleet: JobFleet, all: OperatorCluster) {
@@ -14,7 +14,7 @@ export async function measureJob(fleet: JobFleet, all: OperatorCluster) {
   const { metricsUrl, process: child } = fleet.operator;
   const idle = memoryOf(child.pid);
   const start = await measured(fleet, dir, 'start');
-  await restedRequests(metricsUrl, MOST_RESTS);
+  await restedRequests(metricsUrl, MAX_RESTS);
   const running = memoryOf(child.pid);
   const pods = await fleet.pods();
   const deletion = await measured(fleet, dir, 'delete');

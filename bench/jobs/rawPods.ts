@@ -1,7 +1,7 @@
 import { createAll } from '../../local-cluster/apiProbe.ts';
 import { tryEach } from '../../operator/src/controllers/shared/tryEach.ts';
 import { CONCURRENT_CREATIONS } from '../../operator/src/controllers/task/launcher.ts';
-import { MOST_TOGETHER } from '../../operator/src/controllers/task/stopOrphans.ts';
+import { MAX_DELETE_BATCH } from '../../operator/src/controllers/task/stopOrphans.ts';
 import { LABEL } from '../../operator/src/model/labels.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
@@ -57,12 +57,12 @@ export async function measureRaw(
   return { start, deletion };
 }
 
-/** Label selectors that cover all Pods, each up to `MOST_TOGETHER` of one job. */
+/** Label selectors that cover all Pods, each up to `MAX_DELETE_BATCH` of one job. */
 function selectorsOf(pods: readonly PodObject[]): readonly string[] {
   const labelOf = ({ metadata }: PodObject, name: string): string =>
     (metadata['labels'] as { readonly [name: string]: string })[name] ?? '';
   const lots = Map.groupBy(pods, (pod) => {
-    const lot = Math.floor(Number(labelOf(pod, LABEL.instance)) / MOST_TOGETHER);
+    const lot = Math.floor(Number(labelOf(pod, LABEL.instance)) / MAX_DELETE_BATCH);
     return `${labelOf(pod, LABEL.jobUid)} ${lot}`;
   });
   return Array.from(lots, ([key, lot]) => {

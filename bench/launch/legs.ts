@@ -33,9 +33,9 @@ export interface Leg {
 }
 
 /** Until every node has its Agent; before that nothing is offered. */
-const MOST_RESTS_AT_FIRST = 100;
+const MAX_RESTS_AT_FIRST = 100;
 /** After a minute the operator rescinds unused offers, and a framework that lets them expire gets none for a while. */
-const MOST_RESTS = 8;
+const MAX_RESTS = 8;
 
 /** The legs of one run: the same Pods, made in three ways on one cluster. */
 export class Legs {
@@ -67,7 +67,7 @@ export class Legs {
         throw new Error(await describeEnd(operator.process));
       if (framework.failure !== undefined) throw framework.failure;
     };
-    await restedRequests(operator.metricsUrl, MOST_RESTS_AT_FIRST);
+    await restedRequests(operator.metricsUrl, MAX_RESTS_AT_FIRST);
     const framework = new LaunchingFramework(operator.url);
     await framework.subscribed;
     await rest(REST_MS);
@@ -76,7 +76,7 @@ export class Legs {
       await check();
       return framework.running;
     });
-    const requests = await restedRequests(operator.metricsUrl, MOST_RESTS);
+    const requests = await restedRequests(operator.metricsUrl, MAX_RESTS);
     const leg = await this.#measured(async () => {
       framework.launch(tasks);
       await until('launched', tasks, async () => {

@@ -1,7 +1,7 @@
 import { Progress } from './progress.ts';
 
 const SHORTEST_POLL_MS = 20;
-const LONGEST_POLL_MS = 1_000;
+const MAX_POLL_MS = 1_000;
 /** The pause where nothing says how much is left. */
 const BLIND_POLL_MS = 200;
 
@@ -42,6 +42,6 @@ export async function until(
     const nowMs = performance.now();
     report(progress.note(`${there} of ${wanted}`, nowMs));
     const leftMs = there <= 0 ? 0 : ((nowMs - startedMs) * (wanted - there)) / there;
-    await rest(Math.min(LONGEST_POLL_MS, Math.max(SHORTEST_POLL_MS, leftMs / 3)));
+    await rest(Math.min(MAX_POLL_MS, Math.max(SHORTEST_POLL_MS, leftMs / 3)));
   }
 }

@@ -29,7 +29,7 @@ const CHECK_MS = 10;
 /** The shop has started once it has used this much CPU time. */
 const BEGUN_USEC = 20_000;
 /** Limit of one kubectl. */
-const LONGEST_SECONDS = 100;
+const MAX_SECONDS = 100;
 /** The quota doubles every two seconds until it is gone. */
 const LIFTED = { timeoutMs: 120_000, pollMs: 200 };
 
@@ -89,12 +89,12 @@ async function eviction(stage: Stage): Promise<LendingFigures['evicted']> {
   const { node, tenants, plan } = stage;
   await beginCalm(stage);
   const fromMs = performance.now();
-  const working = tenants.work(LONGEST_SECONDS).catch(() => 0);
+  const working = tenants.work(MAX_SECONDS).catch(() => 0);
   if (plan.isOperatorDown) {
     await reactionTo(tenants, working);
     await node.reviveOperator();
   }
-  const patience = { timeoutMs: LONGEST_SECONDS * 1000, pollMs: 250 };
+  const patience = { timeoutMs: MAX_SECONDS * 1000, pollMs: 250 };
   const evicted = await waitFor('an eviction', () => tenants.evicted(), patience).catch(() => null);
   const afterSeconds = Math.round((performance.now() - fromMs) / 1000);
   await tenants.closeShop();

@@ -23,7 +23,7 @@ export interface WhatIfAnswer {
   };
 }
 
-const MOST_AGENTS = 10;
+const MAX_AGENTS = 10;
 
 /** The answer about one job in sentences, the most important first. */
 export function describeAnswer(name: string, answer: WhatIfAnswer): string {
@@ -36,8 +36,8 @@ export function describeAnswer(name: string, answer: WhatIfAnswer): string {
   const places = starts.map(({ agent, instances }) => `${agent} (${instances})`);
   if (places.length > 0)
     lines.push(
-      `on ${places.slice(0, MOST_AGENTS).join(', ')}` +
-        (places.length > MOST_AGENTS ? ` and ${places.length - MOST_AGENTS} other agents` : ''),
+      `on ${places.slice(0, MAX_AGENTS).join(', ')}` +
+        (places.length > MAX_AGENTS ? ` and ${places.length - MAX_AGENTS} other agents` : ''),
     );
   if (why !== undefined) lines.push(`${started === 0 ? 'it waits' : 'the others wait'}: ${why}`);
   if (preempts !== undefined) lines.push(preemptionText(preempts));

@@ -4,7 +4,7 @@ import type { TaskRef, TaskStatus } from './wire.ts';
 
 /** First and longest delay between two RECONCILE calls for the same tasks. Source: Mesos `docs/reconciliation.md`. */
 const FIRST_MS = 1_000;
-const LONGEST_MS = 60_000;
+const MAX_MS = 60_000;
 
 interface Question {
   readonly pending: Map<string, TaskRef>;
@@ -50,7 +50,7 @@ export class Reconciliation {
     for (const task of tasks) pending.set(task.task_id.value, task);
     const question: Question = { pending, answered: new Map(), done: new AbortController() };
     const over = AbortSignal.any([signal, question.done.signal]);
-    const backoff = new Backoff(FIRST_MS, LONGEST_MS, this.#random);
+    const backoff = new Backoff(FIRST_MS, MAX_MS, this.#random);
     this.#questions.add(question);
     try {
       while (pending.size > 0 && !over.aborted) {

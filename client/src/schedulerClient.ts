@@ -41,7 +41,7 @@ export interface SchedulerClientOptions {
 }
 
 const FIRST_RETRY_MS = 250;
-const LONGEST_RETRY_MS = 15_000;
+const MAX_RETRY_MS = 15_000;
 
 interface Session {
   readonly streamId: string;
@@ -96,7 +96,7 @@ export class SchedulerClient {
    * Errors: a `SchedulerError` that is not retryable; all others are retried without limit.
    */
   async run(): Promise<void> {
-    const backoff = new Backoff(FIRST_RETRY_MS, LONGEST_RETRY_MS, this.#random);
+    const backoff = new Backoff(FIRST_RETRY_MS, MAX_RETRY_MS, this.#random);
     while (!this.#stopped.signal.aborted) {
       const reason = await this.#connectOnce(backoff);
       if (this.#stopped.signal.aborted) return;

@@ -13,7 +13,7 @@ const END_SIGNATURE = 0x06054b50;
 const ENTRY_SIGNATURE = 0x02014b50;
 const LOCAL_SIGNATURE = 0x04034b50;
 const END_BYTES = 22;
-const LONGEST_COMMENT = 65_535;
+const MAX_COMMENT = 65_535;
 const MAX_DIRECTORY = 64 * 1_048_576;
 const CHUNK = 65_536;
 const ZIP64 = 0xffffffff;
@@ -43,8 +43,8 @@ async function entriesOf(file: FileHandle): Promise<readonly Entry[]> {
   const { size } = await file.stat();
   const tail = await read(
     file,
-    Math.max(0, size - END_BYTES - LONGEST_COMMENT),
-    Math.min(size, END_BYTES + LONGEST_COMMENT),
+    Math.max(0, size - END_BYTES - MAX_COMMENT),
+    Math.min(size, END_BYTES + MAX_COMMENT),
   );
   let end = tail.length - END_BYTES;
   while (end >= 0 && tail.readUInt32LE(end) !== END_SIGNATURE) end -= 1;

@@ -2,8 +2,8 @@ import type { Stats } from 'node:fs';
 import { open } from 'node:fs/promises';
 
 /** More different texts than any successful start logs. */
-const MOST_TEXTS = 5_000;
-const MOST_BYTES = 1_000_000;
+const MAX_TEXTS = 5_000;
+const MAX_BYTES = 1_000_000;
 
 /**
  * Detects whether a start makes progress: only new texts count, so that a retry loop does not.
@@ -30,7 +30,7 @@ export class SignsOfLife {
   }
 
   #isNew(text: string): boolean {
-    if (text.trim() === '' || this.#seen.has(text) || this.#seen.size >= MOST_TEXTS) return false;
+    if (text.trim() === '' || this.#seen.has(text) || this.#seen.size >= MAX_TEXTS) return false;
     this.#seen.add(text);
     return true;
   }
@@ -41,7 +41,7 @@ export class SignsOfLife {
     try {
       const from = this.#offsets.get(path) ?? 0;
       const { size }: Stats = await file.stat();
-      const length = Math.min(size - from, MOST_BYTES);
+      const length = Math.min(size - from, MAX_BYTES);
       if (length <= 0) return '';
       const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, from);
       this.#offsets.set(path, from + bytesRead);

@@ -7,7 +7,7 @@ export interface WaitOptions {
   readonly giveUp?: () => string | undefined;
 }
 
-const LONGEST_PAUSE_MS = 1_000;
+const MAX_PAUSE_MS = 1_000;
 
 /** Repeats a check until it returns a value other than undefined; the error at the deadline contains its last error. */
 export async function waitFor<T>(
@@ -35,7 +35,7 @@ export async function waitFor<T>(
       });
     }
     // A check that took long has taken processor time from what is waited for: the pause is as long, within bounds.
-    const tookMs = Math.min(Date.now() - askedMs, LONGEST_PAUSE_MS);
+    const tookMs = Math.min(Date.now() - askedMs, MAX_PAUSE_MS);
     await sleep(Math.max(options.pollMs ?? 100, tookMs));
   }
 }

@@ -9,7 +9,7 @@ export interface Console {
 
 const BEAT_MS = 10_000;
 /** One or two lines of a terminal. */
-const MOST_CHARACTERS = 200;
+const MAX_CHARACTERS = 200;
 
 export function createConsole(write: (text: string) => void): Console {
   return {
@@ -20,7 +20,7 @@ export function createConsole(write: (text: string) => void): Console {
       const seconds = () => (Date.now() - startedAt) / 1000;
       const beat = setInterval(() => {
         for (const wait of openWaits()) {
-          const line = wait.replaceAll(/\s+/g, ' ').slice(0, MOST_CHARACTERS);
+          const line = wait.replaceAll(/\s+/g, ' ').slice(0, MAX_CHARACTERS);
           write(`   ${seconds().toFixed(0)} s: waiting for ${line}\n`);
         }
       }, BEAT_MS);

@@ -34,7 +34,7 @@ describe('flags', () => {
       logLevel: 'info',
     });
   });
-  test('come before the environment, which comes before the default', () => {
+  test('take precedence over the environment, which takes precedence over defaults', () => {
     const environment = {
       POD_NAMESPACE: 'ns',
       POD_IP: '10.1.2.3',
@@ -54,7 +54,7 @@ describe('flags', () => {
       logLevel: 'warn',
     });
   });
-  test('--insecure-loopback listens on loopback and names the callers local', () => {
+  test('--insecure-loopback listens on loopback and gives callers the principal local', () => {
     expect(valueOf(['--insecure-loopback'])).toMatchObject({
       httpHost: '127.0.0.1',
       anonymousPrincipal: 'local',
@@ -79,7 +79,7 @@ describe('flags', () => {
       refusal: expect.stringContaining('needs --anonymous-principal'),
     });
   });
-  test('volumes are in a folder of the nodes that cannot be a whole file system', () => {
+  test('--volume-root must be an absolute path at least two levels deep', () => {
     expect(valueOf([])).toMatchObject({
       volumeRoot: '/var/lib/mezzo/volumes',
       volumeImage: undefined,
@@ -106,7 +106,7 @@ describe('flags', () => {
         refusal: expect.stringContaining('--priority-classes must be classes by tier'),
       });
   });
-  test('ports of agents are a range, and files are fetched only with an image that can', () => {
+  test('parses the agent port range and the fetcher settings, with no fetcher image by default', () => {
     expect(valueOf([])).toMatchObject({
       agentPorts: { begin: 20_000, end: 29_999 },
       fetcherImage: undefined,
@@ -140,7 +140,7 @@ describe('flags', () => {
       });
     expect(flags(['--fetch-max-mb', '0'])).toMatchObject({ ok: false });
   });
-  test('bounds of the API are set in the units of their flags', () => {
+  test('converts API limits from the units of their flags', () => {
     expect(valueOf([]).limits).toEqual({});
     const streams = ['--max-streams', '7', '--max-streams-per-principal', '3'];
     const waiting = ['--stream-records', '1000', '--stream-buffer-kb', '64'];
@@ -154,12 +154,12 @@ describe('flags', () => {
       burst: 10,
       bodyBytes: 16_384,
     });
-    expect(USAGE).toContain('largest body of a call (default 4096)');
+    expect(USAGE).toContain('maximum request body size (default 4096)');
   });
   test('--metrics-port 0 serves everything on one port', () => {
     expect(valueOf(['--metrics-port', '0']).metricsPort).toBe(0);
   });
-  test('--leader-elect is taken', () => {
+  test('--leader-elect is accepted', () => {
     expect(flags(['--leader-elect']).ok).toBe(true);
   });
 });
@@ -168,13 +168,13 @@ test.each([
   [['--journal', 'mysql://mezzo:hidden@db/mezzo']],
   [['--journal', 'postgres://mezzo:1/hidden@db/mezzo']],
   [['postgres://mezzo:hidden@db/mezzo']],
-])('the refusal of %j shows no password', (argv) => {
+])('the error for %j does not show the password', (argv) => {
   const refused = flags(argv);
   expect(refused.ok).toBe(false);
   expect(JSON.stringify(refused)).not.toContain('hidden');
 });
 
-describe('a wrong flag is refused by its name, with what is allowed', () => {
+describe('an invalid flag is rejected with its name and the allowed values', () => {
   test.each<[readonly string[], string]>([
     [['--http-port', 'http'], '--http-port must be a whole number from 1 to 65535, not "http"'],
     [['--max-streams', '0'], '--max-streams must be a whole number from 1 to 9000, not "0"'],
@@ -218,7 +218,7 @@ describe('a wrong flag is refused by its name, with what is allowed', () => {
     ],
     [
       ['--insecure-loopback', '--http-host', '0.0.0.0'],
-      '--http-host 0.0.0.0 with --insecure-loopback would take callers without credentials from everywhere; use 127.0.0.1 or leave one of the two out',
+      '--http-host 0.0.0.0 with --insecure-loopback would accept unauthenticated callers from any address; use 127.0.0.1 or omit one of the two flags',
     ],
   ])('%s', (argv, refusal) => {
     expect(flags(argv)).toEqual({ ok: false, refusal });
@@ -226,21 +226,21 @@ describe('a wrong flag is refused by its name, with what is allowed', () => {
   test.each<[Record<string, string>, RegExp]>([
     [{ LOG_LEVEL: 'loud' }, /^--log-level \(or LOG_LEVEL\) must be .* not "loud"$/],
     [{ MEZZO_LEASE_SECONDS: '9' }, /^--lease-seconds must be .* not "9"$/],
-  ])('so is %j in the environment', (environment, refusal) => {
+  ])('rejects %j in the environment', (environment, refusal) => {
     expect(flags([], environment)).toEqual({
       ok: false,
       refusal: expect.stringMatching(refusal),
     });
   });
   test.each([[['--no-such-flag']], [['positional']], [['--namespace']], [['--impersonate=yes']]])(
-    '%s is refused with the usage',
+    '%s is rejected with the usage text',
     (argv) => {
       const parsed = flags(argv);
       expect(parsed.ok).toBe(false);
       expect(parsed.ok ? '' : parsed.refusal).toContain(USAGE);
     },
   );
-  test('--help is the usage, and every flag is in it', () => {
+  test('--help returns the usage text', () => {
     expect(flags(['--help'])).toEqual({ ok: false, refusal: USAGE });
   });
 });

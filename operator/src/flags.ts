@@ -51,66 +51,66 @@ export interface Flags {
   readonly leaseSeconds: number;
   readonly quarantineSeconds: number;
   readonly sizingWindowSeconds: number;
-  /** Addresses that may decide whether updates of jobs continue. */
+  /** URLs of the webhooks that are allowed to gate job updates. */
   readonly updateWebhooks: readonly string[];
   readonly priorityClasses: PriorityClasses;
-  /** Undefined: no journal is kept. May contain a password, see `shownFlags`. */
+  /** Location of the journal; undefined disables it. May contain a password, see `shownFlags`. */
   readonly journal: JournalPlace | undefined;
   readonly journalDays: number;
   readonly logLevel: string;
-  /** Only those that were given; the others have their defaults. */
+  /** Only the limits that were set by flags; the rest use their defaults. */
   readonly limits: Partial<ApiLimits>;
 }
 
 export const USAGE = `usage: operator [flags]           run the operator
-       operator uninstall …      release everything that waits for the operator
+       operator uninstall …      release all objects that wait for the operator
        operator journal …        copy a journal, back it up, or serve it
 
   --kubeconfig PATH             cluster to run against (default: the Pod's own, then ~/.kube/config)
   --http-port N                 scheduler API, views, agent reports (default 8080)
   --http-host ADDRESS           address to listen on (default: all, with --insecure-loopback 127.0.0.1)
   --metrics-port N              /metrics, /livez, /readyz (default 8081; 0: on the http port only)
-  --protect-metrics             /metrics, which names the jobs of all namespaces, needs credentials and the
+  --protect-metrics             /metrics (which names jobs of all namespaces) requires credentials and
                                 permission to get that path (default: open, on both ports)
   --namespace NAME              namespace of the lease (default mezzo-system)
   --leader-elect                accepted for compatibility; leader election is always on
-  --advertise-ip IP             address frameworks and standbys reach this process at (default $POD_IP or 127.0.0.1)
-  --default-task-image IMAGE    image of framework tasks that name none
+  --advertise-ip IP             address at which frameworks and standbys reach this process (default $POD_IP or 127.0.0.1)
+  --default-task-image IMAGE    image for framework tasks that specify none
   --volume-root PATH            folder on every node that holds persistent volumes (default /var/lib/mezzo/volumes)
-  --volume-image IMAGE          makes and removes their folders with sh, mkdir, chmod, rm (default: the task image)
+  --volume-image IMAGE          image that manages volume folders; needs sh, mkdir, chmod, rm (default: the task image)
   --fetcher-image IMAGE         Mezzo's own image: fetches the URIs of framework tasks (default: URIs are refused)
-  --fetcher-pull-secrets NAMES  Secrets to pull it with, in the namespaces of frameworks (default: those of service accounts)
-  --fetch-max-mb N              limit for all URIs of one task (default 1024)
+  --fetcher-pull-secrets NAMES  pull Secrets for the fetcher image, in frameworks' namespaces (default: the service account's)
+  --fetch-max-mb N              total download limit for one task's URIs (default 1024)
   --fetch-hosts HOST,HOST       hosts URIs may be fetched from (default: any)
   --agent-ports BEGIN-END       ports of every node that are offered to frameworks (default 20000-29999)
-  --agent-mesos-port N          port of agents named in offers and views (default 5051)
+  --agent-mesos-port N          agent port reported in offers and views (default 5051)
   --framework-namespace NAME    where frameworks without a namespace of their own run (default: default)
   --impersonate                 create framework Pods as the framework's principal
   --agent-service-account NAME  system:serviceaccount:NS:NAME of the node agents
-  --basic-secrets-dir PATH      one file per principal, its content the secret: allows HTTP Basic
+  --basic-secrets-dir PATH      enable HTTP Basic; one file per principal, containing its secret
   --audience NAME               audience of bearer tokens (default mezzo)
   --offer-timeout-seconds N     time after which an unanswered offer ends (default 60)
   --retention-seconds N         how long the Pod of an ended task is kept (default 120)
   --lost-after-seconds N        time after which tasks of a node that is not ready are replaced (default 300)
   --label-nodes                 write the hardware of nodes as labels, named as node-feature-discovery does
-  --without-agents              no node agents run, so missing reports are no fault
+  --without-agents              run without node agents; missing reports are not an error
   --lease-seconds N             time without a renewal after which another process may lead
                                 (default $MEZZO_LEASE_SECONDS or 15)
   --quarantine-seconds N        time without Pod deletions after the API server was restored from a backup (default 300)
-  --sizing-window-seconds N     time for which the use of a job is measured before it is reported as oversized
+  --sizing-window-seconds N     how long a job's usage is measured before it is reported as oversized
                                 (default 604800, a week)
-  --update-webhooks URL,URL     addresses that steps of updates may call, with the paths below them (default: none)
+  --update-webhooks URL,URL     URLs that update steps may call, including their subpaths (default: none)
   --priority-classes TIER=NAME  PriorityClass of the Pods of each tier, separated by commas
                                 (default $MEZZO_PRIORITY_CLASSES, or none)
-  --journal FILE|URL            store the history of tasks and jobs in this SQLite file, which has the part of this
+  --journal FILE|URL            store the history of tasks and jobs in this SQLite file, which covers this
                                 replica only, or for all replicas in a PostgreSQL database
-                                such as postgres://mezzo@db.example.com/mezzo, or where "operator journal serve"
-                                answers, such as http://mezzo-journal:8080 (default $MEZZO_JOURNAL, or nowhere)
+                                such as postgres://mezzo@db.example.com/mezzo, or in an "operator journal serve"
+                                server such as http://mezzo-journal:8080 (default $MEZZO_JOURNAL, or no journal)
   --journal-password-file PATH  file with the password for that database (default: the URL's, or $PGPASSWORD)
   --journal-token-file PATH     file with the bearer token for "operator journal serve"
-  --journal-ca-file PATH        file with the CA certificates to verify it with (default: the public ones)
-  --journal-tls-name NAME       name in its certificate (default: that of the URL)
-  --journal-days N              how long the journal keeps it (default 30)
+  --journal-ca-file PATH        CA certificates to verify the journal server (default: public CAs)
+  --journal-tls-name NAME       name in the journal server's certificate (default: the URL's host)
+  --journal-days N              days to keep journal entries (default 30)
   --insecure-loopback           listen on 127.0.0.1 and accept callers without credentials; for local clusters only
   --anonymous-principal NAME    principal of callers without credentials (with --insecure-loopback: local)
   --anonymous-listen HOST:PORT  separate listener, without TLS, for callers without credentials: they act as
@@ -118,11 +118,14 @@ export const USAGE = `usage: operator [flags]           run the operator
   --tls-dir PATH                serve TLS on the http port; tls.crt and tls.key there are reloaded when they change
   --log-level LEVEL             trace, debug, info, warn, error (default $LOG_LEVEL or info)
 
-Bounds of the HTTP API:
+HTTP API limits:
 ${LIMIT_USAGE}
 `;
 
-/** Parses the command line. A refusal names the wrong flag and the allowed values; for `help` it is the usage text. */
+/**
+ * Parses the command line. An error names the invalid flag and the allowed values; for `--help` it
+ * is the usage text.
+ */
 export const parseFlags = (
   argv: readonly string[],
   environment: Environment,
@@ -160,7 +163,8 @@ function flagsOf(given: GivenFlags, environment: Environment): Flags {
       given.text('agent-service-account') ?? environment['MEZZO_AGENT_SERVICE_ACCOUNT'],
     basicSecretsDir: given.text('basic-secrets-dir'),
     audience: given.text('audience') ?? 'mezzo',
-    // An offer that ended immediately would be made again immediately.
+    // The minimum is 1 s, because offers that expired immediately would be reissued in a tight
+    // loop.
     offerTimeoutSeconds: given.number('offer-timeout-seconds', 1, DAY) ?? 60,
     retentionSeconds: given.number('retention-seconds', 0, DAY) ?? 120,
     lostAfterSeconds: given.number('lost-after-seconds', 10, DAY) ?? 300,
@@ -192,7 +196,7 @@ function hostOf(given: GivenFlags, insecure: boolean): string {
   const host = given.text('http-host') ?? (insecure ? '127.0.0.1' : '0.0.0.0');
   if (!insecure || isLoopback(host)) return host;
   throw new WrongFlag(
-    `--http-host ${host} with --insecure-loopback would take callers without credentials from everywhere; use 127.0.0.1 or leave one of the two out`,
+    `--http-host ${host} with --insecure-loopback would accept unauthenticated callers from any address; use 127.0.0.1 or omit one of the two flags`,
   );
 }
 
@@ -204,7 +208,7 @@ function anonymousOf(
   const listen = given.text('anonymous-listen');
   if (listen !== undefined && principal === undefined)
     throw new WrongFlag(
-      '--anonymous-listen needs --anonymous-principal: the name of who calls there',
+      '--anonymous-listen needs --anonymous-principal: the principal for callers on that listener',
     );
   return {
     anonymousPrincipal: principal ?? (insecure ? 'local' : undefined),
@@ -212,7 +216,7 @@ function anonymousOf(
   };
 }
 
-/** The values between commas. */
+/** Splits a comma-separated list. */
 const listOf = (text: string | undefined): readonly string[] | undefined =>
   text?.split(',').filter((part) => part !== '');
 

@@ -3,23 +3,24 @@ import { ok, type Result, refuse } from './model/result.ts';
 
 export type Environment = { readonly [name: string]: string | undefined };
 
-/** Which flag is wrong, and what is allowed. */
+/** Error that names an invalid flag and its allowed values. */
 export class WrongFlag extends Error {}
 
 export const mustBe = (name: string, what: string, given: string): WrongFlag =>
   new WrongFlag(`--${name} must be ${what}, not ${JSON.stringify(given)}`);
 
-/** The flags of a command line; undefined: not given. */
+/** Access to the flags of a command line. Values are undefined for flags that were not given. */
 export interface GivenFlags {
   has(name: string): boolean;
   text(name: string): string | undefined;
-  /** A whole number; `otherwise` is taken in place of a flag that was not given. Throws `WrongFlag`. */
+  /** Parses a whole number, using `otherwise` if the flag was not given. Throws `WrongFlag`. */
   number(name: string, least: number, most: number, otherwise?: string): number | undefined;
 }
 
 /**
- * What `read` makes of the flags that a usage text describes: there `--port N` takes a value, and `--read-only` none.
- * A refusal says which flag is wrong; for `--help` it is the usage text.
+ * Parses the flags that a usage text describes and passes them to `read`. In the usage text,
+ * `--port N` takes a value and `--read-only` does not.
+ * An error names the invalid flag; for `--help` it is the usage text.
  */
 export function readFlags<Value>(
   usage: string,
@@ -76,9 +77,12 @@ export function logLevelOf(given: GivenFlags, environment: Environment): string 
   throw mustBe('log-level (or LOG_LEVEL)', `one of ${LOG_LEVELS.join(', ')}`, level);
 }
 
-/** Whether only this machine reaches what listens there. */
+/** Whether the host is a loopback address, reachable only from this machine. */
 export const isLoopback = (host: string): boolean => /^(127\.[0-9.]+|::1|localhost)$/.test(host);
 
-/** Command lines are shown in errors, and a URL may be where it does not belong. */
+/**
+ * Removes passwords from URLs. Errors quote the command line, where a URL may appear in the wrong
+ * place.
+ */
 export const withoutPasswords = (text: string): string =>
   text.replaceAll(/(:\/\/[^\s:@/]*):[^\s@]*@/g, '$1@');

@@ -1,7 +1,7 @@
 import { type Environment, type GivenFlags, WrongFlag } from './givenFlags.ts';
 import { type JournalPlace, PLACE_RULE, placeOf } from './store/journal/journalPlace.ts';
 
-/** Where the journal is. Errors never repeat the value, which may contain a password. */
+/** Parses the journal's location. Errors never repeat the value, which may contain a password. */
 export function journalOf(given: GivenFlags, environment: Environment): JournalPlace | undefined {
   const text = given.text('journal') ?? environment['MEZZO_JOURNAL'];
   const place = placeOf(text ?? '');

@@ -1,62 +1,65 @@
 import { type ApiLimits, DEFAULT_LIMITS } from './api/context.ts';
 import type { GivenFlags } from './givenFlags.ts';
 
-/** Flags that bound what callers of the HTTP API may use up. */
+/** A flag that limits the resources that HTTP API clients may use. */
 
 interface LimitFlag {
   readonly field: keyof ApiLimits;
-  /** What one of the flag's units is in units of the field. */
+  /** Factor that converts the flag's value to the field's unit. */
   readonly unit: number;
   readonly least: number;
   readonly most: number;
   readonly help: string;
 }
 
-/** Connections are bounded too (`server.ts`): more streams than those could not be had. */
-const MOST_STREAMS = 9_000;
+/**
+ * Upper bound of the stream flags. Connections are limited too (`server.ts`), so more streams could
+ * not be opened.
+ */
+const MAX_STREAMS = 9_000;
 
 const LIMIT_FLAGS: { readonly [flag: string]: LimitFlag } = {
   'max-streams': {
     field: 'maxStreams',
     unit: 1,
     least: 1,
-    most: MOST_STREAMS,
-    help: 'frameworks that may be connected',
+    most: MAX_STREAMS,
+    help: 'maximum connected frameworks',
   },
   'max-streams-per-principal': {
     field: 'maxStreamsPerPrincipal',
     unit: 1,
     least: 1,
-    most: MOST_STREAMS,
-    help: 'of these, frameworks of one principal',
+    most: MAX_STREAMS,
+    help: 'maximum connected frameworks per principal',
   },
   'stream-records': {
     field: 'streamRecords',
     unit: 1,
     least: 1_000,
     most: 1_000_000,
-    help: 'records, or offers, that may wait for one reader before it is cut off',
+    help: 'records or offers queued for one reader before it is disconnected',
   },
   'stream-buffer-kb': {
     field: 'streamBufferBytes',
     unit: 1_024,
     least: 64,
     most: 65_536,
-    help: 'bytes handed to a connection before the rest waits',
+    help: 'data buffered per connection before further records are queued',
   },
   'calls-per-second': {
     field: 'callsPerSecond',
     unit: 1,
     least: 1,
     most: 1_000_000,
-    help: 'calls of one principal, and of one framework; twice as many at once',
+    help: 'rate limit per principal and per framework; the burst is twice this',
   },
   'body-max-kb': {
     field: 'bodyBytes',
     unit: 1_024,
     least: 16,
     most: 65_536,
-    help: 'largest body of a call',
+    help: 'maximum request body size',
   },
 };
 

@@ -37,7 +37,10 @@ import { createMetrics, type PromMetrics } from './telemetry/metrics.ts';
 import { uninstallCommand } from './uninstall/command.ts';
 import type { UninstallTools } from './uninstall/types.ts';
 
-/** The only place that constructs adapters. Exit codes: 0 stopped on request, 1 fault, 2 wrong flags, 3 leadership lost. */
+/**
+ * The only place that constructs adapters. Exit codes: 0 stopped on request, 1 error, 2 invalid
+ * flags, 3 leadership lost.
+ */
 async function main(argv: readonly string[]): Promise<number> {
   if (argv.includes('--version')) {
     process.stdout.write(`${programVersion()}\n`);
@@ -91,7 +94,7 @@ async function run(flags: Flags, log: Logger): Promise<number> {
   });
   const authorizer = flags.insecureLoopback ? ALLOW_ALL : createAccessReview({ kube, clock, log });
   const config = configOf(flags, `${hostname()}_${ids.uuid()}`);
-  const kept = keepJournal(flags, { clock, log, metrics, scheduler: config.identity });
+  const kept = startJournal(flags, { clock, log, metrics, scheduler: config.identity });
   const operator = createOperator({
     kube,
     clock,
@@ -116,7 +119,7 @@ async function run(flags: Flags, log: Logger): Promise<number> {
   operator.start().catch((error: unknown) => log.error('start failed', { error }));
   const lost = await Promise.race([stopped, operator.exited]);
   const code = lost === 0 ? 0 : 3;
-  if (lost === 0) log.info('stopping, as asked');
+  if (lost === 0) log.info('stopping on request');
   else log.error('this process must end', { reason: lost });
   await operator.stop();
   await Promise.all([kept?.stop(), ...servers.map((server) => server.close(1_000))]);
@@ -124,14 +127,14 @@ async function run(flags: Flags, log: Logger): Promise<number> {
   return code;
 }
 
-interface KeptJournal {
+interface RunningJournal {
   readonly journal: Journal;
   readonly buffer: JournalBuffer;
-  /** Writes what waits, as far as that is possible soon. */
+  /** Flushes buffered entries, as far as possible within a short time. */
   readonly stop: () => Promise<void>;
 }
 
-function keepJournal(
+function startJournal(
   flags: Flags,
   of: {
     readonly clock: Clock;
@@ -139,7 +142,7 @@ function keepJournal(
     readonly metrics: PromMetrics;
     readonly scheduler: string;
   },
-): KeptJournal | undefined {
+): RunningJournal | undefined {
   if (flags.journal === undefined) return undefined;
   const journal = createThreadJournal(flags.journal);
   const buffer = new JournalBuffer({
@@ -163,12 +166,15 @@ function keepJournal(
   };
 }
 
-/** Loopback of a local cluster: whoever reaches it owns the machine. */
+/**
+ * Authorizer for the loopback listener of a local cluster. Anyone who can reach it already controls
+ * the machine.
+ */
 const ALLOW_ALL: FrameworkAuthorizer & AccessReviewer = {
   may: () => Promise.resolve({ kind: 'allowed' }),
   mayOffer: () => Promise.resolve({ kind: 'allowed' }),
   mayCreatePods: () => Promise.resolve({ kind: 'allowed' }),
-  // Whoever reaches it has kubectl for such things.
+  // Privileges are denied: a local user can use kubectl for that.
   mayUse: () => Promise.resolve({ kind: 'denied', missing: 'no privileges in a local cluster' }),
 };
 
@@ -217,7 +223,7 @@ const fetcherOf = (
   ...(fetchHosts === undefined ? {} : { allowedHosts: fetchHosts }),
 });
 
-interface Served {
+interface ServerDependencies {
   readonly operator: Operator;
   readonly metrics: PromMetrics;
   readonly kube: KubeApi;
@@ -229,7 +235,7 @@ interface Served {
 
 async function listen(
   flags: Flags,
-  { operator, metrics, kube, access, clock, log, journal }: Served,
+  { operator, metrics, kube, access, clock, log, journal }: ServerDependencies,
 ): Promise<Awaited<ReturnType<typeof startServer>>[]> {
   const probes = {
     live: () => probe(operator.liveness()),
@@ -293,7 +299,7 @@ async function listen(
 
 const authenticatorOf = (
   { audience, basicSecretsDir }: Flags,
-  tools: Pick<Served, 'kube' | 'clock' | 'log'>,
+  tools: Pick<ServerDependencies, 'kube' | 'clock' | 'log'>,
   anonymousPrincipal: string | undefined,
 ): Authenticator =>
   createAuthenticator({
@@ -338,7 +344,10 @@ function leadershipOf(operator: Operator): Leadership {
   return address === undefined ? { kind: 'unknown' } : { kind: 'other', address };
 }
 
-/** One file per principal; read at each check, so a changed Secret counts at once. Hidden files are the mount's own. */
+/**
+ * Reads one file per principal. Called at each check, so a changed Secret takes effect immediately.
+ * Hidden files belong to the mount and are skipped.
+ */
 function readSecrets(directory: string): ReadonlyMap<string, string> {
   const names = readdirSync(directory).filter((name) => !name.startsWith('.'));
   return new Map(names.map((name) => [name, readFileSync(join(directory, name), 'utf8').trim()]));
@@ -350,5 +359,5 @@ process.exitCode = await main(process.argv.slice(2)).catch((error: unknown) => {
   );
   return 1;
 });
-// Connections that clients keep open must not keep the process.
+// Exit explicitly, so that open client connections do not keep the process alive.
 process.exit();

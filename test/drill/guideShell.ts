@@ -3,7 +3,7 @@ import { waitFor } from '../../local-cluster/support/waitFor.ts';
 import type { Outcome } from './guideSteps.ts';
 
 /** For a command that hangs: all waits of the pages are shorter, and so is a build on a slow machine. */
-const LONGEST_MS = 15 * 60_000;
+const MAX_MS = 15 * 60_000;
 
 /** A failure inside a pipe counts, and so does an answer that is an error. */
 const SETTINGS = 'set -o pipefail; curl() { command curl --fail --no-progress-meter "$@"; }\n';
@@ -34,7 +34,7 @@ export class GuideShell {
       new RegExp(`\n${END}(\\d+)\n`).exec(this.#output) ?? undefined;
     const giveUp = (): string | undefined => (this.isOpen ? undefined : 'the shell has ended');
     try {
-      const { 1: code, index } = await waitFor(command, ended, { timeoutMs: LONGEST_MS, giveUp });
+      const { 1: code, index } = await waitFor(command, ended, { timeoutMs: MAX_MS, giveUp });
       return { code: Number(code), output: this.#output.slice(0, index) };
     } catch {
       this.close();

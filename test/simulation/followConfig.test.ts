@@ -97,7 +97,7 @@ test('config that breaks its readers reaches one of them and is named; once it i
   expect(uidsOf(shop)).toEqual(kept);
   expect(kept).toHaveLength(3);
   expect(shop.report).toMatch(
-    /^UpdateFailed: 3 of 4 instances run; revision 2 failed \(ConfigMap web changed at \S+Z; correct its content, .*exited with 3/,
+    /^UpdateFailed: 3 of 4 instances run; revision 2 failed \(ConfigMap web changed at \S+Z; fix the config, .*exited with 3/,
   );
 
   isBad = false;
@@ -147,7 +147,7 @@ test('without the right to read its config a job runs on and names the commands 
     status: 'False',
     reason: 'Forbidden',
     message:
-      'Mezzo may not read Secret db, so a change replaces no instance; to allow it, an administrator of namespace apps runs: ' +
+      'Mezzo may not read Secret db, so changes do not replace instances; to allow it, an administrator of namespace apps runs: ' +
       'kubectl create role mezzo-reads-db -n apps --verb=get --resource=secrets --resource-name=db && ' +
       'kubectl create rolebinding mezzo-reads-db -n apps --role=mezzo-reads-db --serviceaccount=mezzo-system:mezzo-operator',
   });

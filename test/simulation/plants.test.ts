@@ -4,11 +4,11 @@ import { PLANTS, type Plant } from './plants.ts';
 import { runOne } from './runOne.ts';
 
 /** An oracle that has never caught anything proves nothing: each planted bug must be noticed within so many seeds. */
-const MOST_SEEDS = 80;
+const MAX_SEEDS = 80;
 const FIRST_SEED = 500;
 
 async function catcherOf(plant: string, caughtBy: readonly Oracle[]): Promise<Oracle | undefined> {
-  for (let seed = FIRST_SEED; seed < FIRST_SEED + MOST_SEEDS; seed += 1) {
+  for (let seed = FIRST_SEED; seed < FIRST_SEED + MAX_SEEDS; seed += 1) {
     const { violations } = await runOne({
       seed,
       plant,

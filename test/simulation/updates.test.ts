@@ -323,7 +323,7 @@ describe('an update with an extra instance', () => {
     shop.change({ image: 'good:2' });
     await shop.until('reported', () => shop.report.startsWith('UpdateHeld'));
     expect(shop.report).toContain(
-      'spec.sla.minAvailable 16 allows no working instance to be stopped, and an extra one has found no room; lower minAvailable, or make room',
+      'spec.sla.minAvailable 16 allows no working instance to be stopped, and an extra instance has found no room; lower minAvailable, or make room',
     );
     expect(shop.fewestReady).toBe(16);
     shop.change({ sla: { minAvailable: 15 } });

@@ -95,7 +95,8 @@ test('a volume that is never made holds no room, and its job runs once it is', a
     () => shop.report.includes('kubectl describe pvc data'),
     MINUTE,
   );
-  const said = /data waits for its volume, which storage class local is making for agent (node-.)/;
+  const said =
+    /data waits for its volume, which storage class local is provisioning for agent (node-.)/;
   await shop.until('room given back', () => said.test(shop.report), 15 * MINUTE);
   await shop.clock.advance(15 * MINUTE);
   expect(shop.live).toEqual([]);
@@ -113,7 +114,7 @@ test.each<[string, string, (shop: Shop) => void]>([
   ],
   [
     'storage class',
-    'wants storage class local, which does not exist; create the class',
+    'requests storage class local, which does not exist; create the class',
     ({ all: { api } }) => api.delete(STORAGE_CLASSES, { name: 'local' }),
   ],
 ])(

@@ -11,7 +11,7 @@ const turn = (): Promise<void> => new Promise((resolve) => realSetImmediate(reso
 export const SIMULATION_START_MS = Date.UTC(2026, 0, 1);
 
 /** More timers than this in one instant are a loop that waits for nothing. */
-const MOST_AT_ONCE = 100_000;
+const MAX_AT_ONCE = 100_000;
 
 export interface FakeClockOptions {
   /** Wall clock at the start, ms since the epoch. */
@@ -108,9 +108,9 @@ export class FakeClock implements Clock {
         if (next.atMs > this.#elapsedMs) {
           this.#elapsedMs = next.atMs;
           firedNow = 0;
-        } else if (++firedNow > MOST_AT_ONCE) {
+        } else if (++firedNow > MAX_AT_ONCE) {
           throw new Error(
-            `FakeClock: ${MOST_AT_ONCE} timers fired at ${next.atMs} ms; time stands still`,
+            `FakeClock: ${MAX_AT_ONCE} timers fired at ${next.atMs} ms; time stands still`,
           );
         }
         next.fire();

@@ -18,12 +18,12 @@ export interface ActuatorStep {
 
 /** Never zero: probes must answer, and a thread that holds a kernel lock must be able to release it. */
 const LEAST_MILLIS = 10;
-const MOST_FLOOR_MILLIS = 100;
+const MAX_FLOOR_MILLIS = 100;
 const FLOOR_PERCENT = 2;
 /** A terminating Pod needs CPU to shut down. */
 const TERMINATING_PERCENT = 4;
 /** For all terminating Pods together, as when a job is deleted. */
-const MOST_TERMINATING_PERCENT = 12;
+const MAX_TERMINATING_PERCENT = 12;
 const LEAST_LACK_MILLIS = 50;
 /** How long borrowers count as active after they used CPU: by the time an owner is seen to wait, they hardly get any. */
 const ACTIVE_MS = 1000;
@@ -166,7 +166,7 @@ function floorOf(capacityMillis: number, pods: number): number {
 
 function floorOfPod(capacityMillis: number, pods: number): number {
   const share = Math.floor((capacityMillis * FLOOR_PERCENT) / 100 / Math.max(1, pods));
-  return Math.min(MOST_FLOOR_MILLIS, Math.max(LEAST_MILLIS, share));
+  return Math.min(MAX_FLOOR_MILLIS, Math.max(LEAST_MILLIS, share));
 }
 
 function limitsOf(
@@ -180,7 +180,7 @@ function limitsOf(
     Math.floor((budgetMillis ?? 0) / Math.max(1, pods.length)),
   );
   const ending = pods.filter(({ uid }) => borrowers.get(uid)?.terminating).length;
-  const percent = Math.min(TERMINATING_PERCENT, MOST_TERMINATING_PERCENT / Math.max(1, ending));
+  const percent = Math.min(TERMINATING_PERCENT, MAX_TERMINATING_PERCENT / Math.max(1, ending));
   const dying = Math.max(each, Math.floor((capacityMillis * percent) / 100));
   const limitOf = ({ uid }: PodReading): number | undefined => {
     if (budgetMillis === undefined) return undefined;

@@ -5,8 +5,8 @@ const POD = /[/-]pod([0-9a-f][0-9a-f_-]{7,63})(?:\.slice)?(?:\/|$)/m;
 /** How long the Pod of a thread is cached; short, as a new process starts outside the cgroup of its Pod. */
 const KNOWN_FOR_MS = 2000;
 /** After a longer pause, the next reading only starts the measurement again. */
-const LONGEST_PAUSE_MS = 1000;
-const MOST_THREADS = 10_000;
+const MAX_PAUSE_MS = 1000;
+const MAX_THREADS = 10_000;
 
 /**
  * How long tasks of Pods waited for a CPU, from the run queue time of each thread: for kernels that do not report it by
@@ -33,7 +33,7 @@ export class ThreadWaits {
 
   /** By uid, the time in µs that the longest waiting thread waited; counts from the first reading. */
   read(uids: ReadonlySet<string>, nowMs: number): ReadonlyMap<string, number> {
-    const goesOn = nowMs - this.#readMs <= LONGEST_PAUSE_MS;
+    const goesOn = nowMs - this.#readMs <= MAX_PAUSE_MS;
     if (nowMs - this.#foundMs > KNOWN_FOR_MS) {
       this.#podOf = new Map();
       this.#foundMs = nowMs;
@@ -44,7 +44,7 @@ export class ThreadWaits {
       const uid = this.#uidOf(process);
       if (uid === undefined || !uids.has(uid)) continue;
       for (const thread of this.#files.list(`${this.#proc}/${process}/task`)) {
-        if (threads.size >= MOST_THREADS) break;
+        if (threads.size >= MAX_THREADS) break;
         const usec = this.#waitOf(`${process}/task/${thread}`);
         threads.set(thread, usec);
         const since = usec - (this.#threads.get(thread) ?? (goesOn ? 0 : usec));

@@ -1,7 +1,7 @@
 /** Parsers of the small text forms that procfs and sysfs share. */
 
 /** The most CPUs or nodes a kernel list is expanded to; the largest Linux machines have 8192 CPUs. */
-const LONGEST_LIST = 8192;
+const MAX_LIST = 8192;
 
 /** A non-negative integer that is the whole text, or undefined. */
 export function parseInteger(text: string | undefined): number | undefined {
@@ -18,8 +18,8 @@ export function parseIndexList(text: string | undefined): readonly number[] {
     const [first, last] = part.split('-').map((bound) => parseInteger(bound));
     if (first === undefined) continue;
     const end = part.includes('-') ? last : first;
-    if (end === undefined || end - first >= LONGEST_LIST) continue;
-    for (let index = first; index <= end && indices.size < LONGEST_LIST; index += 1) {
+    if (end === undefined || end - first >= MAX_LIST) continue;
+    for (let index = first; index <= end && indices.size < MAX_LIST; index += 1) {
       indices.add(index);
     }
   }

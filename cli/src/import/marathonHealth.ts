@@ -13,7 +13,7 @@ export interface Health {
 }
 
 /** The most failures that can be forgiven: the nearest to a check that never kills. */
-const MOST_FORGIVEN = 100;
+const MAX_FORGIVEN = 100;
 
 /** One health check from those of an app, with Marathon's defaults. */
 export function marathonHealth(
@@ -44,9 +44,9 @@ function forgivenOf(check: Fields, findings: Findings): number {
   if (failures > 0) return failures - 1;
   if (check.text('protocol')?.startsWith('MESOS_') === true) return 0;
   findings.note(
-    `a health check that never kills: the task is now killed after ${MOST_FORGIVEN} failures`,
+    `a health check that never kills: the task is now killed after ${MAX_FORGIVEN} failures`,
   );
-  return MOST_FORGIVEN;
+  return MAX_FORGIVEN;
 }
 
 function probeOf(

@@ -24,16 +24,12 @@ export function resourcesOf(amounts: {
 }
 
 /** Names are at most this long, so that those of tasks and runs made of them fit as well. */
-const LONGEST_NAME = { ServiceJob: 40, AdhocJob: 40, CronJob: 29 } as const;
+const MAX_NAME = { ServiceJob: 40, AdhocJob: 40, CronJob: 29 } as const;
 
 /** The name of a job as Kubernetes wants it: `/Prod/my_app` → `prod-my-app`. */
-export function jobNameOf(
-  text: string,
-  kind: keyof typeof LONGEST_NAME,
-  findings: Findings,
-): string {
+export function jobNameOf(text: string, kind: keyof typeof MAX_NAME, findings: Findings): string {
   const name = dashed(text);
-  const most = LONGEST_NAME[kind];
+  const most = MAX_NAME[kind];
   if (name === '') findings.problem('it has no name');
   if (name.length <= most) return name;
   const short = name.slice(0, most).replace(/-+$/, '');

@@ -107,14 +107,14 @@ export function asking({ url, token, absent }: Target): Ask {
         isReported ||= answer.partial === true;
         return answer;
       }
-      if (status !== 429 || tries === MOST_TRIES) throw new Error(refusal(status, text, absent));
+      if (status !== 429 || tries === MAX_TRIES) throw new Error(refusal(status, text, absent));
       await sleep(BUSY_MS);
     }
   };
 }
 
 /** An overloaded operator replies with 429, and the request is sent again. */
-const MOST_TRIES = 30;
+const MAX_TRIES = 30;
 const BUSY_MS = 1_000;
 
 function refusal(status: number, text: string, absent: string): string {
@@ -135,7 +135,7 @@ function messageOf(text: string): string | undefined {
   }
 }
 
-const LONGEST_MS = 30_000;
+const MAX_MS = 30_000;
 
 async function send(
   url: URL,
@@ -148,7 +148,7 @@ async function send(
       ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
       ...(body === undefined ? {} : { 'content-type': 'application/json' }),
     },
-    signal: AbortSignal.timeout(LONGEST_MS),
+    signal: AbortSignal.timeout(MAX_MS),
     // The port forward ends at the right Pod, whose certificate is for the name of the Service, not for 127.0.0.1.
     rejectUnauthorized: false,
   };

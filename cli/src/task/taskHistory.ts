@@ -26,9 +26,9 @@ const USUALLY = 20;
 const MOST = 100_000;
 const PAGE = 1_000;
 /** Most log lines that are shown of a task; `--output` has all that are recorded. */
-const MOST_LINES = 10;
+const MAX_LINES = 10;
 /** Most runs of a cron job whose tasks are listed. */
-const MOST_RUNS = 100;
+const MAX_RUNS = 100;
 
 const COLUMNS: readonly Column<JournalEntry>[] = [
   ['ENDED', ({ timestamp }) => timestamp.replace(/\.\d+Z$/, 'Z')],
@@ -51,7 +51,7 @@ function lastLinesOf(end: JournalEntry | undefined): readonly string[] {
   const lines = String(end?.details['lastLines'] ?? '')
     .trimEnd()
     .split('\n');
-  return lines.length === 1 ? [] : lines.slice(-MOST_LINES).map((line) => `    ${line}`);
+  return lines.length === 1 ? [] : lines.slice(-MAX_LINES).map((line) => `    ${line}`);
 }
 
 interface Wanted {
@@ -91,7 +91,7 @@ export async function runsIn(
     ...kept.map(({ metadata }) => ({ name: metadata.name, at: metadata.creationTimestamp ?? '' })),
     ...entries.map(({ message, timestamp }) => ({ name: runIn(message), at: timestamp })),
   ].toSorted((left, right) => (left.at < right.at ? 1 : -1));
-  return [...new Set(runs.flatMap(({ name }) => name ?? []))].slice(0, MOST_RUNS);
+  return [...new Set(runs.flatMap(({ name }) => name ?? []))].slice(0, MAX_RUNS);
 }
 
 interface Named {

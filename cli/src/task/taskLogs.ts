@@ -13,7 +13,7 @@ import { containersOf } from './taskStatus.ts';
 const POLL_MS = 2_000;
 
 /** Most tasks that are followed at the same time: each container needs a connection to the API server. */
-const MOST_FOLLOWED = 100;
+const MAX_FOLLOWED = 100;
 
 const COLOURS = [36, 33, 32, 35, 34, 96, 93, 92, 95, 94] as const;
 
@@ -92,9 +92,9 @@ async function follow(
     const pods = await cluster.list<PodObject>('pods', selector);
     const fresh = pods.flatMap(livesOf).filter(({ id }) => !seen.has(id));
     const tasks = new Set([...open, ...fresh].map(({ pod }) => pod)).size;
-    if (tasks > MOST_FOLLOWED)
+    if (tasks > MAX_FOLLOWED)
       throw new Error(
-        `${tasks} tasks are more than the ${MOST_FOLLOWED} that can be followed; choose one with --instance`,
+        `${tasks} tasks are more than the ${MAX_FOLLOWED} that can be followed; choose one with --instance`,
       );
     for (const life of fresh) {
       seen.add(life.id);

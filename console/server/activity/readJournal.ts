@@ -14,7 +14,7 @@ export interface JournalRequest {
 
 const PATH = '/api/journal';
 /** Bounds the wait of people who may see few entries: they get less than a page. */
-const MOST_PAGES = 5;
+const MAX_PAGES = 5;
 
 /**
  * The entries that a person may see. The operator does not accept the person's token, which is for the API server. So the
@@ -35,7 +35,7 @@ export async function readJournal({
     entries.push(...page.entries.filter((_entry, index) => taken[index]));
     if (page.next === undefined) return { entries };
     // Returns all matches of the last page, even if they are more than requested: the next read starts after that page.
-    if (entries.length >= enough || pages === MOST_PAGES) return { entries, next: page.next };
+    if (entries.length >= enough || pages === MAX_PAGES) return { entries, next: page.next };
     asked.set('after', page.next);
   }
 }

@@ -6,7 +6,7 @@ const KEPT_MS = 10_000;
 /** How long a page waits for the journal. */
 const PATIENCE_MS = 1_000;
 /** Longer than any read, as these have deadlines of their own. */
-const LONGEST_MS = 120_000;
+const MAX_MS = 120_000;
 
 /** Shares reads of the journal among callers that ask for the same at about the same time. */
 export class SharedReads<Value> {
@@ -23,7 +23,7 @@ export class SharedReads<Value> {
     const known = this.#reads.get(key);
     if (known !== undefined) return await known;
     const reading = ask();
-    this.#reads.set(key, reading, LONGEST_MS);
+    this.#reads.set(key, reading, MAX_MS);
     try {
       return await reading;
     } finally {

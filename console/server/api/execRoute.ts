@@ -10,7 +10,7 @@ import type { Session } from '../session/sessions.ts';
 import type { ApiContext, Handler } from './context.ts';
 
 const MAX_BODY_BYTES = 64 * 1024;
-const LONGEST_MS = 10 * 60_000;
+const MAX_MS = 10 * 60_000;
 
 const Run = z.strictObject({
   pod: z.string().regex(new RegExp(`^${NAME}/${NAME}$`), 'must be NAMESPACE/NAME'),
@@ -39,7 +39,7 @@ export function execHandler({ cluster, clock, allowsActions }: ApiContext): Hand
       throw new Refused(409, 'your last command still runs; stop it, or wait until it has ended');
     busy.add(session);
     const closing = new AbortController();
-    const late = clock.setTimer(LONGEST_MS, () => closing.abort(new Error('it ran for too long')));
+    const late = clock.setTimer(MAX_MS, () => closing.abort(new Error('it ran for too long')));
     const signal = AbortSignal.any([session.signal, closing.signal]);
     const onClose = (): void => closing.abort(new Error('the page was closed'));
     const stream = new EventStream(response, { clock, signal: session.signal, onClose });

@@ -17,9 +17,9 @@ import type { ApiContext, Handler } from './context.ts';
 const SHARED_MS = 1_000;
 const MAX_SHARED = 32;
 const MAX_SHARED_READS = 512;
-const MOST_PROBLEMS = 8;
-const MOST_ROLES = 12;
-const MOST_EVENTS = 10;
+const MAX_PROBLEMS = 8;
+const MAX_ROLES = 12;
+const MAX_EVENTS = 10;
 /** Page size in which entries are read until enough of them are worth showing. */
 const ENTRIES = '200';
 const FREQUENT: ReadonlySet<string> = new Set(['task', 'use']);
@@ -65,9 +65,9 @@ async function eventsOf(
       !FREQUENT.has(entry.kind) &&
       (session === undefined || visibilities.seesEntry(session, entry)),
     query: new URLSearchParams({ limit: ENTRIES }),
-    enough: MOST_EVENTS,
+    enough: MAX_EVENTS,
   });
-  return journal?.entries.slice(0, MOST_EVENTS) ?? null;
+  return journal?.entries.slice(0, MAX_EVENTS) ?? null;
 }
 
 function overviewOf(
@@ -99,8 +99,8 @@ function overviewOf(
     length === 0 && visibility.missing[table] !== undefined ? null : length;
   return {
     state,
-    problems: problems.slice(0, MOST_PROBLEMS),
-    moreProblems: Math.max(0, problems.length - MOST_PROBLEMS),
+    problems: problems.slice(0, MAX_PROBLEMS),
+    moreProblems: Math.max(0, problems.length - MAX_PROBLEMS),
     isWhole: visibility.isWhole,
     capacity: decideCapacity(agents).map((one) => ({
       ...one,
@@ -110,7 +110,7 @@ function overviewOf(
       roles,
       jobs,
       total: sumOf([...tables.agents.values()].map((one) => one.capacity)),
-    }).slice(0, MOST_ROLES),
+    }).slice(0, MAX_ROLES),
     counts: {
       jobs: countOf('jobs', jobs),
       tasks: countOf('tasks', seenOf(tables, 'tasks', visibility)),

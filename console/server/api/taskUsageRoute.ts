@@ -4,7 +4,7 @@ import { Refused, sendJson } from '../http/reply.ts';
 import { OBJECT_NAME as NAME } from '../kube/cluster.ts';
 import type { ApiContext, Handler } from './context.ts';
 
-const MOST_TASKS = 200;
+const MAX_TASKS = 200;
 const TASK = new RegExp(`^${NAME}/${NAME}$`);
 
 /** Use of the tasks that a page shows, with one call of the operator for all. Tasks that the person may not see are left out. */
@@ -12,8 +12,8 @@ export const taskUsageHandler =
   ({ operator, visibilities, feed }: ApiContext): Handler =>
   async ({ session, query, request, response }) => {
     const asked = query.getAll('task');
-    if (asked.length === 0 || asked.length > MOST_TASKS)
-      throw new Refused(400, `choose 1 to ${MOST_TASKS} tasks, not ${asked.length}`);
+    if (asked.length === 0 || asked.length > MAX_TASKS)
+      throw new Refused(400, `choose 1 to ${MAX_TASKS} tasks, not ${asked.length}`);
     const visibility = await visibilities.of(session);
     const tasks = asked.filter((task) => {
       const row = TASK.test(task) ? feed.tables.tasks.get(task) : undefined;

@@ -1,5 +1,5 @@
 /** The API server sends the output of a command in messages of some 32 KiB. */
-const MOST_BYTES = 4 * 1024 * 1024;
+const MAX_BYTES = 4 * 1024 * 1024;
 const CLOSE = 8;
 const PING = 9;
 
@@ -62,8 +62,7 @@ export class MessageReader {
 }
 
 function refuseLarge(bytes: number): void {
-  if (bytes > MOST_BYTES)
-    throw new Error(`a message of the API server has over ${MOST_BYTES} bytes`);
+  if (bytes > MAX_BYTES) throw new Error(`a message of the API server has over ${MAX_BYTES} bytes`);
 }
 
 /** The reply to a ping, which has at most 125 bytes. Clients must mask; with zeros the content stays the same. */

@@ -28,7 +28,7 @@ const ERRORS = 2;
 const RESULT = 3;
 
 /** A browser cannot show more. */
-const MOST_CHARS = 1024 * 1024;
+const MAX_CHARS = 1024 * 1024;
 
 /** Runs a command in a container, with the permissions of the person. Resolves when it has ended, or does not start. */
 export async function runCommand(asked: CommandAsked, running: Running): Promise<End> {
@@ -78,8 +78,8 @@ function followOutput(socket: Duplex, { signal, onOutput }: Running): Promise<En
       const text = decoders[channel].decode(content, { stream: true });
       chars += text.length;
       onOutput({ text, of: channel === OUTPUT ? 'output' : 'errors' });
-      if (chars > MOST_CHARS)
-        end({ code: null, text: `stopped after ${MOST_CHARS} characters; use kubectl exec` });
+      if (chars > MAX_CHARS)
+        end({ code: null, text: `stopped after ${MAX_CHARS} characters; use kubectl exec` });
     };
     socket.on('data', (chunk: Buffer) => {
       try {

@@ -1,5 +1,5 @@
 /** Above the agents, jobs and sizes of the largest cluster; then it starts again. */
-const MOST_VALUES = 50_000;
+const MAX_VALUES = 50_000;
 
 /**
  * Keeps equal values once. The tasks of a cluster repeat the same few names and amounts, of which `JSON.parse` makes a copy each
@@ -19,7 +19,7 @@ export class SharedValues {
 
 function shared(known: Map<string, unknown>, key: string, value: unknown): unknown {
   if (known.has(key)) return known.get(key);
-  if (known.size >= MOST_VALUES) known.clear();
+  if (known.size >= MAX_VALUES) known.clear();
   known.set(key, value);
   return value;
 }

@@ -10,7 +10,7 @@ interface UpgradeRequest {
 }
 
 /** Refusals are short: `Status` objects. */
-const MOST_CHARS = 64 * 1024;
+const MAX_CHARS = 64 * 1024;
 
 /**
  * Asks a server for a WebSocket. Uses undici's handler interface, because its WebSocket hides what a refusal says. Rejects if
@@ -39,7 +39,7 @@ export function upgrade(
         refusal.status = status;
       },
       onResponseData(_controller, chunk) {
-        if (refusal.text.length < MOST_CHARS) refusal.text += chunk.toString('utf8');
+        if (refusal.text.length < MAX_CHARS) refusal.text += chunk.toString('utf8');
       },
       onResponseEnd: () => settle(() => resolve({ kind: 'refused', ...refusal })),
       onResponseError: (_controller, error) => settle(() => reject(error)),

@@ -49,7 +49,7 @@ const EVERY_MS = 1_000;
 /** Interval in which the permissions of open pages are checked again. */
 const REVIEW_MS = 5_000;
 /** Above this the page reads a new snapshot: a browser with twice as much unread data would be disconnected. */
-const MOST_CHARS = 4 * 1024 * 1024;
+const MAX_CHARS = 4 * 1024 * 1024;
 /** Without changes the position is still sent this often, so that a browser can resume from it. */
 const QUIET_MS = 30_000;
 
@@ -163,7 +163,7 @@ export class LivePages {
     const shows = showsOf(filter, clock.nowMs());
     const filters = { tables, sees: visibility.sees, shows };
     const text = JSON.stringify(decideChanges(feed.tables, changes, filters));
-    return text.length > MOST_CHARS ? undefined : text;
+    return text.length > MAX_CHARS ? undefined : text;
   }
 
   #sendState(stream: EventStream): void {

@@ -1,5 +1,5 @@
 /** Longer lines are cut. */
-const LONGEST_BYTES = 16 * 1024;
+const MAX_BYTES = 16 * 1024;
 const LINE_FEED = 0x0a;
 
 export interface ReadLine {
@@ -33,7 +33,7 @@ export class LogLines {
   }
 
   #keep(bytes: Buffer): void {
-    const kept = bytes.subarray(0, LONGEST_BYTES - this.#held);
+    const kept = bytes.subarray(0, MAX_BYTES - this.#held);
     // A copy: the chunk it is part of may be large.
     if (kept.length > 0) this.#parts.push(Buffer.from(kept));
     this.#held += kept.length;

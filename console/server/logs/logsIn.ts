@@ -2,24 +2,24 @@ import { Refused } from '../http/reply.ts';
 import { OBJECT_NAME as NAME } from '../kube/cluster.ts';
 import type { LogsAsked } from './followLogs.ts';
 
-const MOST_PODS = 20;
+const MAX_PODS = 20;
 const USUAL_LINES = 1_000;
-const MOST_LINES = 50_000;
+const MAX_LINES = 50_000;
 
 const POD = new RegExp(`^${NAME}/${NAME}(?:/${NAME})?$`);
 
 /** Parses a request for logs; after an interruption it has the id of the last received event. Throws `Refused`. */
 export function logsIn(query: URLSearchParams, lastEventId = ''): LogsAsked {
   const pods = [...new Set(query.getAll('pod'))];
-  if (pods.length === 0 || pods.length > MOST_PODS)
-    throw new Refused(400, `choose 1 to ${MOST_PODS} Pods, not ${pods.length}`);
+  if (pods.length === 0 || pods.length > MAX_PODS)
+    throw new Refused(400, `choose 1 to ${MAX_PODS} Pods, not ${pods.length}`);
   const wrong = pods.find((pod) => !POD.test(pod));
   if (wrong !== undefined)
     throw new Refused(400, `pod=${wrong} must be NAMESPACE/NAME or NAMESPACE/NAME/CONTAINER`);
   // A browser that reconnects has the log of each Pod up to another time, and of some Pods nothing yet.
   const reached = lastEventId.split(',').map(numberIn);
   const sinceMs = numberIn(query.get('since'));
-  const tail = Math.min(numberIn(query.get('tail')) ?? USUAL_LINES, MOST_LINES);
+  const tail = Math.min(numberIn(query.get('tail')) ?? USUAL_LINES, MAX_LINES);
   return {
     pods: pods.map((pod, index) =>
       reached[index] === undefined ? { pod, sinceMs, tail } : { pod, sinceMs: reached[index] },

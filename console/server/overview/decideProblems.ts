@@ -22,7 +22,7 @@ export interface ProblemFacts {
 const WAITS_MS = 5 * 60_000;
 /** Part of its limit above which a role can hardly start a task. */
 const FULL = 0.95;
-const MOST_NAMES = 3;
+const MAX_NAMES = 3;
 
 type Roles = ReadonlyMap<string, FeedRows['roles']>;
 /** With the roles by path, as each of thousands of jobs may wait for one. */
@@ -187,7 +187,7 @@ const sinceOf = (jobs: readonly FeedRows['jobs'][]): number | null =>
   );
 
 function namesOf(names: readonly string[]): string {
-  const more = names.length - MOST_NAMES;
-  const shown = names.slice(0, MOST_NAMES).join(', ');
+  const more = names.length - MAX_NAMES;
+  const shown = names.slice(0, MAX_NAMES).join(', ');
   return more > 0 ? `${shown} and ${more} more` : shown;
 }

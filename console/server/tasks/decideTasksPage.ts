@@ -13,7 +13,7 @@ export interface TaskList {
 
 const PAGE_ROWS = 5_000;
 /** People cannot use a longer list; they need the filter. */
-const MOST_ROWS = 100_000;
+const MAX_ROWS = 100_000;
 
 export interface TasksAsked {
   /** Position at which the previous page ended. */
@@ -48,7 +48,7 @@ export function pageOf(
   const from = found < 0 ? tasks.length : found;
   const rows = tasks.slice(from, from + PAGE_ROWS);
   const [last, sent] = [rows.at(-1), before + rows.length];
-  const hasNext = last !== undefined && tasks.length > from + rows.length && sent < MOST_ROWS;
+  const hasNext = last !== undefined && tasks.length > from + rows.length && sent < MAX_ROWS;
   return {
     total: tasks.length,
     byState,

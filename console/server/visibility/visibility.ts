@@ -41,7 +41,7 @@ const NEEDED: { readonly [Table in FeedTable]: readonly string[] } = {
 };
 
 /** Most namespaces that are checked; a person who may list only in further ones sees nothing. */
-const MOST_NAMESPACES = 1_000;
+const MAX_NAMESPACES = 1_000;
 
 /** Applies the same rules as the operator's feed and views. Throws if `mayDo` does. */
 export async function visibilityOf(
@@ -57,7 +57,7 @@ export async function visibilityOf(
         plural,
         things.map(({ namespace }) => ({ namespace })),
         mayDo,
-        MOST_NAMESPACES,
+        MAX_NAMESPACES,
       );
       return { plural, sees, seen, right: `list ${plural}${group === '' ? '' : `.${group}`}` };
     }),
@@ -123,11 +123,11 @@ function scopesIn(tables: TableMaps): readonly Scope[] {
 const nameOf = ({ plural, namespace = '' }: Scope): string => `${plural}/${namespace}`;
 
 /** Above this the known namespaces are forgotten, which costs a few additional permission checks. */
-const MOST_KNOWN = 10_000;
+const MAX_KNOWN = 10_000;
 
 /** Adds the scopes of changed rows to `known`; true if one was new. */
 export function newNamespaces(tables: TableMaps, changes: RowChanges, known: Set<string>): boolean {
-  if (known.size > MOST_KNOWN) known.clear();
+  if (known.size > MAX_KNOWN) known.clear();
   const before = known.size;
   for (const table of NAMESPACED)
     for (const key of changes.get(table)?.keys() ?? []) {

@@ -13,7 +13,7 @@ interface Known {
   readonly data: unknown;
   readonly asOf: number;
 }
-const MOST_KNOWN = 60;
+const MAX_KNOWN = 60;
 /** Cache, so that going back shows the previous data at once. */
 const known = new Map<string, Known>();
 
@@ -22,7 +22,7 @@ function remember(path: string, data: unknown): Known {
   known.delete(path);
   known.set(path, entry);
   const [oldest] = known.keys();
-  if (known.size > MOST_KNOWN && oldest !== undefined) known.delete(oldest);
+  if (known.size > MAX_KNOWN && oldest !== undefined) known.delete(oldest);
   return entry;
 }
 

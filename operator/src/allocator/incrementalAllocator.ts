@@ -41,7 +41,7 @@ export interface AllocationRun {
 }
 
 /** New agents are sorted in once there are this many. */
-const MOST_UNPLACED = 2_000;
+const MAX_UNPLACED = 2_000;
 const NOTHING: AgentFacts = { agent: undefined, allocations: [] };
 
 /**
@@ -96,7 +96,7 @@ export class IncrementalAllocator {
     if (agent === undefined && allocations.length === 0) this.#agents.delete(id);
     else if (facts !== before) this.#agents.set(id, facts);
     // Spreads the sort of a new cluster, which would otherwise happen at the start of a run.
-    if (core.ledger.agents.unplaced > MOST_UNPLACED) core.ledger.agents.inOrder();
+    if (core.ledger.agents.unplaced > MAX_UNPLACED) core.ledger.agents.inOrder();
   }
 
   /** Notes facts that include the offers of the last run; the ledger has those already. */

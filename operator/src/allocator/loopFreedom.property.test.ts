@@ -227,7 +227,7 @@ function compareRanks(left: readonly number[], right: readonly number[]): number
 }
 
 /** More steps than any setting of this size can take. */
-const MOST_STEPS = 400;
+const MAX_STEPS = 400;
 
 describe('fair shares and preemption in a tree', () => {
   test('come to rest: every step is a gain in rank, and no state comes back', () => {
@@ -240,7 +240,7 @@ describe('fair shares and preemption in a tree', () => {
         let steps = 0;
         // Offers take turns among frameworks, so it takes a few empty rounds to know that nobody wants anything.
         while (idleRounds < 8 || cluster.arrived < setting.wants.length) {
-          if (++steps > MOST_STEPS) throw new Error('it does not come to rest');
+          if (++steps > MAX_STEPS) throw new Error('it does not come to rest');
           cluster.arrived++;
           const launched = cluster.launchFromOffers();
           const plan = cluster.preemptOnce();

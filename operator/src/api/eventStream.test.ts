@@ -152,7 +152,7 @@ test('records that wait are counted: a reader with too many is cut at once', asy
   expect(reasons).toEqual([]);
   for (let count = 0; count < 20_000 && reasons.length === 0; count += 1) sink.send(HEARTBEAT);
   await until('the stream to be cut', () => end.closed);
-  expect(reasons.join()).toContain('20001 records wait');
+  expect(reasons.join()).toContain('20001 records are queued');
 });
 
 test('an orderly end sends first what waits', async () => {

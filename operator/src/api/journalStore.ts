@@ -20,7 +20,7 @@ export interface JournalStoreOptions {
 }
 
 /** Larger than a batch in which every entry has the maximum length. */
-const MOST_BYTES = 32 * 1024 * 1024;
+const MAX_BYTES = 32 * 1024 * 1024;
 
 /** Serves one journal to all operators of a cluster. Calls correspond to the methods of `Journal`. */
 export function createJournalStoreApp(options: JournalStoreOptions): RequestListener {
@@ -36,7 +36,7 @@ export function createJournalStoreApp(options: JournalStoreOptions): RequestList
     if (principal === undefined) return undefined;
     if (principal.name !== client)
       return sendError(response, 403, `This journal is for ${client} only`);
-    const body = await readBody(request, MOST_BYTES);
+    const body = await readBody(request, MAX_BYTES);
     const json = body.ok ? parseJson(body.value) : body;
     if (!json.ok) return sendError(response, json.refusal.status, json.refusal.message);
     const call = SentCall.safeParse(json.value);

@@ -4,15 +4,15 @@ import { readSocketQueues } from './socketQueues.ts';
 
 export interface PacedWriterOptions {
   readonly clock: Clock;
-  /** Most bytes passed to the connection; further records wait and are not encoded yet. */
+  /** Maximum bytes passed to the connection. Further records are queued without being encoded. */
   readonly bufferBytes: number;
-  /** Most waiting records. */
+  /** Maximum number of queued records. */
   readonly maxRecords: number;
 }
 
 /** A unit of writing: one record, or a part of a large event. */
 export interface Part {
-  /** Number of records it counts as: one per offer. */
+  /** Number of records that this part counts as: one per offer. */
   readonly records: number;
   readonly encode: () => Buffer;
 }
@@ -24,17 +24,17 @@ export interface PacedWriter {
   flush(): void;
 }
 
-/** A reader that receives nothing for this long, while records wait, is disconnected. */
+/** A reader that receives nothing for this long while records are queued is disconnected. */
 const STALLED_MS = 30_000;
-/** Interval of checks whether a slow reader still receives data. */
+/** Interval for checking whether a slow reader is still receiving data. */
 const CHECK_MS = 2_000;
 
 /**
- * Writes as fast as the reader reads. All offers of a large cluster arrive at once, so unread records wait instead of
- * ending the connection. A reader that does not read uses at most `bufferBytes` and `maxRecords` records that are not
- * encoded yet, and is then disconnected.
+ * Writes as fast as the reader reads. All offers of a large cluster arrive together, so unread
+ * records are queued instead of closing the connection. A reader that stops reading uses at most
+ * `bufferBytes` plus `maxRecords` unencoded records, and is then disconnected.
  *
- * Assumes regular pushes (heartbeats), since the limits are checked only then.
+ * Assumes regular pushes (heartbeats), because the limits are only checked on a push.
  */
 export function createPacedWriter(
   response: ServerResponse,
@@ -44,8 +44,8 @@ export function createPacedWriter(
   let next = 0;
   let records = 0;
   let takenMs = clock.monotonicMs();
-  const writeWaiting = (mostBytes: number): void => {
-    while (next < waiting.length && response.writableLength < mostBytes) {
+  const writeWaiting = (maxBytes: number): void => {
+    while (next < waiting.length && response.writableLength < maxBytes) {
       const part = waiting[next];
       next += 1;
       if (part === undefined) continue;
@@ -58,7 +58,10 @@ export function createPacedWriter(
   };
   let queued: number | undefined;
   let isChecking = false;
-  /** Checks the send queue of the system, which buffers megabytes, so that `drain` alone does not show progress. */
+  /**
+   * Checks the kernel's send queue. The kernel buffers megabytes, so `drain` alone does not show
+   * progress.
+   */
   const check = async (): Promise<void> => {
     const now = (await readSocketQueues())(response.socket);
     if (queued !== undefined && now !== queued) takenMs = clock.monotonicMs();
@@ -87,10 +90,10 @@ export function createPacedWriter(
       waiting.push(part);
       records += part.records;
       planCheck();
-      if (records > maxRecords) return `the reader is too slow: ${records} records wait`;
+      if (records > maxRecords) return `the reader is too slow: ${records} records are queued`;
       const stalledMs = clock.monotonicMs() - takenMs;
       if (stalledMs <= STALLED_MS) return undefined;
-      return `the reader received nothing for ${Math.round(stalledMs / 1000)} s, while ${records} records wait`;
+      return `the reader received nothing for ${Math.round(stalledMs / 1000)} s, while ${records} records are queued`;
     },
     flush: () => writeWaiting(Number.POSITIVE_INFINITY),
   };

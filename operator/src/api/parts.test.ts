@@ -21,7 +21,7 @@ beforeEach(() => {
 });
 
 describe('encodeJsonRecord', () => {
-  test('the length counts bytes and characters alike, and there is one line feed', () => {
+  test('the length prefix equals both the byte and the character count, and the record has one line feed', () => {
     fc.assert(
       fc.property(fc.jsonValue({ stringUnit: anyCodePoint }), (value) => {
         const record = encodeJsonRecord(value);
@@ -33,7 +33,7 @@ describe('encodeJsonRecord', () => {
       }),
     );
   });
-  test('bytes of one record', () => {
+  test('escapes non-ASCII characters and line feeds', () => {
     expect(encodeJsonRecord({ type: 'ERROR', error: { message: 'é\n😀' } })).toBe(
       '59\n{"type":"ERROR","error":{"message":"\\u00e9\\n\\ud83d\\ude00"}}',
     );
@@ -53,7 +53,7 @@ describe('isShallow', () => {
       }),
     );
   });
-  test('brackets in texts do not count', () => {
+  test('ignores brackets inside strings', () => {
     expect(isShallow(Buffer.from('["[[[[", "\\"[[[", "\\\\", "["]'), 1)).toBe(true);
   });
 });
@@ -66,12 +66,12 @@ test.each([
   ['application/*;q=0.1', true],
   ['*/*;q=0.1, application/json;q=0', false],
   ['application/xml', false],
-])('Accept %j takes JSON: %j', (header, expected) => {
+])('Accept header %j allows JSON: %j', (header, expected) => {
   expect(accepts(header, 'application/json')).toBe(expected);
 });
 
 describe('RateLimit', () => {
-  test('a burst, then the rate; clients do not share', async () => {
+  test('allows a burst and then the steady rate, separately for each client', async () => {
     const limit = new RateLimit({ clock, perSecond: 2, burst: 3, maxKeys: 10 });
     const take = (key: string, times: number): boolean[] =>
       Array.from({ length: times }, () => limit.take(key));
@@ -82,7 +82,7 @@ describe('RateLimit', () => {
     await clock.advance(60_000);
     expect(take('a', 4)).toEqual([true, true, true, false]);
   });
-  test('remembers a bounded number of clients', () => {
+  test('tracks a limited number of clients', () => {
     const limit = new RateLimit({ clock, perSecond: 1, burst: 1, maxKeys: 2 });
     expect(['a', 'a', 'b', 'c', 'a'].map((key) => limit.take(key))).toEqual([
       true,
@@ -94,7 +94,7 @@ describe('RateLimit', () => {
   });
 });
 
-test('ExpiringCache forgets by time and by number', async () => {
+test('ExpiringCache evicts entries when they expire and when it is full', async () => {
   const cache = new ExpiringCache<number>(clock, 2);
   cache.set('a', 1, 100);
   cache.set('b', 2, 1000);
@@ -105,7 +105,7 @@ test('ExpiringCache forgets by time and by number', async () => {
   expect([cache.get('b'), cache.get('c'), cache.get('d')]).toEqual([undefined, 3, 4]);
 });
 
-/** Answers reviews with what the test says and counts them. */
+/** Fake API server that answers reviews with the status set by the test and records them. */
 class Reviews implements Pick<KubeApi, 'create'> {
   asked: { spec: { token?: string; audiences?: string[]; user?: string } }[] = [];
   status: unknown = {};
@@ -132,7 +132,7 @@ describe('token review', () => {
     reviews.status = { authenticated: true, audiences: ['mezzo'], user };
   });
 
-  test('a good token is its user, asked for our audience, once in 60 s', async () => {
+  test("a valid token resolves to its user, is reviewed for Mezzo's audience and is cached for 60 s", async () => {
     const review = check();
     const outcome = await review.check('good');
     expect(outcome).toEqual({
@@ -150,15 +150,18 @@ describe('token review', () => {
 
   test.each([
     ['not authenticated', { authenticated: false }],
-    ['what a real API server says of garbage', { user: {}, error: 'invalid bearer token' }],
+    [
+      'a malformed token, as a real API server reports it',
+      { user: {}, error: 'invalid bearer token' },
+    ],
     [
       'a user without a name',
       { authenticated: true, audiences: ['mezzo'], user: { username: '' } },
     ],
     ['no user', { authenticated: true, audiences: ['mezzo'] }],
     ['another audience', { authenticated: true, audiences: ['https://kubernetes'], user }],
-    ['no audience named: the server ignored ours', { authenticated: true, user }],
-  ])('%s is rejected, for five seconds', async (_name, status) => {
+    ['a review whose reply names no audience', { authenticated: true, user }],
+  ])('%s is rejected, and the rejection is cached for five seconds', async (_name, status) => {
     reviews.status = status;
     const review = check();
     expect((await review.check('t')).kind).toBe('rejected');
@@ -169,7 +172,7 @@ describe('token review', () => {
     expect(reviews.asked).toHaveLength(2);
   });
 
-  test('an API server that is away is no verdict, and is not remembered', async () => {
+  test('reports unavailable if the API server cannot be reached, and does not cache that result', async () => {
     const review = check();
     reviews.away = true;
     expect((await review.check('t')).kind).toBe('unavailable');
@@ -178,7 +181,7 @@ describe('token review', () => {
   });
 });
 
-describe('basic', () => {
+describe('basic authentication', () => {
   const check = createBasicCheck(
     () =>
       new Map([
@@ -200,7 +203,7 @@ describe('basic', () => {
   });
 });
 
-test('the scheme chooses the check, in any case', async () => {
+test('the authorization scheme selects the check, case-insensitively', async () => {
   const seen: string[] = [];
   const spy = (name: string) => ({
     check: (credential: string) => {
@@ -217,14 +220,14 @@ test('the scheme chooses the check, in any case', async () => {
 
 describe('access review', () => {
   const alice = { name: 'alice', groups: ['g'], extra: { k: ['v'] } };
-  test('asks for the verb offer on the role, and for creating Pods', async () => {
+  test('checks the verb offer on the role and the permission to create Pods', async () => {
     const reviews = new Reviews();
     reviews.status = { allowed: true };
     const review = createAccessReview({ kube: reviews, clock, log: silentLog });
     expect(await review.mayOffer(alice, rolePath('eng/web'))).toEqual({ kind: 'allowed' });
     expect(await review.mayCreatePods(alice, 'tenants')).toEqual({ kind: 'allowed' });
     const who = { user: 'alice', groups: ['g'], extra: { k: ['v'] } };
-    expect(reviews.asked.map((one) => one.spec)).toEqual([
+    expect(reviews.asked.map((request) => request.spec)).toEqual([
       {
         ...who,
         resourceAttributes: {
@@ -241,7 +244,7 @@ describe('access review', () => {
     ]);
   });
 
-  test('denies unless allowed, names the permission, and asks again soon', async () => {
+  test('denies by default, names the missing permission and caches the denial for five seconds', async () => {
     const reviews = new Reviews();
     const review = createAccessReview({ kube: reviews, clock, log: silentLog });
     expect(await review.mayOffer(alice, rolePath('eng'))).toEqual({

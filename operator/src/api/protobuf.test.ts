@@ -64,7 +64,7 @@ class Subscriber {
 
   async event(type: string, matches: (event: WireObject) => boolean = () => true) {
     const find = (): WireObject | undefined =>
-      this.events().find((one) => one['type'] === type && matches(one));
+      this.events().find((candidate) => candidate['type'] === type && matches(candidate));
     await until(type, () => find() !== undefined);
     return find() as WireObject;
   }
@@ -89,14 +89,14 @@ class Subscriber {
 }
 
 describe('the stream in protobuf', () => {
-  test('records are those of the golden file', async () => {
+  test('records match the golden file', async () => {
     const who = new Subscriber(await send(CALL_CODEC.toProto(SUBSCRIBE), { accept: PROTOBUF }));
     expect(who.response.headers.get('content-type')).toBe(PROTOBUF);
     await until('two records', () => who.records.length >= 2);
     const golden = ['SUBSCRIBED', 'HEARTBEAT'].map(
-      (type) => GOLDEN.events.find((one) => one.json['type'] === type)?.hex,
+      (type) => GOLDEN.events.find((goldenEvent) => goldenEvent.json['type'] === type)?.hex,
     );
-    expect(who.records.slice(0, 2).map((one) => one.toString('hex'))).toEqual(golden);
+    expect(who.records.slice(0, 2).map((record) => record.toString('hex'))).toEqual(golden);
   });
 
   test.each([
@@ -121,7 +121,7 @@ describe('the stream in protobuf', () => {
     });
   });
 
-  test('a task from offer to acknowledgement', async () => {
+  test('runs a task from offer to acknowledgement', async () => {
     const who = new Subscriber(await send(CALL_CODEC.toProto(SUBSCRIBE), { accept: PROTOBUF }));
     const subscribed = await who.event('SUBSCRIBED');
     const { framework_id } = subscribed['subscribed'] as { framework_id: { value: string } };
@@ -144,11 +144,13 @@ describe('the stream in protobuf', () => {
     const { task_id, agent_id, uuid } = status;
     expect(await call('ACKNOWLEDGE', { task_id, agent_id, uuid })).toBe(202);
     api.world.run('Täsk.1');
-    await who.event('UPDATE', (one) => JSON.stringify(one).includes('TASK_RUNNING'));
+    await who.event('UPDATE', (updateEvent) =>
+      JSON.stringify(updateEvent).includes('TASK_RUNNING'),
+    );
   });
 });
 
-describe('refused protobuf', () => {
+describe('invalid protobuf calls', () => {
   const faultOf = async (body: Uint8Array): Promise<[number, string]> => {
     const response = await send(body);
     const { error } = (await response.json()) as { error: { message: string } };
@@ -165,21 +167,21 @@ describe('refused protobuf', () => {
     ['half a message', '1001 1aff', 'malformed protobuf: the message ends early, at byte 4'],
     ['no body', '1004', "Expecting 'decline' to be present"],
     ['no framework id', '1005', "Expecting 'framework_id' to be present"],
-  ])('%s: 400 with the reason', async (_name, hex, message) => {
+  ])('%s returns 400 with the reason', async (_name, hex, message) => {
     const body = Buffer.from(hex.replaceAll(' ', ''), 'hex');
     expect(await faultOf(body)).toEqual([400, `Failed to validate scheduler call: ${message}`]);
   });
 
-  test('a uuid of 15 bytes: 400', async () => {
-    const call = GOLDEN.calls.find((one) => one.json.type === 'ACKNOWLEDGE')?.json;
+  test('a 15-byte uuid returns 400', async () => {
+    const call = GOLDEN.calls.find((goldenCall) => goldenCall.json.type === 'ACKNOWLEDGE')?.json;
     const acknowledge = { ...(call?.['acknowledge'] as object), uuid: 'AAECAwQFBgcICQoLDA0O' };
     const [status, message] = await faultOf(CALL_CODEC.toProto({ ...call, acknowledge }));
     expect([status, message]).toEqual([400, expect.stringContaining("'acknowledge.uuid'")]);
   });
 });
 
-describe('mutations of every call', () => {
-  /** What a call that is well-formed enough may be answered with; never 5xx but for calls that are not served. */
+describe('randomly mutated calls', () => {
+  /** Acceptable status codes for a mutated call. The only 5xx is 501, for unsupported calls. */
   const ALLOWED = new Set([200, 202, 400, 403, 404, 409, 415, 501]);
 
   const check = async (bodies: fc.Arbitrary<{ type: string; body: Uint8Array | string }>) => {
@@ -198,19 +200,21 @@ describe('mutations of every call', () => {
       { numRuns: 400 },
     );
     expect((await api.get('/health')).status).toBe(200);
-    expect(api.world.hub.frameworks().some((one) => one.id === 'mezzo-1-0000')).toBe(true);
+    expect(api.world.hub.frameworks().some((framework) => framework.id === 'mezzo-1-0000')).toBe(
+      true,
+    );
   };
 
-  /** Not TEARDOWN: it would end the subscriber the others are tried on. */
-  const CALLS = GOLDEN.calls.filter((one) => one.json.type !== 'TEARDOWN');
+  /** TEARDOWN is excluded because it would end the subscription that the other calls use. */
+  const CALLS = GOLDEN.calls.filter((goldenCall) => goldenCall.json.type !== 'TEARDOWN');
 
-  test('in protobuf: bytes changed, cut and put in', async () => {
-    const bytes = mutatedBytes(CALLS.map((one) => Buffer.from(one.hex, 'hex')));
+  test('protobuf with changed, removed or inserted bytes causes no server error', async () => {
+    const bytes = mutatedBytes(CALLS.map((goldenCall) => Buffer.from(goldenCall.hex, 'hex')));
     await check(bytes.map((body) => ({ type: PROTOBUF, body })));
   });
 
-  test('in JSON: values replaced, removed and doubled', async () => {
-    const texts = mutatedJson(CALLS.map((one) => one.json));
+  test('JSON with replaced, removed or duplicated values causes no server error', async () => {
+    const texts = mutatedJson(CALLS.map((goldenCall) => goldenCall.json));
     await check(texts.map((body) => ({ type: 'application/json', body })));
   });
 });

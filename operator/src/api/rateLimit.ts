@@ -3,9 +3,12 @@ import type { Clock } from '../ports/clock.ts';
 export interface RateLimitOptions {
   readonly clock: Clock;
   readonly perSecond: number;
-  /** Most calls at once after a time without calls. */
+  /** Maximum burst of calls after an idle period. */
   readonly burst: number;
-  /** Most clients remembered; beyond it, the least recently seen one is dropped. */
+  /**
+   * Maximum number of clients tracked. When it is exceeded, the least recently seen client is
+   * dropped.
+   */
   readonly maxKeys: number;
 }
 
@@ -14,7 +17,7 @@ interface Bucket {
   atMs: number;
 }
 
-/** Token buckets by client. */
+/** Rate limiter with one token bucket per client. */
 export class RateLimit {
   readonly #options: RateLimitOptions;
   readonly #buckets = new Map<string, Bucket>();

@@ -6,15 +6,16 @@ import { JSON_TYPE, PROTOBUF_TYPE, type WireType, wireTypeOf } from './mediaType
 
 /** The calls of one endpoint: their name in error messages, and a parser for each wire type. */
 export interface CallForm<Call> {
-  /** As in `Failed to validate <name>: …`. */
+  /** The name used in `Failed to validate <name>: …`. */
   readonly name: string;
   readonly fromJson: (json: unknown) => Result<Call, string>;
   readonly fromProto: (bytes: Buffer) => Result<Call, string>;
 }
 
 /**
- * Reads the call in the body; undefined when an error was sent instead.
- * Errors: 400 without a content type or for an invalid call, 415 for another type, 413 beyond `bodyBytes`.
+ * Reads the call from the request body. Returns undefined if an error response was sent instead.
+ * Errors: 400 for a missing content type or an invalid call, 415 for an unsupported type, 413 for a
+ * body larger than `bodyBytes`.
  */
 export async function readCall<Call>(
   form: CallForm<Call>,

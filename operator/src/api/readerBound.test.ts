@@ -2,20 +2,20 @@ import { describe, expect, test } from '@jest/globals';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { createReaderBound } from './readerBound.ts';
 
-describe('the bound of a reader', () => {
+describe('slow reader detection', () => {
   const bound = (): { clock: FakeClock; isTooSlow: (unreadBytes: number) => boolean } => {
     const clock = new FakeClock();
     const reader = createReaderBound(clock, 100);
     return { clock, isTooSlow: (unreadBytes) => reader.isTooSlow(unreadBytes) };
   };
 
-  test('a burst of eight buffers is waited for, one byte more is not', () => {
+  test('tolerates a burst of up to eight times the buffer size, but not one byte more', () => {
     const { isTooSlow } = bound();
     expect(isTooSlow(800)).toBe(false);
     expect(isTooSlow(801)).toBe(true);
   });
 
-  test('more than the buffer for over ten seconds is too slow', async () => {
+  test('a reader that exceeds the buffer size for over ten seconds is too slow', async () => {
     const { clock, isTooSlow } = bound();
     expect(isTooSlow(101)).toBe(false);
     await clock.advance(10_000);
@@ -24,7 +24,7 @@ describe('the bound of a reader', () => {
     expect(isTooSlow(101)).toBe(true);
   });
 
-  test('a reader that catches up in between gets the full time again', async () => {
+  test('the timer resets when a reader catches up', async () => {
     const { clock, isTooSlow } = bound();
     expect(isTooSlow(500)).toBe(false);
     await clock.advance(9_000);
@@ -33,7 +33,7 @@ describe('the bound of a reader', () => {
     expect(isTooSlow(500)).toBe(false);
   });
 
-  test('a burst after a quiet time is no sign of slowness', async () => {
+  test('idle time before a burst does not count as slow time', async () => {
     const { clock, isTooSlow } = bound();
     expect(isTooSlow(0)).toBe(false);
     await clock.advance(15_000);

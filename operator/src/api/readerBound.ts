@@ -1,18 +1,24 @@
 import type { Clock } from '../ports/clock.ts';
 
-/** Longest time with more than `bufferBytes` unread, and the factor by which a burst may exceed it. */
+/**
+ * Maximum time for which more than `bufferBytes` may be unread, and the factor by which a burst may
+ * exceed `bufferBytes`.
+ */
 const SLOW_MS = 10_000;
 const BURST_FACTOR = 8;
 
 /**
- * Distinguishes a slow reader from one that does not read.
+ * Distinguishes a slow reader from a reader that has stopped reading.
  *
- * All offers of a large cluster arrive at once, so a burst may exceed `bufferBytes` by a factor of eight. A reader that
- * has more than `bufferBytes` unread for ten seconds is too slow.
+ * All offers of a large cluster arrive together, so a burst may exceed `bufferBytes` by a factor of
+ * eight. A reader that has more than `bufferBytes` unread for ten seconds is too slow.
  * Call it after every write, with the number of unread bytes.
  */
 export function createReaderBound(clock: Clock, bufferBytes: number): ReaderBound {
-  /** Undefined while it keeps up: a burst after a quiet time is not slow from the start. */
+  /**
+   * Undefined while the reader keeps up, so that idle time before a burst does not count as slow
+   * time.
+   */
   let slowSinceMs: number | undefined;
   return {
     isTooSlow(unreadBytes) {

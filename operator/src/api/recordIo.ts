@@ -23,7 +23,7 @@ export function asciiJson(value: unknown): string {
 const escaped = (json: string): string =>
   json.replace(BEYOND_ASCII, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
-/** One record of bytes. */
+/** Frames bytes as one RecordIO record. */
 export function frameRecord(bytes: Buffer): Buffer {
   return Buffer.concat([Buffer.from(`${bytes.length}\n`, 'latin1'), bytes]);
 }

@@ -14,7 +14,10 @@ export interface ServerOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly maxConnections?: number;
-  /** Folder with `tls.crt` and `tls.key`; absent: plain HTTP. Changed files are reloaded. */
+  /**
+   * Directory with `tls.crt` and `tls.key`. If absent, the server uses plain HTTP. Changed files
+   * are reloaded.
+   */
   readonly tlsDir?: string | undefined;
 }
 

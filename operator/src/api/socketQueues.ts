@@ -2,27 +2,29 @@ import { readFile } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 
 /**
- * Bytes of a connection in the system's send queue that the other end has not received. The system buffers megabytes even
- * for a reader that reads nothing, so only this queue shows whether a slow reader makes progress. Undefined if unknown.
+ * Returns the bytes in a connection's kernel send queue that the peer has not received, or
+ * undefined if unknown. The kernel buffers megabytes even for a reader that reads nothing, so only
+ * this queue shows whether a slow reader is making progress.
  */
 export type QueueOf = (socket: Socket | null) => number | undefined;
 
 const TABLES = ['/proc/self/net/tcp', '/proc/self/net/tcp6'];
 /**
- * Local port, the last 32 bits of the remote address with its port, and the send queue.
+ * Captures the local port, the last 32 bits of the remote address with its port, and the send queue
+ * size.
  * Source: Linux `Documentation/networking/proc_net_tcp.rst`.
  */
 const LINE =
   /^ *\d+: [0-9A-F]+:([0-9A-F]{4}) [0-9A-F]*([0-9A-F]{8}:[0-9A-F]{4}) [0-9A-F]{2} ([0-9A-F]{8}):/gm;
 
-let asked: Promise<QueueOf> | undefined;
+let pendingRead: Promise<QueueOf> | undefined;
 
 /** Reads the send queues from the system; concurrent callers share one result. */
 export function readSocketQueues(): Promise<QueueOf> {
-  asked ??= readTables().finally(() => {
-    asked = undefined;
+  pendingRead ??= readTables().finally(() => {
+    pendingRead = undefined;
   });
-  return asked;
+  return pendingRead;
 }
 
 async function readTables(): Promise<QueueOf> {
@@ -44,7 +46,10 @@ const keyOf = ({ localPort = 0, remoteAddress = '', remotePort = 0 }: Socket): s
     .map((byte) => hex(byte, 2))
     .join('')}:${hex(remotePort, 4)}`;
 
-/** The last four bytes of an address, which are the whole IPv4 address, also if it is mapped into IPv6. */
+/**
+ * Returns the last four bytes of an address. For IPv4, including IPv4-mapped IPv6, that is the
+ * whole address.
+ */
 function lastBytes(address: string): readonly number[] {
   const groups = address.replace(/%.*/, '').split(':');
   const last = groups.at(-1) ?? '';

@@ -10,7 +10,7 @@ export class StreamCounts {
     this.#limits = limits;
   }
 
-  /** Why this principal cannot open another stream; undefined when it can. */
+  /** Returns the reason why this principal cannot open another stream, or undefined if it can. */
   fault(principal: string): string | undefined {
     const { maxStreams, maxStreamsPerPrincipal } = this.#limits;
     if (this.#open >= maxStreams) return 'Too many frameworks are connected';

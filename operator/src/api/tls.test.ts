@@ -44,7 +44,7 @@ async function start(): Promise<void> {
   server = await startServer({ app, host: '127.0.0.1', port: 0, clock, log, tlsDir: dir });
 }
 
-/** Common name of the certificate that a new connection is shown. */
+/** Returns the common name of the certificate presented to a new connection. */
 async function shown(): Promise<string> {
   return await new Promise((resolve, reject) => {
     const socket = connect(
@@ -77,7 +77,7 @@ test('serves over TLS', async () => {
   expect(body).toBe('hello');
 });
 
-test('a certificate that was replaced is shown to new connections', async () => {
+test('presents a replaced certificate to new connections', async () => {
   write('first');
   await start();
   expect(await shown()).toBe('first');
@@ -90,7 +90,7 @@ test('a certificate that was replaced is shown to new connections', async () => 
   expect(errors).toEqual([]);
 });
 
-test('an invalid one is logged, and the previous one stays until there is a valid one', async () => {
+test('logs an invalid certificate and uses the previous certificate until a valid one appears', async () => {
   write('first');
   await start();
   writeFileSync(join(dir, 'tls.key'), issue(authority, { commonName: 'other' }).key);
@@ -107,7 +107,7 @@ test('an invalid one is logged, and the previous one stays until there is a vali
   });
 });
 
-test('without a valid certificate the start fails and names the folder', async () => {
+test('fails to start without a valid certificate, and names the directory', async () => {
   const complaint = `no usable certificate in ${dir} (tls.crt, tls.key)`;
   await expect(start()).rejects.toThrow(complaint);
   write('first');

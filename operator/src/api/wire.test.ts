@@ -14,8 +14,8 @@ afterEach(() => api.stop());
 const idOf = (event: { readonly [field: string]: unknown } | undefined): string =>
   (event as { subscribed: { framework_id: { value: string } } }).subscribed.framework_id.value;
 
-describe('the stream, byte by byte', () => {
-  test('headers: chunked, exact type, a UUID, no length, no compression', async () => {
+describe('wire format of the event stream', () => {
+  test('the response is chunked and uncompressed, with an exact content type, a UUID stream id and no Content-Length', async () => {
     const stream = await api.rawSubscribe({}, ['Accept-Encoding: gzip, br']);
     await until('headers', () => stream.head !== '');
     expect(stream.head).toMatch(/^HTTP\/1\.1 200 OK\r\n/);
@@ -26,7 +26,7 @@ describe('the stream, byte by byte', () => {
     expect(stream.header('content-encoding')).toBeUndefined();
   });
 
-  test('the first two records', async () => {
+  test('the first two records are SUBSCRIBED and HEARTBEAT', async () => {
     const stream = await api.rawSubscribe();
     await until('two records', () => stream.chunks().length >= 2);
     const subscribed =
@@ -39,7 +39,7 @@ describe('the stream, byte by byte', () => {
     ]);
   });
 
-  test('one record per chunk, however many are written at once, and heartbeats in between', async () => {
+  test('each chunk holds one record even in a burst, and heartbeats continue', async () => {
     const stream = await api.rawSubscribe();
     await until('subscribed', () => stream.chunks().length >= 1);
     const id = idOf(stream.events()[0]);
@@ -47,15 +47,15 @@ describe('the stream, byte by byte', () => {
       api.world.scheduling.offer(frameworkId(id), { resources: { cpus: 1000 } });
     await until(
       'all offers',
-      () => stream.events().filter((one) => one.type === 'OFFERS').length === 50,
+      () => stream.events().filter((event) => event.type === 'OFFERS').length === 50,
     );
     await until(
       'a few heartbeats',
-      () => stream.events().filter((one) => one.type === 'HEARTBEAT').length > 3,
+      () => stream.events().filter((event) => event.type === 'HEARTBEAT').length > 3,
     );
   });
 
-  test('text beyond ASCII reaches a client that counts characters', async () => {
+  test('non-ASCII text is escaped for clients that count characters instead of bytes', async () => {
     const stream = await api.rawSubscribe();
     await until('subscribed', () => stream.chunks().length >= 1);
     const id = idOf(stream.events()[0]);
@@ -64,15 +64,15 @@ describe('the stream, byte by byte', () => {
     });
     const who = { id, streamId: stream.header('mesos-stream-id') ?? '' };
     api.world.call(who, 'ACCEPT', launchOf([offer.id], [taskInfo('tâche-😀', {}, 'elsewhere')]));
-    await until('the refusal', () => stream.events().some((one) => one.type === 'UPDATE'));
+    await until('the refusal', () => stream.events().some((event) => event.type === 'UPDATE'));
     for (const chunk of stream.chunks()) expect(Buffer.byteLength(chunk)).toBe(chunk.length);
-    const update = stream.events().find((one) => one.type === 'UPDATE');
+    const update = stream.events().find((event) => event.type === 'UPDATE');
     expect(update).toMatchObject({ update: { status: { task_id: { value: 'tâche-😀' } } } });
   });
 });
 
 describe('how a stream ends', () => {
-  test('TEARDOWN ends it in order, with the closing chunk', async () => {
+  test('TEARDOWN ends the stream cleanly with the final chunk', async () => {
     const stream = await api.rawSubscribe();
     await until('subscribed', () => stream.chunks().length >= 1);
     const who = { id: idOf(stream.events()[0]), streamId: stream.header('mesos-stream-id') ?? '' };
@@ -80,7 +80,7 @@ describe('how a stream ends', () => {
     await until('the closing chunk', () => stream.finished);
   });
 
-  test('failover: ERROR as the last record, then the end', async () => {
+  test('failover sends ERROR as the last record and then ends the stream', async () => {
     const first = await api.rawSubscribe({ failover_timeout: 60 });
     await until('subscribed', () => first.chunks().length >= 1);
     const id = { value: idOf(first.events()[0]) };
@@ -92,7 +92,7 @@ describe('how a stream ends', () => {
     });
   });
 
-  test('a master that stops cuts it, without the closing chunk', async () => {
+  test('stopping the master aborts the stream without the final chunk', async () => {
     const stream = await api.rawSubscribe();
     await until('subscribed', () => stream.chunks().length >= 1);
     api.world.hub.stop();
@@ -109,7 +109,7 @@ describe('how a stream ends', () => {
   });
 });
 
-test('a reader that stalls is cut, and another subscriber feels nothing', async () => {
+test('disconnects a stalled reader without affecting another subscriber', async () => {
   await api.stop();
   api = await ApiHarness.start({ hub: { heartbeatMs: 20 } });
   const stalled = await api.rawSubscribe({ failover_timeout: 60 });
@@ -118,8 +118,9 @@ test('a reader that stalls is cut, and another subscriber feels nothing', async 
   const slowId = frameworkId(idOf(stalled.events()[0]));
   stalled.socket.pause();
   const isConnected = (): boolean =>
-    api.world.hub.frameworks().find((one) => one.id === slowId)?.connected === true;
-  // What the kernel takes plus a megabyte and the records that may wait: far below what an unbounded buffer would have swallowed.
+    api.world.hub.frameworks().find((framework) => framework.id === slowId)?.connected === true;
+  // Enough to fill the kernel buffer, the 1 MB stream buffer and the record queue, but far less
+  // than an unbounded buffer would accept.
   const most = 60_000;
   for (let sent = 0; isConnected() && sent < most; ) {
     for (let count = 0; count < 200 && isConnected(); count += 1, sent += 1)
@@ -128,13 +129,13 @@ test('a reader that stalls is cut, and another subscriber feels nothing', async 
   }
   expect(isConnected()).toBe(false);
   const heartbeats = (): number =>
-    healthy.events().filter((one) => one.type === 'HEARTBEAT').length;
+    healthy.events().filter((event) => event.type === 'HEARTBEAT').length;
   const before = heartbeats();
   await until('heartbeats go on', () => heartbeats() > before + 5);
   expect(healthy.closed).toBe(false);
 });
 
-describe('any input', () => {
+describe('arbitrary input', () => {
   const METHODS = [
     'SUBSCRIBE',
     'ACCEPT',
@@ -206,7 +207,7 @@ describe('any input', () => {
     ),
   })).node;
 
-  test('gets 202 or 4xx (501 for UNKNOWN), never 5xx, and the stream lives on', async () => {
+  test('returns 202 or 4xx (501 for UNKNOWN), never another 5xx, and the stream stays open', async () => {
     const stream = await api.rawSubscribe();
     await until('subscribed', () => stream.chunks().length >= 1);
     const id = { value: idOf(stream.events()[0]) };
@@ -233,7 +234,7 @@ describe('any input', () => {
     await until('heartbeats go on', () => stream.events().length > before);
   });
 
-  test('garbage instead of HTTP is answered 400 and closed', async () => {
+  test('data that is not HTTP gets 400 and the connection is closed', async () => {
     for (const garbage of [
       '\u0000\u0001\u0002\r\n\r\n',
       'POST / HTTP/9.9\r\n\r\n',

@@ -62,7 +62,7 @@ describe('operator journal', () => {
     expect(await count('second.db')).toBe(2_501);
   });
 
-  test('writes lines to the standard output, and takes them from the standard input', async () => {
+  test('writes JSON lines to standard output, and reads them from standard input', async () => {
     const ids = Array.from({ length: 1_500 }, (_, index) => `entry-${index}`);
     await write('first.db', ids);
     const environment = { MEZZO_JOURNAL: at('first.db') };
@@ -78,7 +78,7 @@ describe('operator journal', () => {
     expect(await count('second.db')).toBe(1_500);
   });
 
-  test('puts no more into the journal of the operators than its volume can take', async () => {
+  test("limits a copy into the operators' journal to the size of its volume", async () => {
     const ids = Array.from({ length: 10_000 }, (_, index) => `entry-${index}`);
     await write('first.db', ids);
     const environment = { MEZZO_JOURNAL: at('second.db'), MEZZO_JOURNAL_VOLUME: '3Mi' };
@@ -89,17 +89,17 @@ describe('operator journal', () => {
     expect(kept).toBeLessThan(ids.length);
   });
 
-  test('takes no part of a file with lines for the whole', async () => {
+  test('rejects a truncated .jsonl.gz file', async () => {
     await write('first.db', ['a', 'b']);
     expect((await run('backup', at('first.db'), at('saved.jsonl.gz'))).code).toBe(0);
     expect(readdirSync(folder).toSorted()).toEqual(['first.db', 'saved.jsonl.gz']);
     writeFileSync(at('part.jsonl.gz'), readFileSync(at('saved.jsonl.gz')).subarray(0, -9));
     const { code, said } = await run('copy', at('part.jsonl.gz'), at('second.db'));
     expect(code).toBe(1);
-    expect(said).toContain('or only a part of one');
+    expect(said).toContain('the input is truncated');
   });
 
-  test('takes the last line of a file that somebody has edited', async () => {
+  test('reads the last line of a file that has no trailing newline', async () => {
     await write('first.db', ['a', 'b']);
     await run('backup', at('first.db'), at('saved.jsonl.gz'));
     const lines = gunzipSync(readFileSync(at('saved.jsonl.gz'))).toString();
@@ -115,11 +115,11 @@ describe('operator journal', () => {
   });
 
   test.each([
-    [[], 'copy FROM TO, or backup FROM FILE, is expected'],
+    [[], 'expected copy FROM TO or backup FROM FILE'],
     [['copy', 'missing.db', 'new.db'], 'there is no file missing.db'],
     [['copy', 'missing.jsonl.gz', 'new.db'], 'there is no file missing.jsonl.gz'],
-    [['copy', 'MEZZO_JOURNAL', '-'], 'MEZZO_JOURNAL names no journal here'],
-    [['backup', 'package.json', 'package.json'], 'package.json is there already'],
+    [['copy', 'MEZZO_JOURNAL', '-'], 'MEZZO_JOURNAL is not set'],
+    [['backup', 'package.json', 'package.json'], 'package.json already exists'],
     [['backup', 'package.json', 'postgres://a:hidden@db/b'], 'a backup is a file'],
     [['copy', 'mysql://a:hidden@db/b', 'new.db'], 'a journal is a file'],
   ])('refuses %j', async (args, why) => {
@@ -129,7 +129,7 @@ describe('operator journal', () => {
     expect(said).not.toContain('hidden');
   });
 
-  test('leaves no backup behind that is not whole', async () => {
+  test('leaves no partial backup behind after a failure', async () => {
     expect((await run('backup', 'package.json', at('saved.db'))).code).toBe(1);
     expect(existsSync(at('saved.db'))).toBe(false);
   });

@@ -9,34 +9,34 @@ import { PLACE_RULE, placeOf, type SqlPlace } from '../store/journal/journalPlac
 import { readLines, writeLines } from './entryLines.ts';
 import { mostBytesOn } from './mostBytesOn.ts';
 
-/** The variable that names the operator's own journal. */
+/** Environment variable that names the operator's own journal. */
 const OWN = 'MEZZO_JOURNAL';
-/** Has the size of the volume of that journal. */
+/** Environment variable with the size of that journal's volume. */
 const OWN_VOLUME = 'MEZZO_JOURNAL_VOLUME';
-/** Of files with one entry a line. */
+/** File extension of the format with one entry per line. */
 const LINES = '.jsonl.gz';
 
-const USAGE = `usage: operator journal copy FROM TO        copy all entries into another journal; those it has stay
-       operator journal backup FROM FILE    copy all entries into a new file; copy brings them back
-       operator journal serve …             keep a journal in a file for the operators of a cluster
+const USAGE = `usage: operator journal copy FROM TO        copy all entries into another journal, keeping its entries
+       operator journal backup FROM FILE    copy all entries into a new file; restore it with copy
+       operator journal serve …             serve a journal file to the operators of a cluster
 
 FROM and TO are
   a SQLite file                such as journal.db
   a PostgreSQL database        such as postgres://mezzo@db.example.com/mezzo
-  a file with lines of JSON    whose name ends with ${LINES}; -: the same on the standard input or output
+  a file with lines of JSON    whose name ends with ${LINES}, or - for standard input or output
   ${OWN}                the journal that this variable names
-The operator may run meanwhile.
+The operator can keep running during the copy.
 
-  --from-password-file PATH    has the password for FROM (default: the URL's, or $PGPASSWORD)
-  --to-password-file PATH      has the password for TO
+  --from-password-file PATH    file with the password for FROM (default: the URL's, or $PGPASSWORD)
+  --to-password-file PATH      file with the password for TO
 `;
 
-/** One end of a copy. */
+/** The source or destination of a copy. */
 type End = SqlPlace | LinesPlace;
 
 interface LinesPlace {
   readonly kind: 'lines';
-  /** Absent: the standard input or output. */
+  /** If absent, standard input or output is used. */
   readonly path?: string;
 }
 
@@ -49,14 +49,14 @@ interface Copy {
 
 export interface JournalTools {
   readonly open: (place: SqlPlace) => Journal;
-  /** For people; the copy itself may go to the standard output. */
+  /** Writes messages for the user. The copied data itself may go to standard output. */
   readonly write: (text: string) => void;
   readonly environment?: Environment;
   readonly input?: Readable;
   readonly output?: Writable;
 }
 
-/** The subcommand `journal`. Exit codes: 0 done, 1 fault (run it again), 2 wrong arguments. */
+/** The subcommand `journal`. Exit codes: 0 done, 1 error (run it again), 2 invalid arguments. */
 export async function journalCommand(
   args: readonly string[],
   tools: JournalTools,
@@ -86,7 +86,7 @@ export async function journalCommand(
   }
 }
 
-/** Resolves once all is written and closed. */
+/** Performs the copy. Resolves once everything is written and closed. */
 async function perform({ from, to }: Copy, tools: JournalTools): Promise<JournalCopy> {
   const opened: Journal[] = [];
   const open = (place: SqlPlace): Journal => {
@@ -124,9 +124,8 @@ function parse(args: readonly string[], environment: Environment): Result<Copy, 
   const { values, positionals } = parsed;
   const [verb, source = '', target = '', ...rest] = positionals;
   if ((verb !== 'copy' && verb !== 'backup') || target === '' || rest.length > 0)
-    return refuse('copy FROM TO, or backup FROM FILE, is expected');
-  if ([source, target].includes(OWN) && !environment[OWN])
-    return refuse(`${OWN} names no journal here`);
+    return refuse('expected copy FROM TO or backup FROM FILE');
+  if ([source, target].includes(OWN) && !environment[OWN]) return refuse(`${OWN} is not set`);
   const from = endOf(source, values['from-password-file'], environment);
   const to = endOf(target, values['to-password-file'], environment);
   if (from === undefined || to === undefined) return refuse(`a journal is ${PLACE_RULE}`);
@@ -146,7 +145,7 @@ function newFile(
   to: Exclude<End, { readonly kind: 'postgres' }>,
   path: string,
 ): Result<Copy, string> {
-  if (existsSync(path)) return refuse(`${path} is there already; name a new file`);
+  if (existsSync(path)) return refuse(`${path} already exists; specify a new file`);
   const partial = `${path}.partial`;
   for (const end of ['', '-wal', '-shm']) rmSync(`${partial}${end}`, { force: true });
   return ok({ from, to: { ...to, path: partial }, made: { partial, path } });
@@ -170,9 +169,10 @@ function endOf(
   if (text === '-') return { kind: 'lines' };
   if (text.endsWith(LINES)) return { kind: 'lines', path: text };
   const place = placeOf(text === OWN ? (environment[OWN] ?? '') : text);
-  // The process that keeps it has it in a file.
+  // A journal server is not supported as source or destination; the server process has the journal
+  // in a file.
   if (place?.kind === 'http') return undefined;
-  // On a full volume nothing could be written any more, nor removed.
+  // Limit the size: on a full volume, entries could be neither written nor removed.
   if (place?.kind === 'file' && text === OWN)
     return { ...place, maxBytes: mostBytesOn(environment[OWN_VOLUME] ?? '') };
   return place?.kind === 'postgres' && passwordFile !== undefined

@@ -6,7 +6,8 @@ import type { JournalPages } from '../runtime/copyJournal.ts';
 import { SentEntry } from '../schema/http/journalCall.ts';
 import { faultOf } from '../schema/mesos/lenient.ts';
 
-// A form for files and pipes: one entry per line, as JSON, compressed as a whole, so that a missing part is detected.
+// Journal format for files and pipes: one JSON entry per line, compressed as a whole so that
+// truncation is detected.
 
 /** Resolves with the number of entries once all are written. */
 export async function writeLines(pages: JournalPages, output: Writable): Promise<number> {
@@ -21,7 +22,7 @@ export async function writeLines(pages: JournalPages, output: Writable): Promise
   return written;
 }
 
-/** Errors: the input is not such a file, or is incomplete. */
+/** Reads entries in pages. Throws if the input has the wrong format or is truncated. */
 export async function* readLines(input: Readable): AsyncGenerator<readonly JournalEntry[]> {
   const text = createGunzip().setEncoding('utf8');
   input.once('error', (error) => text.destroy(error));
@@ -39,13 +40,13 @@ export async function* readLines(input: Readable): AsyncGenerator<readonly Journ
     // Editors may leave out the newline of the last line.
     if (rest !== '') page.push(entryIn(rest));
   } catch (error) {
-    throw isCompression(error) ? new Error(NO_LINES, { cause: error }) : error;
+    throw isCompression(error) ? new Error(INVALID_INPUT_MESSAGE, { cause: error }) : error;
   }
   yield page;
 }
 
 const PAGE = 1_000;
-const NO_LINES = 'this is no journal as `journal copy` writes it, or only a part of one';
+const INVALID_INPUT_MESSAGE = 'the input is truncated, or was not written by `journal copy`';
 
 const isCompression = (error: unknown): boolean =>
   String((error as { readonly code?: unknown } | null)?.code).startsWith('Z_');

@@ -1,9 +1,15 @@
 import { parseQuantity } from '../schema/quantity.ts';
 
-/** Of the volume; the rest is for what SQLite writes beside the file, and for the file system. */
+/**
+ * Share of the volume that the journal file may use. The rest is for SQLite's auxiliary files and
+ * the file system.
+ */
 const FILE_SHARE = 0.75;
 
-/** How large a journal may become on a volume of this size, such as `10Gi`; undefined for what is no size. */
+/**
+ * Maximum journal size on a volume of the given size, such as `10Gi`; undefined if the text is not
+ * a valid size.
+ */
 export function mostBytesOn(volume: string): number | undefined {
   const bytes = parseQuantity('disk', volume);
   return bytes && Math.floor(bytes * FILE_SHARE);

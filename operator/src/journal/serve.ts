@@ -15,10 +15,10 @@ const USAGE = `usage: operator journal serve --file PATH --client NAME [flags]
 
 Keeps the journal of all operators of a cluster in one SQLite file.
 
-  --file PATH          the file; it is made when it is not there
-  --volume-size SIZE   of the volume with the file, such as 10Gi: before it is full, the oldest entries make room
-                       (default: entries go by their age alone)
-  --client NAME        who may use it: system:serviceaccount:NS:NAME of the operators
+  --file PATH          the SQLite file; created if it does not exist
+  --volume-size SIZE   size of the file's volume, such as 10Gi; the oldest entries are deleted before it fills up
+                       (default: entries are deleted by age only)
+  --client NAME        the allowed client: system:serviceaccount:NS:NAME of the operators
   --audience NAME      audience of their bearer tokens (default mezzo-journal)
   --port N             port to listen on (default 8080)
   --tls-dir PATH       serve TLS; tls.crt and tls.key there are reloaded when they change
@@ -27,7 +27,7 @@ Keeps the journal of all operators of a cluster in one SQLite file.
 const CLOSE_MS = 5_000;
 
 export interface ServeTools {
-  /** Reviews the tokens. */
+  /** API client that reviews bearer tokens. */
   readonly api: KubeApi;
   readonly clock: Clock;
   readonly log: Logger;
@@ -45,7 +45,7 @@ interface ServeFlags {
   readonly tlsDir: string | undefined;
 }
 
-/** The subcommand `journal serve`. Exit codes: 0 stopped on request, 1 fault, 2 wrong flags. */
+/** The subcommand `journal serve`. Exit codes: 0 stopped on request, 1 error, 2 invalid flags. */
 export async function serveJournal(args: readonly string[], tools: ServeTools): Promise<number> {
   const flags = parseServeFlags(args);
   if (!flags.ok) {
@@ -70,7 +70,7 @@ export async function serveJournal(args: readonly string[], tools: ServeTools): 
   return 0;
 }
 
-/** Parses the flags of `journal serve`; a refusal names the wrong flag. */
+/** Parses the flags of `journal serve`; an error names the invalid flag. */
 export function parseServeFlags(args: readonly string[]): Result<ServeFlags, string> {
   let values: ReturnType<typeof read>;
   try {

@@ -13,13 +13,14 @@ interface ControllerQueuesOptions {
   readonly reconcile: ControllerSet['reconcile'];
 }
 
-/** Keys worked on at once by one controller. */
+/** Number of keys that one controller reconciles concurrently. */
 const CONCURRENCY = 4;
 /**
- * Reconciling a job waits for several writes, one after the other. When hundreds are updated together
- * the others would wait for those; half of the transport's places are enough.
+ * Concurrency of the job controllers. A job reconcile waits for several sequential writes, so with
+ * a low limit hundreds of simultaneous updates would delay other jobs. Half of the transport's
+ * request slots is enough.
  */
-const JOBS_AT_ONCE = 16;
+const JOB_CONCURRENCY = 16;
 
 /** One queue per controller; each counts the results of its work. */
 export const createControllerQueues = (
@@ -36,7 +37,7 @@ function queueOf(
     clock,
     rng,
     log: log.child({ controller: name }),
-    concurrency: name === 'serviceJob' || name === 'adhocJob' ? JOBS_AT_ONCE : CONCURRENCY,
+    concurrency: name === 'serviceJob' || name === 'adhocJob' ? JOB_CONCURRENCY : CONCURRENCY,
     work: async (key): Promise<WorkResult> => {
       const startedMs = clock.monotonicMs();
       try {

@@ -63,7 +63,7 @@ import type { OperatorConfig } from './operatorConfig.ts';
 
 export interface ControllerSetOptions {
   readonly world: World;
-  /** Guarded: refuses to write when this process does not lead. */
+  /** API client that refuses writes when this process is not the leader. */
   readonly kube: KubeApi;
   readonly clock: Clock;
   readonly log: Logger;
@@ -71,11 +71,14 @@ export interface ControllerSetOptions {
   readonly recorder: Recorder;
   readonly causes: ChangeCauses;
   readonly usage: UsageBoard;
-  /** Absent: no webhook is called. */
+  /** If omitted, no webhook is called. */
   readonly webhook?: Webhook;
   readonly config: OperatorConfig;
   readonly epoch: () => number;
-  /** Until this time, requests of a former leader may still take effect; undefined: there was none. */
+  /**
+   * Time until which a previous leader's requests may still take effect; undefined if there was no
+   * previous leader.
+   */
   readonly strangersUntilMs: () => number | undefined;
   readonly mayAct: () => boolean;
   readonly signal: AbortSignal;
@@ -111,7 +114,7 @@ export interface ControllerSet {
   readonly preemption: PreemptionController;
   readonly sizing: SizingBook;
   readonly revoker: Revoker;
-  /** How the memory of a node is shared; undefined where none of it may be lent. */
+  /** Returns how a node's memory is shared; undefined if the node does not lend memory. */
   memoryOn(node: string): MemoryShares | undefined;
   whatIf(imagined: ImaginedJob): Promise<WhatIf>;
   readonly feed: Feed;
@@ -119,7 +122,7 @@ export interface ControllerSet {
   readonly launcher: Pick<LaunchQueue, 'waiting'>;
 }
 
-/** The longest age of the figures that are shared by statuses of Roles, Quotas and waiting jobs. */
+/** Maximum age of the cached figures used for the statuses of Roles, Quotas and pending jobs. */
 const FIGURES_MS = 500;
 
 /** Mesos's default: an offer has at least a hundredth of a CPU or 32 MB. */
@@ -230,7 +233,7 @@ function jobFramework(
     clock,
     log,
     starts,
-    // A hold whose instance was placed is spent, though its record is not written yet.
+    // A hold whose instance was placed is used up, even if its record has not been updated yet.
     holds: () => scheduling.unspent(holds()),
     kept: () => {
       const kept = keptForUpdates(world);
@@ -313,7 +316,10 @@ function auditOf(
   });
 }
 
-/** A Quota that cannot be read has a substitute in the cache. It is enforced, but gets no status. */
+/**
+ * Builds the role controller. An invalid Quota is replaced by a substitute in the cache, which is
+ * enforced but gets no status.
+ */
 function roleController({ world, kube, clock }: ControllerSetOptions, input: () => ViewInput) {
   const consumedNow = () => consumptionWithoutOffers(input().gathered.snapshot).consumed;
   const controller = createRoleController({

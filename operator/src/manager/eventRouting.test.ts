@@ -56,8 +56,8 @@ const statusOf = (ref: ResourceRef, object: KubeObject, status: object): KubeObj
 const specOf = (ref: ResourceRef, object: KubeObject, spec: object): KubeObject =>
   all.api.update(ref, { ...object, spec } as KubeObject);
 
-describe('what a new leader finds', () => {
-  test('is asked for all at once, orphaned Pods included', () => {
+describe('the objects that a new leader finds', () => {
+  test('are all enqueued immediately, including orphaned Pods', () => {
     all.make(SERVICE_JOBS, 'shop', JOB);
     all.make(ROLES, 'web', { path: 'web' });
     all.node('node-1', { cpu: '4' });
@@ -75,13 +75,13 @@ describe('what a new leader finds', () => {
   });
 });
 
-describe('a change concerns', () => {
-  test('the job whose Pod it is, and the allocation', () => {
+describe('a change enqueues', () => {
+  test("the Pod's job and an allocation cycle", () => {
     const pod = all.pod(taskPod({ job: 'shop' }));
     expect(after(() => all.report(pod.metadata.name, RUNNING))).toEqual(['serviceJob apps/shop']);
     expect(triggers).toBe(1);
   });
-  test('no job, when its kubelet alone keeps the Pod of one that was deleted', () => {
+  test("no job when a deleted job's Pod is only waiting for its kubelet", () => {
     const free = all.pod(taskPod({ job: 'gone', status: RUNNING, metadata: { finalizers: [] } }));
     const held = all.pod(taskPod({ job: 'gone', instance: 1, status: RUNNING }));
     const remove = ({ metadata: { name } }: KubeObject, gracePeriodSeconds?: number): void =>
@@ -103,12 +103,12 @@ describe('a change concerns', () => {
     expect(keys).toEqual([['serviceJob apps/gone'], [], [], []]);
     expect(triggers).toBe(1);
   });
-  test('how its task ended, when the Pod is deleted after that', () => {
+  test('the task-end recorder when a Pod is deleted after its task ended', () => {
     const pod = all.pod(taskPod({ status: ended(0) }));
     const remove = () => all.api.delete(PODS, { name: pod.metadata.name, namespace: 'apps' });
     expect(after(remove)).toEqual(['serviceJob apps/shop', 'taskEnd apps/shop-0-0']);
   });
-  test('the allocation alone, when the Pod is not of Mezzo', () => {
+  test('only an allocation cycle when the Pod does not belong to Mezzo', () => {
     const change = () =>
       all.pod({
         metadata: { name: 'dns', namespace: 'kube-system' },
@@ -117,14 +117,14 @@ describe('a change concerns', () => {
     expect(after(change)).toEqual([]);
     expect(triggers).toBe(1);
   });
-  test('its agent, when a node changes', () => {
+  test('the agent when its node changes', () => {
     const node = all.node('node-1', { cpu: '4' });
     expect(
       after(() => all.api.update(NODES, { ...node, spec: { unschedulable: true } } as KubeObject)),
     ).toEqual(['agent node-1']);
     expect(triggers).toBe(1);
   });
-  test('its CronJob, when a run changes', () => {
+  test('the CronJob when one of its runs changes', () => {
     const run = all.api.create(ADHOC_JOBS, {
       metadata: { name: 'tick-1', namespace: 'apps', labels: { 'mezzo.dev/cron-job': 'tick' } },
       spec: JOB,
@@ -134,7 +134,7 @@ describe('a change concerns', () => {
       'cronJob apps/tick',
     ]);
   });
-  test('its preemptions, while one is open', () => {
+  test('the preemption controller while the job has an open preemption', () => {
     const job = all.make(SERVICE_JOBS, 'vip', JOB);
     const record = {
       id: 'r',
@@ -153,7 +153,7 @@ describe('a change concerns', () => {
       'serviceJob apps/vip',
     ]);
   });
-  test('every job, when somebody changes a role or a quota', () => {
+  test('every job when a role or a quota is changed', () => {
     all.make(SERVICE_JOBS, 'shop', JOB);
     all.make(ADHOC_JOBS, 'crunch', JOB);
     const role = all.make(ROLES, 'web', { path: 'web' });
@@ -166,7 +166,7 @@ describe('a change concerns', () => {
       'serviceJob apps/shop',
     ]);
   });
-  test('every job, when another amount of a quota holds than before', () => {
+  test("every job when a quota's effective amounts change", () => {
     all.make(SERVICE_JOBS, 'shop', JOB);
     const quota = all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '2' } });
     const status = (cpus: string, consumed: string) => ({
@@ -183,7 +183,7 @@ describe('a change concerns', () => {
     stop();
     expect(after(() => statusOf(QUOTAS, taken, status('2', '1')))).toEqual([]);
   });
-  test('service jobs on an agent, when a window begins or ceases to empty it', () => {
+  test('the service jobs on an agent when a maintenance window starts or stops draining it', () => {
     all.pod(taskPod({ job: 'shop', agent: 'node-1' }));
     all.pod(taskPod({ job: 'batch', kind: 'AdhocJob', agent: 'node-1' }));
     all.pod(taskPod({ job: 'blog', agent: 'node-2' }));
@@ -207,7 +207,7 @@ describe('a change concerns', () => {
     expect(turn('Draining', 1)).toEqual(['maintenance w']);
     expect(turn('Drained', 0)).toEqual(['maintenance w', 'serviceJob apps/shop']);
   });
-  test('its own controller, for everything else', () => {
+  test("the object's own controller for all other kinds", () => {
     const spec = { role: 'ops', agent: 'a', resources: { cpus: '1' } };
     expect(after(() => all.make(RESERVATIONS, 'kept', spec))).toEqual(['reservation kept']);
     stop();
@@ -216,14 +216,14 @@ describe('a change concerns', () => {
   });
 });
 
-describe('our own figures ask for nothing', () => {
-  test('of a role: neither its controller nor a cycle nor any job', () => {
+describe("the operator's own status updates enqueue nothing", () => {
+  test('for a role: no role reconcile, allocation cycle or job reconcile', () => {
     all.make(SERVICE_JOBS, 'shop', JOB);
     const role = all.make(ROLES, 'web', { path: 'web' });
     expect(after(() => statusOf(ROLES, role, { tasks: 4 }))).toEqual([]);
     expect(triggers).toBe(0);
   });
-  test('of a job: unless decisions are made from what has changed', () => {
+  test('for a job, unless a field that decisions depend on has changed', () => {
     const counts = { desired: 2, running: 1 };
     let job = statusOf(SERVICE_JOBS, all.make(SERVICE_JOBS, 'shop', JOB), { counts });
     const write = (status: object) => (): void => {
@@ -238,7 +238,7 @@ describe('our own figures ask for nothing', () => {
       'serviceJob apps/shop',
     ]);
   });
-  test('of an agent: unless there is a new estimate of what may be lent', () => {
+  test('for an agent, unless its revocable estimate has changed', () => {
     const agent = all.make(AGENTS, 'node-1', {});
     let changed = agent;
     const figures = (): void => {
@@ -264,7 +264,7 @@ describe('a Pod that a kubelet refused', () => {
     all.report(pod.metadata.name, { ...refused, message: 'still no room' });
     expect(refusals).toEqual(['OutOfcpu']);
   });
-  test('is not one that ran and failed', () => {
+  test('does not include a Pod that ran and failed', () => {
     const pod = all.pod(taskPod({ status: RUNNING }));
     listen();
     const terminated = {
@@ -280,14 +280,14 @@ describe('a Pod that a kubelet refused', () => {
   });
 });
 
-describe('a way the lifecycle does not know', () => {
-  test('is reported: an end that turns into another end', () => {
+describe('an illegal task transition', () => {
+  test('is reported when one terminal state changes to another', () => {
     const pod = all.pod(taskPod({ status: ended(0) }));
     listen();
     all.report(pod.metadata.name, ended(1));
     expect(illegal).toEqual([`${pod.metadata.name}: FINISHED FAILED`]);
   });
-  test('is none where a watch has skipped what lay between', () => {
+  test('is not reported when the watch only skipped intermediate states', () => {
     const pod = all.pod(taskPod());
     listen();
     all.report(pod.metadata.name, ended(0));
@@ -295,7 +295,7 @@ describe('a way the lifecycle does not know', () => {
   });
 });
 
-test('after the end nobody is asked any more', () => {
+test('enqueues nothing after routing is stopped', () => {
   listen();
   stop();
   asked.length = 0;

@@ -27,7 +27,10 @@ export interface RoutingTargets {
   readonly trigger: () => void;
   /** A kubelet refused to admit a task's Pod, for this reason. */
   readonly refused: (reason: string) => void;
-  /** An illegal task transition: the Pod was misjudged, before or now. */
+  /**
+   * Called for an illegal task transition, which means that the Pod's previous or current state was
+   * misjudged.
+   */
   readonly illegal: (pod: Pod, from: TaskState, to: TaskState) => void;
 }
 
@@ -116,7 +119,10 @@ export function routeEvents(
   };
 }
 
-/** True when only figures in the status of a job have changed. Its own controller wrote them, and would decide the same again. */
+/**
+ * True if only informational figures in a job's status changed. The job's own controller wrote
+ * them, and would make the same decision again.
+ */
 function isFigure({
   kind,
   object,
@@ -136,8 +142,8 @@ const withoutStatus = ({ metadata, spec }: ServiceJobObject | AdhocJobObject): o
 });
 
 /**
- * True for a change of a Pod that a deleted job can ignore. Its Pods have thousands of such changes, and jobs are reconciled
- * periodically anyway.
+ * True for a Pod change that a deleted job can ignore. A deleted job's Pods can cause thousands of
+ * such changes, and jobs are reconciled periodically anyway.
  */
 const isLeaving = ({ kind, object }: Change<Pod>): boolean =>
   kind === 'deleted' || (kind === 'modified' && isLeftToKubelet(taskViewOf(object)));
@@ -148,7 +154,7 @@ const isDeletedAfterEnd = ({ kind, object, previous }: Change<Pod>): boolean =>
   previous?.metadata.deletionTimestamp === undefined &&
   object.metadata.annotations?.[ANNOTATION.endedFirst] !== undefined;
 
-/** Agents that a window has started or stopped emptying. */
+/** Agents that a maintenance window has started or stopped draining. */
 function agentsTurned({
   kind,
   object,
@@ -172,7 +178,7 @@ function servicesOn({ pods }: World, agents: readonly string[]): ReadonlySet<str
   return new Set(jobs.map((key) => key.slice('ServiceJob/'.length)));
 }
 
-/** The volume whose folder the Pod manages, and those that its task uses. */
+/** Returns the volume whose folder the Pod manages, and the volumes that its task uses. */
 function volumesAbout(pod: Pod): readonly string[] {
   const own = pod.metadata.labels?.[VOLUME_LABEL];
   return [...(own === undefined ? [] : [own]), ...(isTaskPod(pod) ? taskViewOf(pod).volumes : [])];
@@ -208,14 +214,14 @@ function isNewEstimate({ object, previous }: Change<AgentObject>): boolean {
   return stableJson(object.status?.revocable) !== stableJson(previous?.status?.revocable);
 }
 
-/** A quota was accepted or refused, so other amounts are in effect. */
+/** True if a quota's effective amounts changed because it was accepted or refused. */
 function isVerdict({ object, previous }: Change<QuotaObject>): boolean {
   return stableJson(object.status?.inEffect) !== stableJson(previous?.status?.inEffect);
 }
 
 /**
- * The operator itself updates the statuses of roles and agents every few seconds: reconciling after each of those writes
- * would never end.
+ * True unless the event leaves the spec unchanged. The operator updates the statuses of roles and
+ * agents every few seconds, and reconciling after each of those writes would loop forever.
  */
 function isSpecChange(event: Change<KubeObject>): boolean {
   return (

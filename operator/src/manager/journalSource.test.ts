@@ -33,7 +33,7 @@ const killed = (note: string): EventInput => ({
   note,
 });
 
-test('an event that repeats is recorded again only after a quiet time', async () => {
+test('a repeated event is recorded again only after a quiet period', async () => {
   const { clock, entries, source } = setUp();
   for (let minute = 0; minute < 30; minute += 1) {
     source.event(killed('instance 1'));
@@ -45,7 +45,7 @@ test('an event that repeats is recorded again only after a quiet time', async ()
   expect(entries.map(({ message }) => message)).toEqual(['instance 1', 'instance 2', 'instance 1']);
 });
 
-test('whoever writes a role is recorded, and its status is not', () => {
+test('records changes to a role, but not to its status', () => {
   const { clock, entries, source } = setUp();
   const all = new OperatorWorld(clock);
   const stop = source.follow(all.world);
@@ -60,14 +60,14 @@ test('whoever writes a role is recorded, and its status is not', () => {
 });
 
 const CAUSE = { annotations: { 'kubernetes.io/change-cause': 'for the sale' } };
-/** The annotation stays on the role when somebody changes it again. */
+/** Changes the role's weight. The change-cause annotation stays on the role across changes. */
 function weigh({ api }: OperatorWorld, weight: number): void {
   const { metadata, ...role } = api.get(ROLES, { name: 'web' });
   const changed = { ...role, metadata: { ...metadata, ...CAUSE }, spec: { path: 'web', weight } };
   api.update(ROLES, changed);
 }
 
-test('the reason that people give for a change is recorded with it, and not with the next one', () => {
+test('records a change cause with its own change, and not with the next change', () => {
   const { all, entries, source } = setUp();
   const stop = source.follow(all.world);
   all.make(ROLES, 'web', { path: 'web' });
@@ -84,16 +84,19 @@ test('the reason that people give for a change is recorded with it, and not with
 test.each([
   ['a standby saw that it came then', 1, 'was changed: for the sale'],
   ['it came with the change before', 2, 'was changed'],
-])('the reason of a change that was made while no operator led: %s', (_when, changes, message) => {
-  const { clock, all } = setUp();
-  all.make(ROLES, 'web', { path: 'web' });
-  const standby = setUp(clock, all);
-  for (let weight = 2; weight < 2 + changes; weight += 1) weigh(all, weight);
-  const restarted = setUp(clock, all);
-  for (const { source } of [standby, restarted]) source.follow(all.world)();
-  expect(standby.entries).toMatchObject([{ message }]);
-  expect(restarted.entries).toMatchObject([{ message: 'was changed' }]);
-});
+])(
+  'records the cause of a change made while there was no leader: %s',
+  (_when, changes, message) => {
+    const { clock, all } = setUp();
+    all.make(ROLES, 'web', { path: 'web' });
+    const standby = setUp(clock, all);
+    for (let weight = 2; weight < 2 + changes; weight += 1) weigh(all, weight);
+    const restarted = setUp(clock, all);
+    for (const { source } of [standby, restarted]) source.follow(all.world)();
+    expect(standby.entries).toMatchObject([{ message }]);
+    expect(restarted.entries).toMatchObject([{ message: 'was changed' }]);
+  },
+);
 
 test('deletions by the operator are distinguished from those by others', async () => {
   const { clock, entries, source, ownDeletions } = setUp();
@@ -110,7 +113,7 @@ test('deletions by the operator are distinguished from those by others', async (
   ]);
 });
 
-test('a framework that kills a task again and again is recorded once', () => {
+test('repeated kills of the same task by a framework are recorded once', () => {
   const { entries, source } = setUp();
   const place = { id: frameworkId('f'), namespace: 'apps', objectName: 'f', objectUid: 'u' };
   const body = { task_id: { value: 't1' } };
@@ -122,7 +125,7 @@ test('a framework that kills a task again and again is recorded once', () => {
   expect(entries.map(({ subject }) => subject)).toEqual(['t1']);
 });
 
-test('what is there at the start is recorded piece by piece, as it was then', async () => {
+test('objects that exist at startup are recorded in batches, in their state at startup', async () => {
   const { clock, entries, source } = setUp();
   const all = new OperatorWorld(clock);
   const pods = Array.from({ length: 600 }, (_, instance) => all.pod(taskPod({ instance })));
@@ -137,7 +140,7 @@ test('what is there at the start is recorded piece by piece, as it was then', as
   expect(entries).toHaveLength(601);
 });
 
-test('tasks are recorded as they are found, when they change, and when their Pod is removed', () => {
+test('records tasks at startup, when they change, and when their Pod is removed', () => {
   const { clock, entries, source } = setUp();
   const all = new OperatorWorld(clock);
   const { metadata } = all.pod(taskPod(FREE));
@@ -151,7 +154,7 @@ test('tasks are recorded as they are found, when they change, and when their Pod
   expect(entries.map(({ status }) => status)).toEqual(['ASSIGNED', 'RUNNING', 'LOST']);
 });
 
-test('who deleted a Pod is recorded, also where it ended before that was written on it', () => {
+test('records who deleted a Pod, even if it ended before the kill reason was written', () => {
   const { clock, entries, source } = setUp();
   const all = new OperatorWorld(clock);
   const template = { image: 'app:1', resources: { cpus: '1', mem: '64Mi' } };

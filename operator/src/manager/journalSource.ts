@@ -23,34 +23,35 @@ import type { OwnDeletions } from '../runtime/ownDeletions.ts';
 import type { Pod } from '../schema/kubeObjects.ts';
 
 export interface JournalSourceOptions {
-  /** Must neither throw nor wait. */
+  /** Records an entry. Must not throw or block. */
   readonly record: (entry: JournalEntry) => void;
   readonly clock: Clock;
   readonly log: Logger;
   /** Name of this process. */
   readonly scheduler: string;
   readonly causes: ChangeCauses;
-  /** Absent: it deletes nothing. */
+  /** Tracks the operator's own deletions. If omitted, the operator is assumed to delete nothing. */
   readonly ownDeletions?: Pick<OwnDeletions, 'take'>;
 }
 
-/** When something is recorded, and by whom. */
-interface Here {
+/** The time of a journal entry and the process that records it. */
+interface EntryContext {
   readonly nowMs: number;
   readonly scheduler: string;
 }
 
 /** A repeat within this time is not recorded. */
-const SAME_MS = 6 * 60_000;
+const REPEAT_WINDOW_MS = 6 * 60_000;
 const MAX_RECENT = 4_096;
 
 /**
- * Objects that exist at the start are recorded in pieces: all at once would delay a new leader, and exceed the journal's buffer.
+ * Objects that exist at startup are recorded in batches of this size. Recording them all together
+ * would delay a new leader and overflow the journal's buffer.
  */
-const PIECE = 250;
+const BATCH_SIZE = 250;
 const REST_MS = 50;
 
-/** Passes to the journal what happens in the cluster, and what this process does. */
+/** Writes cluster changes and this process's actions to the journal. */
 export class JournalSource {
   readonly #options: JournalSourceOptions;
   /** When each entry that may repeat was last recorded, by its key. */
@@ -73,7 +74,7 @@ export class JournalSource {
     if (isDone || !this.#isRepeat(key)) this.#options.record(entry);
   }
 
-  /** A call of the operator API. */
+  /** Records a call to the operator API. */
   written(call: WrittenCall): void {
     this.#recordAll(decideWriteEntries({ call, ...this.#here() }));
   }
@@ -94,12 +95,12 @@ export class JournalSource {
 
   #follow<T>(
     cache: CacheReader<T>,
-    record: (event: CacheEvent<T>, here: Here) => void,
+    record: (event: CacheEvent<T>, here: EntryContext) => void,
   ): () => void {
     const { clock, log } = this.#options;
     const atStart = this.#here();
     const stop = cache.subscribeToChanges((event) => record(event, this.#here()));
-    const held = inPieces(cache.list(), (object) => record({ kind: 'added', object }, atStart));
+    const held = inBatches(cache.list(), (object) => record({ kind: 'added', object }, atStart));
     inSlices(held, { clock, sliceMs: 0, restMs: REST_MS }).catch((error: unknown) =>
       log.error('some objects that existed at the start are missing in the journal', { error }),
     );
@@ -120,14 +121,14 @@ export class JournalSource {
     });
   }
 
-  #recordPod(world: World, event: CacheEvent<Pod>, here: Here): void {
+  #recordPod(world: World, event: CacheEvent<Pod>, here: EntryContext): void {
     const pod = event.object;
     if (!isTaskPod(pod)) return;
     if (!isGroupPod(pod)) this.#recordTask(world, event, here);
     this.#recordAll(decideSharedPodEntries({ ...changeIn(event), pod, ...here }));
   }
 
-  #recordTask(world: World, event: CacheEvent<Pod>, here: Here): void {
+  #recordTask(world: World, event: CacheEvent<Pod>, here: EntryContext): void {
     const task = taskViewOf(event.object);
     const change = {
       ...(event.kind === 'modified' ? { previous: taskViewOf(event.previous) } : {}),
@@ -143,7 +144,7 @@ export class JournalSource {
     for (const entry of entries) this.#options.record(entry);
   }
 
-  #here(): Here {
+  #here(): EntryContext {
     const { clock, scheduler } = this.#options;
     return { nowMs: clock.nowMs(), scheduler };
   }
@@ -155,7 +156,7 @@ export class JournalSource {
     this.#recent.set(key, nowMs);
     const [oldest] = this.#recent.keys();
     if (this.#recent.size > MAX_RECENT && oldest !== undefined) this.#recent.delete(oldest);
-    return lastMs !== undefined && nowMs - lastMs <= SAME_MS;
+    return lastMs !== undefined && nowMs - lastMs <= REPEAT_WINDOW_MS;
   }
 }
 
@@ -166,15 +167,15 @@ function changeIn<T>(event: CacheEvent<T>): { readonly previous?: T; readonly is
   };
 }
 
-/** Rests after each piece but the last. */
-function* inPieces<T>(objects: readonly T[], take: (object: T) => void): Generator<void, void> {
-  for (let begin = 0; begin < objects.length; begin += PIECE) {
+/** Processes objects in batches, yielding between batches. */
+function* inBatches<T>(objects: readonly T[], take: (object: T) => void): Generator<void, void> {
+  for (let begin = 0; begin < objects.length; begin += BATCH_SIZE) {
     if (begin > 0) yield;
-    for (const object of objects.slice(begin, begin + PIECE)) take(object);
+    for (const object of objects.slice(begin, begin + BATCH_SIZE)) take(object);
   }
 }
 
-/** Whether the job whose instance a task is was deleted, or is being deleted. */
+/** Whether the task's job was deleted or is being deleted. */
 function isJobGone(world: World, { jobKey, jobUid }: TaskView): boolean {
   if (jobKey === undefined) return false;
   const { metadata } = findJob(world, jobKey)?.job ?? {};

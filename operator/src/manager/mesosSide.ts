@@ -29,7 +29,7 @@ export class MesosSide {
     this.#options = options;
   }
 
-  /** This process leads from now on. */
+  /** Called when this process becomes the leader. */
   start(epoch: number): void {
     const { controllers, config } = this.#options;
     const counts = this.#startCounting();

@@ -42,9 +42,9 @@ export interface OperatorOptions {
   readonly log: Logger;
   readonly metrics: Metrics;
   readonly authorizer: FrameworkAuthorizer;
-  /** Absent: no webhook is called. */
+  /** If omitted, no webhook is called. */
   readonly webhook?: Webhook;
-  /** Absent: nothing is recorded. */
+  /** If omitted, nothing is recorded. */
   readonly journal?: JournalSink;
   readonly config: OperatorConfig;
 }
@@ -52,26 +52,29 @@ export interface OperatorOptions {
 export interface Operator {
   /** Starts the watches and the leader election; resolves when the caches are complete. */
   start(): Promise<void>;
-  /** Gives the lease back and stops everything. */
+  /** Releases the lease and stops everything. */
   stop(): Promise<void>;
   isLeader(): boolean;
-  /** Resolves with the reason when this process must exit because its memory is stale. */
+  /** Resolves with the reason when this process must exit because its in-memory state is stale. */
   readonly exited: Promise<string>;
-  /** The scheduler API's counterpart; undefined while this process does not lead. */
+  /** The hub behind the scheduler API; undefined while this process is not the leader. */
   hub(): FrameworkHub | undefined;
-  /** Where the leader can be reached, as it wrote into the lease. */
+  /** The leader's address, as recorded in the lease. */
   leaderAddress(): string | undefined;
   readonly usage: UsageBoard;
-  /** Handles the report of a node's actuator about the CPU that owners lack. */
+  /** Handles an actuator's report of how much CPU the owners on its node lack. */
   readonly onLending: ControllerSet['revoker']['answer'];
-  /** Answers a node agent whose node lends memory. */
+  /** Returns the memory shares for a node agent whose node lends memory. */
   readonly memoryOn: ControllerSet['memoryOn'];
   /** Predicts what would happen to a job; most precise on the leader. */
   readonly whatIf: ControllerSet['whatIf'];
   readonly views: Views;
-  /** What the console reads. */
+  /** The data feed that the console reads. */
   readonly feed: ControllerSet['feed'];
-  /** Writes as the leader; refuses while this process does not lead. `cluster` shows each write at once. */
+  /**
+   * API client that writes only while this process is the leader. `cluster` reflects each write
+   * immediately.
+   */
   readonly kube: KubeApi;
   /** The cluster as a Mesos master describes it. */
   cluster(): ClusterView;
@@ -89,10 +92,10 @@ export interface Operator {
 
 /** Work on one key that takes longer than this is stuck. */
 const STUCK_MS = 180_000;
-/** Epoch of a lease that nobody held before. */
+/** Epoch of a lease that has never been held before. */
 const FIRST_EPOCH = 1;
 const PREEMPTION_PASS_MS = 1_000;
-/** A deletion is answered after this time even if no watch has reported it. */
+/** A delete call returns after this time even if no watch has reported the deletion. */
 const SEEN_WITHIN_MS = 1_000;
 
 /** The whole operator without sockets, files and signals; `main.ts` and the simulation both run it. */
@@ -119,7 +122,7 @@ class OperatorProcess implements Operator {
   readonly views: Views;
   readonly feed: Operator['feed'];
   readonly kube: KubeApi;
-  /** The same, without waiting for deletions to be seen. */
+  /** Like `kube`, but does not wait for deletions to reach the cache. */
   readonly #kube: KubeApi;
   #electedMs: number | undefined;
   #acting = false;
@@ -259,7 +262,7 @@ class OperatorProcess implements Operator {
   }
 
   readiness(): readonly string[] {
-    if (!this.#watches.hasSynced()) return ['the caches are not complete yet'];
+    if (!this.#watches.hasSynced()) return ['the caches have not synced yet'];
     const olderMezzo = this.#election.olderMezzo();
     return olderMezzo === undefined
       ? []
@@ -291,7 +294,7 @@ class OperatorProcess implements Operator {
     this.#controllers.audit.start();
     this.#mesos.start(this.#election.epoch() ?? 0);
     this.#planPass();
-    log.info('acting: caches are fresh, controllers run', {
+    log.info('caches refreshed, controllers started', {
       identity: config.identity,
       epoch: this.#election.epoch(),
     });
@@ -342,7 +345,7 @@ class OperatorProcess implements Operator {
       usage: this.usage,
       recorder: { event: (...about) => this.#recorder.record(objectEvent(...about)) },
       epoch: () => this.#election.epoch() ?? 0,
-      strangersUntilMs: () => this.#strangersUntilMs(),
+      strangersUntilMs: () => this.#previousLeaderWritesUntilMs(),
       mayAct: () => this.#acting && this.#election.isLeader(),
       signal: this.#stopping.signal,
       observePod: (pod) => this.#watches.observe(PODS, pod),
@@ -363,13 +366,13 @@ class OperatorProcess implements Operator {
     });
   }
 
-  #strangersUntilMs(): number | undefined {
+  #previousLeaderWritesUntilMs(): number | undefined {
     const { epoch = 0, sinceMs = this.#options.clock.nowMs() } = this.term() ?? {};
     return epoch === FIRST_EPOCH ? undefined : sinceMs + this.#options.config.retentionMs;
   }
 
   #reportUnreadable({ raw, message }: Unreadable): void {
-    const note = `this version of Mezzo cannot read the object, and changes neither it nor its tasks: ${message}; correct that field, or install the CRDs and the operator of one version`;
+    const note = `this version of Mezzo cannot read the object, and changes neither it nor its tasks: ${message}; correct that field, or install matching versions of the CRDs and the operator`;
     this.#recorder.record(objectEvent(raw, 'Warning', 'Unreadable', note));
   }
 

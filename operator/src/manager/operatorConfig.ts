@@ -25,7 +25,7 @@ export interface OperatorConfig {
   readonly lostAfterMs: number;
   /** Whether nodes carry their hardware as labels. */
   readonly labelNodes: boolean;
-  /** Whether the nodes have node agents, so that silence of one is a fault. */
+  /** Whether the nodes run node agents, so that missing reports are an error. */
   readonly expectsReports: boolean;
   /** How long a task waits before others may be preempted for it. */
   readonly preemptionDelayMs: number;
@@ -39,13 +39,16 @@ export interface OperatorConfig {
   readonly sizingWindowMs: number;
   /** Persistent volumes of frameworks: where they are on agents, and the image of the Pods that manage their folders. */
   readonly volumes: Pick<VolumeConfig, 'root' | 'image'>;
-  /** Addresses, with all paths below them, of webhooks that may decide whether updates continue. */
+  /** URLs of the webhooks that are allowed to gate updates, including their subpaths. */
   readonly updateWebhooks: readonly string[];
   readonly priorityClasses: PriorityClasses;
   readonly frameworks: Omit<FrameworkHubConfig, 'epoch'>;
 }
 
-/** A leader that cannot renew steps down well before others may take the lease. */
+/**
+ * Derives the lease timings. A leader that cannot renew steps down well before another process may
+ * take the lease.
+ */
 export function leaseOf(
   leaseDurationMs: number,
 ): Pick<OperatorConfig, 'leaseDurationMs' | 'renewDeadlineMs' | 'retryPeriodMs'> {

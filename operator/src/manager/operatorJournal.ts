@@ -14,24 +14,24 @@ import { RoleUseMeter, type RoleUseOptions } from './roleUseMeter.ts';
 /** Receives entries while this process leads. */
 export type JournalSink = Pick<JournalBuffer, 'record' | 'flush' | 'unwritten'>;
 
-interface Recording {
+interface JournalSetup {
   readonly journal?: JournalSink;
   readonly clock: Clock;
   readonly log: Logger;
   readonly config: Pick<OperatorConfig, 'identity'>;
 }
 
-interface Recorded {
+interface JournalInputs {
   readonly world: World;
   readonly causes: ChangeCauses;
   readonly roles: RoleUseOptions['roles'];
   readonly lease: UnwrittenNoteOptions['lease'];
 }
 
-/** Undefined where nothing is recorded. */
+/** Creates the operator's journal recorder; undefined if no journal is configured. */
 export const createOperatorJournal = (
-  { journal, clock, log, config }: Recording,
-  recorded: Recorded,
+  { journal, clock, log, config }: JournalSetup,
+  recorded: JournalInputs,
 ): OperatorJournal | undefined =>
   journal && new OperatorJournal({ ...recorded, journal, clock, log, config });
 
@@ -45,7 +45,7 @@ export class OperatorJournal {
   readonly #ownDeletions = new OwnDeletions();
   #unfollow: () => void = () => undefined;
 
-  constructor(options: Required<Recording> & Recorded) {
+  constructor(options: Required<JournalSetup> & JournalInputs) {
     const { journal: sink, clock, log, config, world, causes, roles, lease } = options;
     this.#sink = sink;
     this.#world = world;
@@ -56,7 +56,10 @@ export class OperatorJournal {
     this.#unwritten = new UnwrittenNote({ ...here, lease, unwritten: () => sink.unwritten() });
   }
 
-  /** The API through which the operator writes: it remembers its own deletions, to distinguish them from those of others. */
+  /**
+   * Wraps the API so that the operator's own deletions can be distinguished from deletions by other
+   * clients.
+   */
   through(api: KubeApi): KubeApi {
     return this.#ownDeletions.through(api);
   }
@@ -75,8 +78,8 @@ export class OperatorJournal {
   }
 
   /**
-   * Writes the waiting entries as far as it can in a short time, and notes the rest on the lease. Must end before another process
-   * leads.
+   * Writes as many buffered entries as possible in a short time, and records the remaining gap on
+   * the lease. Must finish before another process becomes the leader.
    */
   async flush(): Promise<void> {
     await this.#sink.flush();

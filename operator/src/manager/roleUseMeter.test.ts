@@ -4,7 +4,7 @@ import type { Resources } from '../model/resources.ts';
 import type { JournalEntry } from '../ports/journal.ts';
 import { RoleUseMeter } from './roleUseMeter.ts';
 
-test('records what each role held and used in every hour, and the rest when it stops', async () => {
+test("records each role's allocation and usage every hour, and the partial hour when it stops", async () => {
   const clock = new FakeClock();
   const entries: JournalEntry[] = [];
   let allocated: Resources = { cpus: 2_000, mem: 2 ** 32 };
@@ -30,7 +30,7 @@ test('records what each role held and used in every hour, and the rest when it s
   ]);
 });
 
-test('the time for which a process stood still is left to the next leader', async () => {
+test('does not record the time during which the process was paused, which the next leader records', async () => {
   const world = new FakeClock();
   const clock = world.forProcess();
   const hours: number[] = [];

@@ -24,15 +24,15 @@ interface RoleHours {
 const HOUR_MS = 3_600_000;
 const SAMPLE_MS = 60_000;
 /**
- * The longest time between two samples that counts: after a longer pause this process no longer led, and the next leader records
- * it.
+ * Maximum time between two samples that is counted. After a longer pause this process was no longer
+ * the leader, and the next leader records that time.
  */
-const LONGEST_MS = 2 * SAMPLE_MS;
+const MAX_SAMPLE_GAP_MS = 2 * SAMPLE_MS;
 const NO_HOURS: Hours = { cpu: 0, memoryGib: 0, gpu: 0 };
 
 /**
- * Records for every hour what the tasks of each role held and used, sampled once a minute. Sub-roles are not included, nor
- * is the use of GPUs, which nobody measures.
+ * Records the resources that each role's tasks held and used in every hour, sampled once a minute.
+ * Sub-roles are not included. GPU usage is not measured.
  */
 export class RoleUseMeter {
   readonly #options: RoleUseOptions;
@@ -69,7 +69,7 @@ export class RoleUseMeter {
 
   #sample(): void {
     const nowMs = this.#options.clock.monotonicMs();
-    const hours = Math.min(LONGEST_MS, nowMs - this.#sampledMs) / HOUR_MS;
+    const hours = Math.min(MAX_SAMPLE_GAP_MS, nowMs - this.#sampledMs) / HOUR_MS;
     this.#sampledMs = nowMs;
     for (const { role, allocated, used } of this.#options.roles()) {
       const sum = this.#sums.get(role) ?? { held: NO_HOURS, used: NO_HOURS };

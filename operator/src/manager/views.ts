@@ -31,7 +31,7 @@ export interface ViewedParts {
   readonly usage: UsageBoard;
 }
 
-/** The state of one operator, for people and monitors. */
+/** Creates the views of one operator's state, for users and monitoring. */
 export function createViews(parts: ViewedParts): Views {
   const { clock, watches, election, usage } = parts;
   const input = () => parts.controllers.viewInput();
@@ -67,7 +67,7 @@ function processHealth(parts: ViewedParts): ProcessHealth {
     connectedFrameworks:
       hub()
         ?.frameworks()
-        .filter((one) => one.connected).length ?? 0,
+        .filter((framework) => framework.connected).length ?? 0,
     drifts: parts.controllers.audit.found(),
     unreadable: new Map([...byKind].map(([kind, { length }]) => [kind, length])),
     queues: [...queues].map(([controller, queue]) => {

@@ -35,7 +35,7 @@ afterEach(async () => {
   await watches.stop();
 });
 
-test('a deletion is answered when reads show it', async () => {
+test('whenGone resolves once the cache shows the deletion', async () => {
   const seen: string[] = [];
   const gone = watches.whenGone(QUOTAS, { name: 'web' }, 60_000).then(() => seen.push('gone'));
   await clock.settle();
@@ -46,7 +46,7 @@ test('a deletion is answered when reads show it', async () => {
   await watches.whenGone(QUOTAS, { name: 'web' }, 60_000);
 });
 
-test('a deletion that no watch reports is answered after a second; one that was tried only, at once', async () => {
+test('a delete returns after one second if no watch reports it, and immediately for a dry run', async () => {
   await watches.stop();
   await kube.delete(QUOTAS, { name: 'web' }, { dryRun: true });
   const seen: string[] = [];

@@ -27,7 +27,7 @@ export interface WatchesOptions {
   readonly rng: Rng;
   readonly log: Logger;
   readonly metrics: Pick<Metrics, 'watchRestart' | 'poisonObject'>;
-  /** An object cannot be read and stays out of the cache. */
+  /** Called when an object cannot be decoded and is left out of the cache. */
   readonly onUnreadable: (unreadable: Unreadable) => void;
   /** The API server was restored from a backup: tasks must not be killed based on this state. */
   readonly onHistoryWentBackwards: (kind: string) => void;
@@ -63,14 +63,17 @@ export class Watches {
     this.causes = new ChangeCauses(mezzoCaches(this.world));
   }
 
-  /** Lists and watches everything; resolves when every cache holds a complete list, false when stopped before. */
+  /**
+   * Lists and watches everything. Resolves with true when every cache holds a complete list, or
+   * false if stopped first.
+   */
   async start(): Promise<boolean> {
     this.#reflectors = [...this.#caches.values()].map(({ ref, cache }) => ({
       kind: ref.plural,
       reflector: this.#reflector(ref, cache),
     }));
     for (const { reflector } of this.#reflectors) reflector.start();
-    const synced = await Promise.all(this.#reflectors.map((one) => one.reflector.whenSynced()));
+    const synced = await Promise.all(this.#reflectors.map((entry) => entry.reflector.whenSynced()));
     return synced.every(Boolean);
   }
 
@@ -83,14 +86,14 @@ export class Watches {
     return await this.start();
   }
 
-  /** Makes the cache of one kind equal to a fresh list; resolves when it is. */
+  /** Replaces the cache of one kind with a fresh list; resolves when that is done. */
   async relist(ref: ResourceRef): Promise<boolean> {
-    const index = this.#reflectors.findIndex((one) => one.kind === ref.plural);
+    const index = this.#reflectors.findIndex((candidate) => candidate.kind === ref.plural);
     const entry = this.#caches.get(keyOf(ref));
     const former = this.#reflectors[index];
     if (entry === undefined || former === undefined) return false;
     await former.reflector.stop();
-    // Stopped as a whole, or listed anew, in the meantime.
+    // The watches were stopped or relisted in the meantime.
     if (this.#reflectors[index] !== former) return false;
     const reflector = this.#reflector(entry.ref, entry.cache);
     this.#reflectors = this.#reflectors.with(index, { kind: ref.plural, reflector });
@@ -99,7 +102,7 @@ export class Watches {
   }
 
   async stop(): Promise<void> {
-    await Promise.all(this.#reflectors.map((one) => one.reflector.stop()));
+    await Promise.all(this.#reflectors.map((entry) => entry.reflector.stop()));
   }
 
   /** Puts the reply to a write into the cache of its kind. */
@@ -129,18 +132,18 @@ export class Watches {
   unreadable(): readonly Unreadable[] {
     // Items of a list do not name their kind.
     return [...this.#caches.values()].flatMap(({ ref: { kind }, cache }) =>
-      cache.unreadable().map((one) => ({ ...one, raw: { ...one.raw, kind } })),
+      cache.unreadable().map((entry) => ({ ...entry, raw: { ...entry.raw, kind } })),
     );
   }
 
   hasSynced(): boolean {
     return (
-      this.#reflectors.length > 0 && this.#reflectors.every((one) => one.reflector.hasSynced())
+      this.#reflectors.length > 0 && this.#reflectors.every((entry) => entry.reflector.hasSynced())
     );
   }
 
   stalenessMs(): ReadonlyMap<string, number> {
-    return new Map(this.#reflectors.map((one) => [one.kind, one.reflector.stalenessMs()]));
+    return new Map(this.#reflectors.map((entry) => [entry.kind, entry.reflector.stalenessMs()]));
   }
 
   #cache<T extends KubeObject>(
@@ -180,7 +183,7 @@ export class Watches {
     });
   }
 
-  /** Counts why watches end; the reflector restarts them. */
+  /** Wraps the API to count watch terminations by reason. The reflector restarts the watches. */
   #counted(ref: ResourceRef, cache: Cache<KubeObject>): Pick<KubeApi, 'list' | 'watch'> {
     const { clock, metrics } = this.#options;
     const api =
@@ -207,9 +210,12 @@ const keyOf = (ref: ResourceRef): string => `${ref.group}/${ref.plural}`;
 export const POD_INDEXERS = {
   node: (pod: Pod) => valuesOf(agentOfPod(pod)),
   jobUid: (pod: Pod) => valuesOf(jobOfPod(pod)?.uid),
-  /** By job key, so that Pods of a job that was deleted are still found. */
+  /** Index by job key, so that the Pods of a deleted job can still be found. */
   job: (pod: Pod) => valuesOf(jobOfPod(pod)?.key),
-  /** By the uid on their label, which anybody may edit: the Pods that a deletion by label would match. */
+  /**
+   * Index by the job uid label, which users can edit. Finds the Pods that a deletion by label would
+   * match.
+   */
   jobLabel: (pod: Pod) => valuesOf(pod.metadata.labels?.[LABEL.jobUid]),
   claim: ({ metadata, spec }: Pod) =>
     spec.volumes?.flatMap(({ persistentVolumeClaim: claim }) =>
@@ -219,7 +225,7 @@ export const POD_INDEXERS = {
   [WAITS_FOR_DEVICES]: (pod: Pod) => (waitsForDevices(pod) ? [WAITS_FOR_DEVICES] : []),
 };
 
-/** How Pods are kept in their cache. */
+/** Options of the Pod cache. */
 export const POD_CACHE: Pick<CacheOptions<Pod>, 'decode' | 'indexers'> = {
   decode: (raw, former) => withEarlierEnds(raw as Pod, former),
   indexers: POD_INDEXERS,

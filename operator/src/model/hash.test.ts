@@ -16,11 +16,11 @@ describe('equalJson', () => {
     expect(equalJson(left, right)).toBe(equal);
   });
 
-  test('says what comparing the written-out values says', () => {
+  test('agrees with comparing the stableJson output', () => {
     const value = fc.jsonValue({ maxDepth: 3 });
     const pair = fc.oneof(
       fc.tuple(value, value),
-      value.map((one) => [one, structuredClone(one)] as const),
+      value.map((json) => [json, structuredClone(json)] as const),
     );
     fc.assert(
       fc.property(pair, ([left, right]) => {

@@ -1,6 +1,7 @@
 /**
- * A short, stable, non-cryptographic hash of `text`: `length` characters of base 36 (53 bits at the most).
- * For names and change detection, never for secrets. The algorithm may not change: names of live Pods hold it.
+ * A short, stable, non-cryptographic hash of `text`: `length` characters of base 36 (at most 53
+ * bits). Use it for names and change detection, never for secrets. The algorithm must not change,
+ * because the names of live Pods contain the hash.
  */
 export function shortHash(text: string, length = 5): string {
   let high = 0xdeadbeef;

@@ -38,7 +38,7 @@ test('a rare value counts in the highest quantile only', () => {
   expect(quantileOf(histogram, 990)).toBeGreaterThanOrEqual(1000);
 });
 
-test('what is long past counts no more', () => {
+test('old values decay until they no longer count', () => {
   const histogram = seen([...rounds(1000, 60), ...rounds(0, 24 * 60)]);
   expect(quantileOf(histogram, 999)).toBe(0);
   expect(deviationOf(histogram)).toBeLessThan(1);
@@ -51,7 +51,7 @@ test('the deviation of equal values is that value', () => {
 });
 
 test.each([
-  { clock: 'goes on by a year', byMs: 365 * 24 * HOUR },
+  { clock: 'jumps forward by a year', byMs: 365 * 24 * HOUR },
   { clock: 'is set back by a year', byMs: -365 * 24 * HOUR },
 ])('when the clock $clock, new values still count', ({ byMs }) => {
   const histogram = seen(rounds(0, 60), seen(rounds(1000, 60)), START + byMs);
@@ -62,7 +62,7 @@ test.each([
 describe('as text', () => {
   const histogram = seen([...rounds(0, 90), 250, 3000]);
 
-  test('it says the same, and is short', () => {
+  test('keeps its quantiles through a round trip, and is short', () => {
     const text = textOfHistogram(histogram);
     expect(text.length).toBeLessThan(512);
     const read = histogramOf(text) ?? EMPTY_HISTOGRAM;
@@ -77,7 +77,7 @@ describe('as text', () => {
     ['with nothing in it', ''],
     ['all zeros', '1 1767571200000 1.00000 0,0,0'],
     ['absent', undefined],
-  ])('%s it is none', (_, text) => {
+  ])('is rejected when %s', (_, text) => {
     expect(histogramOf(text)).toBeUndefined();
   });
 });

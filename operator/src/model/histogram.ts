@@ -1,22 +1,25 @@
 /**
- * How often values of some size were seen, of which old ones count less and less. Buckets grow by a tenth, so that a few
- * dozen numbers hold any range. Source: the decaying histogram of the Vertical Pod Autoscaler.
+ * A histogram in which old values decay. Each bucket is 10% larger than the previous, so a few
+ * dozen numbers cover any range. Source: the decaying histogram of the Vertical Pod Autoscaler.
  */
 export interface Histogram {
-  /** Weight by bucket; sparse at the end. */
+  /** Weight of each bucket. Trailing empty buckets are omitted. */
   readonly weights: readonly number[];
   /** The time at which a value weighs 1; older ones weigh less, newer ones more. 0 until the first value. */
   readonly referenceMs: number;
 }
 
-/** Values up to this count as none. */
-const SMALLEST = 10;
+/** Values up to this size count as zero. */
+const ZERO_THRESHOLD = 10;
 const GROWTH = 1.1;
 const BUCKETS = 128;
-/** Weights are scaled back before they grow beyond what numbers hold. */
-const MOST_HALF_LIVES = 50;
+/** Weights are rescaled after this many half-lives, before they can overflow. */
+const MAX_HALF_LIVES = 50;
 
-/** The histogram with one more value; `nowMs` may be any clock that goes on over restarts. */
+/**
+ * Returns the histogram with one more value. `nowMs` may come from any clock that continues across
+ * restarts.
+ */
 export function withValue(
   histogram: Histogram,
   value: number,
@@ -50,34 +53,40 @@ export function deviationOf({ weights }: Histogram): number {
   return total <= 0 ? 0 : Math.sqrt(squares / total);
 }
 
-/** The upper end of a bucket; 0 of the first. */
-const sizeOf = (bucket: number): number => (bucket === 0 ? 0 : SMALLEST * GROWTH ** bucket);
+/** The upper bound of a bucket; 0 for the first bucket. */
+const sizeOf = (bucket: number): number => (bucket === 0 ? 0 : ZERO_THRESHOLD * GROWTH ** bucket);
 
 function rescaled(histogram: Histogram, nowMs: number, halfLifeMs: number): Histogram {
   const ageMs = nowMs - histogram.referenceMs;
   if (histogram.referenceMs === 0) return { ...histogram, referenceMs: nowMs };
-  if (Math.abs(ageMs) <= MOST_HALF_LIVES * halfLifeMs) return histogram;
-  // A clock that was set back by years must not make the past weigh more than what comes.
+  if (Math.abs(ageMs) <= MAX_HALF_LIVES * halfLifeMs) return histogram;
+  // If the clock was set back by years, old values must not outweigh new values.
   const factor = ageMs > 0 ? 2 ** (-ageMs / halfLifeMs) : 1;
   return { weights: histogram.weights.map((weight) => weight * factor), referenceMs: nowMs };
 }
 
 const bucketOf = (value: number): number =>
-  value <= SMALLEST
+  value <= ZERO_THRESHOLD
     ? 0
-    : Math.min(BUCKETS - 1, Math.ceil(Math.log(value / SMALLEST) / Math.log(GROWTH)));
+    : Math.min(BUCKETS - 1, Math.ceil(Math.log(value / ZERO_THRESHOLD) / Math.log(GROWTH)));
 
-/** The heaviest bucket, as text has it. */
+/** The weight of the heaviest bucket in the text form. */
 const TEXT_SCALE = 10_000;
 
-/** A short text that `histogramOf` reads again; what is lighter than a ten-thousandth of the heaviest bucket is lost. */
+/**
+ * Serializes a histogram to a short text that `histogramOf` parses. Weights below a ten-thousandth
+ * of the heaviest bucket are lost.
+ */
 export function textOfHistogram({ weights, referenceMs }: Histogram): string {
   const heaviest = Math.max(...weights, Number.MIN_VALUE);
   const scaled = weights.map((weight) => Math.round((weight * TEXT_SCALE) / heaviest));
   return `1 ${Math.round(referenceMs)} ${heaviest.toPrecision(6)} ${scaled.join(',')}`;
 }
 
-/** Undefined for a text that is none, has no values, or is of another version. */
+/**
+ * Parses a serialized histogram. Returns undefined if the text is invalid, has no values or has
+ * another version.
+ */
 export function histogramOf(text: string | undefined): Histogram | undefined {
   const match = /^1 ([0-9]{1,15}) ([0-9.e+-]{1,16}) ([0-9]{1,5}(?:,[0-9]{1,5}){0,127})$/.exec(
     text ?? '',

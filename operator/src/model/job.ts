@@ -4,10 +4,10 @@ import type { Resources } from './resources.ts';
 
 /** Kinds of jobs Mezzo's own scheduler runs. */
 export type JobKind = 'ServiceJob' | 'AdhocJob';
-/** Most important first. */
+/** The tiers, most important first. */
 export const TIERS = ['production', 'preemptible', 'revocable'] as const;
 export type Tier = (typeof TIERS)[number];
-/** By tier: the PriorityClass of Kubernetes that its Pods have. */
+/** The Kubernetes PriorityClass for the Pods of each tier. */
 export type PriorityClasses = { readonly [tier in Tier]?: string };
 
 /** A hard placement rule, as users write it in `spec.constraints`. */
@@ -22,7 +22,7 @@ export interface PlacementConstraint {
   readonly devices?: string;
 }
 
-/** True for a rule that people wrote; false for one that follows from claims. */
+/** True for a rule that a user wrote; false for a rule derived from claims. */
 export const isWritten = ({ claim, devices }: PlacementConstraint): boolean =>
   claim === undefined && devices === undefined;
 
@@ -39,9 +39,12 @@ export interface TaskGroup {
   /** Revocable needs of one instance (tier `revocable`). */
   readonly revocable: Resources;
   readonly constraints: readonly PlacementConstraint[];
-  /** Spreads the instances: each goes to the agent and zone with the fewest of them. Absent: where it fits best. */
+  /**
+   * Spreads the instances: each goes to the agent and zone with the fewest instances. By default
+   * each goes where it fits best.
+   */
   readonly spread?: boolean;
-  /** What its Pods ask of their agent beside resources; absent: nothing. */
+  /** The Pods' placement requirements other than resources, if any. */
   readonly placement?: PodPlacement;
 }
 

@@ -47,7 +47,10 @@ export const ANNOTATION = {
   acknowledgedHealth: 'mezzo.dev/acknowledged-health',
   /** Containers of an external framework's Pod that were still running when the operator decided to end the Pod. */
   killing: 'mezzo.dev/killing',
-  /** Containers that had ended before their Pod was deleted: how they ended stays what it was. */
+  /**
+   * Containers that had ended before their Pod was deleted. The deletion does not change their
+   * recorded outcome.
+   */
   endedFirst: 'mezzo.dev/ended-first',
   /**
    * Non-revocable amounts of a revocable task as a JSON object of quantities. Its BestEffort Pod has no requests, but
@@ -58,7 +61,7 @@ export const ANNOTATION = {
   reserved: 'mezzo.dev/reserved',
   /** Names of the persistent volumes that the task uses, as a JSON list. */
   volumes: 'mezzo.dev/volumes',
-  /** Consecutive short runs and failed runs of the instance before this one. */
+  /** Numbers of consecutive short runs and failed runs of the instance before this task. */
   flaps: 'mezzo.dev/flaps',
   failures: 'mezzo.dev/failures',
   /** Why the Pod is being deleted: kill, preempt, restart, drain; written before the deletion. */
@@ -69,7 +72,10 @@ export const ANNOTATION = {
   killedAt: 'mezzo.dev/killed-at',
   /** Why the task is being killed; written before its deletion. */
   killReason: 'mezzo.dev/kill-reason',
-  /** Since when the CPU of a revocable task has been limited for those who own it: its health check may fail for that. */
+  /**
+   * When the CPU of a revocable task was first limited in favour of its owners. The limit may make
+   * the task's health check fail.
+   */
   cpuLimited: 'mezzo.dev/cpu-limited',
   /** The task was declared lost (its node is unreachable); it no longer holds its instance. */
   lost: 'mezzo.dev/lost',
@@ -78,16 +84,25 @@ export const ANNOTATION = {
   agent: 'mezzo.dev/agent',
   /** kube-scheduler did not bind the Pod in time. */
   notBound: 'mezzo.dev/not-bound',
-  /** On a job: what `mezzo import deployment --take-over` moved to it, as `deployment/web`. */
+  /**
+   * On a job: the workload that `mezzo import deployment --take-over` moved to it, such as
+   * `deployment/web`.
+   */
   takenOverFrom: 'mezzo.dev/taken-over-from',
 } as const;
 
-/** Where people say why they change an object; kubectl shows it too. */
+/** Annotation in which users give the reason for a change; kubectl shows it too. */
 export const CHANGE_CAUSE = 'kubernetes.io/change-cause';
-/** When the command `mezzo` wrote that reason, which may have the words of the reason before. */
+/**
+ * When the `mezzo` command wrote the change cause. Distinguishes consecutive causes that have the
+ * same text.
+ */
 export const CHANGE_CAUSE_AT = 'mezzo.dev/change-cause-at';
 
-/** Starts the annotations of a custom executor's Pod that hold its tasks, one each, as JSON. */
+/**
+ * Prefix of the annotations that hold the tasks of a custom executor's Pod, one task per
+ * annotation, as JSON.
+ */
 export const EXECUTOR_TASK_PREFIX = 'executor-task.mezzo.dev/';
 
 /** Keeps kube-scheduler from binding a Pod until its agent is set. */

@@ -32,7 +32,7 @@ test.each([
   ['a{2}', 'aaa', false],
   ['x{', 'x{', true],
   ['a*?b', 'aab', true],
-])('%s against %j: %s', (pattern, text, expected) => {
+])('matching %s against %j gives %s', (pattern, text, expected) => {
   expect(matches(pattern, text)).toBe(expected);
 });
 
@@ -56,7 +56,7 @@ test.each([
   expect(read.ok ? '' : read.refusal).toContain(why);
 });
 
-describe('against the engine of the language', () => {
+describe("compared with JavaScript's RegExp", () => {
   const atom = fc.constantFrom('a', 'b', '.', '[ab]', '[^a]', '\\w', '\\d', '');
   const pattern = fc.letrec<{ node: string }>((tie) => ({
     node: fc.oneof(
@@ -81,7 +81,7 @@ describe('against the engine of the language', () => {
   });
 });
 
-test('a pattern that makes others take for ever takes no time', () => {
+test('a pattern that causes catastrophic backtracking elsewhere runs quickly', () => {
   const startMs = performance.now();
   expect(matches('(?:(?:a|a)*)*b', 'a'.repeat(5_000))).toBe(false);
   expect(performance.now() - startMs).toBeLessThan(1_000);

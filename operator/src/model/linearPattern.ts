@@ -23,7 +23,7 @@ type Node =
   | { readonly kind: 'either'; readonly parts: readonly Node[] }
   | { readonly kind: 'repeat'; readonly part: Node; readonly least: number; readonly most: number };
 
-/** Longest program. Source: Mesos `--offer_constraints_re2_max_program_size`. */
+/** Maximum number of instructions. Source: Mesos `--offer_constraints_re2_max_program_size`. */
 const MAX_PROGRAM = 100;
 const MAX_PATTERN_LENGTH = 4_096;
 const MAX_NESTING = 50;
@@ -52,7 +52,11 @@ export function linearPattern(source: string): Result<LinearPattern, string> {
 
 class PatternFault extends Error {}
 
-const one = (code: number): Node => ({ kind: 'char', spans: [[code, code]], negated: false });
+const literalNode = (code: number): Node => ({
+  kind: 'char',
+  spans: [[code, code]],
+  negated: false,
+});
 const codeOf = (character: string): number => character.codePointAt(0) ?? 0;
 
 const DIGITS: readonly Span[] = [[0x30, 0x39]];
@@ -166,7 +170,7 @@ class Parser {
       case '?':
         throw this.#fault(`'${character}' with nothing before it`);
       default:
-        return one(codeOf(character));
+        return literalNode(codeOf(character));
     }
   }
 
@@ -193,7 +197,7 @@ class Parser {
       return { kind: 'char', spans: known, negated: character !== character.toLowerCase() };
     if (character === 'A') return { kind: 'assert', at: 'start' };
     if (character === 'z') return { kind: 'assert', at: 'end' };
-    return one(this.#escapedCode(character));
+    return literalNode(this.#escapedCode(character));
   }
 
   #escapedCode(character: string): number {

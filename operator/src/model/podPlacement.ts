@@ -7,7 +7,7 @@ export interface LabelRequirement {
   readonly values?: readonly string[] | undefined;
 }
 
-/** All conditions must hold; one without conditions selects everything. */
+/** All conditions must hold. A selector without conditions selects everything. */
 export interface LabelSelector {
   readonly matchLabels?: Readonly<Record<string, string>> | undefined;
   readonly matchExpressions?: readonly LabelRequirement[] | undefined;
@@ -20,17 +20,17 @@ export interface NodeRequirement {
   readonly values?: readonly string[] | undefined;
 }
 
-/** All conditions must hold; one without conditions selects no node. */
+/** All conditions must hold. A term without conditions selects no node. */
 export interface NodeSelectorTerm {
   readonly matchExpressions?: readonly NodeRequirement[] | undefined;
   readonly matchFields?: readonly NodeRequirement[] | undefined;
 }
 
-/** Pods in one domain of a topology, whose presence is wanted or not. */
+/** A Pod affinity or anti-affinity term: selects Pods within one topology domain. */
 export interface PodTerm {
   /** The label that names the domain of a node. */
   readonly topologyKey: string;
-  /** Absent: selects no Pod. */
+  /** If absent, no Pod is selected. */
   readonly selector?: LabelSelector | undefined;
   readonly namespaces: readonly string[];
   /** Adds the namespaces whose labels it selects. */
@@ -40,15 +40,15 @@ export interface PodTerm {
 /** Spreads the Pods of one namespace that `selector` selects over the domains of a topology. */
 export interface SpreadRule {
   readonly topologyKey: string;
-  /** By how many a domain may be ahead of the emptiest. */
+  /** Maximum difference between a domain's Pod count and the lowest count. */
   readonly maxSkew: number;
-  /** With fewer domains than this, the emptiest counts as empty. */
+  /** With fewer domains than this, the lowest Pod count is taken to be zero. */
   readonly minDomains: number;
-  /** Absent: selects no Pod. */
+  /** If absent, no Pod is selected. */
   readonly selector?: LabelSelector | undefined;
-  /** Nodes that the Pod does not select are no part of the topology. */
+  /** If true, nodes that the Pod does not select are excluded from the topology. */
   readonly honorsAffinity: boolean;
-  /** Nodes with taints that the Pod does not tolerate are no part of the topology. */
+  /** If true, nodes with taints that the Pod does not tolerate are excluded from the topology. */
   readonly honorsTaints: boolean;
 }
 
@@ -60,18 +60,21 @@ export interface HostPort {
 }
 
 export interface Weighted<T> {
-  /** 1 to 100; negative where it is to be avoided. */
+  /** Weight from 1 to 100; negated for anti-affinity. */
   readonly weight: number;
   readonly term: T;
 }
 
-/** What a Pod asks of its node, and what others may select it by. Resources and claims are no part of it. */
+/**
+ * A Pod's placement requirements, and the labels by which other Pods can select it. Excludes
+ * resources and claims.
+ */
 export interface PodPlacement {
   readonly namespace: string;
   /** Labels of the Pod itself. */
   readonly labels: Readonly<Record<string, string>>;
   readonly nodeSelector: Readonly<Record<string, string>>;
-  /** One of them must hold; absent: any node. */
+  /** At least one term must match. If absent, any node matches. */
   readonly nodeAffinity?: readonly NodeSelectorTerm[];
   readonly tolerations: readonly Toleration[];
   readonly podAffinity: readonly PodTerm[];

@@ -1,7 +1,7 @@
 import type { LabelSelector, NodeSelectorTerm } from './podPlacement.ts';
 import type { Toleration } from './taints.ts';
 
-/** The fields of a Pod's spec that say where it may run, as Kubernetes has them. */
+/** The placement fields of a Pod's spec, in their Kubernetes form. */
 export interface PodRules {
   readonly nodeSelector?: Readonly<Record<string, string>> | undefined;
   readonly affinity?: Affinity | undefined;
@@ -56,7 +56,7 @@ export interface SpreadConstraint {
 }
 
 interface ContainerPorts {
-  /** `Always` makes an init container run on beside the others. */
+  /** `Always` makes an init container a sidecar. */
   readonly restartPolicy?: string | undefined;
   readonly ports?:
     | readonly {

@@ -37,8 +37,8 @@ export function add(left: Resources, right: Resources): Resources {
 
 export function sumOf(all: Iterable<Resources>): Resources {
   const total: { [name: string]: number } = {};
-  for (const one of all)
-    for (const name in one) total[name] = amountOf(total, name) + amountOf(one, name);
+  for (const amounts of all)
+    for (const name in amounts) total[name] = amountOf(total, name) + amountOf(amounts, name);
   return total;
 }
 
@@ -58,7 +58,9 @@ export function subtract(left: Resources, right: Resources): Resources {
   return rest;
 }
 
-/** Per name the smaller of both; a name absent on either side is absent in the result. */
+/**
+ * The minimum of each resource. A resource that is absent on either side is absent in the result.
+ */
 export function min(left: Resources, right: Resources): Resources {
   const least: { [name: string]: number } = {};
   for (const name in left) {
@@ -68,7 +70,7 @@ export function min(left: Resources, right: Resources): Resources {
   return least;
 }
 
-/** Per name the larger of both. */
+/** The maximum of each resource. */
 export function max(left: Resources, right: Resources): Resources {
   const most: { [name: string]: number } = { ...left };
   for (const name in right) most[name] = Math.max(amountOf(most, name), amountOf(right, name));

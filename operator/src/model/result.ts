@@ -1,4 +1,7 @@
-/** A value or a refusal. Core code returns it instead of throwing; the shell decides what a refusal means. */
+/**
+ * A value or an error. Core code returns it instead of throwing; the calling I/O layer decides how
+ * to handle the error.
+ */
 export type Result<Value, Refusal> =
   | { readonly ok: true; readonly value: Value }
   | { readonly ok: false; readonly refusal: Refusal };

@@ -1,20 +1,25 @@
 import { isSameButConfig } from './templateHash.ts';
 
-/** One of `status.revisions` of a job, the newest first. */
+/** An entry of a job's `status.revisions`, which are ordered newest first. */
 interface Revision {
   readonly hash: string;
-  /** It ran everywhere. */
+  /** Whether the revision has run successfully on all instances. */
   readonly good?: boolean | undefined;
 }
 
-/** The revision to which this one is rolled back: the last good one before it, else the one before it. */
+/**
+ * Returns the rollback target for a revision: the latest earlier good revision, or else the
+ * previous revision.
+ */
 export function revisionBefore<One extends Revision>(
   revisions: readonly One[],
   hash: string | undefined,
 ): One | undefined {
-  const current = revisions.findIndex((one) => one.hash === hash);
+  const current = revisions.findIndex((revision) => revision.hash === hash);
   // A rollback does not restore earlier config.
-  const earlier = revisions.slice(current + 1).filter((one) => !isSameButConfig(hash, one.hash));
+  const earlier = revisions
+    .slice(current + 1)
+    .filter((revision) => !isSameButConfig(hash, revision.hash));
   return earlier.find(({ good }) => good) ?? earlier[0];
 }
 

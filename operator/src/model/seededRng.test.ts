@@ -7,12 +7,12 @@ const draw = (seed: string, count: number): number[] => {
 };
 
 describe('createSeededRng', () => {
-  test('the same seed gives the same sequence, another seed another one', () => {
+  test('the same seed gives the same sequence, and different seeds give different sequences', () => {
     expect(draw('cycle-1', 50)).toEqual(draw('cycle-1', 50));
     expect(draw('cycle-1', 5)).not.toEqual(draw('cycle-2', 5));
   });
 
-  test('the sequence of a seed is fixed for ever: recorded runs must replay after an upgrade', () => {
+  test("a seed's sequence never changes, so that recorded runs replay after an upgrade", () => {
     const rng = createSeededRng('mezzo');
     expect(Array.from({ length: 6 }, () => rng.int(1000))).toEqual(RECORDED);
   });
@@ -30,7 +30,7 @@ describe('createSeededRng', () => {
     }
   });
 
-  test('close seeds are unlike from the first number on', () => {
+  test('similar seeds give unrelated first numbers', () => {
     const firsts = Array.from({ length: 1_000 }, (_, seed) => draw(`${seed}`, 1)[0] ?? 0);
     const mean = firsts.reduce((sum, value) => sum + value, 0) / firsts.length;
     expect(mean).toBeGreaterThan(0.45);

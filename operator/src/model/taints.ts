@@ -18,27 +18,34 @@ export function tolerates(tolerations: readonly Toleration[], taints: readonly T
   return untolerated(tolerations, taints) === undefined;
 }
 
-/** The first taint that keeps a task away; `PreferNoSchedule` keeps none. */
+/** Returns the first taint that blocks a task. `PreferNoSchedule` taints never block. */
 export function untolerated(
   tolerations: readonly Toleration[],
   taints: readonly Taint[],
 ): Taint | undefined {
   return taints.find(
-    (taint) => taint.effect !== 'PreferNoSchedule' && !tolerations.some((one) => isMet(one, taint)),
+    (taint) =>
+      taint.effect !== 'PreferNoSchedule' &&
+      !tolerations.some((toleration) => isMet(toleration, taint)),
   );
 }
 
-/** How many taints only ask not to be used, and are not tolerated. */
-export const unwelcoming = (tolerations: readonly Toleration[], taints: readonly Taint[]): number =>
+/** Counts the `PreferNoSchedule` taints that are not tolerated. */
+export const countUntoleratedSoftTaints = (
+  tolerations: readonly Toleration[],
+  taints: readonly Taint[],
+): number =>
   taints.filter(
-    (taint) => taint.effect === 'PreferNoSchedule' && !tolerations.some((one) => isMet(one, taint)),
+    (taint) =>
+      taint.effect === 'PreferNoSchedule' &&
+      !tolerations.some((toleration) => isMet(toleration, taint)),
   ).length;
 
-/** `key=value:effect`, as `kubectl taint` has it. */
+/** Formats a taint as `key=value:effect`, as in `kubectl taint`. */
 export const taintText = ({ key, value, effect }: Taint): string =>
   `${key}${value ? `=${value}` : ''}:${effect}`;
 
-/** Kubernetes also stores empty texts for absent fields. */
+/** Whether a toleration matches a taint. Kubernetes may store absent fields as empty strings. */
 function isMet({ key, operator, value, effect }: Toleration, taint: Taint): boolean {
   if (effect && effect !== taint.effect) return false;
   if (key && key !== taint.key) return false;

@@ -1,13 +1,19 @@
-/** Stands between the hash of a job's template and the mark of the config that it names, once that has changed. */
+/**
+ * Separates a job's template hash from the config marker, which is appended once the config has
+ * changed.
+ */
 const MARK = '.';
 
-/** `mark`: undefined as long as no config has changed. */
+/** Appends the config marker to a template hash. `mark` is undefined until the config changes. */
 export const hashWithConfig = (template: string, mark: string | undefined): string =>
   mark === undefined ? template : `${template}${MARK}${mark}`;
 
 export const isSameConfig = (left: string, right: string): boolean =>
   left.split(MARK)[1] === right.split(MARK)[1];
 
-/** They differ in the config that instances read, and in nothing else: what that was before, no revision brings back. */
+/**
+ * True if two hashes differ only in the config that instances read. No revision can restore earlier
+ * config.
+ */
 export const isSameButConfig = (left: string | undefined, right: string): boolean =>
   left !== undefined && left !== right && left.split(MARK)[0] === right.split(MARK)[0];

@@ -1,16 +1,19 @@
-/** Undoes a timer; calling it twice or after the timer fired does nothing. */
+/** Cancels a timer; calling it twice or after the timer fired does nothing. */
 export type CancelTimer = () => void;
 
 /**
- * Time, as the operator may see it. Nothing else in the operator reads a clock or starts a timer,
- * so the whole of it runs under a simulated clock.
+ * The operator's only source of time. Nothing else in the operator reads a clock or starts a timer,
+ * so the whole operator can run under a simulated clock.
  */
 export interface Clock {
   /** Wall clock, milliseconds since the epoch; may step backwards or forwards. For timestamps people read. */
   nowMs(): number;
   /** Monotonic milliseconds from an arbitrary origin. For durations, deadlines and leases. */
   monotonicMs(): number;
-  /** Calls `fire` once after at least `delayMs`. Any delay is legal: the adapter splits those Node cannot hold (over 2^31-1 ms). */
+  /**
+   * Calls `fire` once after at least `delayMs`. Any delay is allowed: the adapter splits delays
+   * that exceed Node's limit (2^31-1 ms).
+   */
   setTimer(delayMs: number, fire: () => void): CancelTimer;
 }
 

@@ -1,6 +1,7 @@
 /**
- * What an entry is about: `framework` includes the calls of frameworks, `cluster` is a role, quota or reservation, `use`
- * what a role held in an hour, `gap` a time whose entries were lost.
+ * Kinds of journal entries. `framework` includes the calls of frameworks, `cluster` is a role,
+ * quota or reservation, `use` is a role's hourly allocation, and `gap` is a period whose entries
+ * were lost.
  */
 export const JOURNAL_KINDS = [
   'task',
@@ -15,29 +16,29 @@ export const JOURNAL_KINDS = [
 ] as const;
 export type JournalKind = (typeof JOURNAL_KINDS)[number];
 
-/** One thing that happened. */
+/** One recorded event. */
 export interface JournalEntry {
-  /** Follows from what happened, so an entry that is written twice is stored once. */
+  /** Derived from the event, so an entry that is written twice is stored once. */
   readonly id: string;
   readonly timestampMs: number;
   readonly kind: JournalKind;
-  /** Empty for what belongs to no namespace. */
+  /** Empty if the subject belongs to no namespace. */
   readonly namespace: string;
   /** Name of the object or task. */
   readonly subject: string;
-  /** `kind/namespace/name` of the job; empty without one. */
+  /** `kind/namespace/name` of the job; empty if there is no job. */
   readonly job: string;
-  /** Empty without one. */
+  /** Empty if there is no role. */
   readonly role: string;
   readonly status: string;
-  /** Sentence for people. */
+  /** Human-readable description. */
   readonly message: string;
   /** The process that recorded it. */
   readonly scheduler: string;
   readonly details: { readonly [name: string]: string | number };
 }
 
-/** Where a page ends: the next one begins after this entry. */
+/** Pagination cursor: the next page begins after this entry. */
 export type JournalPosition = Pick<JournalEntry, 'timestampMs' | 'id'>;
 
 /** Absent filters match everything. */
@@ -47,9 +48,9 @@ export interface JournalQuery {
   readonly subject?: string | undefined;
   readonly job?: string | undefined;
   readonly role?: string | undefined;
-  /** From this moment on. */
+  /** Inclusive start of the time range. */
   readonly sinceMs?: number | undefined;
-  /** Before this moment. */
+  /** Exclusive end of the time range. */
   readonly untilMs?: number | undefined;
   readonly after?: JournalPosition | undefined;
   readonly limit: number;
@@ -67,7 +68,10 @@ export interface RefusedEntry {
   readonly reason: string;
 }
 
-/** What happened and why, kept beyond the life of Pods. Nothing is decided from it. */
+/**
+ * A history of events and their reasons that outlives Pods. The operator makes no decisions from
+ * it.
+ */
 export interface Journal {
   /**
    * Stores entries, skipping ids that are stored already. Resolves with the entries whose content the database refuses.
@@ -75,7 +79,9 @@ export interface Journal {
    */
   append(entries: readonly JournalEntry[]): Promise<readonly RefusedEntry[]>;
   read(query: JournalQuery): Promise<JournalPage>;
-  /** Removes at most `limit` entries from before this moment, and resolves with how many. */
+  /**
+   * Removes at most `limit` entries older than `beforeMs`, and resolves with the number removed.
+   */
   prune(beforeMs: number, limit: number): Promise<number>;
   close(): Promise<void>;
 }

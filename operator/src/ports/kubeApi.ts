@@ -1,7 +1,7 @@
 /**
- * The Kubernetes API as the operator uses it: one interface, met by the real HTTP transport
- * (`store/kube`) and by the fake API server of the simulation (`test/support`), both held to the
- * same contract suite (`test/contract`).
+ * The Kubernetes API as the operator uses it. It is implemented by the real HTTP transport
+ * (`store/kube`) and by the simulation's fake API server (`test/support`); both must pass the same
+ * contract suite (`test/contract`).
  */
 
 /** Addresses one kind: `{group: 'mezzo.dev', version: 'v1alpha1', plural: 'servicejobs', namespaced: true}`; core group is `''`. */
@@ -22,7 +22,7 @@ export interface OwnerReference {
   readonly blockOwnerDeletion?: boolean;
 }
 
-/** Who wrote a spec last, from `metadata.managedFields`. */
+/** The last writer of a spec, from `metadata.managedFields`. */
 export interface SpecWriter {
   /** The client, not the user: `kubectl-edit`. */
   readonly manager: string;
@@ -78,7 +78,7 @@ export type WatchEvent<T extends KubeObject> =
 export interface WatchOptions {
   readonly namespace?: string;
   readonly resourceVersion: string;
-  /** The server ends the watch in order after this time; the caller starts the next one. */
+  /** The server closes the watch normally after this time; the caller starts the next watch. */
   readonly timeoutSeconds: number;
   readonly labelSelector?: string;
   readonly fieldSelector?: string;
@@ -89,7 +89,7 @@ export interface WatchOptions {
   readonly isHeld?: (key: ObjectKey, uid: string, resourceVersion: string) => boolean;
 }
 
-/** How a watch ended without an error: the server closed it in order (time-out reached). */
+/** The result of a watch that ended without an error: the server closed it at its timeout. */
 export type WatchEnd = { readonly kind: 'closed' };
 
 export type PatchType = 'merge' | 'json' | 'apply';
@@ -103,13 +103,13 @@ export interface WriteOptions {
    */
   readonly stillWanted?: () => boolean;
   readonly dryRun?: boolean;
-  /** Acts as this user (the server checks the caller's right to impersonate). */
+  /** Impersonates this user. The server checks the caller's permission to impersonate. */
   readonly impersonate?: { readonly user: string; readonly groups?: readonly string[] };
 }
 
 export interface PatchOptions extends WriteOptions {
   readonly subresource?: 'status' | 'scale' | 'resize';
-  /** For `apply`: who owns the fields. */
+  /** The field manager for `apply` patches. */
   readonly fieldManager?: string;
   readonly force?: boolean;
 }
@@ -124,9 +124,9 @@ export interface DeleteOptions extends WriteOptions {
 /** The objects of one namespace that have certain labels. */
 export interface CollectionKey {
   readonly namespace: string;
-  /** May not be empty. */
+  /** Must not be empty. */
   readonly labelSelector: string;
-  /** Selects among objects at least as new as this version; absent: among the newest. */
+  /** Selects from a state at least as new as this version. Defaults to the newest state. */
   readonly resourceVersion?: string;
 }
 
@@ -136,8 +136,8 @@ export interface BindOptions extends WriteOptions {
 }
 
 /**
- * All methods reject with `KubeApiError` only. Reads are retried by the caller; the transport retries nothing
- * but 429 with Retry-After of reads. Every call is bounded by a deadline of the transport.
+ * All methods reject only with `KubeApiError`. The caller retries reads; the transport retries only
+ * reads that get a 429 with Retry-After. Every call is bounded by the transport's deadline.
  */
 export interface KubeApi {
   get<T extends KubeObject>(ref: ResourceRef, key: ObjectKey, signal?: AbortSignal): Promise<T>;
@@ -147,8 +147,9 @@ export interface KubeApi {
     signal?: AbortSignal,
   ): Promise<ListPage<T>>;
   /**
-   * Calls `onEvent` for each event in order until the watch ends. Resolves when the server closes it in order,
-   * rejects on an error (code `gone` when the resource version is too old). Bookmarks are always asked for.
+   * Calls `onEvent` for each event in order until the watch ends. Resolves when the server closes
+   * the watch normally, and rejects on an error (code `gone` when the resource version is too old).
+   * Bookmarks are always requested.
    */
   watch<T extends KubeObject>(
     ref: ResourceRef,
@@ -174,8 +175,8 @@ export interface KubeApi {
   /** Resolves when the deletion is accepted; the object may remain while finalizers hold it. */
   delete(ref: ResourceRef, key: ObjectKey, options?: DeleteOptions): Promise<void>;
   /**
-   * Deletes many objects with one request, each as `delete` without a precondition would.
-   * Errors: the first refusal; some of the others have been deleted then, and some have not.
+   * Deletes many objects with one request, each like `delete` without a precondition.
+   * Errors: rejects with the first error; some of the other objects may already have been deleted.
    */
   deleteAll(ref: ResourceRef, which: CollectionKey, options?: WriteOptions): Promise<void>;
   /**

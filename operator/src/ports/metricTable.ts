@@ -31,16 +31,16 @@ export const OPERATOR_METRICS = {
   ),
   mezzo_connected_frameworks: gauge('Frameworks with an open stream.', NONE),
   mezzo_open_streams: gauge(
-    'Open streams by who reads them: frameworks, subscribers of the operator API, consoles, node agents.',
+    'Open streams by client type: frameworks, subscribers of the operator API, consoles, node agents.',
     ['reader'],
   ),
   mezzo_launches_total: counter('Task Pods by outcome of their creation.', ['outcome']),
   mezzo_task_assigned_seconds: histogram(
-    'Time until an instance of a job that could start had an agent.',
+    'Time from when a job instance could start until it was assigned an agent.',
     ['tier'],
   ),
   mezzo_task_running_seconds: histogram(
-    'Time until an instance of a job that could start was running.',
+    'Time from when a job instance could start until it was running.',
     ['tier'],
   ),
   mezzo_preemptions_total: counter('Preemptions by phase reached.', ['phase']),
@@ -58,7 +58,7 @@ export const OPERATOR_METRICS = {
     NONE,
   ),
   mezzo_journal_behind_seconds: gauge(
-    'Time since the journal last stored entries, while some wait.',
+    'Time since the journal last stored entries, while entries are buffered.',
     NONE,
   ),
 
@@ -68,7 +68,7 @@ export const OPERATOR_METRICS = {
     NONE,
   ),
   mezzo_quarantine_seconds: gauge(
-    'Time left in which no task is killed, after the API server was restored from a backup.',
+    'Remaining quarantine time after the API server was restored from a backup; no task is killed during it.',
     NONE,
   ),
   mezzo_reconcile_duration_seconds: histogram('Duration of reconciliations by controller.', [
@@ -76,7 +76,10 @@ export const OPERATOR_METRICS = {
   ]),
   mezzo_reconcile_errors_total: counter('Failed reconciliations by controller.', ['controller']),
   mezzo_queue_objects: gauge('Objects in the work queue of a controller.', ['controller']),
-  mezzo_queue_oldest_seconds: gauge('How long the oldest of them has waited.', ['controller']),
+  mezzo_queue_oldest_seconds: gauge(
+    'How long the oldest object in the work queue of a controller has waited.',
+    ['controller'],
+  ),
   mezzo_failing_objects: gauge('Objects whose last reconciliation failed.', ['controller']),
   mezzo_kube_requests_total: counter('Requests to the API server by verb, resource and code.', [
     'verb',
@@ -149,10 +152,13 @@ export const OPERATOR_METRICS = {
     'CPU that the jobs of a role would free if they requested only what they need.',
     ROLE,
   ),
-  mezzo_role_saves_memory_bytes: gauge('Memory that they would free.', ROLE),
+  mezzo_role_saves_memory_bytes: gauge(
+    'Memory that the jobs of a role would free if they requested only what they need.',
+    ROLE,
+  ),
   mezzo_role_tasks: gauge('Live tasks of a role.', ROLE),
   mezzo_role_owed_tasks: gauge(
-    'Pending instances that the guarantee of a role has room for, sub-roles included; absent without a guarantee.',
+    'Pending instances that fit in the unused guarantee of a role, sub-roles included; absent without a guarantee.',
     ROLE,
   ),
 
@@ -161,20 +167,26 @@ export const OPERATOR_METRICS = {
   mezzo_job_used_cpu_cores: gauge('CPU used by the tasks of a job.', JOB),
   mezzo_job_used_memory_bytes: gauge('Working set of the tasks of a job.', JOB),
   mezzo_job_instance_cpu_cores: gauge(
-    'CPU one instance of a job uses: the median, what it uses 95 % of the time, and the highest of a week (quantile 1).',
+    'CPU usage of one instance of a job: median, 95th percentile, and weekly peak (quantile 1).',
     [...JOB, 'quantile'],
   ),
-  mezzo_job_instance_memory_bytes: gauge('Working set of one instance of a job, likewise.', [
-    ...JOB,
-    'quantile',
-  ]),
+  mezzo_job_instance_memory_bytes: gauge(
+    'Working set of one instance of a job: median, 95th percentile, and weekly peak (quantile 1).',
+    [...JOB, 'quantile'],
+  ),
   mezzo_job_suggested_cpu_cores: gauge(
     'CPU one instance of a job should request; served after a whole week of measurements, or when it ran out of memory.',
     JOB,
   ),
   mezzo_job_suggested_memory_bytes: gauge('Memory one instance of a job should request.', JOB),
-  mezzo_job_saves_cpu_cores: gauge('CPU that the instances of a job would then free.', JOB),
-  mezzo_job_saves_memory_bytes: gauge('Memory that the instances of a job would then free.', JOB),
+  mezzo_job_saves_cpu_cores: gauge(
+    'CPU that the instances of a job would free with the suggested requests.',
+    JOB,
+  ),
+  mezzo_job_saves_memory_bytes: gauge(
+    'Memory that the instances of a job would free with the suggested requests.',
+    JOB,
+  ),
 
   mezzo_agent_capacity_cpu_cores: gauge('Allocatable CPU of an agent.', AGENT),
   mezzo_agent_capacity_memory_bytes: gauge('Allocatable memory of an agent.', AGENT),

@@ -1,4 +1,7 @@
-/** What the operator counts while it works. Gauges of the present state are read from `Views` at scrape time instead. */
+/**
+ * Counters and timings that the operator records as it works. Gauges of the current state are read
+ * from `Views` at scrape time instead.
+ */
 export interface Metrics {
   allocationCycle(durationMs: number, offers: number): void;
   offer(
@@ -8,16 +11,16 @@ export interface Metrics {
   ): void;
   /** How long an offer was outstanding, and how it ended. */
   offerAge(end: string, ageMs: number): void;
-  /** Age of the oldest outstanding offer; zero without any. Reported with each cycle. */
+  /** Age of the oldest outstanding offer; zero if there is none. Reported with each cycle. */
   oldestOffer(ageMs: number): void;
   /** An offer was rescinded for this reason. */
   rescind(reason: string): void;
-  /** A framework that does not answer its offers gets none for a while. */
+  /** A framework entered a back-off because it does not answer its offers. */
   backOff(framework: string): void;
   launch(outcome: 'created' | 'failed' | 'stopped'): void;
-  /** An instance of a job got an agent; `tookMs` counts from when it could start. */
+  /** An instance of a job was assigned an agent, `tookMs` after it became eligible to start. */
   taskAssigned(tier: string, tookMs: number): void;
-  /** It runs; `tookMs` counts from when it could start. */
+  /** An instance of a job started running, `tookMs` after it became eligible to start. */
   taskRunning(tier: string, tookMs: number): void;
   preemption(phase: 'Intended' | 'Completed' | 'Abandoned'): void;
   reconcile(controller: string, outcome: 'ok' | 'error', durationMs: number): void;
@@ -26,6 +29,6 @@ export interface Metrics {
   poisonObject(kind: string): void;
   ledgerDrift(): void;
   nodeRefusal(reason: string): void;
-  /** A task changed to a state that its former state does not allow. */
+  /** A task made a state transition that is not allowed. */
   illegalTransition(from: string, to: string): void;
 }

@@ -1,9 +1,11 @@
-/** Asks addresses that users name. */
+/** Client for webhooks at user-specified URLs. */
 export interface Webhook {
   /**
-   * Sends a JSON object by POST and resolves with the answer, whatever its status; rejects when none comes.
-   * Guarantees: follows no redirect, sends no credentials, and reads no more than the start of a long answer.
-   * Does not: judge the address; the caller asks only those that the platform allows.
+   * POSTs a JSON object and resolves with the response, whatever its status. Rejects if there is no
+   * response.
+   * Guarantees: follows no redirects, sends no credentials, and reads only the start of a long
+   * response.
+   * Does not: validate the URL; the caller must call only URLs that the platform allows.
    */
   post(url: string, body: object, signal: AbortSignal): Promise<WebhookAnswer>;
 }

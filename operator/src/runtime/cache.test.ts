@@ -84,7 +84,7 @@ describe('watch events', () => {
     expect(events).toEqual(['added a@1', 'deleted a@1 by list', 'added a@5']);
   });
 
-  test('the late deletion of a former object of the name does not remove its successor', () => {
+  test('a late deletion event for an old object does not remove a new object with the same name', () => {
     const cache = setUp();
     cache.applyWatch({ kind: 'added', object: thing('a', '1', { uid: 'first' }) });
     cache.observe(thing('a', '7', { uid: 'second' }));
@@ -94,7 +94,7 @@ describe('watch events', () => {
 });
 
 describe('our own writes', () => {
-  test('are read back at once, and older events do not undo them', () => {
+  test('are visible immediately, and older events do not undo them', () => {
     const cache = setUp();
     cache.applyWatch({ kind: 'added', object: thing('a', '1', { spec: 'old' }) });
     cache.observe(thing('a', '5', { spec: 'ours' }));
@@ -124,7 +124,7 @@ describe('our own writes', () => {
     expect(events).toEqual(['added a@1', 'deleted a@1 by write', 'added a@4']);
   });
 
-  test('what the selector of the watch leaves out is not taken in', () => {
+  test("are not cached if they do not match the watch's selector", () => {
     const cache = setUp({ accepts: ({ metadata }) => metadata.labels?.['color'] === 'red' });
     cache.observe(thing('a', '5', { color: 'blue' }));
     cache.observe(thing('b', '6', { color: 'red' }));
@@ -140,14 +140,14 @@ describe('relist', () => {
     events.length = 0;
   });
 
-  test('reports only the difference, and what vanished as deleted', () => {
+  test('reports only changes, and reports missing objects as deleted', () => {
     expect(relist(cache, '20', [thing('a', '1'), thing('b', '15'), thing('d', '18')])).toEqual({
       kind: 'forward',
     });
     expect(events).toEqual(['deleted c@3 by list', 'modified b@15', 'added d@18']);
   });
 
-  test('keeps what we wrote after the list was taken', () => {
+  test('keeps our own writes made after the list was taken', () => {
     const start = cache.beginRelist();
     cache.observe(thing('new', '25'));
     cache.observe(thing('a', '24', { spec: 'ours' }));
@@ -156,13 +156,13 @@ describe('relist', () => {
     expect(held(cache)).toEqual(['a@24', 'c@3', 'new@25']);
   });
 
-  test('keeps an object that we deleted before the list began and that is in it: a finalizer may hold it', () => {
+  test('keeps a listed object that we deleted before the list began, because a finalizer may hold it', () => {
     cache.observeDeleted({ namespace: 'ns', name: 'b' }, 'uid-b');
     relist(cache, '20', [thing('a', '1'), thing('b', '12'), thing('c', '3')]);
     expect(held(cache)).toEqual(['a@1', 'b@12', 'c@3']);
   });
 
-  test('reports a history that went backward, and then believes the list alone', () => {
+  test('reports when resource versions go backward, and then trusts only the list', () => {
     cache.applyWatch({ kind: 'bookmark', resourceVersion: '500' });
     cache.observe(thing('a', '510', { spec: 'lost' }));
     expect(relist(cache, '40', [thing('a', '1', { spec: 'restored' }), thing('z', '39')])).toEqual({
@@ -178,7 +178,7 @@ describe('relist', () => {
   });
 });
 
-describe('poison', () => {
+describe('undecodable objects', () => {
   const decode = (raw: KubeObject): Thing => {
     if ((raw as Thing).spec === 'poison') throw new Error('spec is bad');
     return raw;
@@ -195,7 +195,7 @@ describe('poison', () => {
     expect(cache.stats().poisoned).toBe(0);
   });
 
-  test('its last good version stays until it is corrected or gone', () => {
+  test('the last good version stays cached until the object is corrected or deleted', () => {
     const cache = setUp({ decode });
     relist(cache, '5', [thing('a', '1', { spec: 'good' })]);
     cache.applyWatch({ kind: 'modified', object: thing('a', '6', { spec: 'poison' }) });
@@ -220,7 +220,7 @@ describe('an object that cannot be decoded', () => {
   const bad = (version: string, uid?: string): Thing =>
     thing('a', version, { spec: 'poison', ...(uid === undefined ? {} : { uid }) });
 
-  test('is reported once per version, and known as unreadable until it is corrected or gone', () => {
+  test('is reported once per version, and marked unreadable until it is corrected or deleted', () => {
     const heard: string[] = [];
     const cache = setUp({
       decode,
@@ -241,7 +241,7 @@ describe('an object that cannot be decoded', () => {
     expect(cache.isUnreadable(key)).toBe(false);
   });
 
-  test('is stood in for only while no good version of it is held', () => {
+  test('is replaced by a substitute only while no good version is cached', () => {
     const substitute = (raw: KubeObject): Thing => ({ ...raw, spec: 'closed' });
     const cache = setUp({ decode, substitute });
     relist(cache, '5', [bad('1')]);
@@ -272,7 +272,7 @@ describe('readers', () => {
     expect(() => cache.byIndex('shape', 'round')).toThrow('no index "shape"');
   });
 
-  test('a subscriber to changes does not hear of what is there', () => {
+  test('subscribeToChanges does not report existing objects', () => {
     const cache = setUp();
     relist(cache, '5', [thing('a', '3')]);
     const heard: string[] = [];
@@ -283,7 +283,7 @@ describe('readers', () => {
     expect(heard).toEqual(['modified a@6']);
   });
 
-  test('a late subscriber hears of what is there, and a handler that throws disturbs nobody', () => {
+  test('a late subscriber receives existing objects, and a handler that throws does not affect other handlers', () => {
     const cache = setUp();
     cache.applyWatch({ kind: 'added', object: thing('a', '1') });
     cache.subscribe(() => {
@@ -299,7 +299,7 @@ describe('readers', () => {
     expect(held(cache)).toEqual(['a@3']);
   });
 
-  test('a change made inside a handler is heard by all in the same order', () => {
+  test('all handlers receive a change made inside a handler in the same order', () => {
     const cache = setUp();
     cache.subscribe((event) => {
       if (event.kind === 'added') cache.observe(thing('a', '9'));

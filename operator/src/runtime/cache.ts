@@ -22,12 +22,18 @@ export interface CacheOptions<T extends KubeObject> {
    * Must keep name, namespace, uid and resourceVersion. `former`: the stored version.
    */
   readonly decode?: (raw: KubeObject, former: T | undefined) => T;
-  /** Replaces an object that cannot be decoded while no good version is stored; undefined: it is left out. */
+  /**
+   * Returns a substitute for an object that cannot be decoded, used while no good version is
+   * stored. If it returns undefined, the object is left out.
+   */
   readonly substitute?: (raw: KubeObject, error: unknown) => T | undefined;
   /** Called once for each version of an object that cannot be decoded. */
   readonly onUnreadable?: (unreadable: Unreadable) => void;
   readonly indexers?: { readonly [name: string]: Indexer<T> };
-  /** Which of our own writes belong in this cache, if a selector limits the watch; absent: all. */
+  /**
+   * Selects which of our own writes belong in this cache, if a selector limits the watch. Defaults
+   * to all.
+   */
   readonly accepts?: (raw: KubeObject) => boolean;
 }
 
@@ -75,7 +81,7 @@ export interface CacheReader<T> {
   subscribeToChanges(handler: CacheHandler<T>): () => void;
 }
 
-/** Most of our own deletions remembered until the watch confirms them. */
+/** Maximum number of our own deletions to remember until the watch confirms them. */
 const MAX_TOMBSTONES = 10_000;
 
 /**
@@ -180,7 +186,7 @@ export class Cache<T extends KubeObject> implements CacheReader<T> {
     if (this.get(key)?.metadata.uid === uid) this.#remove(cacheKey(key), 'write');
   }
 
-  /** For the reflector: applies one event of the watch. */
+  /** Applies one watch event. Called by the reflector. */
   applyWatch(event: WatchEvent<KubeObject>): void {
     const version = event.kind === 'bookmark' ? event.resourceVersion : versionOf(event.object);
     this.#watchVersion = newestVersion(this.#watchVersion, version);
@@ -198,14 +204,15 @@ export class Cache<T extends KubeObject> implements CacheReader<T> {
     }
   }
 
-  /** For the reflector: must be called before the first page is requested. */
+  /** Starts a relist. The reflector must call this before it requests the first page. */
   beginRelist(): RelistStart {
     return { sequence: this.#sequence, highestVersion: this.#highestVersion };
   }
 
   /**
-   * For the reflector: replaces the contents by a complete list, except for our own writes since it began. A list that is
-   * older than versions seen before means that the server was restored from a backup: then only the list counts.
+   * Replaces the contents with a complete list from the reflector, but keeps our own writes since
+   * the relist began. A list older than versions already seen means that the server was restored
+   * from a backup; then only the list is used.
    */
   finishRelist(
     start: RelistStart,

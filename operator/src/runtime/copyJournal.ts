@@ -1,6 +1,6 @@
 import type { Journal, JournalEntry, JournalPosition, RefusedEntry } from '../ports/journal.ts';
 
-/** Entries of a journal, some at a time. */
+/** The entries of a journal, in pages. */
 export type JournalPages = AsyncIterable<readonly JournalEntry[]>;
 
 export interface JournalCopy {
@@ -10,7 +10,9 @@ export interface JournalCopy {
 
 const PAGE = 1_000;
 
-/** All entries of a journal, the newest first. *Does not* give those that are written meanwhile. */
+/**
+ * Yields all entries of a journal, newest first. Does not include entries written in the meantime.
+ */
 export async function* pagesOf(
   from: Pick<Journal, 'read'>,
 ): AsyncGenerator<readonly JournalEntry[]> {
@@ -22,7 +24,7 @@ export async function* pagesOf(
   } while (after !== undefined);
 }
 
-/** Writes entries into a journal. What is there already stays, so it may be repeated. */
+/** Writes entries into a journal. Existing entries are kept, so the copy can safely be repeated. */
 export async function copyInto(
   to: Pick<Journal, 'append'>,
   pages: JournalPages,

@@ -3,7 +3,7 @@ import { KubeApiError } from '../ports/kubeApi.ts';
 import { OperatorError, toOperatorError } from './errors.ts';
 
 describe('toOperatorError', () => {
-  test('keeps code, message and Retry-After of an answer of the API server', () => {
+  test('keeps the code, message and Retry-After of an API server error', () => {
     const original = new KubeApiError('tooManyRequests', 'slow down', {
       status: 429,
       retryAfterMs: 2_000,
@@ -32,7 +32,7 @@ describe('toOperatorError', () => {
     expect(error.cause).toBe(thrown);
   });
 
-  test('a refusal by validation, by rights or by leadership is not retryable', () => {
+  test('validation, permission and leadership errors are not retryable', () => {
     for (const code of ['invalid', 'forbidden', 'notLeader', 'invalidObject'] as const)
       expect(new OperatorError(code, '').retryable).toBe(false);
   });

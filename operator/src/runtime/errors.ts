@@ -34,7 +34,7 @@ export class OperatorError extends Error {
   }
 }
 
-/** What the queue does with a key whose work failed. */
+/** How the queue handles a key whose work failed. */
 export type RequeueRule =
   /** Retry after the key's exponential back-off. */
   | { readonly kind: 'backOff' }
@@ -45,20 +45,20 @@ export type RequeueRule =
   /** No retry: another process owns this work now. */
   | { readonly kind: 'drop' };
 
-const RARELY_MS = 5 * 60_000;
-/** Interval of retries, since permissions cannot be watched. */
-const RIGHTS_CHECK_MS = 10_000;
+const SLOW_RETRY_MS = 5 * 60_000;
+/** Retry interval after a permission error, because permissions cannot be watched. */
+const PERMISSION_RETRY_MS = 10_000;
 
-/** Total over the codes: a new code does not compile without a rule. */
+/** The requeue rule for every error code. A new code does not compile without a rule. */
 export const REQUEUE_RULES = {
-  badRequest: { kind: 'after', delayMs: RARELY_MS },
+  badRequest: { kind: 'after', delayMs: SLOW_RETRY_MS },
   unauthorized: { kind: 'backOff' },
-  forbidden: { kind: 'after', delayMs: RIGHTS_CHECK_MS },
+  forbidden: { kind: 'after', delayMs: PERMISSION_RETRY_MS },
   notFound: { kind: 'backOff' },
   alreadyExists: { kind: 'soon' },
   conflict: { kind: 'soon' },
   gone: { kind: 'soon' },
-  invalid: { kind: 'after', delayMs: RARELY_MS },
+  invalid: { kind: 'after', delayMs: SLOW_RETRY_MS },
   tooManyRequests: { kind: 'backOff' },
   undecided: { kind: 'backOff' },
   quotaExceeded: { kind: 'backOff' },
@@ -66,7 +66,7 @@ export const REQUEUE_RULES = {
   unavailable: { kind: 'backOff' },
   unknownOutcome: { kind: 'backOff' },
   notLeader: { kind: 'drop' },
-  invalidObject: { kind: 'after', delayMs: RARELY_MS },
+  invalidObject: { kind: 'after', delayMs: SLOW_RETRY_MS },
   overloaded: { kind: 'backOff' },
   bug: { kind: 'backOff' },
 } as const satisfies Record<OperatorErrorCode, RequeueRule>;

@@ -82,7 +82,7 @@ describe('EventRecorder', () => {
     ]);
   });
 
-  test('repeats count up one event, written at most every 30 s', async () => {
+  test('repeats increment the count of one event, which is written at most every 30 s', async () => {
     const { clock, recorder, stored, server } = setUp();
     const before = server.resourceVersion;
     for (let second = 0; second < 100; second += 1) {
@@ -96,7 +96,7 @@ describe('EventRecorder', () => {
     expect(server.resourceVersion - before).toBeLessThanOrEqual(6);
   });
 
-  test('what differs in its note, its object, or comes after a quiet time is an event of its own', async () => {
+  test('creates a separate event for a different note, a different object, or after a quiet period', async () => {
     const { clock, recorder, stored } = setUp();
     recorder.record(preempted('batch-3'));
     recorder.record(preempted('batch-3', 'made room for db-0'));
@@ -106,7 +106,7 @@ describe('EventRecorder', () => {
     expect(await stored()).toHaveLength(4);
   });
 
-  test('one object cannot flood: 25 different events at once, then one in five minutes', async () => {
+  test('limits each object to a burst of 25 different events, then one every five minutes', async () => {
     const { clock, recorder, stored } = setUp();
     for (let index = 0; index < 60; index += 1)
       recorder.record(preempted('noisy', `note ${index}`));
@@ -118,7 +118,7 @@ describe('EventRecorder', () => {
     expect(await stored()).toHaveLength(27);
   });
 
-  test('a full queue drops and counts instead of growing', async () => {
+  test('drops and counts events when the queue is full', async () => {
     const { recorder } = setUp(() => ({
       create: () => new Promise(() => undefined),
       patch: () => new Promise(() => undefined),
@@ -128,7 +128,7 @@ describe('EventRecorder', () => {
     expect(recorder.stats().dropped).toBeGreaterThanOrEqual(1_900);
   });
 
-  test('a lost reply does not double the event, a passing failure is tried again', async () => {
+  test('retries a transient failure, and does not duplicate the event after a lost response', async () => {
     let calls = 0;
     const { clock, recorder, stored } = setUp((api) => ({
       ...api,
@@ -174,7 +174,7 @@ describe('EventRecorder', () => {
     expect(await stored()).toMatchObject([{ metadata: { name: 'batch-3.id2' } }]);
   });
 
-  test('stop gives up what is queued and leaves no timer behind', async () => {
+  test('stop drops queued events and cancels all timers', async () => {
     const { clock, recorder, stored } = setUp();
     recorder.record(preempted('batch-3'));
     await clock.settle();
@@ -192,12 +192,12 @@ test.each([
   ['as long as it may be', 'é'.repeat(512), 'é'.repeat(512)],
   ['too long, of two bytes each', 'é'.repeat(513), `${'é'.repeat(510)}…`],
   ['too long, of four bytes each', '💡'.repeat(257), `${'💡'.repeat(255)}…`],
-])('a note is cut by bytes, as the server counts: %s', (_what, note, expected) => {
+])('truncates a note by bytes, as the server counts them: %s', (_what, note, expected) => {
   const event = eventObject(preempted('x', note), { controller: 'c', instance: 'i' }, 'x.1', 0);
   expect(event['note']).toBe(expected);
 });
 
-test('eventName keeps within the limit of names and ends a cut name on a letter or digit', () => {
+test('eventName respects the name length limit, and ends a truncated name with a letter or digit', () => {
   const name = eventName(`${'a'.repeat(216)}-${'b'.repeat(100)}`, 'x'.repeat(36));
   expect(name).toHaveLength(253);
   expect(name).toMatch(/^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/);

@@ -57,7 +57,7 @@ const MAX_SERIES = 4_096;
  * A repetition within this time increases the count of the stored event; a later one is a new event. Source: client-go events v1.
  */
 const SERIES_QUIET_MS = 6 * 60_000;
-/** Shortest interval between updates of the count. */
+/** Minimum interval between updates of the count. */
 const SERIES_WRITE_MS = 30_000;
 const ATTEMPTS = 3;
 const RETRY_MS = 1_000;
@@ -121,7 +121,8 @@ export class EventRecorder {
     const key = seriesKey(input);
     const series = this.#series.get(key);
     if (series === undefined || nowMs - series.lastMonotonicMs > SERIES_QUIET_MS) return undefined;
-    // Moves it to the end of the map, which drops the series without a repetition for the longest time.
+    // Move the series to the end of the map, so that the least recently repeated series is evicted
+    // first.
     this.#series.delete(key);
     this.#series.set(key, series);
     return series;

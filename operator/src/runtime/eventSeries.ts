@@ -21,8 +21,8 @@ export interface EventInput {
   readonly note: string;
 }
 
-const LONGEST_NOTE_BYTES = 1_024;
-const LONGEST_NAME_CHARS = 253;
+const MAX_NOTE_BYTES = 1_024;
+const MAX_NAME_CHARS = 253;
 /** The namespace of events about cluster-scoped objects, as the API server requires. */
 const CLUSTER_EVENTS_NAMESPACE = 'default';
 
@@ -42,7 +42,7 @@ export const seriesKey = ({ regarding, related, type, reason, action, note }: Ev
 
 /** Starts with the subject's name, so that `kubectl get events` sorts by it. */
 export function eventName(subjectName: string, unique: string): string {
-  const room = LONGEST_NAME_CHARS - unique.length - 1;
+  const room = MAX_NAME_CHARS - unique.length - 1;
   return `${subjectName.slice(0, room).replace(/[^a-z0-9]+$/, '')}.${unique}`;
 }
 
@@ -77,8 +77,8 @@ export const seriesPatch = (count: number, lastMs: number): unknown => ({
 /** Truncates by bytes, as the API server counts. */
 function cut(note: string): string {
   const encoder = new TextEncoder();
-  if (encoder.encode(note).length <= LONGEST_NOTE_BYTES) return note;
-  const room = new Uint8Array(LONGEST_NOTE_BYTES - encoder.encode('…').length);
+  if (encoder.encode(note).length <= MAX_NOTE_BYTES) return note;
+  const room = new Uint8Array(MAX_NOTE_BYTES - encoder.encode('…').length);
   return `${note.slice(0, encoder.encodeInto(note, room).read)}…`;
 }
 

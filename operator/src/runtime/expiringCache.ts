@@ -24,12 +24,15 @@ export class ExpiringCache<Value> {
     return undefined;
   }
 
-  /** How many values it holds; some may have expired. */
+  /** Number of cached values, some of which may have expired. */
   get size(): number {
     return this.#entries.size;
   }
 
-  /** Drops the oldest values that have expired too: nobody may ask for their keys again, and some values are megabytes. */
+  /**
+   * Stores a value and evicts the oldest expired values. Their keys may never be read again, and
+   * some values are megabytes in size.
+   */
   set(key: string, value: Value, ttlMs: number): void {
     const nowMs = this.#clock.monotonicMs();
     this.#entries.delete(key);

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { inSlices } from './inSlices.ts';
 
-test('gives way between two slices, and resolves with what the steps return', async () => {
+test("yields to the event loop between slices, and resolves with the generator's result", async () => {
   const clock = new FakeClock();
   const taken: string[] = [];
   function* steps(): Generator<void, string> {

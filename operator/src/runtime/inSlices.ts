@@ -4,7 +4,7 @@ export interface Slices {
   readonly clock: Clock;
   /** The steps yield to the event loop after about this time; 0: after every step. */
   readonly sliceMs: number;
-  /** How long they yield; absent: one turn. */
+  /** Pause between slices. Defaults to one turn of the event loop. */
   readonly restMs?: number;
 }
 

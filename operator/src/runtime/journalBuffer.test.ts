@@ -47,7 +47,7 @@ function harness(maxEntries = 3) {
 }
 
 describe('JournalBuffer', () => {
-  test('writes entries of one second in one batch', async () => {
+  test('writes the entries of one second in a single batch', async () => {
     const { clock, buffer, batches } = harness();
     buffer.record(entry('a'));
     buffer.record(entry('b'));
@@ -58,7 +58,7 @@ describe('JournalBuffer', () => {
   });
 
   test.each<Answer>(['refused', 'silent'])(
-    'keeps entries up to its bound while the journal is %s, then writes them and how many were lost',
+    'buffers entries up to its limit while the journal is %s, then writes them and the number lost',
     async (answer) => {
       const { clock, state, buffer, batches, written } = harness();
       state.answer = answer;
@@ -76,7 +76,7 @@ describe('JournalBuffer', () => {
     },
   );
 
-  test('sets aside what the database refuses, and reports it once', async () => {
+  test('drops entries that the database rejects, and reports them once', async () => {
     const { clock, state, buffer, batches } = harness();
     state.refused = new Set(['b', 'one']);
     for (const id of ['a', 'b', 'c']) buffer.record(entry(id));
@@ -88,7 +88,7 @@ describe('JournalBuffer', () => {
     ]);
   });
 
-  test('knows what would be missing if it ended now: nothing while the journal takes what comes', async () => {
+  test('reports the entries that would be lost on exit, and none while writes keep up', async () => {
     const { clock, state, buffer } = harness();
     buffer.record(entry('a'));
     expect(buffer.unwritten()).toBeUndefined();
@@ -102,7 +102,7 @@ describe('JournalBuffer', () => {
     expect(buffer.unwritten()).toBeUndefined();
   });
 
-  test('writes what waits when it is stopped', async () => {
+  test('writes buffered entries when it is stopped', async () => {
     const { buffer, written } = harness();
     buffer.record(entry('a'));
     await buffer.stop();
@@ -110,7 +110,7 @@ describe('JournalBuffer', () => {
   });
 
   test.each<Answer>(['refused', 'silent'])(
-    'ends soon when the journal is %s, and counts what was not written',
+    'stops quickly when the journal is %s, and counts the unwritten entries',
     async (answer) => {
       const { clock, state, buffer } = harness();
       state.answer = answer;

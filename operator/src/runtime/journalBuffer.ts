@@ -17,13 +17,16 @@ export interface JournalBufferOptions {
 interface Gap {
   readonly sinceMs: number;
   readonly untilMs: number;
-  /** Not written in time. */
+  /** Number of entries that were not written in time. */
   readonly late: number;
-  /** Refused by the database. */
+  /** Number of entries that the database rejected. */
   readonly refused: number;
 }
 
-/** A gap as the next batch reports it. Kept until it is written, since a repeated entry must not change. */
+/**
+ * A gap and its entry in the next batch. It is kept until written, because a retried entry must not
+ * change.
+ */
 interface Report {
   readonly gap: Gap;
   readonly entry: JournalEntry;
@@ -34,11 +37,11 @@ const MAX_ENTRIES = 50_000;
 const BATCH = 500;
 const FLUSH_MS = 1_000;
 const RETRY_MS = 5_000;
-/** After this time without an answer, a write has failed and is repeated, which stores nothing twice. */
+/** Write timeout. A write that times out is retried; retries do not store duplicates. */
 const WRITE_MS = 10_000;
 /** A journal that has accepted nothing for this long may be down. */
 const SLOW_MS = 2_000;
-/** Short, since another process may wait for the end of this one. */
+/** Flush timeout. It is short because another process may be waiting for this process to exit. */
 const STOP_MS = 2_000;
 
 /**
@@ -83,7 +86,10 @@ export class JournalBuffer {
     return this.#options.clock.monotonicMs() - this.#waitingSinceMs;
   }
 
-  /** What the journal would lack if this process ended now; undefined while it takes what comes. */
+  /**
+   * Returns the gap that the journal would have if this process ended now; undefined while writes
+   * keep up.
+   */
   unwritten(): JournalGap | undefined {
     const { clock, scheduler } = this.#options;
     const [nowMs, behindMs] = [clock.nowMs(), this.behindMs()];
@@ -104,7 +110,7 @@ export class JournalBuffer {
     if (this.#hasWork()) this.#plan(RETRY_MS);
   }
 
-  /** Flushes the buffer; what could not be written is lost. */
+  /** Flushes the buffer. Entries that could not be written are lost. */
   async stop(): Promise<void> {
     this.#stopped = true;
     await this.flush();
@@ -137,7 +143,10 @@ export class JournalBuffer {
     else if (this.#hasWork()) this.#plan(this.#waiting.length >= BATCH ? 0 : FLUSH_MS);
   }
 
-  /** Joins a write that is under way: two at once would take the same entries. */
+  /**
+   * Starts a write, or joins the write in progress: two concurrent writes would take the same
+   * entries.
+   */
   #writeOnce(): Promise<boolean> {
     this.#writing ??= this.#write().finally(() => {
       this.#writing = undefined;
@@ -156,11 +165,12 @@ export class JournalBuffer {
         this.#report === undefined ? batch : [this.#report.entry, ...batch],
       );
     } catch (error) {
-      if (!this.#failing) log.warn('the journal cannot be written; entries wait', { error });
+      if (!this.#failing)
+        log.warn('the journal cannot be written; entries are buffered', { error });
       this.#failing = true;
       return false;
     }
-    if (this.#failing) log.info('the journal is written again');
+    if (this.#failing) log.info('journal writes have resumed');
     this.#failing = false;
     this.#waiting.splice(0, batch.length);
     this.#waitingSinceMs = this.#options.clock.monotonicMs();
@@ -175,7 +185,7 @@ export class JournalBuffer {
     const { id, reason } = first;
     this.#options.log.warn('the journal refused entries', { count: refused.length, id, reason });
     // A refused entry about a gap does not count as a new gap, whose entry would be refused too.
-    const lost = refused.filter((one) => one.id !== this.#report?.entry.id).length;
+    const lost = refused.filter((entry) => entry.id !== this.#report?.entry.id).length;
     if (lost > 0) this.#lose('refused', lost);
   }
 

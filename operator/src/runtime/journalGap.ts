@@ -1,8 +1,8 @@
 import type { JournalEntry } from '../ports/journal.ts';
 
-/** A time whose entries did not reach the journal. */
+/** A period whose entries did not reach the journal. */
 export interface JournalGap {
-  /** The process that had them. */
+  /** The process that lost the entries. */
   readonly scheduler: string;
   readonly sinceMs: number;
   readonly untilMs: number;

@@ -3,7 +3,7 @@ import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { startJournalRetention } from './journalRetention.ts';
 
-test('removes what is too old in pieces, and goes on after a failure', async () => {
+test('removes old entries in batches, and continues after a failure', async () => {
   const clock = new FakeClock();
   const startMs = clock.nowMs();
   const answers = [5_000, 12, 'away', 0];

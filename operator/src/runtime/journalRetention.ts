@@ -10,8 +10,8 @@ export interface JournalRetentionOptions {
 }
 
 const EVERY_MS = 10 * 60_000;
-/** Entries removed at once; new ones are written in between. */
-const PIECE = 5_000;
+/** Number of entries removed per batch. New entries are written between batches. */
+const BATCH_SIZE = 5_000;
 const PAUSE_MS = 200;
 
 /** Removes entries older than `keepMs` in small batches. Returns a function that stops it. */
@@ -20,12 +20,12 @@ export function startJournalRetention(options: JournalRetentionOptions): () => v
   let isStopped = false;
   let cancel: CancelTimer = () => undefined;
   const plan = (delayMs: number): void => {
-    if (!isStopped) cancel = clock.setTimer(delayMs, () => void removePiece());
+    if (!isStopped) cancel = clock.setTimer(delayMs, () => void removeBatch());
   };
-  const removePiece = async (): Promise<void> => {
+  const removeBatch = async (): Promise<void> => {
     try {
-      const removed = await journal.prune(clock.nowMs() - keepMs, PIECE);
-      plan(removed < PIECE ? EVERY_MS : PAUSE_MS);
+      const removed = await journal.prune(clock.nowMs() - keepMs, BATCH_SIZE);
+      plan(removed < BATCH_SIZE ? EVERY_MS : PAUSE_MS);
     } catch (error) {
       log.warn('old entries of the journal cannot be removed', { error });
       plan(EVERY_MS);

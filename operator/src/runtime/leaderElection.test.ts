@@ -111,14 +111,14 @@ describe('LeaderElection', () => {
     expect([next.election.isLeader(), next.election.leaderAddress()]).toEqual([true, 'http://a']);
   });
 
-  test('of many that start at once exactly one leads', async () => {
+  test('exactly one of many simultaneously started processes becomes the leader', async () => {
     const { world, server } = setUp();
     const all = ['a', 'b', 'c', 'd', 'e'].map((name) => new Contender(world, server, name));
     await world.advance(30_000);
     expect(all.filter(({ election }) => election.isLeader())).toHaveLength(1);
   });
 
-  test('a killed leader is replaced within 20 s, with a higher epoch, whatever the wall clocks say', async () => {
+  test('a killed leader is replaced within 20 s, with a higher epoch, regardless of clock skew', async () => {
     for (const offsetMs of [-3_600_000, 0, 3_600_000]) {
       const { world, server } = setUp();
       const a = new Contender(world, server, 'a');
@@ -155,7 +155,7 @@ describe('LeaderElection', () => {
     expect(other.calls).toEqual(['leading 2']);
   });
 
-  test('a leader that was paused for too long knows at once that it no longer leads', async () => {
+  test('a leader that was paused for too long knows immediately that it no longer leads', async () => {
     const { world, server } = setUp();
     const a = new Contender(world, server, 'a');
     await world.advance(5_000);
@@ -246,7 +246,7 @@ describe('LeaderElection', () => {
     expect(a.calls).toEqual(['leading 1']);
   });
 
-  test('a note made just before the end is written with the release of the lease', async () => {
+  test('a note added just before stopping is written when the lease is released', async () => {
     const { world, server, lease } = setUp();
     const a = new Contender(world, server, 'a');
     await world.advance(5_000);
@@ -279,7 +279,7 @@ describe('LeaderElection', () => {
     expect(blind.calls).toEqual([]);
   });
 
-  test('a lease taken away by hand is noticed at the next renewal', async () => {
+  test('a manual takeover of the lease is noticed at the next renewal', async () => {
     const { world, server, lease } = setUp();
     const a = new Contender(world, server, 'a');
     await world.advance(5_000);
@@ -292,7 +292,7 @@ describe('LeaderElection', () => {
     expect(a.calls).toEqual(['leading 1', 'lost takenOver']);
   });
 
-  test('durations that would let two lead are refused', () => {
+  test('rejects durations that would allow two leaders', () => {
     const { world, server } = setUp();
     const make = (options: Partial<LeaderElectionOptions>) => () =>
       new Contender(world, server, 'a', options);
@@ -325,7 +325,8 @@ describe('createGuardedApi', () => {
         deleteAll: (...args) => client.deleteAll(...args),
         evict: (...args) => client.evict(...args),
         bind: (...args) => client.bind(...args),
-        // As the real transport: waits for a turn, then asks whether the write is still wanted.
+        // Like the real transport: waits for a request slot, then checks whether the write is still
+        // wanted.
         create: async (ref, object, options) => {
           await hold.block;
           if (options?.signal?.aborted) throw new KubeApiError('unknownOutcome', 'aborted');

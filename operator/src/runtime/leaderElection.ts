@@ -14,7 +14,7 @@ import {
   renewedLease,
 } from './lease.ts';
 
-/** Whether this process may write, and a signal for the end of that. */
+/** Whether this process may write, and a signal that aborts when it no longer may. */
 export interface Leadership {
   /** Must be checked immediately before every write. */
   isLeader(): boolean;
@@ -38,7 +38,10 @@ export interface LeaderElectionOptions {
   readonly log: Logger;
   readonly leaseName: string;
   readonly namespace: string;
-  /** Must be unique for every process: one with the same name would take over its predecessor's lease. */
+  /**
+   * Must be unique for every process. A process with the same identity would take over its
+   * predecessor's lease.
+   */
   readonly identity: string;
   /** The address of this process while it leads. */
   readonly address?: string;
@@ -50,7 +53,10 @@ export interface LeaderElectionOptions {
   /** Returns the namespace of an older Mezzo, which takes precedence: while there is one, this process does not lead. */
   readonly olderMezzo?: (signal: AbortSignal) => Promise<string | undefined>;
   readonly onStartedLeading: (epoch: number) => void;
-  /** Called once when leadership ended, except by `stop`. The process should exit, since its memory is stale. */
+  /**
+   * Called once when leadership ends, except through `stop`. The process should exit, because its
+   * in-memory state is stale.
+   */
   readonly onLost: (reason: LossReason) => void;
 }
 
@@ -60,8 +66,8 @@ const RENEW_DEADLINE_MS = 10_000;
 const RETRY_PERIOD_MS = 2_000;
 /** How often a leader checks for an older Mezzo. */
 const OLDER_MEZZO_CHECK_MS = 10_000;
-/** Shortest pause between two attempts, even if the first took long. */
-const SHORTEST_REST_MS = 100;
+/** Minimum pause between two attempts, even if the first was slow. */
+const MIN_PAUSE_MS = 100;
 
 /**
  * Leader election on a Lease with the semantics of client-go.
@@ -91,7 +97,10 @@ export class LeaderElection implements Leadership {
   #olderMezzoCheckMs = 0;
   #running: Promise<void> | undefined;
   #notes: Readonly<Record<string, string>> = {};
-  /** Set until the notes are on the lease: the leader may be a process that started later. */
+  /**
+   * True until the notes are written to the lease. A standby writes them too, because the leader
+   * may be a process that started later.
+   */
   #hasUnwrittenNotes = false;
 
   constructor(options: LeaderElectionOptions) {
@@ -158,12 +167,12 @@ export class LeaderElection implements Leadership {
     this.#hasUnwrittenNotes = true;
   }
 
-  /** The value that this or another process has stored. */
+  /** Returns an annotation that this or another process stored on the lease. */
   noted(annotation: string): string | undefined {
     return this.#annotations[annotation];
   }
 
-  /** The namespace of the older Mezzo because of which this process does not lead. */
+  /** The namespace of the older Mezzo that prevents this process from leading, if any. */
   olderMezzo(): string | undefined {
     return this.#olderMezzo;
   }
@@ -181,7 +190,7 @@ export class LeaderElection implements Leadership {
       try {
         await sleep(
           clock,
-          Math.max(this.#retryPeriodMs * spread - elapsedMs, SHORTEST_REST_MS),
+          Math.max(this.#retryPeriodMs * spread - elapsedMs, MIN_PAUSE_MS),
           this.#stopping.signal,
         );
       } catch {
@@ -211,7 +220,7 @@ export class LeaderElection implements Leadership {
       else {
         await this.#renew(signal);
         // Not awaited, since the next renewal must not be late.
-        void this.#giveWay();
+        void this.#yieldToOlderMezzo();
       }
     } catch (error) {
       this.#lease = undefined;
@@ -230,7 +239,7 @@ export class LeaderElection implements Leadership {
     const { api, clock, olderMezzo, log } = this.#options;
     const [held, namespace] = await Promise.all([this.#read(signal), olderMezzo?.(signal)]);
     if (namespace !== undefined && namespace !== this.#olderMezzo)
-      log.warn(STANDS_BY, { namespace });
+      log.warn(STANDBY_MESSAGE, { namespace });
     this.#olderMezzo = namespace;
     if (namespace !== undefined) return;
     const startMs = clock.monotonicMs();
@@ -262,14 +271,17 @@ export class LeaderElection implements Leadership {
     this.#hold(await api.update(LEASES, renewed, { signal }), startMs);
   }
 
-  /** Two that started together both lead until one of them sees the other. A failed check does not end the term. */
-  async #giveWay(): Promise<void> {
+  /**
+   * Steps down if an older Mezzo is running. Two installations that started together both lead
+   * until one sees the other. A failed check does not end the term.
+   */
+  async #yieldToOlderMezzo(): Promise<void> {
     const { clock, olderMezzo, log } = this.#options;
     if (olderMezzo === undefined || clock.monotonicMs() < this.#olderMezzoCheckMs) return;
     this.#olderMezzoCheckMs = clock.monotonicMs() + OLDER_MEZZO_CHECK_MS;
     const namespace = await olderMezzo(this.#stopping.signal).catch(() => undefined);
     if (namespace === undefined) return;
-    log.warn(STANDS_BY, { namespace });
+    log.warn(STANDBY_MESSAGE, { namespace });
     this.#lose('olderMezzoLeads');
   }
 
@@ -290,7 +302,9 @@ export class LeaderElection implements Leadership {
     }
   }
 
-  /** We hold the lease, counted from when the request was sent. */
+  /**
+   * Records that this process holds the lease. The deadline counts from when the request was sent.
+   */
   #hold(lease: Lease, startMs: number): void {
     const { clock, log, onStartedLeading } = this.#options;
     this.#lease = lease;
@@ -345,7 +359,7 @@ export class LeaderElection implements Leadership {
       const released = notedLease(releasedLease(held, clock.nowMs()), this.#notes);
       await api.update(LEASES, released, { signal: deadline.signal });
     } catch (error) {
-      log.info('lease not given back; it will expire', {
+      log.info('could not release the lease; it will expire', {
         error: error instanceof Error ? error.message : String(error),
       });
     } finally {
@@ -364,7 +378,7 @@ export class LeaderElection implements Leadership {
   }
 }
 
-const STANDS_BY =
+const STANDBY_MESSAGE =
   'another Mezzo was installed first and runs the jobs of this cluster; this one stands by until it is gone';
 
 function abortedController(): AbortController {

@@ -1,6 +1,9 @@
 import type { KubeObject, ObjectKey } from '../ports/kubeApi.ts';
 
-/** The values under which one index lists an object; empty: not at all. */
+/**
+ * Returns the values under which an index lists an object. An empty list leaves the object out of
+ * the index.
+ */
 export type Indexer<T> = (object: T) => readonly string[];
 
 export const cacheKey = (key: ObjectKey): string =>

@@ -12,7 +12,10 @@ export interface OtherMezzoOptions {
   readonly namespace: string;
 }
 
-/** Longer than a release has no leader while its Pods are replaced, and than clocks differ. */
+/**
+ * A Mezzo whose lease was not renewed for this long counts as not running. This exceeds both the
+ * leaderless time while its Pods are replaced and any clock skew.
+ */
 const SILENT_MS = 60_000;
 
 /**
@@ -34,13 +37,15 @@ export function createOlderMezzoCheck(
       if (!isKubeError(error, 'forbidden')) throw error;
       isForbidden = true;
       const { message } = error;
-      options.log.info('another Mezzo in the cluster would not be noticed', { error: message });
+      options.log.info('cannot list leases, so other Mezzo installations will not be detected', {
+        error: message,
+      });
       return undefined;
     }
   };
 }
 
-/** Sorts by time of installation. */
+/** Returns a key that sorts leases by installation time. */
 const ageOf = ({ metadata }: Lease): string =>
   `${metadata.creationTimestamp ?? ''} ${metadata.namespace ?? ''}`;
 

@@ -1,17 +1,23 @@
 import type { KubeApi, KubeObject, ObjectKey } from '../ports/kubeApi.ts';
 import { GROUP } from '../schema/apiGroup.ts';
 
-/** Those that nobody takes, since the process led no more when they went, make room for others. */
-const MOST = 10_000;
+/**
+ * Maximum number of remembered deletions. Entries are never consumed if the process lost leadership
+ * first, so the oldest are evicted.
+ */
+const MAX_ENTRIES = 10_000;
 
 const nameOf = (kind: string, { namespace = '', name }: ObjectKey): string =>
   `${kind}/${namespace}/${name}`;
 
-/** Objects of Mezzo's own kinds that this process has deleted, until they are gone: watch events do not name who deletes. */
+/**
+ * Tracks the Mezzo objects that this process has deleted, until they are gone. Watch events do not
+ * show who deleted an object.
+ */
 export class OwnDeletions {
   readonly #names = new Set<string>();
 
-  /** The same API. What is deleted through it is remembered. */
+  /** Wraps the API so that deletions made through it are remembered. */
   through(api: KubeApi): KubeApi {
     return {
       ...api,
@@ -21,7 +27,8 @@ export class OwnDeletions {
           return;
         }
         const name = nameOf(ref.kind, key);
-        // Before it is asked for: the object may be gone before the answer is here.
+        // Record it before sending the request, because the object may be gone before the response
+        // arrives.
         this.#add(name);
         try {
           await api.delete(ref, key, options);
@@ -33,14 +40,14 @@ export class OwnDeletions {
     };
   }
 
-  /** Whether an object that is gone was deleted by this process, which is then forgotten. */
+  /** Returns whether this process deleted the object, and forgets the entry. */
   take({ kind = '', metadata }: KubeObject): boolean {
     return this.#names.delete(nameOf(kind, metadata));
   }
 
   #add(name: string): void {
     const [oldest] = this.#names;
-    if (this.#names.size >= MOST && oldest !== undefined) this.#names.delete(oldest);
+    if (this.#names.size >= MAX_ENTRIES && oldest !== undefined) this.#names.delete(oldest);
     this.#names.add(name);
   }
 }

@@ -13,7 +13,7 @@ let inQuarantine: boolean;
 beforeEach(() => {
   all = new OperatorWorld(new FakeClock());
   inQuarantine = true;
-  // Methods of the guarded API are plain functions; so are those of this one.
+  // The guarded API's methods are plain functions, so this test API's methods are too.
   const { kube: inner } = all;
   const plain: KubeApi = {
     get: (...call) => inner.get(...call),
@@ -31,13 +31,13 @@ beforeEach(() => {
 });
 const key = { name: 'shop-0-0', namespace: 'apps' };
 
-test('in quarantine no Pod is deleted, and the refusal may be tried again', async () => {
+test('in quarantine no Pod is deleted, and the error is retryable', async () => {
   all.pod(taskPod());
   await expect(kube.delete(PODS, key)).rejects.toMatchObject({
     code: 'unavailable',
     retryable: true,
     message:
-      "Pod shop-0-0 is not deleted: the cluster's history went backwards and is in quarantine",
+      'Pod shop-0-0 is not deleted: deletions are in quarantine because the API server was restored from a backup',
   });
   const refusal = { code: 'unavailable', retryable: true };
   await expect(kube.evict(key)).rejects.toMatchObject(refusal);
@@ -49,7 +49,7 @@ test('in quarantine no Pod is deleted, and the refusal may be tried again', asyn
   expect((all.api.get(PODS, key) as Pod).metadata.deletionTimestamp).toBeDefined();
 });
 
-test('everything else goes on', async () => {
+test('in quarantine all other requests still succeed', async () => {
   await kube.create(PODS, taskPod());
   await kube.patch(PODS, key, 'merge', { metadata: { annotations: { a: 'b' } } });
   all.make(ROLES, 'web', { path: 'web' });

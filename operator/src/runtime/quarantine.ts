@@ -13,7 +13,9 @@ export interface QuarantineOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly quarantineMs: number;
-  /** Passes the quarantine on to the next leader, which cannot detect it. */
+  /**
+   * Stores the quarantine on the lease for the next leader, which cannot detect the restore itself.
+   */
   readonly lease: Pick<LeaderElection, 'note' | 'noted'>;
 }
 
@@ -43,7 +45,7 @@ export class Quarantine {
     this.#noted = microTime(clock.nowMs() + quarantineMs);
     lease.note(ANNOTATION, this.#noted);
     log.error(
-      'HistoryWentBackwards: the API server was restored from a backup; nothing is killed for now',
+      'HistoryWentBackwards: the API server was restored from a backup; no tasks are killed during the quarantine',
       { kind, quarantineMs },
     );
   }
@@ -57,7 +59,10 @@ export class Quarantine {
     const leftMs = Math.min(Date.parse(noted) - clock.nowMs(), quarantineMs);
     if (!(leftMs > 0)) return;
     this.#untilMs = Math.max(this.#untilMs, clock.monotonicMs() + leftMs);
-    log.warn('the API server was restored from a backup; nothing is killed for now', { leftMs });
+    log.warn(
+      'the API server was restored from a backup; no tasks are killed during the quarantine',
+      { leftMs },
+    );
   }
 }
 
@@ -69,7 +74,7 @@ export function quarantinedApi(api: KubeApi, inQuarantine: () => boolean): KubeA
   const refusal = (what: string): OperatorError =>
     new OperatorError(
       'unavailable',
-      `${what} not deleted: the cluster's history went backwards and is in quarantine`,
+      `${what} not deleted: deletions are in quarantine because the API server was restored from a backup`,
     );
   const isPod = (ref: ResourceRef): boolean =>
     ref.plural === PODS.plural && ref.group === PODS.group;

@@ -1,8 +1,8 @@
 import type { KubeApi, ObjectKey, ResourceRef } from '../ports/kubeApi.ts';
 
 /**
- * A KubeApi whose deletions are visible in the cache immediately, like other writes (`createGuardedApi`): a deletion returns
- * no object that could be stored.
+ * Wraps a KubeApi so that a delete returns only once the cache shows it. Other writes are cached
+ * from their response (`createGuardedApi`), but a delete returns no object to cache.
  */
 export function readBackApi(
   api: KubeApi,

@@ -20,10 +20,10 @@ function errorOf(ref: ResourceRef, raw: KubeObject): unknown {
 
 describe('an object on its way into the cache', () => {
   test.each<[string, ResourceRef, KubeObject]>([
-    ['that is as its type promises', SERVICE_JOBS, object(JOB)],
+    ['that matches its schema', SERVICE_JOBS, object(JOB)],
     ['with a field of a newer version', SERVICE_JOBS, object({ ...JOB, colour: 'blue' })],
     ['of a built-in kind', PODS, taskPod()],
-  ])('%s passes as it is', (_what, ref, raw) => {
+  ])('%s passes unchanged', (_what, ref, raw) => {
     expect(readObject(ref)(raw)).toBe(raw);
   });
 
@@ -47,20 +47,20 @@ describe('an object on its way into the cache', () => {
   });
 });
 
-describe('what stands in for an object that cannot be read', () => {
+describe('the substitute for an invalid object', () => {
   const standIn = (ref: ResourceRef, raw: KubeObject) => substituteFor(ref)(raw, errorOf(ref, raw));
 
-  test('a Quota closes its role', () => {
+  test('a Quota gets zero limits for its role', () => {
     expect(standIn(QUOTAS, object({ role: 'web', limits: { cpus: 'lots' } }))).toEqual({
       metadata: { name: 'a', resourceVersion: '7' },
       spec: { role: 'web', limits: { cpus: '0', mem: '0' } },
     });
   });
-  test('a Quota that does not even name its role, and any other kind, is left out', () => {
+  test('there is none for a Quota without a role, or for other kinds', () => {
     expect(standIn(QUOTAS, object({ limits: {} }))).toBeUndefined();
     expect(standIn(SERVICE_JOBS, object({}))).toBeUndefined();
   });
-  test('an Agent is frozen; one whose report alone is wrong goes on without it', () => {
+  test('an Agent is frozen, or only loses its status if only the status is invalid', () => {
     expect(standIn(AGENTS, object({ freeze: 'maybe' }))).toMatchObject({ spec: { freeze: true } });
     const reportWrong = object({ mode: 'Shared' }, { tasks: 'many' });
     const standing = standIn(AGENTS, reportWrong);

@@ -32,14 +32,14 @@ const BYTE_RESOURCES: ReadonlySet<string> = new Set(['mem', 'disk']);
 export function parseQuantity(name: string, text: string | number): number | undefined {
   const known = BYTE_RESOURCES.has(name) ? parsedBytes : parsedThousandths;
   if (!known.has(text)) {
-    if (known.size >= MOST_PARSED) known.clear();
+    if (known.size >= MAX_PARSED) known.clear();
     known.set(text, parse(name, text));
   }
   return known.get(text);
 }
 
 /** A cluster has few distinct quantities, and every cycle reads them all again. */
-const MOST_PARSED = 10_000;
+const MAX_PARSED = 10_000;
 const parsedBytes = new Map<string | number, number | undefined>();
 const parsedThousandths = new Map<string | number, number | undefined>();
 

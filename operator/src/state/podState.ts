@@ -177,9 +177,9 @@ function exitMessage(pod: PodView): string {
     return `could not be started: ${terminatedMessage}`;
   if (pod.exitCode === undefined) return 'ended without an exit code';
   if (pod.exitCode === 0) return 'exited with 0';
-  const lastLine = terminatedMessage?.trim().split('\n').at(-1)?.trim().slice(0, LONGEST_LINE);
+  const lastLine = terminatedMessage?.trim().split('\n').at(-1)?.trim().slice(0, MAX_LINE);
   return `exited with ${pod.exitCode}${lastLine ? `, last output: \`${lastLine}\`` : ''}`;
 }
 
 /** The longest part of a program's last line in a message; `status.recentFailures` has more. */
-const LONGEST_LINE = 200;
+const MAX_LINE = 200;

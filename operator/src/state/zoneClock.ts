@@ -11,13 +11,13 @@ export function zoneClockOf(timeZone: string): ZoneClock | undefined {
   if (format === undefined) return undefined;
   const clock = createClock((atMin) => offsetAt(format, atMin));
   const oldest = clocks.keys().next().value;
-  if (clocks.size >= MOST_CLOCKS && oldest !== undefined) clocks.delete(oldest);
+  if (clocks.size >= MAX_CLOCKS && oldest !== undefined) clocks.delete(oldest);
   clocks.set(timeZone, clock);
   return clock;
 }
 
 /** More than there are zones; names in other letter cases count extra. */
-const MOST_CLOCKS = 1_000;
+const MAX_CLOCKS = 1_000;
 const clocks = new Map<string, ZoneClock>();
 
 function formatOf(timeZone: string): Intl.DateTimeFormat | undefined {

@@ -263,7 +263,7 @@ test('a framework that never answers gets no offers for a while, and an event sa
   const name = items[0]?.metadata.name ?? '';
   await eventually('the event', async () => {
     const notes = (await all.notesOn(name)).join('\n');
-    return /Warning OffersHoarded: .* 2 times in a row and gets none for 2 s/.test(notes)
+    return /Warning OffersHoarded: .* 2 times in a row and gets no offers for 2 s/.test(notes)
       ? true
       : undefined;
   });

@@ -7,7 +7,7 @@ import { ReadError } from './tokens.ts';
 import { isList, isStruct } from './values.ts';
 
 /** A limit for files that include each other. */
-const MOST_INCLUDED = 20;
+const MAX_INCLUDED = 20;
 
 /** The `jobs` of an Aurora file. `include()` reads beside the file only. */
 export function importAurora(file: string, choices: Choices): readonly Converted[] {
@@ -22,7 +22,7 @@ function read(file: string, names: Names, depth: number): void {
   const include = (other: string): void => {
     if (!/^(\.\/)?[\w-][\w.-]*$/.test(other))
       throw new Error(`${file} includes ${other}: only files in the same folder are read`);
-    if (depth >= MOST_INCLUDED)
+    if (depth >= MAX_INCLUDED)
       throw new Error(`${file} includes ${other}: too many files include others`);
     read(join(dirname(file), other), names, depth + 1);
   };

@@ -161,12 +161,12 @@ function updateOf(config: Fields, instances: number, findings: Findings): object
     sizes.length > 0 || isPaused
       ? stepsOf(sizes.length > 0 ? sizes : [batchSize], instances, isPaused)
       : [];
-  if (steps.length > MOST_STEPS)
-    findings.note(`update_strategy: only the first ${MOST_STEPS} batches are steps of the update`);
+  if (steps.length > MAX_STEPS)
+    findings.note(`update_strategy: only the first ${MAX_STEPS} batches are steps of the update`);
   return compact({
     batchSize: Math.max(batchSize, ...sizes),
     waitForBatch: config.isTrue('wait_for_batch_completion') || /Batch/.test(kind) || undefined,
-    steps: steps.length === 0 ? undefined : steps.slice(0, MOST_STEPS),
+    steps: steps.length === 0 ? undefined : steps.slice(0, MAX_STEPS),
     watchSeconds: config.number('watch_secs') ?? 45,
     maxPerInstanceFailures: config.number('max_per_shard_failures') ?? 0,
     maxFailedInstances: config.number('max_total_failures') ?? 0,
@@ -176,13 +176,13 @@ function updateOf(config: Fields, instances: number, findings: Findings): object
 }
 
 /** The most steps that a job may have. */
-const MOST_STEPS = 20;
+const MAX_STEPS = 20;
 
 /** Batches of these sizes, the last of which repeats. The update itself ends with the last batch, so that is no step. */
 function stepsOf(sizes: readonly number[], instances: number, approval: boolean): object[] {
   const steps: object[] = [];
   let updated = 0;
-  while (steps.length <= MOST_STEPS) {
+  while (steps.length <= MAX_STEPS) {
     updated += sizes[Math.min(steps.length, sizes.length - 1)] ?? instances;
     if (updated >= instances) break;
     steps.push({ instances: updated, ...(approval ? { approval } : {}) });

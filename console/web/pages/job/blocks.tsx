@@ -4,7 +4,7 @@ import { openPage } from '../../route/navigation.ts';
 import { BLOCKS, type BlockKind, countBlocks, type InstanceBlock } from './decideBlocks.ts';
 
 /** More are drawn as one bar. */
-const MOST_BLOCKS = 1_000;
+const MAX_BLOCKS = 1_000;
 
 type Words = { readonly [Kind in BlockKind]?: string };
 
@@ -59,7 +59,7 @@ export function Blocks(props: {
   const counts = countBlocks(blocks);
   return (
     <>
-      {blocks.length > MOST_BLOCKS ? (
+      {blocks.length > MAX_BLOCKS ? (
         <Parts counts={counts} all={blocks.length} />
       ) : (
         <Single blocks={blocks} words={words} />

@@ -4,7 +4,7 @@ import type { TaskRow } from '../../data/taskList.ts';
 import { Empty, Loading } from '../../parts/states.tsx';
 import type { Part } from '../../parts/tabs.tsx';
 import { hrefOf } from '../../route/route.ts';
-import { MOST_LOGS } from '../task/log/mostLogs.ts';
+import { MAX_LOGS } from '../task/log/mostLogs.ts';
 import { INSTANCE_COLUMNS, usualTaskOrder } from '../tasks/taskColumns.tsx';
 import { TaskGrid } from '../tasks/taskGrid.tsx';
 import { type Failure, Failures } from './failures.tsx';
@@ -14,7 +14,7 @@ function logsHref(tasks: Iterable<TaskRow>): string {
   const { value } = usualTaskOrder;
   const [first, ...others] = [...tasks]
     .toSorted((left, right) => value(left) - value(right))
-    .slice(0, MOST_LOGS)
+    .slice(0, MAX_LOGS)
     .map(({ task }) => task);
   return hrefOf(`tasks/${first ?? ''}`, { with: others.join(',') });
 }
@@ -24,8 +24,8 @@ export const LogsLink = ({ tasks }: Pick<OwnTasks, 'tasks'>) =>
     <a data-key="log" href={logsHref(tasks.values())}>
       {tasks.size === 1
         ? 'Log'
-        : tasks.size > MOST_LOGS
-          ? `Logs of ${MOST_LOGS} tasks`
+        : tasks.size > MAX_LOGS
+          ? `Logs of ${MAX_LOGS} tasks`
           : 'Logs of all'}
     </a>
   );

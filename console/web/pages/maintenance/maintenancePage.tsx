@@ -29,7 +29,7 @@ const AGENTS: { readonly [state: string]: Shown } = {
 };
 
 /** Those that still have tasks come first. */
-const MOST_AGENTS = 50;
+const MAX_AGENTS = 50;
 
 const endOf = (window: MaintenanceWindowObject): Action => {
   const target = { kind: 'MaintenanceWindow', name: window.metadata.name } as const;
@@ -103,7 +103,7 @@ const Agents = ({ window }: { readonly window: MaintenanceWindowObject }) => {
       {blocked === undefined ? null : <p class="note">{blocked.message}</p>}
       <table>
         <tbody>
-          {agents.slice(0, MOST_AGENTS).map(({ name, state, tasksLeft }) => (
+          {agents.slice(0, MAX_AGENTS).map(({ name, state, tasksLeft }) => (
             <tr key={name}>
               <td class="mono">
                 <a data-row href={hrefOf(`agents/${name}`)}>
@@ -118,9 +118,9 @@ const Agents = ({ window }: { readonly window: MaintenanceWindowObject }) => {
           ))}
         </tbody>
       </table>
-      {agents.length <= MOST_AGENTS ? null : (
+      {agents.length <= MAX_AGENTS ? null : (
         <p class="muted">
-          {countText(agents.length - MOST_AGENTS, 'more agent', 'more agents')}, further on than
+          {countText(agents.length - MAX_AGENTS, 'more agent', 'more agents')}, further on than
           these.
         </p>
       )}

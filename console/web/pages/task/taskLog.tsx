@@ -9,7 +9,7 @@ import { inQuery } from '../../route/navigation.ts';
 import { containersOf } from './containersOf.ts';
 import { AddLogs } from './log/addLogs.tsx';
 import { LogView } from './log/logView.tsx';
-import { MOST_LOGS } from './log/mostLogs.ts';
+import { MAX_LOGS } from './log/mostLogs.ts';
 
 /** The log of a task, with those of others. The choice of a container applies to all, as they are mostly of one job. */
 export function Log(props: {
@@ -24,7 +24,7 @@ export function Log(props: {
     .split(',')
     .filter((one) => one !== '');
   const pods = [row.task, ...others]
-    .slice(0, MOST_LOGS)
+    .slice(0, MAX_LOGS)
     .map((task) => (containers.length < 2 ? task : `${task}/${container}`));
   return (
     <Block title={others.length === 0 ? 'Log' : `Log, with ${others.length} more`}>

@@ -6,7 +6,7 @@ import { Block } from '../../parts/layout.tsx';
 import { hrefOf } from '../../route/route.ts';
 import { unusedReservations } from './unusedReservations.ts';
 
-const MOST_ROWS = 25;
+const MAX_ROWS = 25;
 
 /** Reservations that their role does not use; nothing for people who may not list them. */
 export function ReservedUnused({ resource }: { readonly resource: string }) {
@@ -16,7 +16,7 @@ export function ReservedUnused({ resource }: { readonly resource: string }) {
     <Block title="Reserved and not used">
       <table class="why">
         <tbody>
-          {rows.slice(0, MOST_ROWS).map(({ name, role, reserved, unused }) => (
+          {rows.slice(0, MAX_ROWS).map(({ name, role, reserved, unused }) => (
             <tr key={name}>
               <td class="strong">{name}</td>
               <td>
@@ -29,8 +29,8 @@ export function ReservedUnused({ resource }: { readonly resource: string }) {
           ))}
         </tbody>
       </table>
-      {rows.length <= MOST_ROWS ? null : (
-        <p class="muted">{countText(rows.length - MOST_ROWS, 'smaller one', 'smaller ones')}.</p>
+      {rows.length <= MAX_ROWS ? null : (
+        <p class="muted">{countText(rows.length - MAX_ROWS, 'smaller one', 'smaller ones')}.</p>
       )}
     </Block>
   );

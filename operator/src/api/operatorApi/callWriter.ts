@@ -14,7 +14,7 @@ export type CallWriter = (
 ) => Promise<CallRefusal | undefined>;
 
 /** Most attempts with a stale plan: controllers update the objects that a call has just changed, so the next call may conflict. */
-const MOST_TRIES = 5;
+const MAX_TRIES = 5;
 const PAUSE: BackOff = { firstMs: 50, longestMs: 400 };
 
 /** Carries out the writes of all routes in sequence, since each is planned from the result of the previous one. */
@@ -34,7 +34,7 @@ export function createCallWriter(context: RouteContext): CallWriter {
     const persist = async (): Promise<CallRefusal | undefined> => {
       for (let tries = 1; ; tries += 1) {
         const refusal = await perform();
-        if (refusal?.isStale !== true || tries === MOST_TRIES) return refusal;
+        if (refusal?.isStale !== true || tries === MAX_TRIES) return refusal;
         await sleep(context.clock, backOffMs(PAUSE, tries));
       }
     };

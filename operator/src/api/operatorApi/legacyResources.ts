@@ -8,7 +8,7 @@ import { scalarFromAmount } from '../../schema/mesos/resource.ts';
 export type Scalars = { readonly [name: string]: number };
 
 /** Resources in the format of the read endpoints: numbers, and ports as a string. */
-export type Written = Scalars | { readonly [name: string]: number | string };
+export type LegacyResourceJson = Scalars | { readonly [name: string]: number | string };
 
 export function quantities(of: Resources): Scalars {
   return Object.fromEntries(
@@ -20,7 +20,7 @@ export function quantities(of: Resources): Scalars {
  * Always contains the four names that old clients require; revocable resources have separate names.
  * Source: Mesos `src/common/http.cpp`, JSON of `Resources`.
  */
-export function written(of: Holding): Written {
+export function written(of: Holding): LegacyResourceJson {
   return of.ports === undefined ? scalars(of) : { ...scalars(of), ports: rangesText(of.ports) };
 }
 

@@ -64,7 +64,7 @@ function summaryOf(framework: ViewedFramework): object {
   };
 }
 
-/** `tasks`: the tasks of this framework. */
+/** Renders a framework. `tasks` must contain only that framework's tasks. */
 export function legacyFramework(framework: ViewedFramework, tasks: readonly ViewedTask[]): object {
   const { id, roles, registeredMs, reregisteredMs } = framework;
   const inBucket = (bucket: TaskBucket): object[] =>
@@ -97,8 +97,8 @@ export function legacyFramework(framework: ViewedFramework, tasks: readonly View
 }
 
 export function legacyAgent(agent: ViewedAgent): object {
-  const reserved = Map.groupBy(agent.reservations, (one) => one.role);
-  const allReserved = sumOf(agent.reservations.map((one) => one.resources));
+  const reserved = Map.groupBy(agent.reservations, (reservation) => reservation.role);
+  const allReserved = sumOf(agent.reservations.map((reservation) => reservation.resources));
   return {
     id: agent.id,
     hostname: agent.hostname,
@@ -112,7 +112,7 @@ export function legacyAgent(agent: ViewedAgent): object {
     reserved_resources: Object.fromEntries(
       [...reserved].map(([role, parts]) => [
         role,
-        scalars(sumOf(parts.map((one) => one.resources))),
+        scalars(sumOf(parts.map((part) => part.resources))),
       ]),
     ),
     unreserved_resources: written({
@@ -137,9 +137,9 @@ function legacyAgentInFull(agent: ViewedAgent, view: ClusterView): object {
   return {
     ...legacyAgent(agent),
     reserved_resources_full: Object.fromEntries(
-      [...Map.groupBy(reserved, (one) => one.role)].map(([role, parts]) => [
+      [...Map.groupBy(reserved, (entry) => entry.role)].map(([role, parts]) => [
         role,
-        parts.map((one) => inBothForms(one.resource)),
+        parts.map((part) => inBothForms(part.resource)),
       ]),
     ),
     unreserved_resources_full: unreserved.map(inBothForms),
@@ -150,25 +150,26 @@ function legacyAgentInFull(agent: ViewedAgent, view: ClusterView): object {
 
 export function legacyAgents(view: ClusterView, agentId: string | undefined): object {
   const slaves = view.agents
-    .filter((one) => agentId === undefined || one.id === agentId)
-    .map((one) => legacyAgentInFull(one, view));
+    .filter((agent) => agentId === undefined || agent.id === agentId)
+    .map((agent) => legacyAgentInFull(agent, view));
   return { slaves, recovered_slaves: [] };
 }
 
 export function legacyFrameworks(view: ClusterView, frameworkId: string | undefined): object {
   const { tasksOf } = indexOf(view);
   const wanted = view.frameworks.filter(
-    (one) => frameworkId === undefined || one.id === frameworkId,
+    (framework) => frameworkId === undefined || framework.id === frameworkId,
   );
-  const render = (one: ViewedFramework): object => legacyFramework(one, tasksOf(one.id));
+  const render = (framework: ViewedFramework): object =>
+    legacyFramework(framework, tasksOf(framework.id));
   return {
-    frameworks: wanted.filter((one) => !one.completed).map(render),
-    completed_frameworks: wanted.filter((one) => one.completed).map(render),
+    frameworks: wanted.filter((framework) => !framework.completed).map(render),
+    completed_frameworks: wanted.filter((framework) => framework.completed).map(render),
     unregistered_frameworks: [],
   };
 }
 
-/** `flags`: undefined for callers who may not see them. */
+/** Renders the `/state` response. `flags` is undefined if the caller may not see the flags. */
 export function legacyState(
   view: ClusterView,
   facts: MasterFacts,
@@ -197,9 +198,9 @@ export function legacyState(
 function agentCounts(agents: readonly ViewedAgent[]): object {
   const count = (which: (agent: ViewedAgent) => boolean): number => agents.filter(which).length;
   return {
-    activated_slaves: count((one) => one.active),
-    deactivated_slaves: count((one) => !one.active && !one.unreachable),
-    unreachable_slaves: count((one) => one.unreachable),
+    activated_slaves: count((viewedAgent) => viewedAgent.active),
+    deactivated_slaves: count((viewedAgent) => !viewedAgent.active && !viewedAgent.unreachable),
+    unreachable_slaves: count((viewedAgent) => viewedAgent.unreachable),
   };
 }
 
@@ -225,8 +226,8 @@ function stateCounts(tasks: readonly ViewedTask[]): { [state: string]: number } 
 }
 
 export function legacyStateSummary(view: ClusterView, facts: MasterFacts): object {
-  const frameworks = view.frameworks.filter((one) => !one.completed);
-  const shown = new Set(frameworks.map((one) => one.id));
+  const frameworks = view.frameworks.filter((framework) => !framework.completed);
+  const shown = new Set(frameworks.map((framework) => framework.id));
   const tasks = view.tasks.filter((task) => shown.has(task.framework));
   const tasksOn = Map.groupBy(tasks, (task) => task.agent);
   const tasksOf = Map.groupBy(tasks, (task) => task.framework);
@@ -276,20 +277,20 @@ export function legacyTasks(view: ClusterView, query: TaskQuery): object {
 
 export function legacyRoles(view: ClusterView): object {
   return {
-    roles: view.roles.map((one) => ({
-      name: one.role,
-      weight: one.weight,
+    roles: view.roles.map((viewedRole) => ({
+      name: viewedRole.role,
+      weight: viewedRole.weight,
       quota: {
-        role: one.role,
-        guarantee: quantities(one.guarantees),
-        limit: quantities(one.limits),
-        consumed: quantities(one.consumed),
+        role: viewedRole.role,
+        guarantee: quantities(viewedRole.guarantees),
+        limit: quantities(viewedRole.limits),
+        consumed: quantities(viewedRole.consumed),
       },
-      resources: quantities(sumOf([one.allocated, one.offered])),
-      allocated: quantities(one.allocated),
-      offered: quantities(one.offered),
-      reserved: quantities(one.reserved),
-      frameworks: one.frameworks,
+      resources: quantities(sumOf([viewedRole.allocated, viewedRole.offered])),
+      allocated: quantities(viewedRole.allocated),
+      offered: quantities(viewedRole.offered),
+      reserved: quantities(viewedRole.reserved),
+      frameworks: viewedRole.frameworks,
     })),
   };
 }

@@ -54,9 +54,9 @@ const CPUS = {
   reservation: { principal: 'alice' },
 };
 
-describe('old write endpoints', () => {
+describe('legacy write endpoints', () => {
   test.each(['', '/master'])(
-    '%s/reserve and /unreserve make and delete a Reservation',
+    '%s/reserve creates a Reservation and /unreserve deletes it',
     async (prefix) => {
       const body = form({ slaveId: 'big', resources: JSON.stringify([CPUS]) });
       expect(await send('POST', `${prefix}/reserve`, body)).toMatchObject({
@@ -85,13 +85,13 @@ describe('old write endpoints', () => {
     ['/quota', '[]', 'set_quota'],
     ['/machine/down', '{"hostname":1}', 'start_maintenance'],
     ['/maintenance/schedule', '{"windows":[{}]}', 'update_maintenance_schedule'],
-  ])('POST %s with "%s" is 400 with the reason', async (path, body, message) => {
+  ])('POST %s with "%s" returns 400 with the reason', async (path, body, message) => {
     const reply = await send('POST', path, body);
     expect(reply.status).toBe(400);
     expect(reply.text).toContain(message);
   });
 
-  test('/create-volumes makes a volume of reserved disk, /destroy-volumes releases the disk', async () => {
+  test('/create-volumes creates a volume on reserved disk and /destroy-volumes releases the disk', async () => {
     const disk = { ...CPUS, name: 'disk', scalar: { value: 100 } };
     const reserved = form({ slaveId: 'big', resources: JSON.stringify([disk]) });
     expect((await send('POST', '/reserve', reserved)).status).toBe(202);
@@ -105,7 +105,9 @@ describe('old write endpoints', () => {
     };
     const body = form({ slaveId: 'big', volumes: JSON.stringify([volume]) });
     expect(await send('POST', '/create-volumes', body)).toMatchObject({ status: 202, text: '' });
-    const [made] = all(RESERVATIONS).filter((one) => one.spec['volume'] !== undefined);
+    const [made] = all(RESERVATIONS).filter(
+      (reservation) => reservation.spec['volume'] !== undefined,
+    );
     expect(made?.spec).toMatchObject({
       role: 'web',
       agent: 'big',
@@ -117,14 +119,14 @@ describe('old write endpoints', () => {
     expect((await send('POST', '/master/destroy-volumes', body)).status).toBe(202);
   });
 
-  test('PUT /weights', async () => {
+  test('PUT /weights creates a Role and rejects weight 0', async () => {
     const reply = await send('PUT', '/weights', '[{"role":"a/b","weight":3}]');
     expect(reply).toMatchObject({ status: 200, text: '' });
-    expect(all(ROLES).map((one) => one.spec)).toMatchObject([{ path: 'a/b', weight: 3 }]);
+    expect(all(ROLES).map((role) => role.spec)).toMatchObject([{ path: 'a/b', weight: 3 }]);
     expect((await send('PUT', '/weights', '[{"role":"a/b","weight":0}]')).status).toBe(400);
   });
 
-  test('POST /quota and DELETE /quota/ROLE, of nested roles too', async () => {
+  test('POST /quota and DELETE /quota/ROLE set and remove the quota of a nested role', async () => {
     const guarantee = [{ name: 'cpus', type: 'SCALAR', scalar: { value: 2 } }];
     const body = JSON.stringify({ role: 'a/b', guarantee });
     expect((await send('POST', '/quota', body)).status).toBe(200);
@@ -135,7 +137,7 @@ describe('old write endpoints', () => {
     expect(all(QUOTAS)).toEqual([]);
   });
 
-  test('POST /maintenance/schedule, /machine/down and /machine/up', async () => {
+  test('POST /maintenance/schedule, /machine/down and /machine/up manage maintenance windows', async () => {
     const windows = [
       {
         machine_ids: [{ hostname: 'big' }],
@@ -153,7 +155,7 @@ describe('old write endpoints', () => {
     expect(all(MAINTENANCE_WINDOWS)).toEqual([]);
   });
 
-  test('POST /teardown', async () => {
+  test('POST /teardown deletes the framework and ends its stream', async () => {
     const who = await api.world.subscribe({ name: 'mine' });
     expect((await send('POST', '/teardown', form({ frameworkId: 'nobody' }))).status).toBe(400);
     expect((await send('POST', '/teardown', form({ frameworkId: who.id }))).status).toBe(200);
@@ -168,11 +170,11 @@ describe('old write endpoints', () => {
     ['POST', '/quota/a', 'DELETE'],
     ['DELETE', '/maintenance/schedule', 'GET, HEAD, POST'],
     ['GET', '/machine/up', 'POST'],
-  ])('%s %s is 405 and names what is allowed', async (method, path, allowed) => {
+  ])('%s %s returns 405 and lists the allowed methods', async (method, path, allowed) => {
     expect(await send(method, path)).toMatchObject({ status: 405, allow: allowed });
   });
 
-  test('go the way of the operator API: rights, and no write without them', async () => {
+  test('return 403 and write nothing if the caller lacks permission, like the operator API', async () => {
     may = (question) => question.verb !== 'create';
     const reply = await send('PUT', '/weights', '[{"role":"a/b","weight":3}]');
     expect(reply.status).toBe(403);
@@ -180,7 +182,7 @@ describe('old write endpoints', () => {
     expect(all(ROLES)).toEqual([]);
   });
 
-  test('no caller without credentials, and only at the leader', async () => {
+  test('require credentials and redirect to the leader', async () => {
     const anonymous = await fetch(`${api.url}/teardown`, { method: 'POST', body: 'frameworkId=x' });
     expect(anonymous.status).toBe(401);
     api.leadership = { kind: 'other', address: '10.0.0.2:5050' };
@@ -192,7 +194,7 @@ describe('old write endpoints', () => {
     expect(elsewhere.headers.get('location')).toBe('//10.0.0.2:5050/master/teardown');
   });
 
-  test('a body without end is not read', async () => {
+  test('reject an oversized body with 413', async () => {
     const reply = await send('POST', '/quota', 'x'.repeat(5 * 1024 * 1024));
     expect(reply.status).toBe(413);
   });

@@ -16,10 +16,10 @@ import { ReviewUnavailable } from './visibility.ts';
  * Source: Mesos `src/master/http.cpp`, `quota_handler.cpp`, `weights_handler.cpp`.
  */
 
-/** Most writes per second of one principal. */
+/** Maximum writes per second for each principal. */
 const WRITES_PER_SECOND = 50;
 
-interface Asked {
+interface LegacyRequest {
   readonly body: Buffer;
   /** The rest of the URL after the endpoint's path, decoded. */
   readonly rest: string;
@@ -30,7 +30,7 @@ interface Endpoint {
   readonly path: string;
   readonly kind: OperatorCallType;
   /** Translates the request into the call's body in the JSON of the operator API. */
-  readonly read: (asked: Asked) => Result<object, string>;
+  readonly read: (asked: LegacyRequest) => Result<object, string>;
 }
 
 /** A field of a form, as sent by `curl -d`. The content type is ignored, as in Mesos. */
@@ -44,7 +44,7 @@ function field(body: Buffer, name: string): Result<string, string> {
 /** Reads `slaveId` and a JSON list of resources, the parameters of four endpoints. */
 const onAgent =
   (list: 'resources' | 'volumes') =>
-  ({ body }: Asked): Result<object, string> => {
+  ({ body }: LegacyRequest): Result<object, string> => {
     const agent = field(body, 'slaveId');
     if (!agent.ok) return agent;
     const text = field(body, list);
@@ -57,7 +57,7 @@ const onAgent =
 
 const jsonAs =
   (wrap: (json: unknown) => object) =>
-  ({ body }: Asked): Result<object, string> => {
+  ({ body }: LegacyRequest): Result<object, string> => {
     const json = parseJson(body);
     return json.ok ? ok(wrap(json.value)) : refuse(json.refusal.message);
   };
@@ -115,7 +115,11 @@ const ENDPOINTS: readonly Endpoint[] = [
 ];
 
 /** Paths that also have a read endpoint. */
-const READ_TOO: ReadonlySet<string> = new Set(['/weights', '/quota', '/maintenance/schedule']);
+const PATHS_WITH_READ_ENDPOINT: ReadonlySet<string> = new Set([
+  '/weights',
+  '/quota',
+  '/maintenance/schedule',
+]);
 
 type Method = Lowercase<Endpoint['method']>;
 
@@ -141,13 +145,14 @@ export function legacyWriteRoutes(context: RouteContext, write: CallWriter): Rou
     const { method, path } = endpoint;
     const paths = [path, `/master${path}`];
     router[method.toLowerCase() as Method](paths, handler(endpoint));
-    if (READ_TOO.has(path)) router.all(paths, otherMethods(['GET', 'HEAD', method]));
+    if (PATHS_WITH_READ_ENDPOINT.has(path))
+      router.all(paths, otherMethods(['GET', 'HEAD', method]));
     else router.all(paths, methodNotAllowed(method));
   }
   return router;
 }
 
-/** Refuses unsupported methods; reads continue to their own route. */
+/** Rejects unsupported methods, and passes GET and HEAD on to the read route. */
 function otherMethods(allowed: readonly string[]): RequestHandler {
   const refusal = methodNotAllowed(...allowed);
   return (request, response, next) => {

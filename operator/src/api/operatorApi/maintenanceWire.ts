@@ -12,13 +12,13 @@ export interface WireMachine {
   readonly ip: string;
 }
 
-/** The longest window that an object can store stands for a window without an end. */
-export const LONGEST_WINDOW_MS = 31_536_000_000;
+/** Maximum duration that a MaintenanceWindow can store. It represents a window without an end. */
+export const MAX_WINDOW_MS = 31_536_000_000;
 
 const nanoseconds = (ms: number): object => ({ nanoseconds: ms * 1_000_000 });
 
 function machinesOf(window: ViewedWindow, view: ClusterView): readonly WireMachine[] {
-  const agents = new Map(view.agents.map((one) => [one.id, one]));
+  const agents = new Map(view.agents.map((agent) => [agent.id, agent]));
   return window.agents.map((id) => machineOf(id, agents.get(id)));
 }
 
@@ -30,14 +30,12 @@ const machineOf = (id: string, agent: ViewedAgent | undefined): WireMachine => (
 /** Open and future windows, earliest first. */
 export function wireSchedule(view: ClusterView): object {
   const windows = view.windows
-    .filter((one) => one.agents.length > 0 && !one.isAgentDrain)
+    .filter((window) => window.agents.length > 0 && !window.isAgentDrain)
     .map((window) => ({
       machine_ids: machinesOf(window, view),
       unavailability: {
         start: nanoseconds(window.startMs),
-        ...(window.durationMs >= LONGEST_WINDOW_MS
-          ? {}
-          : { duration: nanoseconds(window.durationMs) }),
+        ...(window.durationMs >= MAX_WINDOW_MS ? {} : { duration: nanoseconds(window.durationMs) }),
       },
     }));
   return windows.length === 0 ? {} : { windows };
@@ -56,14 +54,17 @@ const wireAnswer = ({ framework, answer, atMs }: ViewedInverseAnswer): object =>
   timestamp: nanoseconds(atMs),
 });
 
-/** Down: an open window drains the machine. Draining: the machine is in the schedule but not down. */
+/**
+ * Renders the maintenance status. A machine is down if an open window drains it, and draining if it
+ * is scheduled but not down.
+ */
 export function wireMaintenanceStatus(view: ClusterView): object {
-  const agents = new Map(view.agents.map((one) => [one.id, one]));
+  const agents = new Map(view.agents.map((agent) => [agent.id, agent]));
   const machines = new Map<
     string,
     { readonly agent: string; readonly machine: WireMachine; down: boolean }
   >();
-  for (const window of view.windows.filter((one) => !one.isAgentDrain)) {
+  for (const window of view.windows.filter((candidate) => !candidate.isAgentDrain)) {
     const isDown = window.active && window.mode === 'Drain';
     for (const agent of window.agents) {
       const machine = machineOf(agent, agents.get(agent));
@@ -73,14 +74,14 @@ export function wireMaintenanceStatus(view: ClusterView): object {
     }
   }
   const all = [...machines.values()];
-  const answersOn = Map.groupBy(view.inverseAnswers, (one) => one.agent);
+  const answersOn = Map.groupBy(view.inverseAnswers, (answer) => answer.agent);
   const draining = all
-    .filter((one) => !one.down)
+    .filter((entry) => !entry.down)
     .map(({ agent, machine }) => {
       const statuses = (answersOn.get(agent) ?? []).map(wireAnswer);
       return { id: machine, ...(statuses.length === 0 ? {} : { statuses }) };
     });
-  const down = all.filter((one) => one.down).map((one) => one.machine);
+  const down = all.filter((entry) => entry.down).map((entry) => entry.machine);
   return {
     ...(draining.length === 0 ? {} : { draining_machines: draining }),
     ...(down.length === 0 ? {} : { down_machines: down }),

@@ -11,9 +11,11 @@ import { scalarFromAmount } from '../../schema/mesos/resource.ts';
 import { systemFigures } from './systemFigures.ts';
 
 export interface SnapshotInput {
-  /** The whole cluster, for sums, which all authenticated callers may see. */
+  /** The whole cluster, used for totals, which any authenticated caller may see. */
   readonly all: ClusterView;
-  /** The visible part of the cluster, for figures of single roles and frameworks. */
+  /**
+   * The part of the cluster that the caller may see, used for per-role and per-framework metrics.
+   */
   readonly visible: ClusterView;
   readonly elected: boolean;
   readonly uptimeMs: number;
@@ -28,38 +30,41 @@ type Snapshot = { [key: string]: number };
  */
 export function metricsSnapshot(input: SnapshotInput): Snapshot {
   const { all, visible } = input;
-  const frameworks = all.frameworks.filter((one) => !one.completed);
+  const frameworks = all.frameworks.filter((framework) => !framework.completed);
   const snapshot: Snapshot = {
     ...all.counts,
     ...systemFigures(),
     'master/elected': input.elected ? 1 : 0,
     'master/uptime_secs': input.uptimeMs / 1000,
     'master/operator_event_stream_subscribers': input.subscribers,
-    'master/outstanding_offers': frameworks.reduce((sum, one) => sum + one.offers.length, 0),
+    'master/outstanding_offers': frameworks.reduce(
+      (sum, framework) => sum + framework.offers.length,
+      0,
+    ),
   };
   addPair(
     snapshot,
     'master/frameworks',
     ['active', 'inactive'],
     frameworks,
-    (one) => one.connected,
+    (framework) => framework.connected,
   );
   addPair(
     snapshot,
     'master/frameworks',
     ['connected', 'disconnected'],
     frameworks,
-    (one) => one.connected,
+    (framework) => framework.connected,
   );
-  addPair(snapshot, 'master/slaves', ['active', 'inactive'], all.agents, (one) => one.active);
+  addPair(snapshot, 'master/slaves', ['active', 'inactive'], all.agents, (agent) => agent.active);
   addPair(
     snapshot,
     'master/slaves',
     ['connected', 'disconnected'],
     all.agents,
-    (one) => !one.unreachable,
+    (agent) => !agent.unreachable,
   );
-  snapshot['master/slaves_unreachable'] = all.agents.filter((one) => one.unreachable).length;
+  snapshot['master/slaves_unreachable'] = all.agents.filter((agent) => agent.unreachable).length;
   for (const state of ['staging', 'starting', 'running', 'killing', 'unreachable'])
     snapshot[`master/tasks_${state}`] = all.tasks.filter(
       (task) => task.state === `TASK_${state.toUpperCase()}`,
@@ -68,12 +73,15 @@ export function metricsSnapshot(input: SnapshotInput): Snapshot {
   addCapacity(snapshot, all.agents);
   for (const role of visible.roles) addRole(snapshot, role);
   const tasksOf = Map.groupBy(visible.tasks, (task) => task.framework);
-  for (const framework of visible.frameworks.filter((one) => !one.completed))
+  for (const framework of visible.frameworks.filter((candidate) => !candidate.completed))
     addFramework(snapshot, framework, tasksOf.get(framework.id) ?? []);
   return snapshot;
 }
 
-/** Adds ended tasks that are still in the view, since the counters include them only after they have left it. */
+/**
+ * Adds ended tasks that are still in the view. The counters only include a task after it has left
+ * the view.
+ */
 function addEnds(snapshot: Snapshot, { counts, tasks }: ClusterView): void {
   if (counts === undefined) return;
   for (const { state } of tasks) {
@@ -96,9 +104,9 @@ function addPair<T>(
 }
 
 function addCapacity(snapshot: Snapshot, agents: readonly ViewedAgent[]): void {
-  const total = whole(agents.map((one) => one.total));
-  const used = whole(agents.map((one) => one.allocated));
-  const taken = add(used.resources, whole(agents.map((one) => one.offered)).resources);
+  const total = whole(agents.map((agent) => agent.total));
+  const used = whole(agents.map((agent) => agent.allocated));
+  const taken = add(used.resources, whole(agents.map((agent) => agent.offered)).resources);
   for (const name of ['cpus', 'mem', 'disk', 'gpus']) {
     for (const [infix, of] of [
       ['', 'resources'],
@@ -120,8 +128,8 @@ function addCapacity(snapshot: Snapshot, agents: readonly ViewedAgent[]): void {
 const figure = (name: string, of: Resources): number => scalarFromAmount(name, of[name] ?? 0);
 
 const whole = (parts: readonly Holding[]): Holding => ({
-  resources: sumOf(parts.map((one) => one.resources)),
-  revocable: sumOf(parts.map((one) => one.revocable)),
+  resources: sumOf(parts.map((part) => part.resources)),
+  revocable: sumOf(parts.map((part) => part.revocable)),
 });
 
 function addRole(snapshot: Snapshot, role: ViewedRole): void {

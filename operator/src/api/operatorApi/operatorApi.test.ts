@@ -108,7 +108,7 @@ const runTask = (pod: Pod): void => {
   api.world.api.update(PODS, { ...made, status: RUNNING } as never, { subresource: 'status' });
 };
 
-/** Whole numbers beyond exact ones as text, as the codec reads them. */
+/** Converts integers outside the safe range to strings, as the codec does. */
 const withExactNumbers = (body: unknown): unknown =>
   JSON.parse(
     JSON.stringify(body, (_key, value: unknown) =>
@@ -116,8 +116,8 @@ const withExactNumbers = (body: unknown): unknown =>
     ),
   );
 
-describe('the checks, in their order', () => {
-  test('another leader, credentials, method, content type, body, Accept', async () => {
+describe('request validation', () => {
+  test('checks leadership, credentials, method, content type, body and Accept, in that order', async () => {
     api.leadership = { kind: 'other', address: '10.0.0.2:5050' };
     const elsewhere = await api.post('garbage', { authorization: 'Bearer bad' }, '/api/v1');
     expect(elsewhere.headers.get('location')).toBe('//10.0.0.2:5050/api/v1');
@@ -139,14 +139,14 @@ describe('the checks, in their order', () => {
       { type: 'UPDATE_WEIGHTS', update_weights: { weight_infos: [{ role: 'a', weight: 'x' }] } },
       /weight/,
     ],
-  ])('%j: 400 that names the field', async (call, message) => {
+  ])('%j returns 400 and names the field', async (call, message) => {
     const reply = await send(call);
     expect(reply.status).toBe(400);
     expect(messageOf(reply)).toMatch(message);
   });
 
   test.each(['UNKNOWN', 'SET_LOGGING_LEVEL', 'READ_FILE'])(
-    '%s: 501 with a reason',
+    '%s returns 501 with a reason',
     async (type) => {
       const reply = await send({
         type,
@@ -188,7 +188,7 @@ describe('reads', () => {
     expect(Object.keys(reply.body as object)).toEqual(['type', type.toLowerCase()]);
   });
 
-  test('GET_STATE holds agents, frameworks and tasks; empty lists are left out', async () => {
+  test('GET_STATE returns agents, frameworks and tasks, and omits empty lists', async () => {
     runTask(taskPod({ job: 'shop', agent: 'big', role: 'web', cpus: '500m' }));
     const { body } = await send({ type: 'GET_STATE' });
     const state = (body as { get_state: { [part: string]: object } }).get_state;
@@ -212,7 +212,7 @@ describe('reads', () => {
       ],
     });
     const { agents } = state['get_agents'] as { agents: { [field: string]: unknown }[] };
-    expect(agents.find((one) => JSON.stringify(one).includes('"big"'))).toMatchObject({
+    expect(agents.find((agentJson) => JSON.stringify(agentJson).includes('"big"'))).toMatchObject({
       agent_info: { id: { value: 'big' }, port: 5051 },
       active: true,
       deactivated: false,
@@ -224,7 +224,7 @@ describe('reads', () => {
     });
   });
 
-  test('the same in protobuf, call and reply', async () => {
+  test('accept a call and send the reply in protobuf', async () => {
     make(ROLES, 'web', { path: 'web', weight: 3 });
     const response = await fetch(`${api.url}/api/v1`, {
       method: 'POST',
@@ -242,7 +242,7 @@ describe('reads', () => {
     expect(reply).toEqual(json);
   });
 
-  test('every reply fits the tables of its messages', async () => {
+  test('every reply matches its protobuf message schema', async () => {
     make(MAINTENANCE_WINDOWS, 'w', {
       agents: ['big'],
       start: '2099-01-01T00:00:00Z',
@@ -271,12 +271,12 @@ describe('reads', () => {
       const again =
         read.ok && OPERATOR_REPLY_CODEC.fromProto(OPERATOR_REPLY_CODEC.toProto(read.value));
       expect(again).toEqual(read);
-      // Nothing is written that the tables do not know, and nothing in a wrong place.
+      // The reply contains no unknown or misplaced fields.
       expect(withExactNumbers(body)).toEqual(read.ok && read.value);
     }
   });
 
-  test('show only what the caller may see; flags are refused by name', async () => {
+  test('return only objects the caller may see, and name the missing permission for flags', async () => {
     runTask(taskPod({ job: 'shop', agent: 'big' }));
     rights = () => false;
     const { body } = await send({ type: 'GET_STATE' });
@@ -295,7 +295,7 @@ const WEIGHT = {
 };
 
 describe('writes', () => {
-  test('UPDATE_WEIGHTS makes and changes Role objects', async () => {
+  test('UPDATE_WEIGHTS creates and updates Role objects', async () => {
     make(ROLES, 'web', { path: 'web', weight: 3, sorter: 'random' });
     const infos = [
       { role: 'web', weight: 5 },
@@ -307,7 +307,7 @@ describe('writes', () => {
         body: undefined,
       },
     );
-    const specs = all(ROLES).map((one) => one.spec);
+    const specs = all(ROLES).map((roleObject) => roleObject.spec);
     expect(specs).toContainEqual(
       expect.objectContaining({ path: 'web', weight: 5, sorter: 'random' }),
     );
@@ -324,19 +324,19 @@ describe('writes', () => {
       const reply = await send({ type: 'UPDATE_WEIGHTS', update_weights: { weight_infos: infos } });
       expect(reply.status).toBe(400);
       expect(messageOf(reply)).toContain(`'${weight}' of role 'a'`);
-      expect(all(ROLES).filter((one) => one.spec['path'] === 'ok')).toEqual([]);
+      expect(all(ROLES).filter((roleObject) => roleObject.spec['path'] === 'ok')).toEqual([]);
     },
   );
 
-  test('a caller without the permission in kubectl has none here; the missing permission is named', async () => {
+  test('a caller who lacks the Kubernetes permission gets 403 naming that permission', async () => {
     rights = (question) => !('resource' in question && question.verb === 'create');
     const reply = await send(WEIGHT);
     expect(reply.status).toBe(403);
     expect(messageOf(reply)).toContain('"resource":"roles","verb":"create"');
-    expect(all(ROLES).some((one) => one.spec['path'] === 'a/b')).toBe(false);
+    expect(all(ROLES).some((roleObject) => roleObject.spec['path'] === 'a/b')).toBe(false);
   });
 
-  test('what the API server would refuse is refused before anything is written', async () => {
+  test('nothing is written if the API server would reject one of the writes', async () => {
     make(ROLES, 'c', { path: 'taken/by/another' });
     const infos = [
       { role: 'a', weight: 2 },
@@ -344,13 +344,13 @@ describe('writes', () => {
     ];
     const reply = await send({ type: 'UPDATE_WEIGHTS', update_weights: { weight_infos: infos } });
     expect([reply.status, messageOf(reply)]).toEqual([409, expect.stringMatching(/create Role c/)]);
-    expect(all(ROLES).map((one) => one.spec['path'])).toEqual(['taken/by/another']);
+    expect(all(ROLES).map((roleObject) => roleObject.spec['path'])).toEqual(['taken/by/another']);
   });
 
-  test('writes of several callers are decided one after the other', async () => {
+  test('concurrent writes are serialized', async () => {
     const replies = await Promise.all([send(WEIGHT), send(WEIGHT), send(WEIGHT)]);
-    expect(replies.map((one) => one.status)).toEqual([200, 200, 200]);
-    expect(all(ROLES).filter((one) => one.spec['path'] === 'a/b')).toHaveLength(1);
+    expect(replies.map((response) => response.status)).toEqual([200, 200, 200]);
+    expect(all(ROLES).filter((roleObject) => roleObject.spec['path'] === 'a/b')).toHaveLength(1);
   });
 
   const quota = (configs: object, force = false): object => ({
@@ -358,7 +358,7 @@ describe('writes', () => {
     update_quota: { force, quota_configs: configs },
   });
 
-  test('UPDATE_QUOTA replaces guarantees and limits whole, and removes empty quotas', async () => {
+  test('UPDATE_QUOTA replaces all guarantees and limits, and removes empty quotas', async () => {
     const first = {
       role: 'web',
       guarantees: { cpus: { value: 1 } },
@@ -389,17 +389,17 @@ describe('writes', () => {
       { role: 'a', guarantees: { cpus: { value: 2 } }, limits: { cpus: { value: 1 } } },
       /guarantee of cpus \(2\) exceeds its limit \(1\)/,
     ],
-    ['a role that is none', { role: 'a/..', limits: { cpus: { value: 1 } } }, /role 'a\/\.\.'/],
+    ['an invalid role name', { role: 'a/..', limits: { cpus: { value: 1 } } }, /role 'a\/\.\.'/],
     ['a negative amount', { role: 'a', limits: { cpus: { value: -1 } } }, /limits\.cpus is -1/],
     ['an absurd amount', { role: 'a', limits: { mem: { value: 1e13 } } }, /limits\.mem/],
-    ['a role twice', [{ role: 'a', limits: { cpus: { value: 1 } } }, { role: 'a' }], /twice/],
+    ['a duplicate role', [{ role: 'a', limits: { cpus: { value: 1 } } }, { role: 'a' }], /twice/],
   ])('UPDATE_QUOTA refuses %s', async (_name, configs, message) => {
     const reply = await send(quota(configs, true));
     expect([reply.status, all(QUOTAS)]).toEqual([400, []]);
     expect(messageOf(reply)).toMatch(message);
   });
 
-  test('UPDATE_QUOTA refuses guarantees beyond the cluster, summed over the tree, unless forced', async () => {
+  test('UPDATE_QUOTA rejects guarantees whose total over the role tree exceeds cluster capacity, unless forced', async () => {
     const configs = [
       { role: 'a', guarantees: { cpus: { value: 3 } } },
       { role: 'a/x', guarantees: { cpus: { value: 5 } } },
@@ -411,13 +411,13 @@ describe('writes', () => {
     expect(all(QUOTAS)).toEqual([]);
     expect((await send(quota(configs, true))).status).toBe(200);
     expect(all(QUOTAS)).toHaveLength(3);
-    // Lowering what was forced needs no force.
+    // Lowering a forced guarantee does not require `force`.
     expect((await send(quota({ role: 'b', guarantees: { cpus: { value: 3.5 } } }))).status).toBe(
       200,
     );
   });
 
-  test('SET_QUOTA and REMOVE_QUOTA, for old clients', async () => {
+  test('SET_QUOTA and REMOVE_QUOTA work for legacy clients', async () => {
     const request = {
       role: 'old',
       guarantee: [{ name: 'cpus', type: 'SCALAR', scalar: { value: 2 } }],
@@ -441,7 +441,7 @@ describe('writes', () => {
     );
   });
 
-  test('host name and web page of a framework are shown, until it omits them', async () => {
+  test("a framework's hostname and web UI URL are shown until it stops sending them", async () => {
     const mine = { name: 'mine', hostname: 'sched.test', webui_url: 'http://sched.test/ui' };
     const who = await api.world.subscribe({ ...mine, failover_timeout: 60 });
     const shown = async (): Promise<unknown[]> => {
@@ -468,7 +468,7 @@ describe('writes', () => {
     expect(await shown()).toEqual([undefined, undefined]);
   });
 
-  test('TEARDOWN deletes the Framework object; an unknown framework is 400', async () => {
+  test('TEARDOWN deletes the Framework object, and returns 400 for an unknown framework', async () => {
     const who = await api.world.subscribe({ name: 'mine' });
     const teardown = (value: string) =>
       send({ type: 'TEARDOWN', teardown: { framework_id: { value } } });
@@ -483,7 +483,7 @@ describe('agents', () => {
   const agent = (type: string, value: string, more: object = {}) =>
     send({ type, [type.toLowerCase()]: { agent_id: { value }, ...more } });
 
-  test('DEACTIVATE_AGENT and REACTIVATE_AGENT freeze and thaw the Agent object', async () => {
+  test('DEACTIVATE_AGENT and REACTIVATE_AGENT freeze and unfreeze the Agent object', async () => {
     expect((await agent('REACTIVATE_AGENT', 'big')).status).toBe(400);
     expect((await agent('DEACTIVATE_AGENT', 'big')).status).toBe(200);
     expect(all(AGENTS)[0]?.spec).toMatchObject({ freeze: true });
@@ -492,7 +492,7 @@ describe('agents', () => {
     expect((await agent('DEACTIVATE_AGENT', 'none')).status).toBe(400);
   });
 
-  test('DRAIN_AGENT empties one agent until it is reactivated, outside the schedule', async () => {
+  test('DRAIN_AGENT drains an agent until it is reactivated, and does not appear in the maintenance schedule', async () => {
     runTask(taskPod({ job: 'shop', agent: 'big' }));
     expect((await agent('DRAIN_AGENT', 'big')).status).toBe(200);
     expect((await agent('DRAIN_AGENT', 'big')).status).toBe(200);
@@ -523,17 +523,17 @@ describe('agents', () => {
   test.each([
     [{ max_grace_period: { seconds: 5 } }, 501],
     [{ mark_gone: true }, 501],
-  ])('DRAIN_AGENT with %j is refused, not half done', async (more, status) => {
+  ])('DRAIN_AGENT with %j is rejected and creates no window', async (more, status) => {
     expect((await agent('DRAIN_AGENT', 'big', more)).status).toBe(status);
     expect(all(MAINTENANCE_WINDOWS)).toEqual([]);
   });
 
-  test('MARK_AGENT_GONE deletes the node of an agent that does not answer, and of no other', async () => {
+  test('MARK_AGENT_GONE deletes the node only if the agent is unreachable', async () => {
     expect((await agent('MARK_AGENT_GONE', 'none')).status).toBe(404);
     expect((await agent('MARK_AGENT_GONE', 'big')).status).toBe(409);
     // The harness's first node has never been ready.
     expect((await agent('MARK_AGENT_GONE', 'node-1')).status).toBe(200);
-    expect(all(NODES).map((one) => one.metadata.name)).toEqual(['big']);
+    expect(all(NODES).map((node) => node.metadata.name)).toEqual(['big']);
   });
 });
 
@@ -561,15 +561,20 @@ describe('maintenance', () => {
     api.world.api.create(NODES, nodeOf('two', { cpu: '8', memory: '16Gi' }));
   });
 
-  test('a schedule freezes, START empties, STOP ends it', async () => {
+  test('a schedule freezes agents, START_MAINTENANCE drains them and STOP_MAINTENANCE ends the maintenance', async () => {
     expect((await update(window(['big', 'two']))).status).toBe(200);
-    expect(all(MAINTENANCE_WINDOWS).map((one) => one.spec)).toEqual([
+    expect(all(MAINTENANCE_WINDOWS).map((windowObject) => windowObject.spec)).toEqual([
       expect.objectContaining({ agents: ['big', 'two'], durationSeconds: 60, mode: 'Freeze' }),
     ]);
     expect(JSON.stringify(await status())).toContain('draining_machines');
     expect((await machines('STOP_MAINTENANCE', 'big')).status).toBe(400);
     expect((await machines('START_MAINTENANCE', 'big')).status).toBe(200);
-    expect(all(MAINTENANCE_WINDOWS).map((one) => [one.spec['agents'], one.spec['mode']])).toEqual(
+    expect(
+      all(MAINTENANCE_WINDOWS).map((windowObject) => [
+        windowObject.spec['agents'],
+        windowObject.spec['mode'],
+      ]),
+    ).toEqual(
       expect.arrayContaining([
         [['two'], 'Freeze'],
         [['big'], 'Drain'],
@@ -594,7 +599,7 @@ describe('maintenance', () => {
     expect(all(MAINTENANCE_WINDOWS)).toEqual([]);
   });
 
-  test('a window that stays the same is left alone', async () => {
+  test('an unchanged window is not rewritten', async () => {
     await update(window(['big']));
     const [before] = all(MAINTENANCE_WINDOWS);
     await update(window(['big']), window(['two']));
@@ -605,16 +610,16 @@ describe('maintenance', () => {
   test.each([
     ['an empty window', [window([])], /empty/],
     ['a machine without a name', [{ ...window(['x']), machine_ids: [{}] }], /empty/],
-    ['a machine twice', [window(['big']), window(['big'])], /more than once/],
+    ['a duplicate machine', [window(['big']), window(['big'])], /more than once/],
     ['a stranger', [window(['elsewhere'])], /'elsewhere'.*not an agent/],
     ['a negative duration', [window(['big'], { duration: { nanoseconds: -1e9 } })], /negative/],
-  ])('a schedule with %s is refused whole', async (_name, windows, message) => {
+  ])('a schedule with %s is rejected entirely', async (_name, windows, message) => {
     const reply = await update(...windows, window(['two']));
     expect([reply.status, all(MAINTENANCE_WINDOWS)]).toEqual([400, []]);
     expect(messageOf(reply)).toMatch(message);
   });
 
-  test('machines in no window can neither start nor stop', async () => {
+  test('maintenance cannot be started or stopped for a machine that is not in the schedule', async () => {
     const reply = await machines('START_MAINTENANCE', 'two');
     expect([reply.status, messageOf(reply)]).toEqual([
       400,
@@ -641,9 +646,9 @@ async function subscribe(who = 'alice', accept = 'application/json'): Promise<Ra
 }
 
 describe('SUBSCRIBE', () => {
-  const typesOf = (stream: RawStream): string[] => stream.events().map((one) => one.type);
+  const typesOf = (stream: RawStream): string[] => stream.events().map((event) => event.type);
 
-  test('a snapshot first, then what changes, in order; nothing is watched without subscribers', async () => {
+  test('sends a snapshot and then the changes in order, and watches nothing while there are no subscribers', async () => {
     expect(watching).toBe(0);
     const stream = await subscribe();
     await until('the snapshot', () => typesOf(stream).length === 2);
@@ -687,7 +692,7 @@ describe('SUBSCRIBE', () => {
     await until('nobody watches', () => watching === 0);
   });
 
-  test('the end of a task that is acknowledged and removed between two updates', async () => {
+  test('reports the end of a task that is acknowledged and removed between two updates', async () => {
     const pods = new Cache<Pod>({ log: silentLog });
     const usage = createUsageBoard(api.world.clock);
     api.world.api.watch(PODS, { resourceVersion: '0', timeoutSeconds: 3_600 }, (event) =>
@@ -705,10 +710,10 @@ describe('SUBSCRIBE', () => {
     api.world.exit('brief', 0);
     const acknowledged = new Set<unknown>();
     await until('its Pod to be gone', () => {
-      for (const one of who.sink.updates('brief')) {
-        if (one.uuid === undefined || acknowledged.has(one.uuid)) continue;
-        acknowledged.add(one.uuid);
-        api.world.acknowledge(who, one);
+      for (const statusUpdate of who.sink.updates('brief')) {
+        if (statusUpdate.uuid === undefined || acknowledged.has(statusUpdate.uuid)) continue;
+        acknowledged.add(statusUpdate.uuid);
+        api.world.acknowledge(who, statusUpdate);
       }
       return api.world.pods().length === 0;
     });
@@ -728,7 +733,7 @@ describe('SUBSCRIBE', () => {
     stream.socket.destroy();
   });
 
-  test('in protobuf', async () => {
+  test('streams events in protobuf', async () => {
     const stream = await subscribe('alice', 'application/x-protobuf');
     await until(
       'the snapshot',
@@ -743,10 +748,10 @@ describe('SUBSCRIBE', () => {
     expect(event).toMatchObject({ ok: true, value: { type: 'SUBSCRIBED' } });
   });
 
-  test('all subscribers get only what they may see', async () => {
+  test('each subscriber receives only the objects it may see', async () => {
     rights = (_question, who) => who !== 'mallory';
     const streams = [await subscribe('alice'), await subscribe('mallory')];
-    await until('both snapshots', () => streams.every((one) => typesOf(one).length === 2));
+    await until('both snapshots', () => streams.every((stream) => typesOf(stream).length === 2));
     runTask(taskPod({ job: 'secret', agent: 'big' }));
     changed();
     await until('the task', () => typesOf(streams[0] as RawStream).includes('TASK_ADDED'));
@@ -754,7 +759,7 @@ describe('SUBSCRIBE', () => {
     expect(streams[1]?.bytes.toString()).not.toMatch(/big|secret/);
   });
 
-  test('a reader that does not read is disconnected, without effect on others', async () => {
+  test('disconnects a subscriber that stops reading, without affecting the others', async () => {
     await api.stop();
     api = await start({ streamBufferBytes: 1_000_000 });
     runTask(taskPod({ job: 'shop', agent: 'big' }));
@@ -765,7 +770,7 @@ describe('SUBSCRIBE', () => {
     await until('the other', () => typesOf(alive).length === 2);
     const base = clusterOf(api.world);
     const some = { ...base.tasks[0], podUid: '', framework: 'mezzo-jobs' } as ViewedTask;
-    // Counted as it comes: so much text is too much to read again and again.
+    // Count events as they arrive: the stream is too large to parse repeatedly.
     let count = 0;
     alive.socket.removeAllListeners('data');
     alive.socket.on('data', (data: Buffer) => {

@@ -8,9 +8,15 @@ import type { MasterFacts } from './masterFacts.ts';
 export interface OperatorApiOptions {
   readonly cluster: () => ClusterView;
   readonly access: AccessReviewer;
-  /** Writes only while this process leads; its writes are visible in the caches immediately. */
+  /**
+   * Kubernetes client that writes only while this process is the leader. Its writes are visible in
+   * the caches immediately.
+   */
   readonly kube: KubeApi;
-  /** Write as the caller instead of as the operator: the audit log then names who did it. */
+  /**
+   * If true, writes impersonate the caller, so the audit log names the caller instead of the
+   * operator.
+   */
   readonly impersonate: boolean;
   /** Called when a call has changed objects. */
   readonly onWritten?: (call: WrittenCall) => void;

@@ -10,7 +10,7 @@ const unlessEmpty = (of: Resources, fields: object): object =>
 
 /** Mesos's `QuotaStatus`: `configs`, and the older `infos`, which contain only guarantees. */
 export function wireQuota(view: ClusterView): object {
-  const bound = view.roles.filter((one) => one.quotaObject !== undefined);
+  const bound = view.roles.filter((viewedRole) => viewedRole.quotaObject !== undefined);
   if (bound.length === 0) return {};
   return {
     infos: bound.map(({ role, guarantees }) => ({
@@ -34,6 +34,6 @@ export function wireQuota(view: ClusterView): object {
 /** The configured weights; all other roles have weight 1. */
 export function wireWeights(view: ClusterView): readonly object[] {
   return view.roles
-    .filter((one) => one.roleObject !== undefined)
-    .map((one) => ({ role: one.role, weight: one.weight }));
+    .filter((viewedRole) => viewedRole.roleObject !== undefined)
+    .map((viewedRole) => ({ role: viewedRole.role, weight: viewedRole.weight }));
 }

@@ -8,9 +8,9 @@ import { visibilityFor, visiblePart } from './visibility.ts';
 export interface Reading {
   /** The whole cluster. */
   readonly all: ClusterView;
-  /** The part of it the caller may see. */
+  /** The part of the cluster that the caller may see. */
   readonly visible: ClusterView;
-  /** Undefined for callers who may not see them. */
+  /** The operator's flags; undefined if the caller may not see them. */
   readonly flags: { readonly [name: string]: string } | undefined;
 }
 
@@ -18,8 +18,8 @@ export interface Reading {
 export const FLAGS_QUESTION = { path: '/flags', verb: 'get' } as const;
 
 /**
- * The cluster as the caller may see it; marks `response` if that is a part. Throws
- * `ReviewUnavailable` if permissions cannot be reviewed.
+ * Returns the cluster as the caller may see it, and marks `response` as partial if anything is
+ * hidden. Throws `ReviewUnavailable` if permissions cannot be checked.
  */
 export async function readFor(
   { operatorApi }: Pick<RouteContext, 'operatorApi'>,

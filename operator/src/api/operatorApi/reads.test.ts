@@ -205,9 +205,9 @@ async function read(path: string, who = 'alice'): Promise<{ readonly [field: str
   return (await response.json()) as { readonly [field: string]: unknown };
 }
 
-const idsOf = (list: unknown): unknown[] => (list as { id: unknown }[]).map((one) => one.id);
+const idsOf = (list: unknown): unknown[] => (list as { id: unknown }[]).map((item) => item.id);
 
-describe('shapes of Mesos', () => {
+describe("responses in Mesos's format", () => {
   test.each(['/frameworks', '/master/frameworks'])('%s', async (path) => {
     const all = await read(path);
     expect(Object.keys(all)).toEqual([
@@ -251,12 +251,12 @@ describe('shapes of Mesos', () => {
     expect(idsOf(first?.['completed_tasks'])).toEqual(['b']);
   });
 
-  test('/frameworks?framework_id= chooses one', async () => {
+  test('/frameworks?framework_id= returns only that framework', async () => {
     const all = await read('/frameworks?framework_id=fw-2');
     expect([idsOf(all['frameworks']), all['completed_frameworks']]).toEqual([['fw-2'], []]);
   });
 
-  test('a task', async () => {
+  test('/tasks?task_id= returns the task with all its fields', async () => {
     const { tasks } = await read('/tasks?task_id=a');
     expect(tasks).toEqual([
       {
@@ -293,9 +293,12 @@ describe('shapes of Mesos', () => {
     ['?limit=-1', ['b', 'd', 'a', 's', 'c']],
     ['?offset=99', []],
     ['?framework_id=fw-2', ['s']],
-  ])('/tasks%s: by the time of the first status, newest first', async (query, expected) => {
-    expect(idsOf((await read(`/tasks${query}`))['tasks'])).toEqual(expected);
-  });
+  ])(
+    '/tasks%s sorts by the time of the first status, newest first by default',
+    async (query, expected) => {
+      expect(idsOf((await read(`/tasks${query}`))['tasks'])).toEqual(expected);
+    },
+  );
 
   test.each(['/slaves', '/agents', '/master/slaves'])('%s', async (path) => {
     const { slaves, recovered_slaves } = await read(path);
@@ -341,11 +344,11 @@ describe('shapes of Mesos', () => {
       ],
     });
     const used = first?.['used_resources_full'] as { name: string; allocation_info: object }[];
-    expect(used.filter((one) => one.name === 'cpus')).toHaveLength(2);
+    expect(used.filter((resource) => resource.name === 'cpus')).toHaveLength(2);
     expect(used[0]?.allocation_info).toEqual({ role: 'eng/web' });
   });
 
-  test('/state', async () => {
+  test('/state describes the master and the cluster', async () => {
     const state = await read('/state');
     expect(state).toMatchObject({
       version: '1.11.0',
@@ -451,7 +454,7 @@ describe('shapes of Mesos', () => {
     });
   });
 
-  test('/metrics/snapshot: sums of the cluster, then single roles and frameworks', async () => {
+  test('/metrics/snapshot returns cluster totals and per-role and per-framework metrics', async () => {
     const snapshot = await read('/metrics/snapshot');
     expect(snapshot).toMatchObject({
       'master/elected': 1,
@@ -482,12 +485,12 @@ describe('shapes of Mesos', () => {
   });
 });
 
-describe('a caller sees what kubectl would show, and what is its own', () => {
+describe("visibility follows the caller's Kubernetes permissions and own frameworks", () => {
   beforeEach(() => {
     rights = () => false;
   });
 
-  test('nothing of others', async () => {
+  test('a caller without permissions sees no objects of other users', async () => {
     const state = await read('/state', 'mallory');
     expect(state).not.toHaveProperty('flags');
     expect([state['frameworks'], state['completed_frameworks'], state['slaves']]).toEqual([
@@ -503,38 +506,39 @@ describe('a caller sees what kubectl would show, and what is its own', () => {
     expect(await flags.text()).toContain('/flags');
   });
 
-  test("the frameworks of one's own, with their tasks, agents and roles", async () => {
+  test('a caller sees its own frameworks with their tasks, agents and roles', async () => {
     const state = await read('/state', 'bob');
     expect([idsOf(state['frameworks']), idsOf(state['slaves'])]).toEqual([['fw-2'], ['node-2']]);
     expect(idsOf((await read('/tasks', 'bob'))['tasks'])).toEqual(['s']);
     expect(JSON.stringify(await read('/roles', 'bob'))).not.toContain('eng');
   });
 
-  test('a right on Pods in one namespace shows the tasks there', async () => {
+  test('permission on Pods in a namespace shows the tasks in that namespace', async () => {
     rights = (question) =>
       'resource' in question && question.resource === 'pods' && question.namespace === 'secret';
     expect(idsOf((await read('/tasks', 'mallory'))['tasks'])).toEqual(['s']);
     expect((await read('/frameworks', 'mallory'))['frameworks']).toEqual([]);
   });
 
-  test('reservations of roles that are not visible are left out of an agent', async () => {
+  test("an agent's reservations are omitted for roles the caller cannot see", async () => {
     rights = (question) => 'resource' in question && question.resource === 'agents';
     const { slaves } = await read('/slaves', 'bob');
     expect(slaves).toHaveLength(2);
     expect(JSON.stringify(slaves)).not.toContain('eng');
   });
 
-  test('503 while permissions cannot be reviewed', async () => {
+  test('returns 503 while permissions cannot be checked', async () => {
     away = true;
     expect((await api.get('/state', { authorization: 'Bearer alice' })).status).toBe(503);
   });
 });
 
-test('reads go to the leader, are bounded per principal, and take GET alone', async () => {
+test('read endpoints redirect to the leader, are rate-limited per principal and accept only GET', async () => {
   expect((await api.post({}, {}, '/roles')).status).toBe(405);
   const get = async (): Promise<number> =>
     (await api.get('/weights', { authorization: 'Bearer alice' })).status;
-  // More than a machine so slow answers that the allowance grows again meanwhile.
+  // Send enough requests to hit the limit even on a slow machine, where the allowance refills
+  // during the test.
   const statuses = await Promise.all(Array.from({ length: 1000 }, get));
   expect(new Set(statuses)).toEqual(new Set([200, 429]));
   api.leadership = { kind: 'other', address: '10.0.0.2:5050' };

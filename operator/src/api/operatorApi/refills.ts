@@ -4,11 +4,14 @@ import { readSocketQueues } from '../socketQueues.ts';
 import type { SharedOutlet } from './sharedOutlet.ts';
 
 const EVERY_MS = 50;
-const LONGEST_MS = 250;
-/** Longest time that refills may block the event loop. */
+const MAX_INTERVAL_MS = 250;
+/** Maximum time that refills may block the event loop. */
 const SLICE_MS = 8;
-/** Reading the send queues may use at most one part in this many of the time; with thousands of connections it takes milliseconds. */
-const ASKING_SHARE = 20;
+/**
+ * Polling the socket send queues may use at most 1/N of the time. With thousands of connections, a
+ * poll takes milliseconds.
+ */
+const POLL_INTERVAL_FACTOR = 20;
 
 /** Sends more data to slow readers, at the speed at which they read. */
 export class Refills {
@@ -32,7 +35,7 @@ export class Refills {
     const startedMs = this.#clock.monotonicMs();
     const queueOf = await readSocketQueues();
     const tookMs = this.#clock.monotonicMs() - startedMs;
-    this.#restMs = Math.min(Math.max(EVERY_MS, tookMs * ASKING_SHARE), LONGEST_MS);
+    this.#restMs = Math.min(Math.max(EVERY_MS, tookMs * POLL_INTERVAL_FACTOR), MAX_INTERVAL_MS);
     const due = [...this.#due];
     this.#due.clear();
     this.#isPlanned = false;

@@ -19,7 +19,7 @@ export interface ReplyInput {
   /** The part of the cluster the caller may see. */
   readonly view: ClusterView;
   readonly facts: MasterFacts;
-  /** Undefined for callers who may not see them. */
+  /** The operator's flags; undefined if the caller may not see them. */
   readonly flags: { readonly [name: string]: string } | undefined;
   readonly metrics: () => { readonly [key: string]: number };
   readonly logLevel: string;
@@ -27,7 +27,7 @@ export interface ReplyInput {
 
 export type ReadCall = Extract<OperatorCallType, `GET_${string}`>;
 
-/** Verbosity of Mesos's log: 0 is everything but details. */
+/** Mesos log verbosity for each log level. All other levels map to 0, which omits debug output. */
 const VERBOSITY: { readonly [level: string]: number } = { debug: 1, trace: 2 };
 
 /** The body of the reply to each read; `undefined` if the caller may not see it. */
@@ -60,7 +60,7 @@ const REPLIES = {
   GET_QUOTA: ({ view }) => ({ status: wireQuota(view) }),
 } as const satisfies Record<ReadCall, (input: ReplyInput) => WireObject | undefined>;
 
-/** Exposed for the test that walks all routes. */
+/** Exported for the test that covers all routes. */
 export const READ_CALLS: readonly string[] = Object.keys(REPLIES);
 
 export function isRead(kind: OperatorCallType): kind is ReadCall {

@@ -59,12 +59,12 @@ describe('reservations', () => {
       unreserve_resources: { agent_id: { value: 'big' }, resources },
     });
 
-  test('RESERVE makes a Reservation of the caller, in the new form and the old', async () => {
+  test('RESERVE creates a Reservation for the caller, from both the new and the old resource format', async () => {
     expect(await reserve(cpus(2))).toEqual({ status: 202, body: undefined });
     expect(
       (await reserve(cpus(1, { role: 'old', reservation: { principal: 'alice' } }))).status,
     ).toBe(202);
-    expect(all(RESERVATIONS).map((one) => one.spec)).toEqual([
+    expect(all(RESERVATIONS).map((reservation) => reservation.spec)).toEqual([
       { role: 'eng', agent: 'big', resources: { cpus: '2' }, principal: 'alice' },
       { role: 'old', agent: 'big', resources: { cpus: '1' }, principal: 'alice' },
     ]);
@@ -94,7 +94,7 @@ describe('reservations', () => {
     expect(messageOf(reply)).toMatch(message);
   });
 
-  test('an unknown agent: 400', async () => {
+  test('RESERVE on an unknown agent returns 400', async () => {
     const reply = await send({
       type: 'RESERVE_RESOURCES',
       reserve_resources: { agent_id: { value: 'none' }, resources: [cpus(1)] },
@@ -102,7 +102,7 @@ describe('reservations', () => {
     expect([reply.status, messageOf(reply)]).toEqual([400, 'No agent found with specified ID']);
   });
 
-  test('UNRESERVE takes a part, then the rest', async () => {
+  test('UNRESERVE releases part of a reservation and then the rest', async () => {
     await reserve(cpus(2), { ...cpus(512), name: 'mem' });
     expect((await unreserve(cpus(0.5))).status).toBe(202);
     expect(all(RESERVATIONS)[0]?.spec['resources']).toEqual({ cpus: '1500m', mem: '512Mi' });
@@ -113,13 +113,13 @@ describe('reservations', () => {
     expect(all(RESERVATIONS)).toEqual([]);
   });
 
-  test('the same reserved twice is reserved twice', async () => {
+  test('reserving the same resources twice creates two Reservations', async () => {
     expect([(await reserve(cpus(1))).status, (await reserve(cpus(1))).status]).toEqual([202, 202]);
     expect(all(RESERVATIONS)).toHaveLength(2);
     expect((await reserve(cpus(7))).status).toBe(409);
   });
 
-  test('UNRESERVE of what tasks use: 409', async () => {
+  test('UNRESERVE returns 409 for resources that tasks are using', async () => {
     await reserve(cpus(2));
     const pod = taskPod({ job: 'inside', agent: 'big', role: 'eng', cpus: '1' });
     const annotations = { ...pod.metadata.annotations, [ANNOTATION.reserved]: '{"cpus":"1"}' };
@@ -132,7 +132,7 @@ describe('reservations', () => {
     expect((await unreserve(cpus(1))).status).toBe(202);
   });
 
-  test('UNRESERVE leaves persistent volumes and what they lie on alone', async () => {
+  test('UNRESERVE does not release persistent volumes or the disk they use', async () => {
     const disk = (value: number) => ({ ...cpus(value), name: 'disk' });
     make(RESERVATIONS, 'disks', {
       role: 'eng',
@@ -163,7 +163,7 @@ describe('reservations', () => {
     };
     runTask({ ...pod, metadata: { ...pod.metadata, annotations } });
     expect((await unreserve(disk(60))).status).toBe(202);
-    expect(all(RESERVATIONS).map((one) => one.spec['resources'])).toEqual([
+    expect(all(RESERVATIONS).map((reservation) => reservation.spec['resources'])).toEqual([
       { disk: '40Mi' },
       { disk: '40Mi' },
     ]);
@@ -193,13 +193,13 @@ describe('reservations', () => {
       refusal: {
         kind: 'conflict',
         message: expect.stringMatching(
-          /'node-1': reservation anywhere reserves the same on several agents.*kubectl edit mres anywhere/,
+          /'node-1': reservation anywhere applies to several agents.*kubectl edit mres anywhere/,
         ),
       },
     });
   });
 
-  test('UNRESERVE of what is not reserved: 400 with the numbers', async () => {
+  test('UNRESERVE of unreserved resources returns 400 with the missing amounts', async () => {
     const reply = await unreserve(cpus(1));
     expect(reply.status).toBe(400);
     expect(messageOf(reply)).toMatch(/role 'eng' has nothing reserved.*lacks cpus 1/);

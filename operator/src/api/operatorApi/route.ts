@@ -25,7 +25,10 @@ import type { Subscribers } from './subscribers.ts';
 import { ReviewUnavailable } from './visibility.ts';
 
 const PATHS = ['/api/v1', '/master/api/v1'];
-/** Most calls per second of one principal, since each gathers the whole cluster. */
+/**
+ * Maximum calls per second for each principal, because every call builds a view of the whole
+ * cluster.
+ */
 const CALLS_PER_SECOND = 50;
 const allowPost = methodNotAllowed('POST');
 

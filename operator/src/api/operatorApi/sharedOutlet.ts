@@ -3,11 +3,17 @@ import type { Clock } from '../../ports/clock.ts';
 import type { QueueOf } from '../socketQueues.ts';
 import { PIECE_BYTES, type StoredRecord } from './storedRecord.ts';
 
-/** Most unread bytes for a new reader; the window grows while the reader keeps up, up to its maximum. */
+/**
+ * Initial limit on a reader's unread bytes. The window grows up to its maximum while the reader
+ * keeps up.
+ */
 const FIRST_WINDOW = 2 * PIECE_BYTES;
-const MOST_WINDOW = 16 * PIECE_BYTES;
+const MAX_WINDOW = 16 * PIECE_BYTES;
 
-/** Counts the bytes that wait for all readers or are on their way to slow ones. A shared record counts once. */
+/**
+ * Counts the bytes queued for all readers or in flight to slow readers. A shared record counts
+ * once.
+ */
 export class WaitingBytes {
   readonly #readers = new Map<StoredRecord, number>();
   #total = 0;
@@ -36,25 +42,33 @@ export class WaitingBytes {
 export interface OutletOptions {
   readonly clock: Clock;
   readonly all: WaitingBytes;
-  /** While true, windows shrink: readers are slowed before any has to be disconnected. */
+  /**
+   * While this returns true, windows shrink, so readers are slowed down before any must be
+   * disconnected.
+   */
   readonly isCrowded: () => boolean;
-  /** Called when records wait for the reader's progress, so that `refill` must be called later. */
+  /**
+   * Called when records are waiting for the reader to catch up; `refill` must then be called later.
+   */
   readonly onBehind: (outlet: SharedOutlet) => void;
 }
 
-/** Writes records at the speed at which one reader reads, although the system would buffer more. */
+/**
+ * Writes records only as fast as one reader consumes them, even though the kernel would buffer
+ * more.
+ */
 export class SharedOutlet {
   readonly #response: ServerResponse;
   readonly #options: OutletOptions;
   #waiting: StoredRecord[] = [];
-  /** Written pieces of the first record. */
+  /** Number of pieces of the first record that have been written. */
   #done = 0;
   #bytes = 0;
   #window = FIRST_WINDOW;
   /** Bytes that may be written before the reader's progress is checked again. */
   #credit = FIRST_WINDOW;
   #queued = 0;
-  /** Bytes on their way that are included in the total count. */
+  /** In-flight bytes that are included in the shared total. */
   #counted = 0;
   #takenMs: number;
 
@@ -70,7 +84,7 @@ export class SharedOutlet {
     return this.#bytes;
   }
 
-  /** How long the reader has received nothing although records wait. */
+  /** Time for which the reader has made no progress while records are queued. */
   get stalledMs(): number {
     return this.#waiting.length === 0 ? 0 : this.#options.clock.monotonicMs() - this.#takenMs;
   }
@@ -90,7 +104,7 @@ export class SharedOutlet {
     if (queued !== this.#queued || queued === 0) this.#takenMs = this.#options.clock.monotonicMs();
     this.#queued = queued;
     if (this.#options.isCrowded()) this.#window = Math.max(this.#window / 2, FIRST_WINDOW);
-    else if (queued < this.#window / 2) this.#window = Math.min(this.#window * 2, MOST_WINDOW);
+    else if (queued < this.#window / 2) this.#window = Math.min(this.#window * 2, MAX_WINDOW);
     this.#credit = this.#window - queued;
     this.#write();
   }

@@ -1,7 +1,7 @@
 import { promisify } from 'node:util';
 import { deflateRaw, inflateRawSync } from 'node:zlib';
 
-/** A record that waits for its readers, in pieces that are decompressed when they are written. */
+/** A record queued for readers, stored in pieces that are decompressed when they are written. */
 export interface StoredRecord {
   /** Size as sent. */
   readonly length: number;
@@ -10,28 +10,31 @@ export interface StoredRecord {
   readonly pieces: readonly (() => Uint8Array)[];
 }
 
-/** Approximate size of a piece, which is written to a connection at once. */
+/** Approximate size of a piece. Each piece is sent in a single write. */
 export const PIECE_BYTES = 64 * 1024;
 
 const deflated = promisify(deflateRaw);
 /** The fastest level, with nearly the best compression. */
 const FASTEST = { level: 1 };
 
-/** Most decompressed pieces kept, since subscribers that came together read the same pieces. */
-const MOST_MADE = 64;
-const made = new Map<Buffer, Buffer>();
+/**
+ * Maximum number of decompressed pieces to cache. Subscribers that connect together read the same
+ * pieces.
+ */
+const MAX_CACHED_PIECES = 64;
+const inflatedCache = new Map<Buffer, Buffer>();
 
-function madeOf({ packed, length }: Packed): Buffer {
+function inflatePiece({ packed, length }: PackedPiece): Buffer {
   // Larger than needed, since zlib would otherwise allocate a second buffer to detect the end.
-  const bytes = made.get(packed) ?? inflateRawSync(packed, { chunkSize: length + 64 });
-  made.delete(packed);
-  made.set(packed, bytes);
-  const [oldest] = made.keys();
-  if (made.size > MOST_MADE && oldest !== undefined) made.delete(oldest);
+  const bytes = inflatedCache.get(packed) ?? inflateRawSync(packed, { chunkSize: length + 64 });
+  inflatedCache.delete(packed);
+  inflatedCache.set(packed, bytes);
+  const [oldest] = inflatedCache.keys();
+  if (inflatedCache.size > MAX_CACHED_PIECES && oldest !== undefined) inflatedCache.delete(oldest);
   return bytes;
 }
 
-interface Packed {
+interface PackedPiece {
   readonly packed: Buffer;
   /** Decompressed size. */
   readonly length: number;
@@ -49,7 +52,7 @@ export const storedAsIs = (record: Buffer): StoredRecord => ({
  * tenth of its size. Yields to the event loop between two pieces.
  */
 export async function packRecord(parts: Iterable<string | Buffer>): Promise<StoredRecord> {
-  const pieces: Packed[] = [];
+  const pieces: PackedPiece[] = [];
   let next: Buffer[] = [];
   let length = 0;
   const pack = async (): Promise<void> => {
@@ -64,15 +67,15 @@ export async function packRecord(parts: Iterable<string | Buffer>): Promise<Stor
       if (length >= PIECE_BYTES) await pack();
     }
   if (length > 0) await pack();
-  const sum = (lengths: readonly number[]): number => lengths.reduce((all, one) => all + one, 0);
-  const body = sum(pieces.map((one) => one.length));
+  const sum = (lengths: readonly number[]): number => lengths.reduce((all, size) => all + size, 0);
+  const body = sum(pieces.map((piece) => piece.length));
   const head = Buffer.from(`${body}\n`, 'latin1');
   return {
     length: head.length + body,
-    keptBytes: head.length + sum(pieces.map((one) => one.packed.length)),
+    keptBytes: head.length + sum(pieces.map((piece) => piece.packed.length)),
     // Some clients treat each chunk as a record, so a short record must be a single piece.
-    pieces: pieces.map((one, index) =>
-      index === 0 ? () => Buffer.concat([head, madeOf(one)]) : () => madeOf(one),
+    pieces: pieces.map((piece, index) =>
+      index === 0 ? () => Buffer.concat([head, inflatePiece(piece)]) : () => inflatePiece(piece),
     ),
   };
 }

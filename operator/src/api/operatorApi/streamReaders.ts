@@ -9,11 +9,14 @@ import type { StoredRecord } from './storedRecord.ts';
 export interface StreamReadersOptions {
   readonly clock: Clock;
   readonly log: Logger;
-  /** What is read, for the log. */
+  /** Name of the stream, used in log messages. */
   readonly stream: string;
-  /** Most bytes that wait for one reader; a burst may be several times as large. */
+  /** Maximum bytes queued for one reader. A burst may be several times as large. */
   readonly bufferBytes: number;
-  /** Most bytes that wait for all readers together, including those on their way to slow ones; default 64 MiB. */
+  /**
+   * Maximum bytes queued for all readers together, including bytes in flight to slow readers.
+   * Default: 64 MiB.
+   */
   readonly maxWaitingBytes?: number;
 }
 
@@ -21,7 +24,7 @@ export interface StreamReader {
   readonly principal: Principal;
   readonly response: ServerResponse;
   readonly outlet: SharedOutlet;
-  /** Bytes of its first records, which do not count against the bound. */
+  /** Size of the reader's initial records, which do not count toward its limit. */
   readonly firstBytes: number;
   readonly onClose: () => void;
 }
@@ -31,15 +34,21 @@ interface Opening extends Pick<StreamReader, 'principal' | 'onClose'> {
   readonly first: readonly StoredRecord[];
 }
 
-/** Beyond it the oldest is closed. Source: Mesos `src/master/constants.hpp`, `DEFAULT_MAX_OPERATOR_EVENT_STREAM_SUBSCRIBERS`. */
+/**
+ * Maximum number of readers. When it is exceeded, the oldest reader is disconnected.
+ * Source: Mesos `src/master/constants.hpp`, `DEFAULT_MAX_OPERATOR_EVENT_STREAM_SUBSCRIBERS`.
+ */
 const MAX_READERS = 1_000;
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
 /** Factor by which a burst may exceed `bufferBytes`, since an update of a large cluster takes any reader some time. */
 const BURST_FACTOR = 8;
-/** A reader that receives nothing for this long, while records wait, is disconnected. */
+/** A reader that receives nothing for this long while records are queued is disconnected. */
 const STALLED_MS = 60_000;
 
-/** The readers of one stream, who share its records; what waits for one of them and for all together is bounded. */
+/**
+ * The readers of one stream. They share its records, and queued bytes are limited both per reader
+ * and in total.
+ */
 export class StreamReaders {
   readonly #options: StreamReadersOptions;
   readonly #all = new Set<StreamReader>();
@@ -57,7 +66,7 @@ export class StreamReaders {
     return this.#all.size;
   }
 
-  /** Bytes that wait for readers or are on their way to slow ones. */
+  /** Bytes queued for readers or in flight to slow readers. */
   get waitingBytes(): number {
     return this.#waiting.total;
   }
@@ -77,7 +86,7 @@ export class StreamReaders {
         isCrowded: () => this.waitingBytes > this.#maxWaitingBytes / 2,
         onBehind: (outlet) => this.#refills.add(outlet),
       }),
-      firstBytes: first.reduce((bytes, one) => bytes + one.length, 0),
+      firstBytes: first.reduce((bytes, firstRecord) => bytes + firstRecord.length, 0),
       onClose,
     };
     this.#all.add(reader);
@@ -87,41 +96,43 @@ export class StreamReaders {
     return reader;
   }
 
-  push(one: StreamReader, record: StoredRecord): void {
-    if (!this.#all.has(one)) return;
-    one.outlet.push(record);
-    this.#boundReader(one);
+  push(reader: StreamReader, record: StoredRecord): void {
+    if (!this.#all.has(reader)) return;
+    reader.outlet.push(record);
+    this.#boundReader(reader);
     this.#boundAll();
   }
 
-  cut(one: StreamReader, reason: string): void {
+  cut(reader: StreamReader, reason: string): void {
     const { log, stream } = this.#options;
-    log.warn(`${stream} cut`, { principal: one.principal.name, reason });
-    one.response.destroy();
-    this.#remove(one);
+    log.warn(`${stream} cut`, { principal: reader.principal.name, reason });
+    reader.response.destroy();
+    this.#remove(reader);
   }
 
   /** Disconnects a reader that receives nothing or is too far behind. */
-  #boundReader(one: StreamReader): void {
-    const { stalledMs, unread } = one.outlet;
+  #boundReader(reader: StreamReader): void {
+    const { stalledMs, unread } = reader.outlet;
     if (stalledMs > STALLED_MS)
       this.cut(
-        one,
-        `the reader received nothing for ${Math.round(stalledMs / 1000)} s, while ${unread} bytes wait`,
+        reader,
+        `the reader received nothing for ${Math.round(stalledMs / 1000)} s, while ${unread} bytes are queued`,
       );
-    else if (unread > one.firstBytes + this.#options.bufferBytes * BURST_FACTOR)
-      this.cut(one, `the reader is too slow: ${unread} bytes wait`);
+    else if (unread > reader.firstBytes + this.#options.bufferBytes * BURST_FACTOR)
+      this.cut(reader, `the reader is too slow: ${unread} bytes are queued`);
   }
 
-  /** Limits the waiting bytes of all readers together. */
+  /** Enforces the limit on the total bytes queued for all readers. */
   #boundAll(): void {
     if (this.waitingBytes <= this.#maxWaitingBytes) return;
-    for (const one of [...this.#all].toSorted((a, b) => b.outlet.stalledMs - a.outlet.stalledMs)) {
+    for (const reader of [...this.#all].toSorted(
+      (a, b) => b.outlet.stalledMs - a.outlet.stalledMs,
+    )) {
       const waiting = this.waitingBytes;
       if (waiting <= this.#maxWaitingBytes) return;
       this.cut(
-        one,
-        `${waiting} bytes wait for all readers together, and this reader has received nothing for the longest time`,
+        reader,
+        `${waiting} bytes are queued for all readers together, and this reader has been stalled the longest`,
       );
     }
   }
@@ -132,8 +143,8 @@ export class StreamReaders {
       this.cut(oldest, `more than ${MAX_READERS} readers, so the oldest is closed`);
   }
 
-  #remove(one: StreamReader): void {
-    one.outlet.forget();
-    if (this.#all.delete(one)) one.onClose();
+  #remove(reader: StreamReader): void {
+    reader.outlet.forget();
+    if (this.#all.delete(reader)) reader.onClose();
   }
 }

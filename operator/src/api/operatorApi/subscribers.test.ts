@@ -10,14 +10,14 @@ import type { ClusterView } from '../../controllers/clusterView/types.ts';
 import { readSocketQueues } from '../socketQueues.ts';
 import { Subscribers } from './subscribers.ts';
 
-// Real sockets, and a snapshot of three megabytes that cannot be kept in much less.
+// These tests use real sockets and a 3 MB snapshot that barely compresses.
 
-/** Other systems do not report what a reader has taken. */
+/** Only Linux reports how much data a reader has consumed. */
 const onLinux = process.platform === 'linux' ? test : test.skip;
 
 let server: Server;
 let sockets: Socket[];
-/** Their ends here. */
+/** The server side of each connection. */
 let connections: Socket[];
 let socket: Socket;
 let view: ClusterView;
@@ -28,7 +28,7 @@ let closed: { value: boolean };
 let subscribers: Subscribers;
 
 const filler = (): string => randomBytes(2_250).toString('base64');
-const MOST_BYTES = 8 * 2 ** 20;
+const MAX_BYTES = 8 * 2 ** 20;
 const VIEW: ClusterView = {
   agents: Array.from({ length: 1_000 }, (_none, index) => ({
     ...AN_AGENT,
@@ -62,7 +62,7 @@ beforeEach(async () => {
       return () => undefined;
     },
     bufferBytes: 1024 * 1024,
-    maxWaitingBytes: MOST_BYTES,
+    maxWaitingBytes: MAX_BYTES,
   });
   server = createServer((_request, answer) => answers.shift()?.(answer));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -71,7 +71,10 @@ beforeEach(async () => {
 
 const answers: ((response: ServerResponse) => void)[] = [];
 
-/** Waits while time goes on for the server, not faster than the system reports what was read. */
+/**
+ * Waits while advancing the server's clock, no faster than the kernel reports the readers'
+ * progress.
+ */
 const passing = (what: string, condition: () => boolean): Promise<void> =>
   until(
     what,
@@ -83,7 +86,7 @@ const passing = (what: string, condition: () => boolean): Promise<void> =>
     20_000,
   );
 
-/** A reader that reads nothing. */
+/** Opens a subscriber connection that never reads. */
 async function subscribe(): Promise<Socket> {
   const opened = Promise.withResolvers<ServerResponse>();
   answers.push(opened.resolve);
@@ -102,21 +105,21 @@ async function subscribe(): Promise<Socket> {
 }
 
 afterEach(async () => {
-  for (const one of sockets) one.destroy();
+  for (const client of sockets) client.destroy();
   server.closeAllConnections();
   await new Promise((resolve) => server.close(resolve));
 });
 
-test('a reader that leaves its snapshot unread is cut after a minute, though nothing else happens', async () => {
+test('disconnects a reader that leaves its snapshot unread for a minute, even if there are no new events', async () => {
   await clock.advance(60_000);
   expect(reasons).toEqual([]);
   await clock.advance(15_000);
   await until('the stream to be cut', () => closed.value);
-  expect(reasons.join()).toMatch(/received nothing for 75 s, while \d{7,} bytes wait/);
+  expect(reasons.join()).toMatch(/received nothing for 75 s, while \d{7,} bytes are queued/);
   expect(subscribers.size).toBe(0);
 });
 
-test('a reader that has read it is not', async () => {
+test('does not disconnect a reader that has read its snapshot', async () => {
   let bytes = 0;
   socket.on('data', (data: Buffer) => {
     bytes += data.length;
@@ -158,7 +161,7 @@ onLinux('the system keeps little for a reader that reads nothing', async () => {
   expect(connections[0]?.bytesWritten).toBeLessThan(1_000_000);
 });
 
-test('readers that may see the same wait for the same bytes', async () => {
+test('readers with the same visibility share one queued snapshot', async () => {
   const before = subscribers.waitingBytes;
   expect(before).toBeGreaterThan(2_000_000);
   for (let count = 0; count < 30; count += 1) await subscribe();
@@ -167,29 +170,29 @@ test('readers that may see the same wait for the same bytes', async () => {
 });
 
 onLinux(
-  'many readers that read get less at a time, so that none has to be cut for the bound',
+  'shrinks the write window when many readers are active, so that none is disconnected for the total limit',
   async () => {
     const readers = [socket];
     for (let count = 0; count < 24; count += 1) readers.push(await subscribe());
-    for (const one of readers) one.resume();
+    for (const client of readers) client.resume();
     let most = 0;
     await passing('all snapshots to be read', () => {
       most = Math.max(most, subscribers.waitingBytes);
       return subscribers.waitingBytes === 0;
     });
-    expect(most).toBeLessThanOrEqual(MOST_BYTES);
+    expect(most).toBeLessThanOrEqual(MAX_BYTES);
     expect(reasons).toEqual([]);
   },
 );
 
-test('what waits for all readers together is bounded', async () => {
+test('limits the total bytes queued for all readers', async () => {
   for (let count = 0; count < 4; count += 1) {
     view = { ...VIEW, agents: VIEW.agents.slice(count + 1) };
     changed();
     await clock.advance(1_000);
     await subscribe();
   }
-  expect(subscribers.waitingBytes).toBeLessThanOrEqual(MOST_BYTES);
-  expect(reasons.join()).toMatch(/\d+ bytes wait for all readers together/);
+  expect(subscribers.waitingBytes).toBeLessThanOrEqual(MAX_BYTES);
+  expect(reasons.join()).toMatch(/\d+ bytes are queued for all readers together/);
   expect(subscribers.size).toBeGreaterThan(2);
 });

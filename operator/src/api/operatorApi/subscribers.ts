@@ -24,9 +24,12 @@ export interface SubscribersOptions {
   readonly cluster: () => ClusterView;
   /** Calls the listener after every relevant change; returns a function that unsubscribes. */
   readonly onChange: (listener: ClusterListener) => () => void;
-  /** Most bytes of events that wait for one reader; a burst may be several times as large. */
+  /** Maximum bytes of events queued for one reader. A burst may be several times as large. */
   readonly bufferBytes: number;
-  /** Most bytes that wait for all readers together, including those on their way to slow ones; default 64 MiB. */
+  /**
+   * Maximum bytes queued for all readers together, including bytes in flight to slow readers.
+   * Default: 64 MiB.
+   */
   readonly maxWaitingBytes?: number;
 }
 
@@ -35,13 +38,16 @@ const HEARTBEAT_MS = 15_000;
 const HEARTBEAT = { type: 'HEARTBEAT' };
 /** Changes within this time are combined into one update. */
 const UPDATE_MS = 100;
-/** Updates and snapshots may each use at most one part in this many of the time. */
+/** Updates and snapshots may each use at most 1/N of the time. */
 const UPDATE_SHARE = 10;
-/** Longest wait for a snapshot that is shared with other subscribers. */
-const LONGEST_TURN_MS = 1_000;
-/** Most updates that wait for a subscriber while its permissions are reviewed. */
+/** Maximum wait for a snapshot that is shared with other subscribers. */
+const MAX_SNAPSHOT_WAIT_MS = 1_000;
+/** Maximum number of updates queued for a subscriber while its permissions are checked. */
 const MAX_BEHIND = 100;
-/** Most departed tasks since the last update; beyond it, the next update is immediate. */
+/**
+ * Maximum number of tasks removed since the last update. If it is exceeded, the next update runs
+ * immediately.
+ */
 const MAX_DEPARTED = 5_000;
 
 interface Subscriber {
@@ -56,11 +62,11 @@ interface Opening extends Pick<Subscriber, 'principal' | 'mediaType'> {
   readonly snapshot: StoredRecord;
 }
 
-/** The subscribers of the operator API. Without any, the cluster is not observed. */
+/** The subscribers of the operator API. The cluster is only watched while there is at least one. */
 export class Subscribers {
   readonly #options: SubscribersOptions;
   readonly #all = new Set<Subscriber>();
-  /** Updates during the permission review of each new subscriber. */
+  /** For each new subscriber, the updates that arrived while its permissions were being checked. */
   readonly #opening = new Set<ClusterUpdate[]>();
   readonly #readers: StreamReaders;
   #last: ClusterUpdate | undefined;
@@ -82,7 +88,7 @@ export class Subscribers {
     return this.#all.size;
   }
 
-  /** Bytes that wait for readers or are on their way to slow ones. */
+  /** Bytes queued for readers or in flight to slow readers. */
   get waitingBytes(): number {
     return this.#readers.waitingBytes;
   }
@@ -100,16 +106,16 @@ export class Subscribers {
       if (response.destroyed) return;
       const subscriber = this.#open(response, { principal, mediaType, snapshot });
       this.#send(subscriber, HEARTBEAT);
-      for (const one of missed) this.#queue(subscriber, one);
+      for (const missedUpdate of missed) this.#queue(subscriber, missedUpdate);
     } finally {
       this.#opening.delete(missed);
-      this.#restWhenAlone();
+      this.#stopWatchingIfUnused();
     }
   }
 
   /**
-   * The update for the snapshot of a new subscriber. Shortly after a snapshot was created, it waits for the next update,
-   * which is shared with all subscribers that arrive meanwhile.
+   * Returns the update from which a new subscriber's snapshot is built. If a snapshot was created
+   * recently, waits for the next update, which all subscribers that arrive in the meantime share.
    */
   async #updateForSnapshot(): Promise<ClusterUpdate> {
     const { clock } = this.#options;
@@ -129,7 +135,7 @@ export class Subscribers {
     const snapshot = await update.snapshot(principal, mediaType);
     const endedMs = clock.monotonicMs();
     this.#nextSnapshotMs =
-      endedMs + Math.min((endedMs - startedMs) * UPDATE_SHARE, LONGEST_TURN_MS);
+      endedMs + Math.min((endedMs - startedMs) * UPDATE_SHARE, MAX_SNAPSHOT_WAIT_MS);
     return snapshot;
   }
 
@@ -150,7 +156,7 @@ export class Subscribers {
     return subscriber;
   }
 
-  /** The latest update; observes the cluster from the first subscriber on. */
+  /** Returns the latest update. Starts watching the cluster when the first subscriber arrives. */
   #latest(): ClusterUpdate {
     if (this.#last === undefined) {
       this.#last = this.#updateOf({ view: this.#options.cluster(), events: [], departed: [] });
@@ -191,44 +197,47 @@ export class Subscribers {
     this.#last = update;
     this.#hasSnapshot = false;
     if (events.length === 0) return;
-    for (const one of this.#all) this.#queue(one, update);
+    for (const subscriber of this.#all) this.#queue(subscriber, update);
     for (const missed of this.#opening) if (missed.length <= MAX_BEHIND) missed.push(update);
   }
 
-  #queue(one: Subscriber, update: ClusterUpdate): void {
-    one.behind += 1;
-    if (one.behind > MAX_BEHIND) {
-      this.#readers.cut(one.reader, 'its permissions could not be reviewed in time');
+  #queue(subscriber: Subscriber, update: ClusterUpdate): void {
+    subscriber.behind += 1;
+    if (subscriber.behind > MAX_BEHIND) {
+      this.#readers.cut(subscriber.reader, 'its permissions could not be reviewed in time');
       return;
     }
     const send = async (): Promise<void> => {
-      for (const record of await update.records(one.principal, one.mediaType))
-        this.#readers.push(one.reader, record);
-      one.behind -= 1;
+      for (const record of await update.records(subscriber.principal, subscriber.mediaType))
+        this.#readers.push(subscriber.reader, record);
+      subscriber.behind -= 1;
     };
-    one.work = one.work
+    subscriber.work = subscriber.work
       .then(send)
       .catch((error: unknown) =>
-        this.#readers.cut(one.reader, error instanceof Error ? error.message : 'a fault'),
+        this.#readers.cut(
+          subscriber.reader,
+          error instanceof Error ? error.message : 'unknown error',
+        ),
       );
   }
 
-  #send(one: Subscriber, event: WireObject): void {
-    this.#readers.push(one.reader, storedAsIs(recordOf(event, one.mediaType)));
+  #send(subscriber: Subscriber, event: WireObject): void {
+    this.#readers.push(subscriber.reader, storedAsIs(recordOf(event, subscriber.mediaType)));
   }
 
   #planHeartbeat(): void {
     this.#cancelHeartbeat = this.#options.clock.setTimer(HEARTBEAT_MS, () => {
-      for (const one of this.#all) this.#send(one, HEARTBEAT);
+      for (const subscriber of this.#all) this.#send(subscriber, HEARTBEAT);
       this.#planHeartbeat();
     });
   }
 
-  #remove(one: Subscriber): void {
-    if (this.#all.delete(one)) this.#restWhenAlone();
+  #remove(subscriber: Subscriber): void {
+    if (this.#all.delete(subscriber)) this.#stopWatchingIfUnused();
   }
 
-  #restWhenAlone(): void {
+  #stopWatchingIfUnused(): void {
     if (this.#all.size > 0 || this.#opening.size > 0) return;
     this.#stopWatching();
     this.#cancelUpdate?.();

@@ -21,7 +21,7 @@ import { heldResources, inBothForms, totalResources } from './wireResources.ts';
 const id = (value: string): WireObject => ({ value });
 const timeInfo = (ms: number): WireObject => ({ nanoseconds: ms * 1_000_000 });
 
-/** The field with the list; omitted if the list is empty. */
+/** Returns `{ [field]: list }`, or an empty object if the list is empty. */
 function listed(field: string, list: readonly unknown[]): WireObject {
   return list.length === 0 ? {} : { [field]: list };
 }
@@ -41,7 +41,7 @@ export function v1Task(task: ViewedTask): WireObject {
     ...listed('resources', heldResources(task)),
     ...listed(
       'statuses',
-      task.statuses.map((one) => v1Status(task, one)),
+      task.statuses.map((status) => v1Status(task, status)),
     ),
     ...(task.labels === undefined ? {} : { labels: { labels: task.labels } }),
     ...(task.discovery === undefined ? {} : { discovery: task.discovery }),
@@ -72,7 +72,10 @@ function v1Status(task: ViewedTask, { state, atMs, healthy }: ViewedStatus): Wir
 /** The status of a task's current state. */
 export function v1NewestStatus(task: ViewedTask, nowMs: number): WireObject {
   const { state, message } = task;
-  const newest = task.statuses.findLast((one) => one.state === state) ?? { state, atMs: nowMs };
+  const newest = task.statuses.findLast((status) => status.state === state) ?? {
+    state,
+    atMs: nowMs,
+  };
   return { ...v1Status(task, newest), message };
 }
 
@@ -159,14 +162,14 @@ export function v1Agent(agent: ViewedAgent, view: ClusterView): WireObject {
 export const getAgents = (view: ClusterView): WireObject =>
   listed(
     'agents',
-    view.agents.map((one) => v1Agent(one, view)),
+    view.agents.map((agent) => v1Agent(agent, view)),
   );
 
 export function getFrameworks(view: ClusterView): WireObject {
   const written = (completed: boolean): readonly WireObject[] =>
     view.frameworks
-      .filter((one) => one.completed === completed)
-      .map((one) => v1Framework(one, view));
+      .filter((framework) => framework.completed === completed)
+      .map((framework) => v1Framework(framework, view));
   return {
     ...listed('frameworks', written(false)),
     ...listed('completed_frameworks', written(true)),
@@ -186,12 +189,12 @@ export function getTasks(view: ClusterView): WireObject {
 export const getExecutors = ({ executors = [] }: ClusterView): WireObject =>
   listed(
     'executors',
-    executors.map((one) => ({
-      agent_id: id(one.agent),
+    executors.map((executor) => ({
+      agent_id: id(executor.agent),
       executor_info: {
-        executor_id: id(one.id),
-        framework_id: id(one.framework),
-        type: one.type,
+        executor_id: id(executor.id),
+        framework_id: id(executor.framework),
+        type: executor.type,
       },
     })),
   );
@@ -203,23 +206,23 @@ export const getState = (view: ClusterView): WireObject => ({
   get_agents: getAgents(view),
 });
 
-/** `resources`: those of the role's tasks and offers. */
+/** Renders the roles. `resources` is the sum of a role's tasks and offers. */
 export const getRoles = (view: ClusterView): WireObject =>
   listed(
     'roles',
-    view.roles.map((one) => ({
-      name: one.role,
-      weight: one.weight,
-      ...listed('frameworks', one.frameworks.map(id)),
+    view.roles.map((viewedRole) => ({
+      name: viewedRole.role,
+      weight: viewedRole.weight,
+      ...listed('frameworks', viewedRole.frameworks.map(id)),
       ...listed(
         'resources',
-        Object.entries(scalars(sumOf([one.allocated, one.offered])))
+        Object.entries(scalars(sumOf([viewedRole.allocated, viewedRole.offered])))
           .filter(([, value]) => value > 0)
           .map(([name, value]) => ({
             name,
             type: 'SCALAR',
             scalar: { value },
-            allocation_info: { role: one.role },
+            allocation_info: { role: viewedRole.role },
           })),
       ),
     })),

@@ -15,7 +15,9 @@ import {
 } from '../../schema/mezzoKinds.ts';
 import type { AccessQuestion, AccessReviewer } from '../auth/accessReview.ts';
 
-/** What one caller may see: the objects that it may list with kubectl, and its own frameworks. */
+/**
+ * The objects that a caller may see: everything it may list with kubectl, plus its own frameworks.
+ */
 export interface Visibility {
   /** Callers with the same key see the same part of a view. */
   readonly key: string;
@@ -29,12 +31,18 @@ export interface Visibility {
   readonly isWhole: boolean;
 }
 
-/** Most namespaces reviewed per request; tasks in further ones are visible only to callers who may list all namespaces. */
+/**
+ * Maximum number of namespaces checked per request. Tasks in any further namespace are visible only
+ * to callers who may list all namespaces.
+ */
 const MAX_NAMESPACES = 256;
 
 export class ReviewUnavailable extends Error {}
 
-/** Reviews what `principal` may list. Throws `ReviewUnavailable` if permissions cannot be reviewed. */
+/**
+ * Determines which objects `principal` may list. Throws `ReviewUnavailable` if permissions cannot
+ * be checked.
+ */
 export async function visibilityFor(
   view: ClusterView,
   principal: Principal,
@@ -53,7 +61,9 @@ export async function visibilityFor(
     namespacesOf('', PODS.plural, [...view.tasks, ...(view.executors ?? [])], may),
   ]);
   const own = new Set(
-    view.frameworks.filter((one) => one.principal === principal.name).map((one) => one.id),
+    view.frameworks
+      .filter((framework) => framework.principal === principal.name)
+      .map((framework) => framework.id),
   );
   const seesTask = (of: Pick<ViewedTask, 'namespace' | 'framework'>): boolean =>
     own.has(of.framework) || tasks.sees(of.namespace);
@@ -78,16 +88,22 @@ export function isAllowed(verdict: AccessVerdict): boolean {
   return verdict.kind === 'allowed';
 }
 
-/** The namespaces in which the caller may list a kind, of the first `most` that `things` are in. */
+/**
+ * Returns the namespaces in which the caller may list a resource. Only the first `maxNamespaces`
+ * namespaces of `things` are checked.
+ */
 export async function namespacesOf(
   group: string,
   resource: string,
   things: readonly { readonly namespace: string | undefined }[],
   may: (question: AccessQuestion) => Promise<boolean>,
-  most = MAX_NAMESPACES,
+  maxNamespaces = MAX_NAMESPACES,
 ): Promise<{ readonly sees: (namespace: string) => boolean; readonly seen: unknown }> {
   if (await may({ group, resource, verb: 'list' })) return { sees: () => true, seen: '*' };
-  const namespaces = [...new Set(things.flatMap((one) => one.namespace ?? []))].slice(0, most);
+  const namespaces = [...new Set(things.flatMap((item) => item.namespace ?? []))].slice(
+    0,
+    maxNamespaces,
+  );
   const verdicts = await Promise.all(
     namespaces.map((namespace) => may({ group, resource, verb: 'list', namespace })),
   );
@@ -96,8 +112,8 @@ export async function namespacesOf(
 }
 
 /**
- * Mezzo's own job scheduler has the roles and offers of the jobs of all namespaces. Without the
- * permission to list roles and agents, a caller gets only the roles of its visible `tasks`.
+ * Filters the roles and offers of Mezzo's own job scheduler, which span the jobs of all namespaces.
+ * A caller without permission to list roles and agents gets only the roles of its visible `tasks`.
  */
 export function visibleFramework(
   framework: ViewedFramework,
@@ -116,16 +132,16 @@ export function visibleFramework(
 
 /** The visible part of the cluster. Agents, roles and windows of visible tasks and offers are visible too. */
 export function visiblePart(view: ClusterView, visibility: Visibility): ClusterView {
-  const tasks = view.tasks.filter((one) => visibility.task(one));
+  const tasks = view.tasks.filter((task) => visibility.task(task));
   const frameworks = view.frameworks
-    .filter((one) => visibility.framework(one))
-    .map((one) => visibleFramework(one, visibility, tasks));
-  const executors = (view.executors ?? []).filter((one) => visibility.task(one));
-  const offers = frameworks.flatMap((one) => one.offers);
-  const agents = new Set([...tasks, ...executors, ...offers].map((one) => one.agent));
+    .filter((framework) => visibility.framework(framework))
+    .map((framework) => visibleFramework(framework, visibility, tasks));
+  const executors = (view.executors ?? []).filter((executor) => visibility.task(executor));
+  const offers = frameworks.flatMap((framework) => framework.offers);
+  const agents = new Set([...tasks, ...executors, ...offers].map((holder) => holder.agent));
   const roles = new Set([
-    ...[...tasks, ...offers].map((one) => one.role),
-    ...frameworks.flatMap((one) => one.roles),
+    ...[...tasks, ...offers].map((holder) => holder.role),
+    ...frameworks.flatMap((framework) => framework.roles),
   ]);
   const seesAgent = (id: string): boolean => visibility.allAgents || agents.has(id);
   const seesRole = (role: string): boolean => visibility.allRoles || roles.has(role);
@@ -134,26 +150,28 @@ export function visiblePart(view: ClusterView, visibility: Visibility): ClusterV
     executors,
     frameworks,
     agents: view.agents
-      .filter((one) => seesAgent(one.id))
-      .map((one) => ({
-        ...one,
-        reservations: one.reservations.filter((each) => seesRole(each.role)),
+      .filter((agent) => seesAgent(agent.id))
+      .map((agent) => ({
+        ...agent,
+        reservations: agent.reservations.filter((each) => seesRole(each.role)),
       })),
     roles: view.roles
       .filter(
-        (one) => seesRole(one.role) || (visibility.allQuotas && one.quotaObject !== undefined),
+        (viewedRole) =>
+          seesRole(viewedRole.role) ||
+          (visibility.allQuotas && viewedRole.quotaObject !== undefined),
       )
-      .map((one) => ({
-        ...one,
-        frameworks: one.frameworks.filter((id) => frameworks.some((each) => each.id === id)),
+      .map((viewedRole) => ({
+        ...viewedRole,
+        frameworks: viewedRole.frameworks.filter((id) => frameworks.some((each) => each.id === id)),
       })),
-    inverseAnswers: view.inverseAnswers.filter((one) =>
-      frameworks.some((each) => each.id === one.framework),
+    inverseAnswers: view.inverseAnswers.filter((answer) =>
+      frameworks.some((each) => each.id === answer.framework),
     ),
     windows: view.windows
-      .map((one) =>
-        visibility.allWindows ? one : { ...one, agents: one.agents.filter(seesAgent) },
+      .map((window) =>
+        visibility.allWindows ? window : { ...window, agents: window.agents.filter(seesAgent) },
       )
-      .filter((one) => visibility.allWindows || one.agents.length > 0),
+      .filter((window) => visibility.allWindows || window.agents.length > 0),
   };
 }

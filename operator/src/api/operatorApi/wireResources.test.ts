@@ -21,7 +21,7 @@ const FACTS: MasterFacts = {
   capabilities: [],
 };
 
-test('agents, offers and tasks have ports, and containers the id that their framework knows', async () => {
+test('agents, offers and tasks include their ports, and containers have the id that their framework was given', async () => {
   const clock = new FakeClock();
   const agentPorts = { begin: 31000, end: 31009 };
   const world = new FrameworkHarness(clock, { agentPorts });
@@ -67,7 +67,7 @@ test('agents, offers and tasks have ports, and containers the id that their fram
   });
 });
 
-test('a persistent volume is separate from the rest of its reservation', () => {
+test('a persistent volume is listed separately from the rest of its reservation', () => {
   const world = new FrameworkHarness(new FakeClock());
   const plain = { role: 'eng', agent: 'node-1', resources: { disk: '32Mi' } };
   const volume = { id: 'data', containerPath: 'data', from: [{ reservation: 'r', disk: '12Mi' }] };

@@ -74,14 +74,16 @@ export function agentResources(agent: ViewedAgent): {
   readonly unreserved: readonly FullResource[];
 } {
   const { resources, revocable } = agent.total;
-  const taken = sumOf(agent.reservations.map((one) => one.resources));
+  const taken = sumOf(agent.reservations.map((reservation) => reservation.resources));
   return {
-    reserved: agent.reservations.flatMap((one) =>
-      written(one.resources, {
-        reservations: [reservationOf(one)],
-        ...(one.volume === undefined ? {} : { disk: { persistence: { id: one.volume } } }),
+    reserved: agent.reservations.flatMap((reservation) =>
+      written(reservation.resources, {
+        reservations: [reservationOf(reservation)],
+        ...(reservation.volume === undefined
+          ? {}
+          : { disk: { persistence: { id: reservation.volume } } }),
       }).map((resource) => ({
-        role: one.role,
+        role: reservation.role,
         resource,
       })),
     ),
@@ -95,7 +97,7 @@ export function agentResources(agent: ViewedAgent): {
 
 export function totalResources(agent: ViewedAgent): readonly FullResource[] {
   const { reserved, unreserved } = agentResources(agent);
-  return [...reserved.map((one) => one.resource), ...unreserved];
+  return [...reserved.map((entry) => entry.resource), ...unreserved];
 }
 
 /** The resources of a task or an offer, allocated to its role. */

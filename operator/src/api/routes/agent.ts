@@ -13,13 +13,13 @@ import { parseJson, readBody } from '../jsonBody.ts';
 import { answeredElsewhere, createGuard, type Guard, limitOf, tooManyRequests } from './guard.ts';
 
 const REPORT_BYTES = 1024 * 1024;
-/** Largest difference between the time of a report and our clock. */
+/** Maximum clock skew between a report's timestamp and the operator. */
 const MAX_SKEW_MS = 5 * 60_000;
 const REPORTS_PER_SECOND = 2;
-/** Claim with the node of the Pod to which a service account token is bound. */
+/** Token claim that names the node of the Pod to which a service account token is bound. */
 const NODE_CLAIM = 'authentication.kubernetes.io/node-name';
 
-/** Receives what node agents and actuators report. Each may report only its own node. */
+/** Receives the reports of node agents and actuators. Each may report only for its own node. */
 export function agentRoutes(context: RouteContext): Router {
   const { agents } = context;
   const guard = createGuard(context);
@@ -50,7 +50,7 @@ export function agentRoutes(context: RouteContext): Router {
     router.all(path, methodNotAllowed('POST'));
   };
   receive(AGENT_REPORT_PATH, AgentReport, (report, response) => {
-    if (isFromAnotherTime(context, report, response)) return;
+    if (rejectIfClockSkewed(context, report, response)) return;
     agents.onReport(report);
     const memory = agents.memoryOn?.(report.node);
     response.status(202);
@@ -63,7 +63,10 @@ export function agentRoutes(context: RouteContext): Router {
   return router;
 }
 
-/** The nodes for which the caller may send reports; undefined when it was refused. */
+/**
+ * Returns a check for whether the caller may report for a node, or undefined if the request was
+ * rejected.
+ */
 export async function reporter(
   { agents }: RouteContext,
   guard: Guard,
@@ -104,7 +107,7 @@ async function readReport<Report>(
   return undefined;
 }
 
-function isFromAnotherTime(
+function rejectIfClockSkewed(
   { clock }: RouteContext,
   report: AgentReport,
   response: Response,

@@ -18,9 +18,9 @@ import { createReaderBound } from '../readerBound.ts';
 import { reporter } from './agent.ts';
 import { answeredElsewhere, createGuard, type Guard, limitOf, tooManyRequests } from './guard.ts';
 
-/** Most calls per second of all executors on one node. */
+/** Maximum calls per second from all executors on one node. */
 const CALLS_PER_SECOND = 1_000;
-/** Most new streams per second of one agent, which reconnects after a failure. */
+/** Maximum new streams per second from one node agent, which reconnects after a failure. */
 const LINKS_PER_SECOND = 2;
 
 /** Endpoints for node agents, which relay the calls and streams of executors on their own node. */
@@ -48,7 +48,10 @@ export function executorRoutes(context: RouteContext): Router {
   return router;
 }
 
-/** Reads the body of an agent and checks that it belongs to the node in the body; undefined when it was refused. */
+/**
+ * Reads a node agent's request body and checks that the caller belongs to the node named in it.
+ * Returns undefined if the request was rejected.
+ */
 async function readFromAgent<Body extends { readonly node: string }>(
   context: RouteContext,
   guard: Guard,

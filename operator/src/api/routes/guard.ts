@@ -18,7 +18,7 @@ export function tooManyRequests(response: ServerResponse): void {
   sendError(response, 429, 'Too many requests; retry later');
 }
 
-/** Redirects the caller if another process leads; true when a reply was sent. */
+/** Redirects the caller if another process is the leader. Returns true if a reply was sent. */
 export function answeredElsewhere(
   leadership: Leadership,
   request: IncomingMessage,

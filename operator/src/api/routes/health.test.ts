@@ -10,7 +10,7 @@ afterAll(() => api.stop());
 
 const ask = (token: string) => api.get(HEALTH_PATH, { authorization: `Bearer ${token}` });
 
-test('the leader says which version it is, since when it leads, and how old its data are', async () => {
+test('the leader reports its version, when it was elected and how stale its caches are', async () => {
   const response = await ask('alice');
   expect([response.status, await response.json()]).toEqual([
     200,
@@ -27,7 +27,7 @@ test('the leader says which version it is, since when it leads, and how old its 
   ]);
 });
 
-test('strangers and other methods are refused, and a standby names the leader', async () => {
+test('rejects invalid credentials and other methods, and a standby redirects to the leader', async () => {
   expect((await ask('bad')).status).toBe(401);
   expect((await api.post({}, {}, HEALTH_PATH)).status).toBe(405);
   api.leadership = { kind: 'other', address: '10.0.0.7:5050' };

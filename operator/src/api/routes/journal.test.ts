@@ -28,7 +28,7 @@ describe('GET /api/journal', () => {
   afterEach(() => api.stop());
   const get = (query: string) => api.get(`/api/journal${query}`, { authorization: 'Bearer alice' });
 
-  test('is for callers with credentials, and only read', async () => {
+  test('requires credentials and rejects POST', async () => {
     expect((await api.get('/api/journal')).status).toBe(401);
     expect((await api.post({}, {}, '/api/journal')).status).toBe(405);
   });
@@ -57,7 +57,7 @@ describe('GET /api/journal', () => {
     expect(await response.json()).toMatchObject({ entries: ids.map((id) => ({ id })) });
   });
 
-  test('takes times', async () => {
+  test('filters by since and until', async () => {
     const response = await get('?since=1970-01-01T00:00:02Z&until=1970-01-01T00:00:03Z');
     expect(await response.json()).toMatchObject({ entries: [{ id: 'task/b' }] });
   });

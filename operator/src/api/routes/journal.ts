@@ -12,7 +12,10 @@ import { createGuard } from './guard.ts';
 
 const PATH = '/api/journal';
 
-/** The entries that the caller may see, newest first. Not served without a journal. */
+/**
+ * Serves the journal entries that the caller may see, newest first. The route exists only if a
+ * journal is configured.
+ */
 export function journalRoutes(context: RouteContext): Router {
   const { journal, log } = context;
   const router = Router({ strict: true, caseSensitive: true });

@@ -21,7 +21,10 @@ import { answeredElsewhere, createGuard, type Guard, limitOf, tooManyRequests } 
 
 const both = (path: string): string[] => [path, `/master${path}`];
 
-/** Most reads per second of one principal, since each gathers the whole cluster. */
+/**
+ * Maximum reads per second for each principal, because every read builds a view of the whole
+ * cluster.
+ */
 const READS_PER_SECOND = 50;
 /** Source: Mesos `src/master/http.cpp`, `TASK_LIMIT`. */
 const TASK_LIMIT = 100;

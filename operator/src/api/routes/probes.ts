@@ -26,7 +26,10 @@ export function probeRoutes(options: ProbeOptions): Router {
   return router;
 }
 
-/** The returned check is false when it has sent an error. */
+/**
+ * Creates the access check for `/metrics`. The check returns false if it has sent an error
+ * response.
+ */
 function scrapeGuard({
   metricsAccess,
   authenticator,

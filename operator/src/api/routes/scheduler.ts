@@ -102,7 +102,7 @@ async function handlePost(
     return;
   }
   const mediaType = replyType(request.headers.accept);
-  if (mediaType === undefined && ACCEPT_COUNTS.has(call.kind)) {
+  if (mediaType === undefined && CALLS_WITH_REPLY_BODY.has(call.kind)) {
     sendError(response, 406, `Expecting 'Accept' to allow '${JSON_TYPE}' or '${PROTOBUF_TYPE}'`);
     return;
   }
@@ -112,7 +112,8 @@ async function handlePost(
       sendOutcome(response, await hub.updateFramework(call, principal, streamId));
     else {
       const outcome = hub.handleCall(call, { principal: principal.name, streamId });
-      // Process all calls of a turn before the first reply; `endOfTurn` in jsonBody.ts explains why.
+      // Process all calls of this event loop turn before sending the first reply. See `endOfTurn`
+      // in jsonBody.ts for the reason.
       await Promise.resolve();
       sendOutcome(response, outcome);
     }
@@ -127,7 +128,11 @@ async function handlePost(
   await subscribe(scheduler, hub, call, subscriber);
 }
 
-/** An anonymous framework may not change its principal either, though it has no effect. Source: Mesos `framework::validateUpdate`. */
+/**
+ * Returns true if an anonymous framework tries to change its principal, which is not allowed even
+ * though the principal has no effect.
+ * Source: Mesos `framework::validateUpdate`.
+ */
 function changesClaim(
   claims: SchedulerContext['claims'],
   call: Call,
@@ -161,7 +166,10 @@ const principalMismatch = (claimed: string, { name }: Principal): string =>
   `Failed to validate scheduler call: authenticated principal '${name}' does not match principal ${JSON.stringify(claimed)} set in 'subscribe.framework_info'`;
 
 /** Calls with a reply body, for which the `Accept` header matters. */
-const ACCEPT_COUNTS: ReadonlySet<Call['kind']> = new Set(['SUBSCRIBE', 'RECONCILE_OPERATIONS']);
+const CALLS_WITH_REPLY_BODY: ReadonlySet<Call['kind']> = new Set([
+  'SUBSCRIBE',
+  'RECONCILE_OPERATIONS',
+]);
 
 const CALL_FORM = {
   name: 'scheduler call',
@@ -176,7 +184,7 @@ function headerOf(request: IncomingMessage, name: string): string | undefined {
 
 interface Subscriber {
   readonly principal: Principal;
-  /** FrameworkInfo as sent by an anonymous caller; undefined for others. */
+  /** FrameworkInfo as sent by an anonymous caller; undefined for authenticated callers. */
   readonly claim: FrameworkInfo | undefined;
   readonly mediaType: WireType;
   readonly response: ServerResponse;

@@ -14,7 +14,7 @@ const ask = async (query: string, token = 'alice') => {
   return [response.status, await response.json()];
 };
 
-test('a Pod uses what its node agent measured; not measured is not zero', async () => {
+test('returns the usage that the node agent measured for a Pod, and no usage for an unmeasured Pod', async () => {
   expect(await ask('?pod=u-1')).toEqual([
     200,
     { used: { cpus: '410m', mem: '1Mi' }, namespace: 'apps' },
@@ -22,7 +22,7 @@ test('a Pod uses what its node agent measured; not measured is not zero', async 
   expect(await ask('?pod=u-2')).toEqual([200, {}]);
 });
 
-test('the tasks that a page shows are read at once, those without a measurement left out', async () => {
+test('returns the usage of several tasks in one request and omits unmeasured tasks', async () => {
   expect(await ask('?task=apps/shop-0-0&task=apps/shop-1-0')).toEqual([
     200,
     { tasks: { 'apps/shop-1-0': { cpus: '410m', mem: '1Mi' } } },
@@ -30,7 +30,7 @@ test('the tasks that a page shows are read at once, those without a measurement 
   expect((await ask(`?${'task=a/b&'.repeat(201)}`))[0]).toBe(400);
 });
 
-test('strangers, other methods and a question about no Pod are refused', async () => {
+test('rejects invalid credentials, other methods and a request without a Pod', async () => {
   expect((await ask('?pod=u-1', 'bad'))[0]).toBe(401);
   expect((await ask(''))[0]).toBe(400);
   expect((await api.post({}, {}, PATH)).status).toBe(405);

@@ -7,12 +7,13 @@ import { type Caller, seenRows } from '../feed/seenRows.ts';
 import { answeredElsewhere, createGuard } from './guard.ts';
 
 const PATH = '/api/usage';
-/** More rows fit on no screen. */
-const MOST_TASKS = 200;
+/** Maximum tasks per request. No screen shows more rows. */
+const MAX_TASKS = 200;
 
 /**
- * The current usage of a Pod, by its uid, or of several tasks by their names, if the caller may see
- * them. `GET /api/tasks` has it for all tasks, but a page needs only the rows on the screen.
+ * Serves the current usage of one Pod by uid, or of several tasks by name, if the caller may see
+ * them. `GET /api/tasks` returns the usage of all tasks, but a console page only needs the rows on
+ * screen.
  */
 export function usageRoutes(context: RouteContext): Router {
   const router = Router({ strict: true, caseSensitive: true });
@@ -25,8 +26,12 @@ export function usageRoutes(context: RouteContext): Router {
     if (principal === undefined) return;
     const { pod, task } = request.query;
     const tasks = [task ?? []].flat().map(String);
-    if (tasks.length > MOST_TASKS)
-      return sendError(response, 400, `At most ${MOST_TASKS} tasks at once, not ${tasks.length}`);
+    if (tasks.length > MAX_TASKS)
+      return sendError(
+        response,
+        400,
+        `At most ${MAX_TASKS} tasks are allowed per request, but got ${tasks.length}`,
+      );
     const uid = typeof pod === 'string' ? pod : '';
     if (tasks.length === 0 && uid === '')
       return sendError(response, 400, 'pod must be the uid of a Pod');
@@ -40,7 +45,7 @@ export function usageRoutes(context: RouteContext): Router {
   return router;
 }
 
-/** Includes the namespace, with which the console checks the permission of its user. */
+/** The reply includes the namespace, which the console needs to check its user's permission. */
 async function podUsage(
   context: RouteContext,
   caller: Caller,

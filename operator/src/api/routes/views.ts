@@ -12,8 +12,9 @@ import { seenRows, type View } from '../feed/seenRows.ts';
 import { createGuard } from './guard.ts';
 
 /**
- * The roles, jobs, agents and tasks that the caller may see, for the command line. Amounts are
- * Kubernetes quantities. `?namespace=` limits jobs and tasks, and so `partial`, to one namespace.
+ * Serves the roles, jobs, agents and tasks that the caller may see, for the CLI. Amounts are
+ * Kubernetes quantities. `?namespace=` restricts jobs and tasks to one namespace, and `partial`
+ * then refers only to that namespace.
  */
 export function viewRoutes(context: RouteContext): Router {
   const { views } = context;
@@ -50,7 +51,7 @@ export function viewRoutes(context: RouteContext): Router {
   return router;
 }
 
-/** The rows of the namespaces in a query parameter; all rows without one. */
+/** Returns the rows in the namespaces given by the query parameter, or all rows if it is absent. */
 function within<Row extends { readonly namespace: string }>(
   parameter: unknown,
   rows: readonly Row[],
@@ -84,7 +85,10 @@ const showAgent = (agent: AgentView): object => ({
   revocableCapacity: formatResources(agent.revocableCapacity),
 });
 
-/** Requests and usage of one instance, and the savings for all; absent until a whole window was measured. */
+/**
+ * Formats the requests and usage of one instance and the savings across all instances. The
+ * suggestion is absent until a whole window has been measured.
+ */
 function sizingText(
   { requested, median, usual, peak, suggestion }: JobSizing,
   tasks: number,
@@ -111,7 +115,7 @@ const amounts = (of: Amounts): { readonly [name in keyof Amounts]?: AmountsText 
   offered: formatResources(of.offered),
 });
 
-/** Omits `used` without a measurement. */
+/** Formats the amounts, omitting `used` if there is no measurement. */
 function held(of: Omit<Amounts, 'offered'>): { readonly [name in keyof Amounts]?: AmountsText } {
   return {
     allocated: formatResources(of.allocated),

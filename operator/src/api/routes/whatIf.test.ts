@@ -35,7 +35,7 @@ describe('POST /api/what-if', () => {
 
   const post = (body: unknown, headers = {}) => api.post(body, headers, '/api/what-if');
 
-  test('answers those who are known', async () => {
+  test('answers an authenticated caller', async () => {
     const response = await post(job());
     expect(response.status).toBe(200);
     expect(await response.json()).toEqual(ANSWER);
@@ -54,7 +54,7 @@ describe('POST /api/what-if', () => {
     ]);
   });
 
-  test('and nobody else', async () => {
+  test('rejects invalid credentials with 401', async () => {
     expect((await post(job(), { authorization: 'Bearer bad' })).status).toBe(401);
     expect(asked).toEqual([]);
   });
@@ -65,14 +65,14 @@ describe('POST /api/what-if', () => {
     ['no namespace', job({ metadata: { name: 'web' } }), 'job.metadata.namespace'],
     ['no spec', job({ spec: undefined }), 'spec'],
     ['a wrong field', job({ spec: { ...job().spec, instances: -1 } }), 'spec.instances'],
-  ])('refuses %s', async (_what, body, said) => {
+  ])('refuses %s', async (_what, body, expectedText) => {
     const response = await post(body);
     expect(response.status).toBe(400);
-    expect(await response.text()).toContain(said);
+    expect(await response.text()).toContain(expectedText);
     expect(asked).toEqual([]);
   });
 
-  test('lets nobody take the time of the leader', async () => {
+  test('rate-limits requests to protect the leader', async () => {
     const codes = await Promise.all(
       Array.from({ length: 15 }, async () => (await post(job())).status),
     );
@@ -80,7 +80,7 @@ describe('POST /api/what-if', () => {
     expect(asked.length).toBeLessThan(10);
   });
 
-  test('is answered by the leader, once it knows the cluster', async () => {
+  test('redirects to the leader, which returns 503 until it has finished recovery', async () => {
     api.leadership = { kind: 'self', hub: undefined };
     expect((await post(job())).status).toBe(503);
     api.leadership = { kind: 'other', address: '10.0.0.2:8080' };

@@ -15,12 +15,18 @@ import { answeredElsewhere, createGuard, limitOf, tooManyRequests } from './guar
 
 /** The maximum size of an object in etcd. */
 const JOB_BYTES = 1.5 * 1024 * 1024;
-/** For all callers together: each answer evaluates every agent, in the process that also makes the offers. */
+/**
+ * Rate limit shared by all callers, because each answer evaluates every agent in the process that
+ * also makes offers.
+ */
 const ANSWERS_PER_SECOND = 2;
 const BURST = 5;
 const READ_CLAIMS = { group: '', resource: PERSISTENT_VOLUME_CLAIMS.plural, verb: 'get' };
 
-/** What would happen if a job were applied, for callers who may list the jobs of its namespace. */
+/**
+ * Predicts the result of applying a job. The caller must be allowed to list the jobs of its
+ * namespace.
+ */
 export function whatIfRoutes(context: RouteContext): Router {
   const router = Router({ strict: true, caseSensitive: true });
   const { whatIf, clock, log } = context;
@@ -47,7 +53,7 @@ export function whatIfRoutes(context: RouteContext): Router {
     }
     const answer = await whatIf(imagined).catch((error: unknown): undefined => {
       log.warn('a what-if question could not be answered', { error });
-      sendError(response, 503, 'This cannot be answered now; retry later');
+      sendError(response, 503, 'The what-if request could not be evaluated; retry later');
     });
     const part = answer && (await withSeenVictims(context, caller, answer));
     if (part !== undefined) response.json(part);
@@ -56,11 +62,14 @@ export function whatIfRoutes(context: RouteContext): Router {
   return router;
 }
 
-/** Adds what the caller may be told; undefined when an error was sent. */
+/**
+ * Adds the caller's permissions, which determine what the answer may reveal. Returns undefined if
+ * an error was sent.
+ */
 async function withPermissions(
   context: RouteContext,
   caller: Caller,
-  asked: AskedJob,
+  asked: RequestedJob,
 ): Promise<ImaginedJob | undefined> {
   const { principal, response } = caller;
   const { namespace = '' } = asked.job.metadata;
@@ -79,7 +88,10 @@ async function withPermissions(
   return { ...asked, mayReadClaims, hidesOtherNamespaces: !visibility.sees(all) };
 }
 
-/** Replaces the victims that the caller may not see by their number; undefined when an error was sent. */
+/**
+ * Replaces the victims that the caller may not see with a count. Returns undefined if an error was
+ * sent.
+ */
 async function withSeenVictims(
   context: RouteContext,
   caller: Caller,
@@ -102,9 +114,9 @@ async function withSeenVictims(
   };
 }
 
-type AskedJob = Pick<ImaginedJob, 'kind' | 'job'>;
+type RequestedJob = Pick<ImaginedJob, 'kind' | 'job'>;
 
-async function readJob(request: Request, response: Response): Promise<AskedJob | undefined> {
+async function readJob(request: Request, response: Response): Promise<RequestedJob | undefined> {
   const body = await readBody(request, JOB_BYTES);
   const json = body.ok ? parseJson(body.value) : body;
   if (!json.ok) {

@@ -14,7 +14,7 @@ describe(`GET ${PATH}`, () => {
   const ask = (query: string, token = 'alice') =>
     api.get(`${PATH}${query}`, { authorization: `Bearer ${token}` });
 
-  test('says it of a framework that is connected, role by role', async () => {
+  test('explains for each role why a connected framework gets no offers', async () => {
     const response = await ask('?framework=waiting');
     expect(response.status).toBe(200);
     expect(await response.json()).toMatchObject({
@@ -24,14 +24,14 @@ describe(`GET ${PATH}`, () => {
     expect(await (await ask('?framework=gone')).json()).toEqual({ connected: false, roles: [] });
   });
 
-  test('refuses strangers, other methods and a question about nobody', async () => {
+  test('rejects invalid credentials, other methods and a request that does not name exactly one framework', async () => {
     expect((await ask('?framework=waiting', 'bad')).status).toBe(401);
     expect((await api.post({}, {}, PATH)).status).toBe(405);
     for (const query of ['', '?framework=', '?framework=a&framework=b'])
       expect((await ask(query)).status).toBe(400);
   });
 
-  test('lets nobody take the time of the leader', async () => {
+  test('rate-limits requests to protect the leader', async () => {
     const codes = await Promise.all(
       Array.from({ length: 15 }, async () => (await ask('?framework=waiting')).status),
     );
@@ -39,7 +39,7 @@ describe(`GET ${PATH}`, () => {
     expect(codes).toContain(429);
   });
 
-  test('is answered by the leader, once it knows the cluster', async () => {
+  test('redirects to the leader, which returns 503 until it has finished recovery', async () => {
     api.leadership = { kind: 'self', hub: undefined };
     expect((await ask('?framework=waiting')).status).toBe(503);
     api.leadership = { kind: 'other', address: '10.0.0.2:8080' };

@@ -5,11 +5,16 @@ import { seenRows } from '../feed/seenRows.ts';
 import { answeredElsewhere, createGuard, limitOf, tooManyRequests } from './guard.ts';
 
 const PATH = '/api/why-no-offers';
-/** For all callers together: each answer evaluates every agent for each role, in the process that also makes the offers. */
+/**
+ * Rate limit shared by all callers, because each answer evaluates every agent for each role in the
+ * process that also makes offers.
+ */
 const ANSWERS_PER_SECOND = 2;
 const BURST = 5;
 
-/** Why a framework gets no further offers, for callers who may see it. */
+/**
+ * Explains why a framework gets no more offers. The caller must be allowed to see the framework.
+ */
 export function whyNoOffersRoutes(context: RouteContext): Router {
   const { clock, views } = context;
   const guard = createGuard(context);
@@ -37,7 +42,7 @@ export function whyNoOffersRoutes(context: RouteContext): Router {
       sendError(
         response,
         403,
-        'You may not list frameworks.mezzo.dev in the namespace of this one',
+        'You may not list frameworks.mezzo.dev in the namespace of this framework',
       );
       return;
     }

@@ -84,7 +84,7 @@ const CONDITIONS: readonly Row[] = [
     message: '1 of 2 instances finished, 1 run',
   },
   {
-    sentence: 'all wait, and the report says why',
+    sentence: 'gives the reason when all instances are pending',
     facts: facts([], { pendingReport: { summary: 'all agents are full', heldBack: [] } }),
     status: 'Unknown',
     reason: 'InstancesPending',
@@ -99,15 +99,15 @@ const CONDITIONS: readonly Row[] = [
       '0 of 2 instances finished; instance 1 on node-1: ImagePullBackOff: Back-off pulling image "app:1"; check spec.template.image and whether the agents can pull it',
   },
   {
-    sentence: 'a failure that is tried again is reported while it waits',
+    sentence: 'a failure is reported while its retry is pending',
     facts: facts([done(0), failed(1)], { change: { maxRetries: 2 } }),
     status: 'Unknown',
     reason: 'InstancesRetrying',
     message:
-      '1 of 2 instances finished, 1 wait: backing off after runs that failed or ended soon; each is tried again up to 2 time(s) (spec.maxRetries); instance 1 on node-1: Error: exited with 2',
+      '1 of 2 instances finished, 1 wait: backing off after failed or short-lived runs; each instance is retried up to 2 time(s) (spec.maxRetries); instance 1 on node-1: Error: exited with 2',
   },
   {
-    sentence: 'what waits for its turn says so, not that agents have room',
+    sentence: 'instances queued by spec.parallelism report that limit, not placement',
     facts: facts([runs(0)], {
       change: { instances: 3, parallelism: 1 },
       pendingReport: { summary: 'waiting for an offer', heldBack: [] },
@@ -117,7 +117,7 @@ const CONDITIONS: readonly Row[] = [
     message: '0 of 3 instances finished, 1 run, 2 wait: spec.parallelism lets 1 run at once',
   },
   {
-    sentence: 'a Pod whose container does not run yet is no running instance',
+    sentence: 'a Pod whose container has not started does not count as running',
     facts: facts([{ instance: 0, status: PULLS }], { change: { instances: 1 } }),
     status: 'Unknown',
     reason: 'InstancesStarting',
@@ -125,7 +125,7 @@ const CONDITIONS: readonly Row[] = [
       '0 of 1 instances finished, 1 not ready; instance 0 on node-1: ContainerCreating: the node is fetching the image and creating the container',
   },
   {
-    sentence: 'one that failed for good is not said to be tried again while another waits',
+    sentence: 'a permanently failed instance is not reported as retrying while another is pending',
     facts: facts([failed(0)]),
     status: 'Unknown',
     reason: 'InstancesPending',
@@ -133,7 +133,7 @@ const CONDITIONS: readonly Row[] = [
       '0 of 2 instances finished, 1 wait: waiting for an offer; instance 0 on node-1: Error: exited with 2',
   },
   {
-    sentence: 'an instance that failed for good fails the job once the others have ended',
+    sentence: 'a permanently failed instance fails the job once the others have ended',
     facts: facts([done(0), failed(1)]),
     status: 'False',
     reason: 'InstancesFailed',
@@ -141,30 +141,31 @@ const CONDITIONS: readonly Row[] = [
       '1 of 2 instances finished, 1 failed for good; instance 1 on node-1: Error: exited with 2',
   },
   {
-    sentence: 'one that outgrew its disk has failed, and the limit and what helps are named',
+    sentence:
+      'an instance that exceeds its disk fails, and the message names the limit and the fix',
     facts: facts([done(0), { instance: 1, status: OUTGREW_DISK }]),
     status: 'False',
     reason: 'InstancesFailed',
     message:
-      '1 of 2 instances finished, 1 failed for good; instance 1 on node-1: DiskLimitExceeded: Container task exceeded its local ephemeral storage limit "5Mi"; write less, its log included, or raise the limit: spec.template.resources.disk, or sizeLimit of an emptyDir',
+      '1 of 2 instances finished, 1 failed for good; instance 1 on node-1: DiskLimitExceeded: Container task exceeded its local ephemeral storage limit "5Mi"; reduce disk usage (logs count too), or raise the limit: spec.template.resources.disk, or sizeLimit of an emptyDir',
   },
   {
-    sentence: 'one that its agent would not take is tried again, and the refusal reported',
+    sentence: 'an instance rejected by its kubelet is retried, and the rejection is reported',
     facts: facts([done(0), { instance: 1, status: REFUSED }]),
     status: 'Unknown',
     reason: 'InstancesPending',
     message:
-      '1 of 2 instances finished, 1 wait: waiting for an offer; instance 1 on node-1: SysctlForbidden: Pod was rejected: forbidden sysctl; change what the template asks for: after three refusals it is not started again',
+      '1 of 2 instances finished, 1 wait: waiting for an offer; instance 1 on node-1: SysctlForbidden: Pod was rejected: forbidden sysctl; correct the template: the task is not retried after three refusals',
   },
   {
-    sentence: 'while others still run it has not failed yet',
+    sentence: 'the job has not failed while other instances are running',
     facts: facts([runs(0), failed(1)]),
     status: 'Unknown',
     reason: 'Running',
     message: '0 of 2 instances finished, 1 run',
   },
   {
-    sentence: 'a job that is wrong says so',
+    sentence: 'an invalid job reports its error',
     facts: facts([], { fault: { reason: 'RoleNotFound', message: 'no such role' } }),
     status: 'Unknown',
     reason: 'RoleNotFound',
@@ -181,7 +182,7 @@ const CONDITIONS: readonly Row[] = [
     message: '1 of 2 instances finished within spec.maxRunSeconds (60)',
   },
   {
-    sentence: 'a job that never gets to its program has taken too long as well',
+    sentence: 'a job whose program never starts also times out',
     facts: facts([{ instance: 0, status: PULL_FAILS }], {
       change: { maxRunSeconds: 60, instances: 1 },
       status: { placedAt: secondsAgo(60) },
@@ -193,11 +194,11 @@ const CONDITIONS: readonly Row[] = [
   },
 ];
 
-describe('the condition Succeeded', () => {
+describe('the Succeeded condition', () => {
   test.each(CONDITIONS)('$sentence', ({ facts: given, status, reason, message }) => {
     expect(decideAdhocJob(given).condition).toEqual({ type: 'Succeeded', status, reason, message });
   });
-  test('stays as it was reported at the end, when the Pods that showed it are gone', () => {
+  test('does not change after the job has ended and its Pods are deleted', () => {
     const first = decideAdhocJob(facts([done(0), failed(1)]));
     const later = decideAdhocJob(facts([], { status: first.status }));
     expect(later.condition).toEqual(first.condition);
@@ -206,7 +207,7 @@ describe('the condition Succeeded', () => {
 });
 
 describe('completion', () => {
-  test('is recorded before a finished Pod may go', () => {
+  test('is recorded before a finished Pod may be deleted', () => {
     const first = decideAdhocJob(facts([{ instance: 0, status: ended(0, secondsAgo(500)) }]));
     expect(first.releases).toEqual([]);
     expect(first.status).toMatchObject({ finished: '0', failed: '' });
@@ -215,7 +216,7 @@ describe('completion', () => {
     );
     expect(next.releases.map((task) => task.instance)).toEqual([0]);
   });
-  test('writes result and time of the end once', () => {
+  test('writes the result and finish time only once', () => {
     const { status } = decideAdhocJob(facts([done(0), done(1)]));
     expect(status).toMatchObject({
       result: 'Succeeded',
@@ -226,22 +227,22 @@ describe('completion', () => {
     const later = decideAdhocJob(facts([done(0), done(1)], { status, nowMs: NOW_MS + 60_000 }));
     expect(later.status.finishedAt).toBe(isoTime(NOW_MS));
   });
-  test('asks for what is missing, not for what has finished', () => {
-    expect(decideAdhocJob(facts([done(0)])).demand.map((one) => one.task.podName)).toEqual([
+  test('requests tasks only for unfinished instances', () => {
+    expect(decideAdhocJob(facts([done(0)])).demand.map((request) => request.task.podName)).toEqual([
       'shop-abcde-1-0',
     ]);
   });
-  test('never more at once than spec.parallelism', () => {
+  test('never runs more instances concurrently than spec.parallelism', () => {
     const change = { instances: 5, parallelism: 2 };
     expect(decideAdhocJob(facts([], { change })).demand).toHaveLength(2);
-    const one = decideAdhocJob(facts([done(0), runs(1)], { change }));
-    expect(one.demand.map(({ task }) => task.instance)).toEqual([2]);
-    expect(one.status.counts).toMatchObject({ pending: 3, running: 1 });
+    const oneFinished = decideAdhocJob(facts([done(0), runs(1)], { change }));
+    expect(oneFinished.demand.map(({ task }) => task.instance)).toEqual([2]);
+    expect(oneFinished.status.counts).toMatchObject({ pending: 3, running: 1 });
   });
 });
 
-describe('why instances wait', () => {
-  test('is reported for each kind, and agents hold back only what may start now', () => {
+describe('the reason that instances are pending', () => {
+  test('is reported per cause, and placement is blamed only for instances that may start now', () => {
     const pendingReport = { summary: 'no agent fits', heldBack: [{ check: 'X', agents: 2 }] };
     const change = { instances: 4, parallelism: 1, maxRetries: 1 };
     const all = decideAdhocJob(facts([failed(0)], { change, pendingReport }));
@@ -249,19 +250,19 @@ describe('why instances wait', () => {
       instances: 4,
       summary:
         '1 of them: no agent fits; ' +
-        '1 of them: backing off after runs that failed or ended soon; ' +
+        '1 of them: backing off after failed or short-lived runs; ' +
         '2 of them: spec.parallelism lets 1 run at once; next try at 2026-01-01T00:30:25Z',
       heldBack: pendingReport.heldBack,
     });
     const queued = decideAdhocJob(facts([runs(0)], { change, pendingReport }));
     expect(queued.status.pending?.heldBack).toBeUndefined();
   });
-  test.each(['fault', 'rejection'])('is what the condition says of a %s', (kind) => {
+  test.each(['fault', 'rejection'])("repeats the condition's message for a %s", (kind) => {
     const cause = { reason: 'X', message: 'spec.role `x` does not exist' };
     const { status } = decideAdhocJob(facts([], { [kind]: cause }));
     expect(status.pending?.summary).toBe(cause.message);
   });
-  test('and when a Pod that was refused is asked for again', () => {
+  test('includes the retry time after a Pod was rejected', () => {
     const rejection = { reason: 'PodForbidden', message: 'no', retryAtMs: NOW_MS + 4_000 };
     const { status, condition } = decideAdhocJob(facts([], { rejection }));
     expect(status.pending?.summary).toBe('no; next try at 2026-01-01T00:30:04Z');
@@ -275,7 +276,7 @@ describe('why instances wait', () => {
 });
 
 describe('retries', () => {
-  test('a failed instance is tried again later, under the next name, with its count of failures', () => {
+  test('a failed instance is retried later under the next Pod name, with its failure count', () => {
     const plan = decideAdhocJob(facts([done(0), failed(1)], { change: { maxRetries: 1 } }));
     expect(plan.demand).toMatchObject([
       { task: { podName: 'shop-abcde-1-1' }, failures: 1, notBeforeMs: NOW_MS + 25_000 },
@@ -283,12 +284,12 @@ describe('retries', () => {
     expect(plan.wakeAtMs).toBe(NOW_MS + 25_000);
     expect(plan.status).toMatchObject({ failures: 1, failed: '' });
   });
-  test('after the last of them it has failed for good', () => {
+  test('an instance fails permanently after its last retry', () => {
     const plan = decideAdhocJob(facts([done(0), failed(1, 1)], { change: { maxRetries: 1 } }));
     expect(plan.demand).toEqual([]);
     expect(plan.status).toMatchObject({ failures: 2, failed: '1', result: 'Failed' });
   });
-  test('failures are counted over all instances, those of Pods that are gone included', () => {
+  test('failures are summed over all instances, including instances whose Pods are deleted', () => {
     const change = { maxRetries: 5 };
     const finishedAfter = (instance: number, failures: number): TaskShape => ({
       ...done(instance),
@@ -306,7 +307,7 @@ describe('retries', () => {
     const over = decideAdhocJob(facts([finishedAfter(1, 2)], { change, status: later.status }));
     expect(over.status).toMatchObject({ failures: 5, settledFailures: 5, result: 'Succeeded' });
   });
-  test('failures that are not seen any more are not forgotten', () => {
+  test('the failure count does not decrease when failed Pods disappear', () => {
     const status: Status = { failures: 4 };
     expect(decideAdhocJob(facts([runs(0), runs(1)], { status })).status.failures).toBe(4);
   });
@@ -316,19 +317,19 @@ describe('spec.maxRunSeconds', () => {
   const late = { change: { maxRunSeconds: 60 }, startedAtMs: NOW_MS - 61_000 };
   const why = 'the job ran longer than spec.maxRunSeconds (60)';
 
-  test('ends what still runs and starts nothing more', () => {
+  test('kills running tasks and starts no new ones', () => {
     const plan = decideAdhocJob(facts([runs(0)], late));
     expect(plan.demand).toEqual([]);
     expect(plan.kills.map((kill) => [kill.task.instance, kill.why])).toEqual([[0, why]]);
     expect(plan.status.result).toBe('Failed');
   });
-  test('goes on ending it in every later reconcile, until it is gone', () => {
+  test('repeats the kill in every later reconcile until the task is gone', () => {
     const { status } = decideAdhocJob(facts([runs(0)], late));
     const next = decideAdhocJob(facts([runs(0)], { ...late, status }));
     expect(next.kills.map((kill) => [kill.task.instance, kill.why])).toEqual([[0, why]]);
     expect(next.condition.reason).toBe('RanTooLong');
   });
-  test('keeps the logs of what it stops, and deletes only what outlives its grace', () => {
+  test('preserves the logs of stopped tasks, and deletes only tasks that outlive their grace period', () => {
     const first = decideAdhocJob(facts([runs(0)], late));
     expect(first.kills).toMatchObject([{ keepsLogs: true }]);
     const { status } = first;
@@ -353,7 +354,7 @@ describe('spec.maxRunSeconds', () => {
     expect(order).toMatchObject({ intent: 'kill' });
     expect(order?.keepsLogs).toBeUndefined();
   });
-  test('lets the Pods it stopped go like any other', () => {
+  test('releases the Pods it stopped like any other ended Pod', () => {
     const { status } = decideAdhocJob(facts([runs(0)], late));
     const stopped: TaskShape = {
       instance: 0,
@@ -364,11 +365,11 @@ describe('spec.maxRunSeconds', () => {
     const plan = decideAdhocJob(facts([stopped], { ...late, status }));
     expect(plan.releases.map((task) => task.instance)).toEqual([0]);
   });
-  test('does not end a job that was quick enough', () => {
+  test('does not fail a job that finished in time', () => {
     const plan = decideAdhocJob(facts([done(0), done(1)], late));
     expect(plan.status.result).toBe('Succeeded');
   });
-  test('wakes the job when its time is over', () => {
+  test('requeues the job at its deadline', () => {
     const change = { maxRunSeconds: 60 };
     const plan = decideAdhocJob(
       facts([runs(0), runs(1)], { change, startedAtMs: NOW_MS - 20_000 }),
@@ -380,7 +381,7 @@ describe('spec.maxRunSeconds', () => {
 describe('spec.ttlSecondsAfterFinished', () => {
   test.each<[string, Partial<Spec>, Status, number | undefined]>([
     [
-      'counts from the end',
+      'counts from the finish time',
       { ttlSecondsAfterFinished: 30 },
       { finishedAt: secondsAgo(10) },
       NOW_MS + 20_000,
@@ -391,8 +392,8 @@ describe('spec.ttlSecondsAfterFinished', () => {
       { finishedAt: secondsAgo(10) },
       NOW_MS - 10_000,
     ],
-    ['does not count while it runs', { ttlSecondsAfterFinished: 30 }, {}, undefined],
-    ['is for ever when left out', {}, { finishedAt: secondsAgo(10) }, undefined],
+    ['does not apply while the job runs', { ttlSecondsAfterFinished: 30 }, {}, undefined],
+    ['keeps the job forever when unset', {}, { finishedAt: secondsAgo(10) }, undefined],
   ])('%s', (_sentence, change, status, expected) => {
     expect(expiryOf(facts([], { change, status }))).toBe(expected);
   });

@@ -1,10 +1,10 @@
 import type { AdhocJobObject } from '../../schema/mezzoKinds.ts';
 import { decodeIndexRanges } from '../../state/indexRanges.ts';
-import { countStates, decideCommon, faultCondition, trouble } from '../job/decideCommon.ts';
+import { countStates, decideCommon, faultCondition, findProblemTask } from '../job/decideCommon.ts';
 import { describeTrouble, describeUnready } from '../job/describeTask.ts';
 import { recentFailures } from '../job/recentFailures.ts';
 import type { JobFacts, JobPlan } from '../job/types.ts';
-import { pendingStatus, type Waiting, whyWaiting } from '../job/whyWaiting.ts';
+import { pendingStatus, type WaitingInstances, whyWaiting } from '../job/whyWaiting.ts';
 import { type ConditionValue, withCondition } from '../shared/conditions.ts';
 import type { TaskView } from '../task/taskView.ts';
 
@@ -21,7 +21,8 @@ export function decideAdhocJob(facts: AdhocJobFacts): JobPlan<Status> {
   const done = facts.status.result !== undefined || timedOut;
   const common = decideCommon(facts, {
     replicas: desired,
-    // Decided in every reconcile, since kills after the recorded end may fail or be interrupted.
+    // Evaluated in every reconcile, because kills issued after the job's end was recorded may fail
+    // or be interrupted.
     over: overReason(facts, timedOut),
     restart: {
       kind: 'completion',
@@ -37,7 +38,7 @@ export function decideAdhocJob(facts: AdhocJobFacts): JobPlan<Status> {
   const slots = pending === 0 ? [] : common.slots.pending;
   const { parallelism } = facts.spec;
   const queue = { instances: Math.max(pending - slots.length, 0), parallelism };
-  const waiting: Waiting = { slots, queue };
+  const waiting: WaitingInstances = { slots, queue };
   const counts = {
     desired,
     ...countStates(common.live),
@@ -59,7 +60,10 @@ export function decideAdhocJob(facts: AdhocJobFacts): JobPlan<Status> {
   };
 }
 
-/** When a finished job may be deleted (`ttlSecondsAfterFinished`); undefined: never. */
+/**
+ * Returns the time at which a finished job may be deleted (`ttlSecondsAfterFinished`), or undefined
+ * for never.
+ */
 export function expiryOf(facts: JobFacts<Spec, Status>): number | undefined {
   const ttl = facts.spec.ttlSecondsAfterFinished;
   const finishedAt = facts.status.finishedAt;
@@ -82,7 +86,7 @@ function statusOf(
     readonly finished: string;
     readonly failed: string;
     readonly counts: Counts;
-    readonly waiting: Waiting;
+    readonly waiting: WaitingInstances;
     readonly result: 'Succeeded' | 'Failed' | undefined;
     readonly condition: ConditionValue;
   },
@@ -121,15 +125,15 @@ function failuresOf(
 ): Pick<Status, 'failures' | 'settledFailures'> {
   const before = endedInstances({ finished: status.finished ?? '', failed: status.failed ?? '' });
   const after = endedInstances(ended);
-  const most = new Map<number, number>();
+  const maxFailures = new Map<number, number>();
   for (const task of tasks) {
     if (before.has(task.instance)) continue;
     const failures = task.failures + (task.state.state === 'FAILED' ? 1 : 0);
-    most.set(task.instance, Math.max(most.get(task.instance) ?? 0, failures));
+    maxFailures.set(task.instance, Math.max(maxFailures.get(task.instance) ?? 0, failures));
   }
   let closed = status.settledFailures ?? 0;
   let open = 0;
-  for (const [instance, failures] of most) {
+  for (const [instance, failures] of maxFailures) {
     if (after.has(instance)) closed += failures;
     else open += failures;
   }
@@ -155,8 +159,9 @@ function resultOf(counts: {
 }
 
 /**
- * When the job exceeds `maxRunSeconds`. Counts from the start of its program; before that from the first placement, so that
- * an image that cannot be pulled does not run for ever. Waiting for room does not count.
+ * Returns the time at which the job exceeds `maxRunSeconds`. The time counts from the start of its
+ * program or, until then, from the first placement, so that a job whose image cannot be pulled
+ * still ends. Time spent waiting for capacity does not count.
  */
 export function deadlineOf(
   facts: Pick<AdhocJobFacts, 'spec' | 'status' | 'startedAtMs' | 'parseTime'>,
@@ -169,10 +174,10 @@ export function deadlineOf(
   return sinceMs === undefined ? undefined : sinceMs + maxRunSeconds * 1000;
 }
 
-/** The condition recorded when the job ended; undefined before. */
+/** Returns the condition recorded when the job ended, or undefined if it has not ended. */
 function recordedEnd(facts: AdhocJobFacts): ConditionValue | undefined {
   if (facts.status.result === undefined) return undefined;
-  const end = facts.status.conditions?.find((one) => one.type === 'Succeeded');
+  const end = facts.status.conditions?.find((condition) => condition.type === 'Succeeded');
   if (end === undefined || end.status === 'Unknown') return undefined;
   return { type: end.type, status: end.status, reason: end.reason, message: end.message };
 }
@@ -191,17 +196,17 @@ function overReason(facts: AdhocJobFacts, timedOut: boolean): string | undefined
   return facts.status.result === undefined ? undefined : 'the job has ended';
 }
 
-interface Standing {
+interface JobProgress {
   readonly counts: Counts;
   readonly live: readonly TaskView[];
-  readonly waiting: Waiting;
+  readonly waiting: WaitingInstances;
   readonly result: 'Succeeded' | 'Failed' | undefined;
   readonly timedOut: boolean;
 }
 
 function succeededCondition(
   facts: AdhocJobFacts,
-  { counts, live, waiting, result, timedOut }: Standing,
+  { counts, live, waiting, result, timedOut }: JobProgress,
 ): ConditionValue {
   // The final condition must not change: the Pods from which it was derived are deleted.
   const recorded = recordedEnd(facts);
@@ -210,7 +215,7 @@ function succeededCondition(
   const figures = `${counts.finished} of ${counts.desired} instances finished`;
   if (result === 'Succeeded')
     return { type, status: 'True', reason: 'AllInstancesFinished', message: figures };
-  const last = trouble(facts.tasks);
+  const last = findProblemTask(facts.tasks);
   const detail = last === undefined ? '' : `; ${describeTrouble(last)}`;
   if (result === 'Failed') {
     const message = timedOut
@@ -232,7 +237,7 @@ function succeededCondition(
   if (counts.running > 0)
     return unknown('Running', `, ${counts.running} run${waits}${describeUnready(live)}`);
   if (waiting.slots.some((slot) => slot.failures > 0)) {
-    const retries = `each is tried again up to ${facts.spec.maxRetries ?? 0} time(s) (spec.maxRetries)`;
+    const retries = `each instance is retried up to ${facts.spec.maxRetries ?? 0} time(s) (spec.maxRetries)`;
     return unknown('InstancesRetrying', `${waits}; ${retries}${detail}`);
   }
   if (counts.pending > 0)

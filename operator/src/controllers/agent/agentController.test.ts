@@ -31,14 +31,14 @@ async function conditionsOf(name: string): Promise<readonly object[]> {
   return agent.status?.conditions ?? [];
 }
 
-test('an Agent that somebody made for no node says so', async () => {
+test('an Agent without a matching node reports NodeNotFound', async () => {
   all.make(AGENTS, 'nod-1', { freeze: true });
   expect(await conditionsOf('nod-1')).toMatchObject([
     { type: 'Ready', status: 'False', reason: 'NodeNotFound' },
   ]);
 });
 
-test('a dedicated agent reports Pods that should not be there, a shared one does not', async () => {
+test('a dedicated agent reports unexpected Pods on its node, and a shared agent does not', async () => {
   const mode = (to: string): void => {
     const agent = all.api.get(AGENTS, { name: 'node-1' });
     all.api.update(AGENTS, { ...agent, spec: { mode: to } } as KubeObject);
@@ -73,7 +73,7 @@ test('a dedicated agent reports Pods that should not be there, a shared one does
   expect(await conditionsOf('node-1')).toMatchObject([LENDS_NOTHING, { type: 'Ready' }]);
 });
 
-test('an Agent whose node agent fell silent is not ready, and is again when it reports', async () => {
+test('an Agent is not ready while its node agent is silent, and is ready again once it reports', async () => {
   const reported = async (agoMs: number): Promise<readonly object[]> => {
     const agent = all.api.get(AGENTS, { name: 'node-1' }) as AgentObject;
     const agentHeartbeat = new Date(clock.nowMs() - agoMs).toISOString();
@@ -98,7 +98,7 @@ test('an Agent whose node agent fell silent is not ready, and is again when it r
   expect(await reported(10_000)).toMatchObject([LENDS_NOTHING, { type: 'Ready', status: 'True' }]);
 });
 
-test('a node agent that reaches the API server but not the operator is a fault too', async () => {
+test('an Agent is not ready if its node agent reaches the API server but not the operator', async () => {
   all.make(AGENTS, 'node-1', {});
   const ready = async (): Promise<readonly object[]> => {
     const agent = all.api.get(AGENTS, { name: 'node-1' }) as AgentObject;
@@ -119,7 +119,7 @@ test('a node agent that reaches the API server but not the operator is a fault t
   expect(await ready()).toMatchObject([{ reason: 'UsageNotReported' }]);
 });
 
-test('tasks of a node that is silent for long are lost, but for those that it never got', async () => {
+test('tasks on a node that has been silent too long are declared lost, except tasks never bound to it', async () => {
   const sinceMs = clock.nowMs() - DEFAULT_CONFIG.lostAfterMs;
   const silent = { type: 'Ready', status: 'Unknown', lastTransitionTime: isoTime(sinceMs) };
   all.api.create(NODES, nodeOf('node-2', {}, { status: { conditions: [silent] } }));
@@ -137,7 +137,7 @@ test('tasks of a node that is silent for long are lost, but for those that it ne
   ]);
 });
 
-test('a node publishes what it may lend, and never less than it has lent', async () => {
+test('a node publishes its revocable capacity, and never less than it has already lent', async () => {
   const publishedAt = async (cpuMillis: number, gib: number): Promise<readonly unknown[]> => {
     const agent = all.api.get(AGENTS, { name: 'node-1' }) as AgentObject;
     const revocable = { cpuMillis, memoryBytes: gib * GIB, observedAt: isoTime(clock.nowMs()) };
@@ -150,7 +150,7 @@ test('a node publishes what it may lend, and never less than it has lent', async
     return [cpu, memory, after?.revocablePublished];
   };
   all.make(AGENTS, 'node-1', { overcommit: { revocableMemory: true } });
-  // Half of its four CPUs at most.
+  // The node lends at most half of its four CPUs.
   expect(await publishedAt(3000, 4)).toEqual(['2000', String(4 * GIB), { cpus: '2', mem: '4Gi' }]);
   const amounts = { [REVOCABLE_CPU]: '1500', [REVOCABLE_MEMORY]: String(2 * GIB) };
   const containers = [

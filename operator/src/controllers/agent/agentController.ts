@@ -31,15 +31,21 @@ import { lendingCondition } from './lendingCondition.ts';
 import { otherPodsOn } from './otherPods.ts';
 
 export interface AgentControllerOptions extends LostOptions {
-  /** The figures of one node. Called for every agent, so all calls together may cost only one pass over the cluster. */
+  /**
+   * Returns the resource totals of one node. It is called for every agent, so all calls together
+   * must cost only one pass over the cluster.
+   */
   readonly figuresOf: (node: Node) => AgentFigures;
   /** Write the hardware of nodes as labels. */
   readonly labelNodes: boolean;
-  /** What node agents report, so that a missing report is a fault; undefined where none are installed. */
+  /**
+   * Usage reports from node agents, used to detect missing reports. Undefined if node agents are
+   * not installed.
+   */
   readonly usage: Pick<UsageBoard, 'ageMs'> | undefined;
 }
 
-/** Interval of status updates; these figures are no telemetry. */
+/** Interval between status updates. The status is not meant for telemetry. */
 const REFRESH_MS = 15_000;
 
 /**
@@ -58,7 +64,8 @@ export function createAgentController(options: AgentControllerOptions): {
         await reportMissingNode(options, name);
         return { kind: 'awaitChange' };
       }
-      // The cached object is a substitute; a status written from it would delete what the node agent reported.
+      // The cached object is a placeholder. Writing a status based on it would erase what the node
+      // agent reported.
       if (options.world.agents.isUnreadable({ name }))
         return await reconcileNodeOnly(options, node);
       const agent = options.world.agents.get({ name }) ?? (await ensureAgent(options.kube, node));
@@ -86,7 +93,7 @@ async function reportMissingNode(
   const { metadata, status } = agent;
   // An Agent whose node was deleted is deleted with it.
   if (metadata.deletionTimestamp !== undefined || metadata.ownerReferences !== undefined) return;
-  const message = `no node is named ${name}: this has no effect until one joins; delete it if the name is misspelt`;
+  const message = `no node is named ${name}, so this Agent has no effect until that node joins; delete the Agent if the name is misspelt`;
   const fault = { type: 'Ready', status: 'False', reason: 'NodeNotFound', message } as const;
   const { generation = 0 } = metadata;
   await writeStatus<AgentObject>(kube, AGENTS, agent, {
@@ -147,7 +154,7 @@ function agentStatus(
     capacity: formatResources(known.total),
     foreign: formatResources(ledger.foreign.get(id) ?? NO_RESOURCES),
     allocated: formatResources(sumOf(ledger.tasks.map((task) => task.resources))),
-    offered: formatResources(sumOf(offers.map((one) => one.resources))),
+    offered: formatResources(sumOf(offers.map((offer) => offer.resources))),
     revocablePublished: formatResources(revocableOf(options, node, agent)),
     tasks: ledger.tasks.length,
     conditions:
@@ -158,13 +165,14 @@ function agentStatus(
             generation,
             nowIso,
           )
-        : conditions.filter((one) => one.type !== 'Dedicated'),
+        : conditions.filter((condition) => condition.type !== 'Dedicated'),
   };
 }
 
 /**
- * What the node agent fails to report. It writes its heartbeat to the API server, and the usage to the leader, which knows
- * nothing at first. An agent without a heartbeat may not have been started yet.
+ * Detects which of the node agent's reports are missing. The node agent writes its heartbeat to the
+ * API server and sends usage to the leader, which has no usage data right after an election. A node
+ * agent with no heartbeat may not have started yet.
  */
 function silence(
   { usage, clock }: AgentControllerOptions,
@@ -178,8 +186,8 @@ function silence(
   return ageMs > REVOCABLE_MAX_AGE_MS ? 'UsageNotReported' : undefined;
 }
 
-/** The most Pods named in one message. */
-const NAMED = 5;
+/** Maximum number of Pods named in one message. */
+const MAX_PODS_IN_MESSAGE = 5;
 
 function dedicatedCondition(others: readonly Pod[]): ConditionValue {
   const type = 'Dedicated';
@@ -191,7 +199,7 @@ function dedicatedCondition(others: readonly Pod[]): ConditionValue {
       message: 'only tasks and daemons run on the node',
     };
   const named = others
-    .slice(0, NAMED)
+    .slice(0, MAX_PODS_IN_MESSAGE)
     .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`)
     .join(', ');
   const message = `${others.length} Pod(s) that are neither tasks nor daemons run here, such as ${named}; move them, or set spec.mode to Shared`;
@@ -201,20 +209,20 @@ function dedicatedCondition(others: readonly Pod[]): ConditionValue {
 const FAULT_SENTENCES: { readonly [reason: string]: string } = {
   NodeNotReady:
     'the node is not ready: its kubelet does not report or reports a fault; see kubectl describe node',
-  NodeCordoned: 'the node is cordoned; kubectl uncordon opens it again',
+  NodeCordoned: 'the node is cordoned; run kubectl uncordon to allow new tasks',
   NodeTainted:
     'the node has a NoSchedule or NoExecute taint: only jobs and frameworks that tolerate it may use it (tolerations in spec.podTemplate)',
   NodeDeleting: 'the node is being deleted',
   AgentFrozen:
     'spec.freeze is true: running tasks continue, no new ones start; set it to false to resume offers',
   InMaintenance:
-    'a MaintenanceWindow blocks new tasks; kubectl get maintenancewindows shows until when',
+    'a MaintenanceWindow blocks new tasks; run kubectl get maintenancewindows to see when it ends',
   AgentSuspect:
-    'the node agent has stopped reporting, so the node may be down: running tasks are left alone, and no new ones start until it reports, or until the node has been ready for 2 minutes without it',
+    'the node agent has stopped reporting, so the node may be down: running tasks are left alone, and no new tasks start until the node agent reports again or the node has stayed ready for 2 minutes',
   NodeAgentSilent:
     'the node agent has not reported for 2 minutes, so nothing is lent and usage is unknown; free capacity is still offered. See the log of its Pod on this node',
   UsageNotReported:
-    'the node agent runs, but its usage reports have not arrived for 2 minutes, so usage is unknown; free capacity is still offered. The log of its Pod on this node says why',
+    'the node agent runs, but its usage reports have not arrived for 2 minutes, so usage is unknown; free capacity is still offered. See the log of its Pod on this node',
   PodLimitReached: 'the node has reached its maximum number of Pods (status.allocatable.pods)',
 };
 
@@ -236,8 +244,9 @@ function readyCondition(fault: string | undefined): ConditionValue {
 }
 
 /**
- * Revocable capacity that a node publishes: the larger of target and granted. When a kubelet restarts, it admits running
- * Pods against the published figure, and would fail the newest ones.
+ * Returns the revocable capacity that a node publishes: the larger of the target and the amount
+ * already granted. A restarted kubelet re-admits running Pods against the published amount, and
+ * would fail the newest Pods if it were lower.
  */
 function revocableOf(
   { clock, figuresOf }: AgentControllerOptions,

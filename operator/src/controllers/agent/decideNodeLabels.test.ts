@@ -13,36 +13,36 @@ interface Row {
   readonly owns?: string;
 }
 
-/** The node is to carry AES and nothing else. */
+/** In every row, AES is the only label wanted on the node. */
 const ROWS: readonly Row[] = [
-  { name: 'writes what is missing', changes: { [AES]: 'true' }, owns: 'cpu-cpuid.AESNI' },
+  { name: 'adds a missing label', changes: { [AES]: 'true' }, owns: 'cpu-cpuid.AESNI' },
   {
-    name: 'has nothing to do twice',
+    name: 'changes nothing if the labels are up to date',
     labels: { [AES]: 'true' },
     annotations: { [OWN_LABELS]: 'cpu-cpuid.AESNI' },
     changes: undefined,
   },
   {
-    name: 'removes its own label of hardware that is gone',
+    name: 'removes a label that Mezzo wrote when the hardware is gone',
     labels: { [AES]: 'true', [NUMA]: 'true' },
     annotations: { [OWN_LABELS]: 'cpu-cpuid.AESNI,memory-numa' },
     changes: { [NUMA]: null },
     owns: 'cpu-cpuid.AESNI',
   },
   {
-    name: 'leaves a label that somebody else set',
+    name: 'does not change a label that Mezzo did not write',
     labels: { [AES]: 'no', [NUMA]: 'true' },
     changes: undefined,
   },
   {
-    name: 'leaves a label that node-feature-discovery owns, though it wrote it first',
+    name: 'does not change a label that node-feature-discovery owns, even if Mezzo wrote it first',
     labels: { [AES]: 'no' },
     annotations: { [OWN_LABELS]: 'cpu-cpuid.AESNI', [`gpu.${NFD}`]: 'cpu-cpuid.AESNI' },
     changes: {},
     owns: '',
   },
   {
-    name: 'does not bring back what node-feature-discovery is about to write',
+    name: 'does not add a missing label that node-feature-discovery claims',
     annotations: { [NFD]: 'cpu-cpuid.AESNI' },
     changes: undefined,
   },

@@ -3,7 +3,10 @@ import { FEATURE_PREFIX } from '../capacity/hardwareLabels.ts';
 
 /** Names of the labels that Mezzo wrote, without their common prefix. */
 export const OWN_LABELS = 'mezzo.dev/hardware-labels';
-/** The same list by node-feature-discovery, which may run several instances: `NAME.nfd.node.kubernetes.io/…`. */
+/**
+ * The annotation in which node-feature-discovery lists its labels. It may run several instances:
+ * `NAME.nfd.node.kubernetes.io/…`.
+ */
 const NFD_LABELS = /(^|\.)nfd\.node\.kubernetes\.io\/feature-labels$/;
 
 export interface NodeLabelsPatch {

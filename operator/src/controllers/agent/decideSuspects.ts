@@ -1,45 +1,59 @@
 /** The reports of one node agent; times in milliseconds. */
 export interface HeardAgent {
   readonly agent: string;
-  /** Since its last report. */
+  /** Time since the node agent's last report. */
   readonly silentMs: number;
-  /** Between its last two reports; undefined after the first. */
+  /** Time between the last two reports; undefined if there has been only one. */
   readonly intervalMs: number | undefined;
 }
 
 export interface SuspectsInput {
   readonly heard: readonly HeardAgent[];
-  /** Time since most agents were overdue at once; infinite if they never were. */
+  /**
+   * Time since a majority of agents was last overdue simultaneously; infinite if that never
+   * happened.
+   */
   readonly sinceOutageMs: number;
 }
 
 export interface Suspicion {
   /** Agents that get no new tasks, since their nodes may be down. */
   readonly suspects: readonly string[];
-  /** Most agents are overdue: the operator cannot be reached, which says nothing about their nodes. */
+  /**
+   * True if a majority of agents is overdue. That suggests the operator is unreachable, not that
+   * their nodes are down.
+   */
   readonly isOutage: boolean;
 }
 
-/** An agent is overdue after this many of its own intervals, and after this time at the earliest. */
-const MISSED_REPORTS = 4;
-const SHORTEST_SILENCE_MS = 20_000;
 /**
- * Kubernetes finds a dead node not ready within 40 or 50 s. If the node is still ready after this time, it lives, and only
- * its node agent does not: the condition then is `NodeAgentSilent`, and tasks start there as usual.
+ * An agent is overdue after missing this many of its report intervals, and never before the minimum
+ * silence below.
  */
-const LONGEST_SUSPICION_MS = 120_000;
-/** Agents that could not reach the operator try again after a minute at most. */
+const MISSED_REPORTS = 4;
+const MIN_SILENCE_MS = 20_000;
+/**
+ * Kubernetes marks a dead node NotReady within 40 to 50 s. If the node is still ready after this
+ * time, only its node agent is down: the condition becomes `NodeAgentSilent`, and tasks start there
+ * as usual.
+ */
+const MAX_SUSPICION_MS = 120_000;
+/**
+ * Grace period after an outage. Node agents that could not reach the operator retry within a
+ * minute.
+ */
 const RECOVERY_MS = 70_000;
 
-/** Which agents have just stopped reporting, long before Kubernetes finds their nodes not ready. */
+/**
+ * Finds agents that have just stopped reporting, long before Kubernetes marks their nodes NotReady.
+ */
 export function decideSuspects({ heard, sinceOutageMs }: SuspectsInput): Suspicion {
-  const recent = heard.filter(({ silentMs }) => silentMs < LONGEST_SUSPICION_MS);
+  const recent = heard.filter(({ silentMs }) => silentMs < MAX_SUSPICION_MS);
   const overdue = recent.filter(isOverdue).map(({ agent }) => agent);
   const isOutage = overdue.length * 2 > recent.length;
   return { suspects: isOutage || sinceOutageMs < RECOVERY_MS ? [] : overdue, isOutage };
 }
 
-/** One report shows no interval yet. */
+/** An agent that has reported only once has no known interval, and is never overdue. */
 const isOverdue = ({ silentMs, intervalMs }: HeardAgent): boolean =>
-  intervalMs !== undefined &&
-  silentMs >= Math.max(MISSED_REPORTS * intervalMs, SHORTEST_SILENCE_MS);
+  intervalMs !== undefined && silentMs >= Math.max(MISSED_REPORTS * intervalMs, MIN_SILENCE_MS);

@@ -29,9 +29,9 @@ export async function maybeDeclareLost(options: LostOptions, node: Node): Promis
   await tryEach(tasks, (pod) => declareLost(options.kube, pod, nowMs));
 }
 
-/** Since when a node has not been ready; undefined while it is. */
+/** Returns the time at which the node became not ready, or undefined if it is ready. */
 export function notReadySinceMs(node: Node): number | undefined {
-  const ready = node.status?.conditions?.find((one) => one.type === 'Ready');
+  const ready = node.status?.conditions?.find((condition) => condition.type === 'Ready');
   if (ready === undefined || ready.status === 'True') return undefined;
   return timeOf(ready.lastTransitionTime);
 }
@@ -42,8 +42,9 @@ function losable(pods: readonly Pod[]): readonly Pod[] {
 }
 
 /**
- * Marks a task as lost, so that its instance is replaced although it may still run behind the partition. The write requires
- * the resourceVersion that was read, so it fails if the node has returned since.
+ * Marks a task as lost, so that its instance is replaced even though it may still run behind the
+ * network partition. The write is conditional on the resourceVersion that was read, so it fails if
+ * the node has come back since.
  * Source: Aurora declares a partitioned task LOST after a delay and kills it when it comes back.
  */
 async function declareLost(kube: KubeApi, pod: Pod, nowMs: number): Promise<void> {

@@ -37,7 +37,7 @@ function conditionIn({ estimate, agoMs = 0, overcommit, borrowedMillis = 0 }: Si
 test.each<[string, Situation, string, string]>([
   ['CPU is idle', { estimate: { cpuMillis: 900 } }, 'IdleCpu', '900m of idle CPU may be lent'],
   [
-    'the Agent allows half of the node, and memory',
+    'the Agent allows lending half of the CPU, and memory',
     {
       estimate: { cpuMillis: 3000, memoryBytes: GIB },
       overcommit: { revocableMemory: true },
@@ -47,40 +47,40 @@ test.each<[string, Situation, string, string]>([
     '2000m of idle CPU and 1024 MiB of memory may be lent; tasks have borrowed 500m',
   ],
   [
-    'owners take it back',
+    'owners reclaim their CPU',
     { estimate: { limitedBy: 'ownersNeedCpu' }, borrowedMillis: 500 },
     'OwnersNeedCpu',
     'owners need their CPU, so the revocable Pods are limited; tasks have borrowed 500m',
   ],
   [
-    'the Agent forbids it',
+    'the Agent disables lending',
     { estimate: { cpuMillis: 900 }, overcommit: { enabled: false } },
     'Disabled',
-    'spec.overcommit does not allow it',
+    'lending is disabled by spec.overcommit',
   ],
   [
-    'the agent fell silent',
+    'the node agent has stopped reporting',
     { estimate: { cpuMillis: 900 }, agoMs: 3 * MINUTE_MS },
     'NoRecentReport',
     'the node agent has not reported for 2 minutes; see the log of its Pod',
   ],
   [
-    'the clock of the node is ahead, so that its last report would count for long',
+    'the clock of the node is far ahead',
     { estimate: { cpuMillis: 900 }, agoMs: -60 * MINUTE_MS },
     'ClockAhead',
     'the clock of the node is more than 2 minutes ahead; synchronize it',
   ],
   [
-    'a newer agent gives a reason that is unknown here',
+    'a newer node agent reports an unknown reason',
     { estimate: { limitedBy: 'fullMoon' } },
     'NothingIdle',
-    'the node agent allows nothing now; see its log',
+    'the node agent reports no CPU to lend; see its log',
   ],
-])('says so when %s', (_when, situation, reason, message) => {
+])('the Lending condition gives the reason when %s', (_when, situation, reason, message) => {
   const status = reason === 'IdleCpu' ? 'True' : 'False';
   expect(conditionIn(situation)).toEqual({ type: 'Lending', status, reason, message });
 });
 
-test('without a report it says where to look', () => {
+test('the Lending condition is NoNodeAgent if no node agent has reported', () => {
   expect(conditionIn({})).toMatchObject({ status: 'False', reason: 'NoNodeAgent' });
 });

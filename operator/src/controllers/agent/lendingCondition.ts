@@ -6,31 +6,32 @@ import { isRecent, revocableTarget } from '../capacity/agents.ts';
 import type { ConditionValue } from '../shared/conditions.ts';
 import { timeOf } from '../task/taskView.ts';
 
-/** Why no CPU is lent, and what to do about it if something is wrong. */
-const WHY = {
+/** Messages that explain why no CPU is lent, with the remedy if something is wrong. */
+const LIMIT_MESSAGES = {
   noData: 'the node agent has just started',
   staleData:
     "the node agent cannot measure the Pods of the node; see its log, and agent.cgroupRoot in the chart's values",
   missedSample: 'the node agent has just missed a measurement',
-  warmingUp: 'the node agent measures for a minute before it lends',
-  slack: 'the Pods need the CPU that they requested; what nobody requested is offered to all tiers',
-  machine: 'the node is busy: it needs all its CPU, or keeps it for a sudden rise',
-  ceiling: 'the node agent may lend none (--max-revocable-percent)',
-  growth: 'CPU has just become idle; some is lent if it stays so',
-  pressure: 'a Pod waits for CPU',
-  actuator: 'the actuator forbids it; see its log',
-  noActuator: "the actuator does not report; see the container actuator of the node agent's Pod",
+  warmingUp: 'the node agent is warming up: it measures usage for a minute before lending CPU',
+  slack:
+    'the Pods need the CPU that they requested; unrequested CPU is already offered to all tiers',
+  machine: 'the node is busy: all its CPU is in use or held back for load spikes',
+  ceiling: 'the node agent is configured to lend no CPU (--max-revocable-percent)',
+  growth: 'CPU has just become idle; some will be lent if it stays idle',
+  pressure: 'the node is under CPU pressure: a Pod is waiting for CPU',
+  actuator: 'the actuator does not allow lending; see its log',
+  noActuator: "the actuator is not reporting; check the actuator container in the node agent's Pod",
   noCgroups:
-    "the actuator does not find the revocable Pods; set agent.cgroupRoot in the chart's values to the cgroupRoot of the kubelet",
+    "the actuator cannot find the revocable Pods; set agent.cgroupRoot in the chart's values to the cgroupRoot of the kubelet",
   notBestEffort:
-    'a webhook has added requests to a revocable Pod, which now competes with the owners; exclude Pods with the label mezzo.dev/tier=revocable',
+    'a webhook has added requests to a revocable Pod, so it competes with non-revocable Pods; exclude Pods with the label mezzo.dev/tier=revocable from the webhook',
   noSignal:
-    'the kernel does not report who waits for CPU, so the actuator could not protect owners; start it with psi=1',
+    'the kernel does not report CPU pressure (PSI), so the actuator cannot protect non-revocable Pods; boot the kernel with psi=1',
   noOperator:
-    'the actuator does not reach the operator, which knows the revocable Pods; see its log',
+    'the actuator cannot reach the operator to get the list of revocable Pods; see the log of the actuator',
   secondAgent: 'two actuators run on the node; remove one',
   cannotLimit:
-    "the actuator may not write CPU limits; see its log, and agent.actuator.hostCgroups in the chart's values",
+    "the actuator is not permitted to write CPU limits; see its log, and agent.actuator.hostCgroups in the chart's values",
   memoryShort: 'the node is short of memory',
   ownersNeedCpu: 'owners need their CPU, so the revocable Pods are limited',
   stopped: 'the actuator is being stopped',
@@ -41,12 +42,12 @@ const WHY = {
 export interface LendingFacts {
   readonly node: Node;
   readonly agent: AgentObject;
-  /** What tasks have borrowed on the node. */
+  /** Revocable resources that tasks on the node have borrowed. */
   readonly borrowed: Resources;
   readonly nowMs: number;
 }
 
-/** Whether the node lends idle CPU now, how much, and why not. */
+/** Returns the Lending condition: how much idle CPU the node lends, or why it lends none. */
 export function lendingCondition(facts: LendingFacts): ConditionValue {
   const { node, agent, borrowed, nowMs } = facts;
   const { cpuMillis, memoryBytes } = revocableTarget(node, agent, nowMs);
@@ -66,13 +67,13 @@ function refusalOf({ agent: { spec, status }, nowMs }: LendingFacts): {
   readonly message: string;
 } {
   if (spec?.overcommit?.enabled === false || spec?.overcommit?.maxRevocableCpuPercent === 0)
-    return { reason: 'Disabled', message: 'spec.overcommit does not allow it' };
+    return { reason: 'Disabled', message: 'lending is disabled by spec.overcommit' };
   const observedMs = timeOf(status?.revocable?.observedAt);
   if (observedMs === undefined)
     return {
       reason: 'NoNodeAgent',
       message:
-        "no node agent has reported from the node; see its Pod there, and agent.enabled in the chart's values",
+        "no node agent has reported from the node; check its Pod on that node, and agent.enabled in the chart's values",
     };
   if (!isRecent(observedMs, nowMs))
     return observedMs > nowMs
@@ -86,6 +87,9 @@ function refusalOf({ agent: { spec, status }, nowMs }: LendingFacts): {
         };
   const limit = status?.revocable?.limitedBy ?? '';
   return isLendingLimit(limit)
-    ? { reason: `${limit.charAt(0).toUpperCase()}${limit.slice(1)}`, message: WHY[limit] }
-    : { reason: 'NothingIdle', message: 'the node agent allows nothing now; see its log' };
+    ? {
+        reason: `${limit.charAt(0).toUpperCase()}${limit.slice(1)}`,
+        message: LIMIT_MESSAGES[limit],
+      }
+    : { reason: 'NothingIdle', message: 'the node agent reports no CPU to lend; see its log' };
 }

@@ -14,7 +14,9 @@ export function otherPodsOn({ pods }: Pick<World, 'pods'>, agent: string): reado
 const hasEnded = ({ status }: Pod): boolean =>
   status?.phase === 'Succeeded' || status?.phase === 'Failed';
 
-/** Belongs to a DaemonSet, is a static Pod, or works on the folder of a volume. */
+/**
+ * True if the Pod belongs to a DaemonSet, is a static Pod, or manages the directory of a volume.
+ */
 const isDaemon = ({ metadata }: Pod): boolean =>
   metadata.ownerReferences?.some(({ kind }) => kind === 'DaemonSet' || kind === 'Node') === true ||
   metadata.labels?.[VOLUME_LABEL] !== undefined;

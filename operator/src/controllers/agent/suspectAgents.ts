@@ -8,7 +8,7 @@ export interface SuspectAgentsOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly signal: AbortSignal;
-  /** Called with the agents that became suspect or ceased to be. */
+  /** Called with the agents that became suspect or are no longer suspect. */
   readonly onChange: (agents: readonly string[]) => void;
 }
 
@@ -18,13 +18,16 @@ interface Reports {
 }
 
 const CHECK_MS = 1_000;
-/** Most agents named in one log entry. */
-const NAMED = 10;
+/** Maximum number of agents named in one log entry. */
+const MAX_AGENTS_IN_LOG = 10;
 
-/** Notices node agents that stop reporting. In memory only: a new leader judges an agent after two reports. */
+/**
+ * Detects node agents that stop reporting. The state is only in memory, so a new leader needs two
+ * reports before it can suspect an agent.
+ */
 export class SuspectAgents {
   readonly #options: SuspectAgentsOptions;
-  /** Of agents whose nodes exist. */
+  /** Report times by agent, only for agents whose nodes exist. */
   readonly #reports = new Map<string, Reports>();
   #suspects: ReadonlySet<string> = new Set();
   #outageMs = Number.NEGATIVE_INFINITY;
@@ -39,7 +42,7 @@ export class SuspectAgents {
     return this.#suspects;
   }
 
-  /** A node agent has reported. */
+  /** Records that a node agent has reported. */
   heard(agent: string): void {
     const { clock, world } = this.#options;
     if (world.nodes.get({ name: agent }) === undefined) return;
@@ -78,7 +81,7 @@ export class SuspectAgents {
     if (added.length > 0)
       log.warn('node agents stopped reporting; no new tasks start on their nodes for now', {
         count: added.length,
-        agents: added.slice(0, NAMED),
+        agents: added.slice(0, MAX_AGENTS_IN_LOG),
       });
     onChange([...added, ...removed]);
   }

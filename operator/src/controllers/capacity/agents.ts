@@ -24,19 +24,25 @@ export interface AgentInput {
   readonly reservations: readonly AgentReservation[];
   /** True while a maintenance window blocks the agent. */
   readonly inMaintenance: boolean;
-  /** True while its node may be down, since its node agent has just stopped reporting. */
+  /** True while the node may be down, because its node agent has just stopped reporting. */
   readonly isSuspect?: boolean;
   readonly nowMs: number;
 }
 
-/** Older revocable estimates are ignored: only CPU that is known to be idle may be lent. */
+/**
+ * Maximum age of a revocable estimate. Older estimates are ignored, because only CPU known to be
+ * idle may be lent.
+ */
 export const REVOCABLE_MAX_AGE_MS = 120_000;
 
-/** Reasons why an agent is not ready that mean: its node agent reports nothing, or no usage. */
+/** Not-ready reasons which mean that the node agent sends no heartbeat or no usage. */
 export const SILENT_REASONS = ['NodeAgentSilent', 'UsageNotReported'] as const;
 export type SilentReason = (typeof SILENT_REASONS)[number];
 
-/** False also for a time so far ahead that the clocks differ: it would count long after its agent has stopped. */
+/**
+ * Also false for a timestamp far in the future (clock skew), which would otherwise count as recent
+ * long after the node agent has stopped.
+ */
 export const isRecent = (observedMs: number, nowMs: number): boolean =>
   Math.abs(nowMs - observedMs) <= REVOCABLE_MAX_AGE_MS;
 
@@ -57,7 +63,7 @@ export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
     attributes: attributesOf(input.node, input.agent),
     schedulable: reason === undefined,
     ...(reason === undefined ? {} : { unschedulableReason: reason }),
-    ...(isOpenToSome(reason) ? { taints: closingTaints(input.node) } : {}),
+    ...(isTolerable(reason) ? { taints: closingTaints(input.node) } : {}),
     hasGpus: amountOf(capacity, 'gpus') > 0,
   };
 }
@@ -71,7 +77,7 @@ export function nodeCapacity(node: Node): Resources {
   return known;
 }
 
-/** Objects are immutable, so each is parsed once. */
+/** Cache of parsed capacities. Objects are immutable, so each is parsed once. */
 const capacities = new WeakMap<Allocatable, Resources>();
 type Allocatable = NonNullable<NonNullable<Node['status']>['allocatable']>;
 
@@ -100,14 +106,21 @@ export function attributesOf(node: Node, agent: AgentObject | undefined): Record
   };
 }
 
-/** Why no task with these tolerations may start on a node, as a CamelCase word; undefined when one may. */
+/**
+ * Returns the CamelCase reason why a task with these tolerations cannot start on the node, or
+ * undefined if it can.
+ */
 export function nodeFault(
   node: Node,
   agent: AgentObject | undefined,
   tolerations: readonly Toleration[] = [],
 ): string | undefined {
   if (node.metadata.deletionTimestamp !== undefined) return 'NodeDeleting';
-  if (!node.status?.conditions?.some((one) => one.type === 'Ready' && one.status === 'True'))
+  if (
+    !node.status?.conditions?.some(
+      (condition) => condition.type === 'Ready' && condition.status === 'True',
+    )
+  )
     return 'NodeNotReady';
   if (agent?.spec?.freeze) return 'AgentFrozen';
   if (tolerates(tolerations, taintsOf(node))) return undefined;
@@ -115,23 +128,26 @@ export function nodeFault(
 }
 
 /** True when tasks that tolerate the taints may still start. */
-const isOpenToSome = (fault: string | undefined): boolean =>
+const isTolerable = (fault: string | undefined): boolean =>
   fault === 'NodeTainted' || fault === 'NodeCordoned';
 
 const closingTaints = (node: Node): readonly Taint[] =>
-  taintsOf(node).filter((one) => one.effect !== 'PreferNoSchedule');
+  taintsOf(node).filter((taint) => taint.effect !== 'PreferNoSchedule');
 
 function unschedulableReason(input: AgentInput, id: AgentId): string | undefined {
   const fault = nodeFault(input.node, input.agent);
   // Taints come last, since some tasks tolerate them; no other reason can be tolerated.
-  if (fault !== undefined && !isOpenToSome(fault)) return fault;
+  if (fault !== undefined && !isTolerable(fault)) return fault;
   if (input.inMaintenance) return 'InMaintenance';
   if (input.isSuspect === true) return 'AgentSuspect';
   const isFull = (input.ledger.podCount.get(id) ?? 0) >= podLimitOf(input.node);
   return isFull ? 'PodLimitReached' : fault;
 }
 
-/** What may be lent on a node now; zero if its estimate is missing or stale, or its policy disables lending. */
+/**
+ * Returns the resources that the node may lend; zero if its estimate is missing or stale, or its
+ * policy disables lending.
+ */
 export function revocableTarget(
   node: Node,
   agent: AgentObject | undefined,
@@ -152,7 +168,10 @@ export function revocableTarget(
   };
 }
 
-/** Limited to what the node has published, since its kubelet admits Pods against that. */
+/**
+ * Returns the revocable target, capped at the amount the node has published, because the kubelet
+ * admits Pods against that amount.
+ */
 function revocableOf(input: AgentInput): Resources {
   const target = revocableTarget(input.node, input.agent, input.nowMs);
   const published = input.node.status?.allocatable ?? {};

@@ -1,7 +1,7 @@
 import type { AgentId, RolePath } from '../../model/ids.ts';
 import type { Resources } from '../../model/resources.ts';
 
-/** Capacity that a preemption freed, kept for the instance for which it was freed. */
+/** Capacity freed by a preemption and held for the instance that caused it. */
 export interface CapacityHold {
   readonly agent: AgentId;
   readonly role: RolePath;

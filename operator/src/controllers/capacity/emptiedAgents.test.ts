@@ -4,7 +4,7 @@ import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import { MAINTENANCE_WINDOWS } from '../../schema/mezzoKinds.ts';
 import { emptiedAgents } from './emptiedAgents.ts';
 
-test('windows are read once, however many jobs ask, until one of them changes', () => {
+test('caches the set of draining agents until a maintenance window changes', () => {
   const all = new OperatorWorld(new FakeClock());
   const spec = { agents: ['node-1'], start: '2026-01-01T00:00:00Z', durationSeconds: 60 };
   all.make(MAINTENANCE_WINDOWS, 'w', spec);

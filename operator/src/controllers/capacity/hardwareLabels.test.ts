@@ -27,7 +27,7 @@ const HARDWARE: NonNullable<NonNullable<AgentObject['status']>['hardware']> = {
 const short = (labels: object): object =>
   JSON.parse(JSON.stringify(labels).replaceAll('feature.node.kubernetes.io/', ''));
 
-test('hardware has the names of node-feature-discovery; what is absent has no label', () => {
+test("hardware labels use node-feature-discovery's names, and absent features get no label", () => {
   expect(short(hardwareLabels(HARDWARE))).toEqual({
     'cpu-cpuid.AESNI': 'true',
     'cpu-cpuid.AVX512VNNI': 'true',
@@ -42,7 +42,7 @@ test('hardware has the names of node-feature-discovery; what is absent has no la
   });
 });
 
-test('flags of ARM keep their names, and a release that is no label value is left out', () => {
+test('ARM flags are not renamed, and a kernel release that is not a valid label value is omitted', () => {
   const labels = hardwareLabels({
     hash: 'b',
     cpu: { ...CPU, vendor: 'ARM', threads: 4, flags: ['aes', 'asimd'] },
@@ -57,7 +57,7 @@ test('flags of ARM keep their names, and a release that is no label value is lef
   });
 });
 
-test('constraints see hardware, unless the node or its Agent object says otherwise', () => {
+test('hardware labels are agent attributes, unless the node or its Agent object overrides them', () => {
   const aes = 'feature.node.kubernetes.io/cpu-cpuid.AESNI';
   const node = (labels: Record<string, string>): Node => ({
     apiVersion: 'v1',

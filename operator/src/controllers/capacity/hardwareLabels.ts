@@ -4,10 +4,16 @@ import type { HardwareInventory } from '../../schema/crd/hardwareInventory.ts';
 type Hardware = z.infer<typeof HardwareInventory>;
 type Labels = { readonly [name: string]: string };
 
-/** The prefix of node-feature-discovery. Its names are used so that constraints work with both. */
+/**
+ * Label prefix of node-feature-discovery. Mezzo uses the same label names so that constraints work
+ * with either.
+ */
 export const FEATURE_PREFIX = 'feature.node.kubernetes.io/';
 
-/** CPU flags with other names than in the kernel; the rest are in capitals, without underscores. */
+/**
+ * CPU flags whose label name differs from the kernel's name. All other flags are upper-cased, with
+ * underscores removed.
+ */
 const X86_FLAGS: { readonly [flag: string]: string } = {
   aes: 'AESNI',
   fma: 'FMA3',
@@ -16,18 +22,18 @@ const X86_FLAGS: { readonly [flag: string]: string } = {
   sse4_1: 'SSE4',
   sse4_2: 'SSE42',
 };
-/** Makers of x86 CPUs, as the CPUs name them. */
+/** Maps the vendor strings that x86 CPUs report to label values. */
 const VENDORS: { readonly [vendor: string]: string } = {
   AuthenticAMD: 'AMD',
   GenuineIntel: 'Intel',
   HygonGenuine: 'Hygon',
 };
-/** Flags without a name there. */
-const UNNAMED: ReadonlySet<string> = new Set(['constant_tsc', 'pdpe1gb']);
+/** CPU flags for which node-feature-discovery has no label. */
+const FLAGS_WITHOUT_LABEL: ReadonlySet<string> = new Set(['constant_tsc', 'pdpe1gb']);
 
 const NO_LABELS: Labels = {};
-/** Objects are immutable, so each is parsed once. */
-const known = new WeakMap<Hardware, Labels>();
+/** Cache of labels. Objects are immutable, so each is parsed once. */
+const labelCache = new WeakMap<Hardware, Labels>();
 
 /**
  * The hardware of a node as labels, named as by node-feature-discovery.
@@ -35,8 +41,8 @@ const known = new WeakMap<Hardware, Labels>();
  */
 export function hardwareLabels(hardware: Hardware | undefined): Labels {
   if (hardware === undefined) return NO_LABELS;
-  const labels = known.get(hardware) ?? labelsOf(hardware);
-  known.set(hardware, labels);
+  const labels = labelCache.get(hardware) ?? labelsOf(hardware);
+  labelCache.set(hardware, labels);
   return labels;
 }
 
@@ -79,7 +85,7 @@ function cpuFeatures(cpu: Hardware['cpu']): {
   return {
     ...Object.fromEntries(
       cpu.flags
-        .filter((flag) => !UNNAMED.has(flag))
+        .filter((flag) => !FLAGS_WITHOUT_LABEL.has(flag))
         .map((flag) => [`cpu-cpuid.${named(flag)}`, true]),
     ),
     'cpu-hardware_multithreading': cpu.threads > cpu.cores,

@@ -5,7 +5,7 @@ import type { KubeObject } from '../../ports/kubeApi.ts';
 import { QUOTAS, SERVICE_JOBS } from '../../schema/mezzoKinds.ts';
 import { keptForUpdates } from './keptRoom.ts';
 
-test('an update keeps room where a quota binds its role or one above, and nowhere else', () => {
+test('an update sets capacity aside for rollback only if its role or an ancestor has a quota', () => {
   const all = new OperatorWorld(new FakeClock());
   const template = { image: 'app:1', resources: { cpus: '1', mem: '64Mi' } };
   const job = all.make(SERVICE_JOBS, 'shop', { role: 'eng/web', instances: 2, template });

@@ -16,7 +16,7 @@ import type { World } from '../shared/world.ts';
 import { taskViewOf } from '../task/taskView.ts';
 import { roleTableOf } from './roleTable.ts';
 
-/** Room within the limits of a role that the update of one job keeps for a rollback. */
+/** Quota headroom that a job's update sets aside for a rollback. */
 export interface KeptRoom {
   readonly jobUid: string;
   /** `namespace/name`. */
@@ -29,8 +29,8 @@ export interface KeptRoom {
 export type KeptRoomSources = Pick<World, 'serviceJobs' | 'pods' | 'roles' | 'quotas'>;
 
 /**
- * The room that running updates keep: what their jobs held at the start, minus what they hold now. Empty for roles without a
- * quota.
+ * Returns the quota headroom that running updates set aside: each job's resources at the start of
+ * the update, minus its current resources. Empty for roles without a quota.
  * Source: Aurora `QuotaManager`, which charges an update the larger of old and new.
  */
 export function keptForUpdates(world: KeptRoomSources): readonly KeptRoom[] {
@@ -62,13 +62,15 @@ function heldBefore({ metadata, status }: ServiceJobObject): Resources | undefin
     : parseResources(held);
 }
 
-/** The consumption from the view of one job: room kept for others counts as consumed. */
+/**
+ * Returns the consumption as one job sees it: headroom set aside for other jobs counts as consumed.
+ */
 export function withKeptRoom(
   tree: RoleConsumption,
   kept: readonly KeptRoom[],
   jobUid: string,
 ): RoleConsumption {
-  const others = kept.filter((one) => one.jobUid !== jobUid);
+  const others = kept.filter((room) => room.jobUid !== jobUid);
   if (others.length === 0) return tree;
   const consumed = new Map(tree.consumed);
   for (const { role, resources } of others)

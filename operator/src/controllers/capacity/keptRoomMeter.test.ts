@@ -6,7 +6,7 @@ import { KeptRoomMeter } from './keptRoomMeter.ts';
 const eng = rolePath('eng');
 const web = rolePath('eng/web');
 const task = (jobUid: string, cpus: number) => ({ jobUid, role: web, resources: { cpus } });
-/** Of 10 CPUs 6 are in use, and the update of job `a` keeps 3. */
+/** 6 of 10 CPUs are in use, and the update of job `a` sets 3 aside. */
 const meter = (): KeptRoomMeter => {
   const roles = [
     { path: eng, weightMilli: 1_000, guarantees: {}, limits: { cpus: 10 } },
@@ -17,14 +17,14 @@ const meter = (): KeptRoomMeter => {
   return new KeptRoomMeter({ roles, consumed }, kept);
 };
 
-test('room that one job keeps is there for it, and not for others', () => {
+test('headroom set aside for a job is available to that job but not to others', () => {
   const now = meter();
   expect(now.isKept(task('b', 1))).toBe(false);
   expect(now.isKept(task('b', 2))).toBe(true);
   expect(now.isKept(task('a', 4))).toBe(false);
 });
 
-test('tasks that are placed take what is left, or what their own job kept', () => {
+test('a placed task uses up free quota, or the headroom set aside for its own job', () => {
   const now = meter();
   now.take(task('b', 1));
   expect(now.isKept(task('b', 1))).toBe(true);
@@ -33,7 +33,7 @@ test('tasks that are placed take what is left, or what their own job kept', () =
   expect(now.isKept(task('a', 1))).toBe(false);
 });
 
-test('a limit that is reached keeps no room: what counts may be held for this very task', () => {
+test('a task that exceeds the limit anyway is not blocked here, since the consumed capacity may be held for it', () => {
   const now = meter();
   now.take(task('a', 4));
   expect(now.isKept(task('a', 1))).toBe(false);

@@ -6,7 +6,10 @@ import { type KeptRoom, withKeptRoom } from './keptRoom.ts';
 
 type Needs = Pick<TaskGroup, 'jobUid' | 'role' | 'resources'>;
 
-/** Checks starting tasks against the room that updates keep, and counts them. */
+/**
+ * Checks starting tasks against the quota headroom that updates set aside, and counts them as
+ * consumed.
+ */
 export class KeptRoomMeter {
   readonly #consumption: RoleConsumption;
   readonly #consumed: Map<string, Resources>;
@@ -19,8 +22,8 @@ export class KeptRoomMeter {
   }
 
   /**
-   * Whether the task would take room that is kept for another job. Does not check the limits: the allocator does, since it
-   * knows what is held for this task.
+   * Returns true if the task would use headroom set aside for another job. It does not check the
+   * limits: the allocator does that, because it knows which capacity is held for this task.
    */
   isKept({ jobUid, role, resources }: Needs): boolean {
     const tree = { ...this.#consumption, consumed: this.#consumed };
@@ -31,8 +34,8 @@ export class KeptRoomMeter {
   take({ jobUid, role, resources }: Needs): void {
     for (const path of pathAndAncestors(role))
       this.#consumed.set(path, add(this.#consumed.get(path) ?? NO_RESOURCES, resources));
-    this.#kept = this.#kept.map((one) =>
-      one.jobUid === jobUid ? { ...one, resources: shortfall(one.resources, resources) } : one,
+    this.#kept = this.#kept.map((room) =>
+      room.jobUid === jobUid ? { ...room, resources: shortfall(room.resources, resources) } : room,
     );
   }
 }

@@ -13,7 +13,7 @@ import { reservedForOthers } from './reservedForOthers.ts';
 
 const NOW_MS = Date.UTC(2026, 0, 1, 12);
 
-/** A Pod of somebody else: a DaemonSet, an operator, a person. */
+/** A Pod that Mezzo did not create, such as a DaemonSet's, another operator's or a user's. */
 const foreign = (name: string, cpu: string, more: Partial<Pod> = {}): Pod => ({
   metadata: { name, namespace: 'kube-system' },
   spec: {
@@ -25,7 +25,7 @@ const foreign = (name: string, cpu: string, more: Partial<Pod> = {}): Pod => ({
 });
 
 describe('the ledger', () => {
-  test('counts tasks of Mezzo one by one and Pods of others as a sum', () => {
+  test("lists Mezzo's tasks individually and sums the requests of other Pods", () => {
     const ledger = ledgerOf(
       [taskPod({ cpus: '1' }), foreign('dns', '100m'), foreign('proxy', '50m')],
       [],
@@ -55,18 +55,18 @@ describe('the ledger', () => {
     expect(ledgerOf([pod], []).tasks.length).toBe(counts ? 1 : 0);
     expect(ledgerOf([pod], []).podCount.size).toBe(counts ? 1 : 0);
   });
-  test('a foreign Pod that has ended is free again', () => {
+  test('a foreign Pod that has ended uses no capacity', () => {
     expect(
       ledgerOf([foreign('job', '1', { status: { phase: 'Succeeded' } })], []).foreign.size,
     ).toBe(0);
   });
-  test('Pods being created count, until the cache has them, in whatever state', () => {
+  test('counts a Pod being created until it appears in the cache in any state', () => {
     const made = taskPod({ agent: 'node-2' });
     expect(ledgerOf([], [made]).tasks).toHaveLength(1);
     expect(ledgerOf([taskPod()], [made]).tasks.map((task) => task.agent)).toEqual(['node-1']);
     expect(ledgerOf([taskPod({ status: ended(1) })], [made]).tasks).toEqual([]);
   });
-  test('a task launched again under its id counts though the Pod of the first is still there', () => {
+  test("counts a task relaunched under the same id while the first launch's Pod still exists", () => {
     const launch = (name: string, more: object = {}): Pod =>
       taskPod({ annotations: { [ANNOTATION.launch]: name }, ...more });
     const first = launch('offer-1#0', { status: ended(1) });
@@ -96,7 +96,7 @@ const seen = (more: Partial<AgentInput> = {}) =>
   });
 
 describe('a node as the allocator sees it', () => {
-  test('has what is allocatable, less what Pods of others ask for', () => {
+  test('has its allocatable resources minus the requests of foreign Pods', () => {
     expect(seen({ ledger: ledgerOf([foreign('dns', '500m')], []) })).toMatchObject({
       id: 'node-1',
       total: { cpus: 3500, mem: 8 * 2 ** 30 },
@@ -111,7 +111,7 @@ describe('a node as the allocator sees it', () => {
       { node: node({ status: { conditions: [{ type: 'Ready', status: 'False' }] } }) },
       'NodeNotReady',
     ],
-    ['silent about itself', { node: node({ status: {} }) }, 'NodeNotReady'],
+    ['without a Ready condition', { node: node({ status: {} }) }, 'NodeNotReady'],
     ['cordoned', { node: node({ spec: { unschedulable: true } }) }, 'NodeCordoned'],
     ['tainted NoSchedule', { node: tainted('NoSchedule') }, 'NodeTainted'],
     ['tainted NoExecute', { node: tainted('NoExecute') }, 'NodeTainted'],
@@ -139,22 +139,19 @@ describe('a node as the allocator sees it', () => {
       'InMaintenance',
     ],
     ['suspect', { isSuspect: true }, 'AgentSuspect'],
-    [
-      'suspect, and found not ready',
-      { isSuspect: true, node: node({ status: {} }) },
-      'NodeNotReady',
-    ],
+    ['suspect and not ready', { isSuspect: true, node: node({ status: {} }) }, 'NodeNotReady'],
     ['suspect and tainted', { isSuspect: true, node: tainted('NoSchedule') }, 'AgentSuspect'],
     [
       'full of Pods',
       { ledger: ledgerOf([foreign('a', '1m'), foreign('b', '1m'), foreign('c', '1m')], []) },
       'PodLimitReached',
     ],
-  ])('%s: nothing new starts because of %s', (_state, input, reason) => {
+  ])('%s: the unschedulable reason is %s', (_state, input, reason) => {
     const agent = seen(input);
     expect(agent.schedulable).toBe(reason === undefined);
     expect(agent.unschedulableReason).toBe(reason);
-    // Who tolerates them is offered the agent all the same, if nothing else is wrong with it.
+    // The agent is still offered to frameworks that tolerate its taints, if nothing else is wrong
+    // with it.
     expect(agent.taints !== undefined).toBe(reason === 'NodeTainted' || reason === 'NodeCordoned');
   });
   test('attributes of its Agent object override labels', () => {
@@ -168,7 +165,7 @@ describe('a node as the allocator sees it', () => {
   });
 });
 
-describe('what may be lent', () => {
+describe('revocable capacity', () => {
   const estimate = (observedAt: string | undefined) =>
     ({ revocable: { cpuMillis: 3000, memoryBytes: 2 ** 30, observedAt } }) as NonNullable<
       AgentObject['status']
@@ -176,29 +173,29 @@ describe('what may be lent', () => {
   const fresh = estimate('2026-01-01T11:59:00Z');
   const nothing = { cpuMillis: 0, memoryBytes: 0 };
   test.each<[string, AgentObject | undefined, typeof nothing]>([
-    ['nothing without an Agent object', undefined, nothing],
-    ['nothing without an estimate', agentWith({}), nothing],
-    ['nothing on a stale estimate', agentWith({}, estimate('2026-01-01T11:57:59Z')), nothing],
-    ['nothing on an estimate without a time', agentWith({}, estimate(undefined)), nothing],
+    ['is zero without an Agent object', undefined, nothing],
+    ['is zero without an estimate', agentWith({}), nothing],
+    ['is zero with a stale estimate', agentWith({}, estimate('2026-01-01T11:57:59Z')), nothing],
+    ['is zero if the estimate has no timestamp', agentWith({}, estimate(undefined)), nothing],
     [
-      'nothing where the policy forbids it',
+      'is zero if the policy disables lending',
       agentWith({ overcommit: { enabled: false } }, fresh),
       nothing,
     ],
     [
-      'half of the CPU at most, unless the policy says otherwise',
+      'is at most half of the CPU by default',
       agentWith({}, fresh),
       { cpuMillis: 2000, memoryBytes: 0 },
     ],
     [
-      'as much as the policy allows, memory too',
+      'follows the policy, including memory',
       agentWith({ overcommit: { maxRevocableCpuPercent: 100, revocableMemory: true } }, fresh),
       { cpuMillis: 3000, memoryBytes: 2 ** 30 },
     ],
   ])('%s', (_sentence, agent, expected) => {
     expect(revocableTarget(node(), agent, NOW_MS)).toEqual(expected);
   });
-  test('a round number is read as the API server writes it', () => {
+  test('parses quantities with suffixes such as 1k, as the API server writes them', () => {
     const written = { cpu: '4', pods: '1k', [REVOCABLE_CPU]: '1k', [REVOCABLE_MEMORY]: '512M' };
     const agent = agentWith({ overcommit: { revocableMemory: true } }, fresh);
     expect(seen({ node: nodeOf('node-1', written), agent }).revocable).toEqual({
@@ -207,25 +204,25 @@ describe('what may be lent', () => {
     });
     expect(podLimitOf(nodeOf('node-1', written))).toBe(1000);
   });
-  test('never more than the node has published to its kubelet', () => {
+  test('is capped at the amount the node has published to its kubelet', () => {
     const published = nodeOf('node-1', { cpu: '4', [REVOCABLE_CPU]: '700' });
     expect(seen({ node: published, agent: agentWith({}, fresh) }).revocable).toEqual({ cpus: 700 });
     expect(seen({ agent: agentWith({}, fresh) }).revocable).toEqual({});
   });
 });
 
-describe('capacity reserved for others', () => {
+describe('capacity reserved for other roles', () => {
   const reserved = (role: string, cpus: number) =>
     ({ role, resources: { cpus }, reservationId: role }) as never;
   const agent = { ...seen(), reservations: [reserved('eng', 1000), reserved('ops', 2000)] };
   test.each([
-    ['a role of neither', 'dev', 3000],
-    ['one of the two roles', 'eng', 2000],
-    ['a role below one of them', 'eng/web', 2000],
-  ])('is out of reach for %s', (_who, role, cpus) => {
+    ['a role without a reservation', 'dev', 3000],
+    ['a role that has its own reservation', 'eng', 2000],
+    ['a sub-role of a role with a reservation', 'eng/web', 2000],
+  ])('is unavailable to %s', (_who, role, cpus) => {
     expect(reservedForOthers(agent, role, [])).toEqual({ cpus });
   });
-  test('counts once where its own role uses it', () => {
+  test('excludes the part that the reserving role already uses', () => {
     const use = { role: 'ops', reserved: { cpus: 500 }, resources: { cpus: 500 } } as never;
     const own = { role: 'dev/x', reserved: { cpus: 300 }, resources: { cpus: 300 } } as never;
     expect(reservedForOthers(agent, 'dev', [use, own])).toEqual({ cpus: 2500 });

@@ -13,13 +13,14 @@ export interface Ledger {
   readonly tasks: readonly TaskView[];
   /** Requests of other Pods per agent, including Pods that kube-scheduler has nominated for it. */
   readonly foreign: ReadonlyMap<AgentId, Resources>;
-  /** Number of Pods per agent, of any kind, since a kubelet accepts only so many. */
+  /** Number of Pods of any kind on each agent, needed for the kubelet's Pod limit. */
   readonly podCount: ReadonlyMap<AgentId, number>;
 }
 
 /**
- * Counts every Pod on its agent (`agentOfPod`) until it has ended, terminating ones included. `assumed`: Pods being created,
- * or whose create got no reply; the cached Pod of the same launch takes precedence.
+ * Counts every Pod on its agent (`agentOfPod`) until it has ended, including terminating Pods.
+ * `assumed` holds Pods that are being created or whose create request got no reply; a cached Pod of
+ * the same launch takes precedence.
  */
 export function ledgerOf(pods: readonly Pod[], assumed: readonly Pod[]): Ledger {
   const tasks: TaskView[] = [];

@@ -9,8 +9,8 @@ export const podLimitOf = ({ status }: Node): number =>
   parseCount(status?.allocatable?.['pods']) ?? Number.POSITIVE_INFINITY;
 
 /**
- * How many more Pods agents accept. Not part of offers, since frameworks know no such resource: it is checked when tasks are
- * placed, and counts the placed ones.
+ * Tracks how many more Pods each agent accepts. Pod slots are not part of offers, because
+ * frameworks have no such resource. They are checked and counted when tasks are placed.
  */
 export class PodPlaces {
   readonly #world: Pick<World, 'nodes' | 'pods'>;

@@ -21,7 +21,7 @@ const quota = (name: string, path: string, limits: QuotaObject['spec']['limits']
 });
 
 describe('roles and quotas by path', () => {
-  test('the default role is always there, with weight 1', () => {
+  test('the default role always exists, with weight 1', () => {
     expect(roleTableOf([], []).specs).toEqual([
       { path: '*', weightMilli: 1000, guarantees: {}, limits: {} },
     ]);
@@ -31,11 +31,11 @@ describe('roles and quotas by path', () => {
     [0.001, 1],
     [1.001, 1001],
     [4.35, 4350],
-  ])('weight %s is %s thousandths, without rounding faults', (weight, weightMilli) => {
+  ])('weight %s converts to %s thousandths without rounding errors', (weight, weightMilli) => {
     const { specs } = roleTableOf([role('web', 'web', { weight })], []);
-    expect(specs.find((one) => one.path === 'web')?.weightMilli).toBe(weightMilli);
+    expect(specs.find((spec) => spec.path === 'web')?.weightMilli).toBe(weightMilli);
   });
-  test('a quota joins the role of its path; a path with a quota alone counts too', () => {
+  test('a quota is joined to the role with the same path, and a path with only a quota is listed too', () => {
     const table = roleTableOf(
       [role('web', 'eng/web', { weight: 3 })],
       [quota('q', 'eng/web', { cpus: '2', mem: '0' }), quota('r', 'research', { cpus: 4 })],
@@ -48,21 +48,21 @@ describe('roles and quotas by path', () => {
   });
 });
 
-describe('two objects of one path', () => {
+describe('two objects with the same path', () => {
   test.each<[string, readonly RoleObject[], string, string]>([
     [
-      'the older one holds',
+      'the older object applies',
       [role('new', 'web', { made: '2026-01-02T00:00:00Z' }), role('old', 'web')],
       'old',
       'new',
     ],
-    ['of one age, the first by name holds', [role('b', 'web'), role('a', 'web')], 'a', 'b'],
-  ])('%s, and the other knows it has no effect', (_sentence, roles, winner, loser) => {
+    ['at equal age the first by name applies', [role('b', 'web'), role('a', 'web')], 'a', 'b'],
+  ])('%s, and the other is marked as shadowed', (_sentence, roles, winner, loser) => {
     const table = roleTableOf(roles, []);
     expect(table.roleOf.get(rolePath('web'))?.metadata.name).toBe(winner);
     expect([...table.shadowed]).toEqual([[`Role/${loser}`, winner]]);
   });
-  test('one that is being deleted gives way', () => {
+  test('an object that is being deleted is ignored', () => {
     const table = roleTableOf(
       [role('old', 'web', { gone: true }), role('new', 'web', { made: '2026-01-02T00:00:00Z' })],
       [],
@@ -70,7 +70,7 @@ describe('two objects of one path', () => {
     expect(table.roleOf.get(rolePath('web'))?.metadata.name).toBe('new');
     expect(table.shadowed.size).toBe(0);
   });
-  test('a Role and a Quota of one name are two objects', () => {
+  test('a Role and a Quota with the same name do not shadow each other', () => {
     const table = roleTableOf([role('x', 'web')], [quota('x', 'web', { cpus: 1 })]);
     expect(table.shadowed.size).toBe(0);
   });

@@ -11,35 +11,50 @@ export interface RoleTable {
   readonly specs: readonly RoleSpec[];
   readonly roleOf: ReadonlyMap<RolePath, RoleObject>;
   readonly quotaOf: ReadonlyMap<RolePath, QuotaObject>;
-  /** Objects without effect, since an older one has the same path; with its name. */
+  /**
+   * Objects that have no effect because an older object has the same path, mapped to the name of
+   * that older object.
+   */
   readonly shadowed: ReadonlyMap<string, string>;
 }
 
-/** The role that everybody may use. It exists without an object, with weight 1 and no quota. */
+/**
+ * The default role, which any job or framework may use. It exists without an object, with weight 1
+ * and no quota.
+ */
 export const DEFAULT_ROLE: RolePath = rolePath('*');
 
-/** The condition of an object for an unknown role: without a Role object no job or framework can use it, or a role below it. */
+/**
+ * Returns the condition for an object that refers to an unknown role. Without a Role object, no job
+ * or framework can use the role or its sub-roles.
+ */
 export function unknownRole(
   roles: readonly RoleObject[],
   path: string,
 ): ConditionValue | undefined {
   const isKnown = ({ spec }: RoleObject): boolean => isWithin(spec.path, path);
   if (path === DEFAULT_ROLE || roles.some(isKnown)) return undefined;
-  const message = `spec.role \`${path}\` does not exist, so nobody can use it; make a Role with spec.path \`${path}\`, or delete this object if the name is misspelt`;
+  const message = `spec.role \`${path}\` does not exist, so no job or framework can use it; create a Role with spec.path \`${path}\`, or delete this object if the name is misspelt`;
   return { type: 'Ready', status: 'False', reason: 'RoleNotFound', message };
 }
 
-/** Tables by the lists from which they were made; caches return the same list until it changes. */
-const known = new WeakMap<readonly RoleObject[], WeakMap<readonly QuotaObject[], RoleTable>>();
+/**
+ * Cache of tables, keyed by their input lists. The object caches return the same list until it
+ * changes.
+ */
+const tableCache = new WeakMap<readonly RoleObject[], WeakMap<readonly QuotaObject[], RoleTable>>();
 
-/** Of two objects with the same path the older one applies; the name decides between equals. */
+/**
+ * Builds the role table. If two objects have the same path, the older object applies, and ties are
+ * broken by name.
+ */
 export function roleTableOf(
   roles: readonly RoleObject[],
   quotas: readonly QuotaObject[],
 ): RoleTable {
-  const byQuotas = known.get(roles) ?? new WeakMap<readonly QuotaObject[], RoleTable>();
+  const byQuotas = tableCache.get(roles) ?? new WeakMap<readonly QuotaObject[], RoleTable>();
   const table = byQuotas.get(quotas) ?? joinByPath(roles, quotas);
-  known.set(roles, byQuotas.set(quotas, table));
+  tableCache.set(roles, byQuotas.set(quotas, table));
   return table;
 }
 
@@ -65,8 +80,9 @@ export interface QuotaValues {
 }
 
 /**
- * The values of a quota that apply now. While a spec is refused or not checked yet, the previous values in its status stay
- * in effect; without previous ones, the spec applies immediately.
+ * Returns the quota values currently in effect. While a spec is rejected or not yet validated, the
+ * previous values in the status stay in effect. If there are no previous values, the spec applies
+ * immediately.
  */
 export function quotaInEffect(quota: QuotaObject | undefined): QuotaValues {
   if (quota === undefined) return NO_QUOTA;
@@ -80,7 +96,10 @@ export function quotaInEffect(quota: QuotaObject | undefined): QuotaValues {
 /** The values in the spec of a quota, in effect or not. */
 export const quotaAsked = (quota: QuotaObject): QuotaValues => valuesOf(quota.spec);
 
-/** The values to show: those of the spec until it was checked, then those in effect. */
+/**
+ * Returns the values to display: the spec's values until the spec has been validated, then the
+ * values in effect.
+ */
 export const quotaShown = (quota: QuotaObject): QuotaValues =>
   quota.status?.observedGeneration === quota.metadata.generation
     ? quotaInEffect(quota)
@@ -99,7 +118,7 @@ const valuesOf = ({
     ? {}
     : {
         tierLimits: Object.fromEntries(
-          tierLimits.map((one) => [one.tier, parseLimits(one.limits)]),
+          tierLimits.map((tierLimit) => [tierLimit.tier, parseLimits(tierLimit.limits)]),
         ),
       }),
 });

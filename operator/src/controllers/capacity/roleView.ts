@@ -8,7 +8,10 @@ export interface Amounts {
   readonly revocable: Resources;
 }
 
-/** One role. Reserved and consumed amounts include all roles below; the others are its own. */
+/**
+ * One role. Reserved and consumed amounts include all sub-roles; the other amounts cover only the
+ * role itself.
+ */
 export interface RoleView extends Amounts {
   readonly role: string;
   readonly weight: number;
@@ -16,9 +19,12 @@ export interface RoleView extends Amounts {
   readonly guaranteed: Resources;
   readonly limit: Resources;
   readonly reserved: Resources;
-  /** What counts against its limit: tasks and reservations, used or not; without offers. */
+  /**
+   * Resources that count against the role's limit: tasks and reservations (used or not), but not
+   * offers.
+   */
   readonly consumed: Resources;
-  /** What its jobs would give back if they requested only what they need. */
+  /** Resources that the role's jobs would free if they requested only as much as they need. */
   readonly saves: Resources;
   readonly tasks: number;
 }

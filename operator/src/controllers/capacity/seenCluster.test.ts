@@ -21,7 +21,7 @@ const podOn = (nodeName: string, app: string, more: Partial<Pod['spec']> = {}): 
 const appsOf = (pods: readonly SeenPod[]): ReadonlySet<unknown> =>
   new Set(pods.map(({ placement }) => placement.labels['app']));
 
-test('Pods hold their place from their launch to their end, whoever made them', () => {
+test('every Pod counts for placement from launch until it ends, including foreign Pods', () => {
   const all = new OperatorWorld(new FakeClock());
   all.pod(podOn('node-1', 'foreign'));
   all.pod(podOn('node-1', 'shy', { affinity: avoiding }));
@@ -29,7 +29,7 @@ test('Pods hold their place from their launch to their end, whoever made them', 
   all.pod(taskPod({ agent: 'node-2' }));
   const coming = [
     podOn('node-2', 'coming', { affinity: avoiding }),
-    // Its create was answered, and it is in the cache.
+    // This Pod's create request has completed, and it is already in the cache.
     podOn('node-1', 'foreign'),
   ];
   const cluster = new CachedCluster(all.world, () => coming);
@@ -39,7 +39,7 @@ test('Pods hold their place from their launch to their end, whoever made them', 
   expect(appsOf(cluster.podsThatAvoid())).toEqual(new Set(['coming', 'shy']));
 });
 
-test('a namespace has the labels of its object, and its name in any case', () => {
+test("a namespace has its object's labels, and always has the name label", () => {
   const all = new OperatorWorld(new FakeClock());
   all.api.create(NAMESPACES, { metadata: { name: 'apps', labels: { team: 'web' } } });
   const cluster = new CachedCluster(all.world, () => []);

@@ -57,7 +57,7 @@ export class CachedCluster implements SeenCluster {
     return this.#avoiding;
   }
 
-  /** Always contains the label that every namespace has. */
+  /** The result always contains `kubernetes.io/metadata.name`, which every namespace has. */
   labelsOfNamespace(name: string): Readonly<Record<string, string>> {
     const labels = this.#world.namespaces.get({ name })?.metadata.labels;
     return { ...labels, 'kubernetes.io/metadata.name': name };

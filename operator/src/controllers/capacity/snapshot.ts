@@ -79,7 +79,7 @@ function agentOf(input: SnapshotInput, node: Node, ledger: Ledger): AllocatorAge
   });
 }
 
-/** Holds whose instance does not run yet; after that its Pod counts instead. */
+/** Returns the holds whose instance has no task yet. Once it has a task, the Pod counts instead. */
 export function openHolds(
   holds: readonly CapacityHold[],
   tasks: readonly TaskView[],
@@ -89,7 +89,10 @@ export function openHolds(
   return holds.filter((hold) => !running.has(`${hold.jobKey}#${hold.instance}`));
 }
 
-/** The same from the current Pods of the jobs with holds. `assumed`: Pods being created. */
+/**
+ * Like `openHolds`, but reads the current Pods of the jobs that have holds. `assumed` are Pods
+ * being created.
+ */
 export function openHoldsNow(
   world: Pick<World, 'pods'>,
   assumed: Iterable<Pod>,
@@ -108,7 +111,7 @@ export function allocationsOn(of: {
   readonly holds: readonly CapacityHold[];
   readonly reservations: SnapshotInput['reservations'];
 }): readonly Allocation[] {
-  // Sorted, so that it does not depend on the order of the list which task is charged to which reservation.
+  // Sort the tasks so that list order does not affect which task is charged to which reservation.
   const isAnyReserved = of.tasks.some((task) => !isEmpty(task.reserved));
   const tasks = isAnyReserved
     ? of.tasks.toSorted((left, right) => (left.key < right.key ? -1 : 1))
@@ -118,10 +121,10 @@ export function allocationsOn(of: {
 }
 
 /** Caches the allocations: most tasks of an agent do not change between two snapshots. */
-const taken = new WeakMap<TaskView, Allocation>();
+const allocationCache = new WeakMap<TaskView, Allocation>();
 
 function taskAllocation(task: TaskView): Allocation {
-  const known = taken.get(task);
+  const known = allocationCache.get(task);
   if (known !== undefined) return known;
   const read: Allocation = {
     agent: task.agent,
@@ -134,7 +137,7 @@ function taskAllocation(task: TaskView): Allocation {
     tier: task.tier,
     kind: 'task',
   };
-  taken.set(task, read);
+  allocationCache.set(task, read);
   return read;
 }
 
@@ -145,7 +148,9 @@ export function offerAllocation(
 ): Allocation {
   const here = reservations.get(offer.agent) ?? [];
   const volumes = (offer.reservedBy ?? []).flatMap(({ reservationId: id }) =>
-    here.some((one) => one.reservationId === id && one.volume !== undefined) ? [id] : [],
+    here.some((reservation) => reservation.reservationId === id && reservation.volume !== undefined)
+      ? [id]
+      : [],
   );
   return {
     agent: offer.agent,

@@ -4,8 +4,11 @@ import type { Node } from '../../schema/kubeObjects.ts';
 /** The taint that Kubernetes adds to a cordoned node with a short delay. */
 const CORDONED: Taint = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' };
 
-/** Taints of a node, that of a cordoned one included: tasks may tolerate it. Source: kube-scheduler, `NodeUnschedulable`. */
+/**
+ * Returns a node's taints, including the cordon taint, which tasks may tolerate.
+ * Source: kube-scheduler, `NodeUnschedulable`.
+ */
 export function taintsOf({ spec: { taints = [], unschedulable } = {} }: Node): readonly Taint[] {
-  const isListed = unschedulable !== true || taints.some((one) => one.key === CORDONED.key);
+  const isListed = unschedulable !== true || taints.some((taint) => taint.key === CORDONED.key);
   return isListed ? taints : [...taints, CORDONED];
 }

@@ -15,8 +15,9 @@ interface TierGateOptions {
 }
 
 /**
- * Applies tier limits at launch, since the allocator's offers have no tier but Pods do.
- * Cost: reads every Pod once per call in a role with such a limit, its own or of a role above; nothing in other roles.
+ * Applies tier limits at launch, because Pods have a tier but the allocator's offers do not.
+ * Cost: each call reads every Pod if the role or an ancestor has a tier limit, and is free for
+ * other roles.
  */
 export class TierGate {
   readonly #options: TierGateOptions;
@@ -36,7 +37,9 @@ export class TierGate {
     return new TierMeter(specs, ledgerOf(world.pods.list(), assumed()).tasks);
   }
 
-  /** Why the Pod may not start; if it may, it is counted. */
+  /**
+   * Returns the reason why the Pod may not start. If it may start, counts it and returns undefined.
+   */
   admit(meter: TierMeter | undefined, pod: Pod): string | undefined {
     if (meter === undefined) return undefined;
     const task = taskViewOf(pod);
@@ -55,17 +58,23 @@ export class TierGate {
   }
 }
 
-/** Cached, since every call asks; the table changes only with a Role or Quota. */
-const knownLimited = new WeakMap<readonly RoleSpec[], ReadonlySet<string>>();
+/**
+ * Cache of the roles with tier limits. Every call needs them, and they only change with a Role or
+ * Quota.
+ */
+const limitedRolesCache = new WeakMap<readonly RoleSpec[], ReadonlySet<string>>();
 function limitedRoles(specs: readonly RoleSpec[]): ReadonlySet<string> {
   const paths =
-    knownLimited.get(specs) ??
-    new Set(specs.filter((one) => one.tierLimits !== undefined).map((one) => one.path));
-  knownLimited.set(specs, paths);
+    limitedRolesCache.get(specs) ??
+    new Set(specs.filter((spec) => spec.tierLimits !== undefined).map((spec) => spec.path));
+  limitedRolesCache.set(specs, paths);
   return paths;
 }
 
-/** `Quota q limits tier preemptible of role eng to cpus 2: its tasks hold 1500m and one more needs 1`. */
+/**
+ * Formats a message such as `Quota q limits tier preemptible of role eng to cpus 2: its tasks hold
+ * 1500m and one more needs 1`.
+ */
 export function tierExcessSentence(excess: TierExcess, quota?: string): string {
   const { role, tier, resource, limit, consumed, requested } = excess;
   const text = (amount: number): string => formatQuantity(resource, amount);

@@ -10,16 +10,22 @@ export interface PodUsage {
 
 /** Usage of running Pods as node agents measured it. In memory only, since it is outdated within seconds. */
 export interface UsageBoard {
-  /** `nodeMillis`: CPU that the node uses in all, programs outside Pods included. */
+  /**
+   * Records a node's report. `nodeMillis` is the node's total CPU usage, including processes
+   * outside Pods.
+   */
   report(node: string, pods: readonly PodUsage[], nodeMillis?: number): void;
-  /** Undefined without a recent measurement, rather than zero. */
+  /** Returns the Pod's usage, or undefined (not zero) if there is no recent measurement. */
   usedBy(podUid: string): Resources | undefined;
   /** Time since the last report about the node; undefined if this process has received none. */
   ageMs(node: string): number | undefined;
 }
 
 const MAX_AGE_MS = 60_000;
-/** Most nodes whose reports are kept; beyond it the oldest report is dropped. */
+/**
+ * Maximum number of nodes whose reports are stored. When it is exceeded, the oldest report is
+ * dropped.
+ */
 const MAX_NODES = 10_000;
 
 interface NodeReport {

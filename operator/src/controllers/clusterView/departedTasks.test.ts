@@ -8,23 +8,27 @@ import { departedTasks } from './departedTasks.ts';
 
 const usage = createUsageBoard(new FakeClock());
 const statesOf = (event: Parameters<typeof departedTasks>[0]): readonly string[] =>
-  departedTasks(event, usage).map((one) => one.state);
+  departedTasks(event, usage).map((task) => task.state);
 const gone = (pod: Pod) => ({ kind: 'deleted', object: pod, learntFrom: 'watch' }) as const;
 
 test.each<[string, NonNullable<Pod['status']>, string]>([
-  ['that had ended is as it ended', { phase: 'Succeeded' }, 'TASK_FINISHED'],
-  ['that still ran has ended with its Pod', { phase: 'Running' }, 'TASK_GONE'],
+  ['that had already ended departs in its final state', { phase: 'Succeeded' }, 'TASK_FINISHED'],
+  [
+    'that was still running when its Pod was deleted departs as gone',
+    { phase: 'Running' },
+    'TASK_GONE',
+  ],
 ])('a task %s', (_what, status, state) => {
   expect(statesOf(gone({ ...taskPod(), status }))).toEqual([state]);
 });
 
-test('a Pod that merely changes takes no task away', () => {
+test('no task departs when a Pod is added or modified', () => {
   const pod = taskPod();
   expect(statesOf({ kind: 'modified', object: pod, previous: pod })).toEqual([]);
   expect(statesOf({ kind: 'added', object: pod })).toEqual([]);
 });
 
-test('a task of an executor departs with its annotation, in its last state', () => {
+test("an executor's task departs in its last state when its annotation is removed", () => {
   const plain = taskPod();
   const pod = (...states: string[]): Pod => ({
     ...plain,

@@ -34,6 +34,6 @@ function endedTasks(pod: Pod, usage: UsageBoard): readonly ViewedTask[] {
 /** The final state of a task whose Pod was removed before the task ended. */
 function lastStateOf(pod: Pod, { container }: ViewedTask): ViewedTask['state'] {
   if (executorViewOf(pod) !== undefined) return 'TASK_GONE';
-  const end = updatesOf(pod, true, container).find((one) => one.step === 'ended');
+  const end = updatesOf(pod, true, container).find((update) => update.step === 'ended');
   return end?.state ?? 'TASK_GONE';
 }

@@ -83,8 +83,10 @@ beforeEach(() => {
   operator = new ControllersByHand(all, clock);
 });
 
-test('every state of a task has a Mesos state of the right bucket', () => {
-  const buckets = Object.fromEntries(TASK_STATES.map((one) => [one, BUCKETS[MESOS_STATES[one]]]));
+test('every task state maps to a Mesos state in the correct bucket', () => {
+  const buckets = Object.fromEntries(
+    TASK_STATES.map((taskState) => [taskState, BUCKETS[MESOS_STATES[taskState]]]),
+  );
   expect(buckets).toMatchObject({
     PENDING: 'live',
     KILLING: 'live',
@@ -95,11 +97,11 @@ test('every state of a task has a Mesos state of the right bucket', () => {
 });
 
 describe('frameworks', () => {
-  test('are those with an id, and the job scheduler, each with what its tasks hold', () => {
+  test("include the job scheduler and every Framework with an id, each with its tasks' resources", () => {
     all.pod(ofFramework(RUNNING));
     all.make(FRAMEWORKS, 'never-subscribed', { principal: 'bob' });
     const { frameworks } = gather();
-    expect(frameworks.map((one) => one.id)).toEqual(['mezzo-jobs', 'Marathon_1']);
+    expect(frameworks.map((framework) => framework.id)).toEqual(['mezzo-jobs', 'Marathon_1']);
     expect(frameworks[1]).toMatchObject({
       name: 'marathon',
       principal: 'alice',
@@ -111,7 +113,7 @@ describe('frameworks', () => {
     expect(frameworks[0]?.allocated.resources['cpus']).toBe(500);
   });
 
-  test('are connected if the hub says so, whatever their object says', () => {
+  test("are connected if the hub reports so, regardless of their object's status", () => {
     const summary = { id: 'Marathon_1', connected: true, completed: false, tasks: [] };
     expect(gather([summary as never]).frameworks[1]?.connected).toBe(true);
   });
@@ -120,7 +122,7 @@ describe('frameworks', () => {
 describe('tasks', () => {
   test('keep the ids their framework chose', () => {
     all.pod(ofFramework(RUNNING));
-    expect(gather().tasks.find((one) => one.framework === 'Marathon_1')).toMatchObject({
+    expect(gather().tasks.find((task) => task.framework === 'Marathon_1')).toMatchObject({
       id: 'Task.A',
       name: 'a task',
       agent: 'node-1',
@@ -134,28 +136,31 @@ describe('tasks', () => {
     const tasks = [{ id: 'Task.A', agent: 'node-1', state: 'TASK_STARTING' }];
     const summary = { id: 'Marathon_1', connected: true, completed: false, tasks } as never;
     const state = (): string | undefined =>
-      gather([summary]).tasks.find((one) => one.id === 'Task.A')?.state;
+      gather([summary]).tasks.find((task) => task.id === 'Task.A')?.state;
     expect(state()).toBe('TASK_STARTING');
     all.report('ext-0-0', { phase: 'Succeeded' });
     expect(state()).toBe('TASK_FINISHED');
   });
 
-  test.each([true, false])('have the health of their check: %s', (ready) => {
+  test.each([true, false])('report the result of their health check: %s', (ready) => {
     const pod = ofFramework(RUNNING);
     const [container] = pod.spec.containers;
     const probe = { tcpSocket: { port: 80 } };
     const containers = [{ ...container, readinessProbe: probe, livenessProbe: probe }];
-    const containerStatuses = RUNNING.containerStatuses?.map((one) => ({ ...one, ready }));
+    const containerStatuses = RUNNING.containerStatuses?.map((containerStatus) => ({
+      ...containerStatus,
+      ready,
+    }));
     const status = { ...RUNNING, containerStatuses, conditions: CHANGED_LATER };
     all.pod({ ...pod, spec: { ...pod.spec, containers }, status } as Pod);
-    const task = gather().tasks.find((one) => one.id === 'Task.A');
+    const task = gather().tasks.find((candidate) => candidate.id === 'Task.A');
     expect(task?.statuses).toMatchObject([{ state: 'TASK_RUNNING', healthy: ready }]);
   });
 
-  test('that have ended hold nothing any more', () => {
+  test('hold no resources after they have ended', () => {
     all.pod(ofFramework({ phase: 'Failed' }));
     const view = gather();
-    expect(view.tasks.find((one) => one.id === 'Task.A')?.state).toBe('TASK_FAILED');
+    expect(view.tasks.find((task) => task.id === 'Task.A')?.state).toBe('TASK_FAILED');
     expect(view.frameworks[1]?.allocated.resources).toEqual({});
     expect(view.agents[0]?.allocated.resources['cpus']).toBe(500);
   });
@@ -189,9 +194,9 @@ describe('tasks of a group', () => {
     };
   };
   const tasks = (summaries: readonly FrameworkSummary[] = []) =>
-    gather(summaries).tasks.filter((one) => one.framework === 'Marathon_1');
+    gather(summaries).tasks.filter((task) => task.framework === 'Marathon_1');
 
-  test('are listed one by one, each with its container', () => {
+  test('are listed individually, each with its container', () => {
     all.pod(group(RUNNING));
     expect(tasks()).toMatchObject([
       {
@@ -214,11 +219,11 @@ describe('tasks of a group', () => {
     expect(gather().frameworks[1]?.allocated.resources['cpus']).toBe(400);
   });
 
-  test('end each in its own way', () => {
+  test('each end with the state of their own container', () => {
     const ended = (name: string, exitCode: number) =>
       ({ name, state: { terminated: { exitCode } } }) as never;
     all.pod(group(RUNNING));
-    const states = (): string[] => tasks().map((one) => one.state);
+    const states = (): string[] => tasks().map((task) => task.state);
     all.report('ext-0-0', { ...RUNNING, containerStatuses: [ended('task-0', 0)] });
     expect(states()[0]).toBe('TASK_FINISHED');
     all.report('ext-0-0', {
@@ -228,7 +233,7 @@ describe('tasks of a group', () => {
     expect(states()).toEqual(['TASK_FINISHED', 'TASK_FAILED']);
   });
 
-  test('of a Pod with an invalid annotation count as one task, not none', () => {
+  test("count as a single task if the Pod's annotation is invalid", () => {
     const pod = group(RUNNING);
     const annotations = { ...pod.metadata.annotations, [ANNOTATION.taskGroup]: '[{' };
     all.pod({ ...pod, metadata: { ...pod.metadata, annotations } });
@@ -236,7 +241,7 @@ describe('tasks of a group', () => {
   });
 });
 
-test('tasks of a custom executor are listed one by one, each with its own state and resources', () => {
+test('tasks of a custom executor are listed individually, each with its own state and resources', () => {
   const pod = ofFramework(RUNNING);
   const id = frameworkId('Marathon_1');
   const stored = (task: string, cpus: number, state: string): object => ({
@@ -280,7 +285,7 @@ test('tasks of a custom executor are listed one by one, each with its own state 
 });
 
 describe('agents', () => {
-  test('with what is total, allocated and reserved, and by whom', async () => {
+  test('list total, allocated and reserved resources, and who made each reservation', async () => {
     all.make(RESERVATIONS, 'kept', {
       role: 'web',
       agent: 'node-2',
@@ -309,46 +314,48 @@ describe('agents', () => {
         hereOnly: true,
       },
     ]);
-    expect(gather().roles.find((one) => one.role === 'web')?.reserved).toEqual({ cpus: 2000 });
+    expect(gather().roles.find((viewedRole) => viewedRole.role === 'web')?.reserved).toEqual({
+      cpus: 2000,
+    });
   });
 
-  test('frozen ones are deactivated', () => {
+  test('are deactivated when frozen', () => {
     all.make(AGENTS, 'node-2', { freeze: true });
-    expect(gather().agents.find((one) => one.id === 'node-2')).toMatchObject({
+    expect(gather().agents.find((agent) => agent.id === 'node-2')).toMatchObject({
       active: false,
       deactivated: true,
       reason: 'AgentFrozen',
     });
   });
 
-  test('in an open window of mode Drain are draining until they are empty', () => {
+  test('are draining during an open Drain window until they have no tasks', () => {
     all.make(MAINTENANCE_WINDOWS, 'now', {
       agents: ['node-1', 'node-2'],
       start: inHours(-1),
       durationSeconds: 7_200,
     });
-    expect(gather().agents.map((one) => [one.id, one.drain])).toEqual([
+    expect(gather().agents.map((agent) => [agent.id, agent.drain])).toEqual([
       ['node-1', 'DRAINING'],
       ['node-2', 'DRAINED'],
     ]);
   });
 });
 
-test('windows that are over are no longer in the schedule; selectors become agents', () => {
+test('the schedule omits past windows and resolves selectors to agents', () => {
   const of = (name: string, start: string, more: object = { agents: ['node-1'] }): unknown =>
     all.make(MAINTENANCE_WINDOWS, name, { start, durationSeconds: 600, ...more });
   of('over', inHours(-2));
   of('later', inHours(3));
   of('soon', inHours(1), { selector: { hostname: 'node-2' } });
-  expect(gather().windows.map((one) => [one.name, one.agents, one.active])).toEqual([
+  expect(gather().windows.map((window) => [window.name, window.agents, window.active])).toEqual([
     ['soon', ['node-2'], false],
     ['later', ['node-1'], false],
   ]);
 });
 
-test('roles without an object are listed while a framework has them', () => {
+test('a role without an object is listed while a framework uses it', () => {
   const { roles } = gather();
-  expect(roles.find((one) => one.role === 'web')).toMatchObject({
+  expect(roles.find((viewedRole) => viewedRole.role === 'web')).toMatchObject({
     weight: 3,
     roleObject: 'web',
     quotaObject: 'web',
@@ -356,25 +363,25 @@ test('roles without an object are listed while a framework has them', () => {
     guarantees: { cpus: 1000 },
     frameworks: ['mezzo-jobs', 'Marathon_1'],
   });
-  expect(roles.find((one) => one.role === 'other')).toMatchObject({
+  expect(roles.find((viewedRole) => viewedRole.role === 'other')).toMatchObject({
     weight: 1,
     roleObject: undefined,
     quotaObject: undefined,
   });
 });
 
-test('parents of roles with resources are listed with the sum of all roles below', async () => {
+test('a parent role is listed with the summed resources of its sub-roles', async () => {
   all.make(ROLES, 'eng', { path: 'eng' });
   all.pod(taskPod({ job: 'below', role: 'eng/web/x', cpus: '100m', status: RUNNING }));
   all.make(RESERVATIONS, 'kept', { role: 'eng/db', agent: 'node-2', resources: { cpus: '1' } });
   await operator.reconcile('reservation', 'kept');
   const { framework } = await operator.hoard(clock, 'eng/web');
   const offers = operator.set.scheduling.outstanding(framework);
-  const shown = (role: string) => gather().roles.find((one) => one.role === role);
+  const shown = (role: string) => gather().roles.find((viewedRole) => viewedRole.role === role);
   const web = {
     consumed: { cpus: 100 },
     allocated: { cpus: 100 },
-    offered: sumOf(offers.map((one) => one.resources)),
+    offered: sumOf(offers.map((offer) => offer.resources)),
     reserved: {},
   };
   expect(shown('eng/web')).toMatchObject({ ...web, roleObject: undefined });
@@ -386,9 +393,9 @@ test('parents of roles with resources are listed with the sum of all roles below
   });
 });
 
-test('a quota reads as it was written last, and as what is in effect once that is refused', () => {
+test('a quota shows its latest spec, or the values in effect once that spec is rejected', () => {
   const key = { name: 'web' };
-  const shown = () => gather().roles.find((one) => one.role === 'web');
+  const shown = () => gather().roles.find((viewedRole) => viewedRole.role === 'web');
   const judged = (observedGeneration: number): void => {
     const inEffect = { generation: 1, limits: { cpus: '2' }, guarantees: { cpus: '1' } };
     const quota = all.api.get(QUOTAS, key);

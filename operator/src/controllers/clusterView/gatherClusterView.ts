@@ -8,7 +8,7 @@ import { DEFAULT_AGENT_PORT, hostnameOf, ipOf } from '../framework/accept/wireOf
 import type { PortRange } from '../framework/pod/podConfig.ts';
 import { joined } from '../framework/pod/portRanges.ts';
 import type { FrameworkSummary } from '../framework/types.ts';
-import { isStanding } from '../reservation/operationRecords.ts';
+import { reservesResources } from '../reservation/operationRecords.ts';
 import { isOnOneAgent } from '../reservation/planOperation.ts';
 import type { Offer } from '../scheduling/types.ts';
 import type { World } from '../shared/world.ts';
@@ -30,13 +30,13 @@ import {
 } from './types.ts';
 
 export interface ClusterViewInput extends ViewInput {
-  /** Frameworks of the hub; empty while this process does not lead. */
+  /** The hub's frameworks; empty while this process is not the leader. */
   readonly summaries: readonly FrameworkSummary[];
   readonly outstanding: (framework: ReturnType<typeof frameworkId>) => readonly Offer[];
   readonly nowMs: number;
-  /** Port of the agents' HTTP endpoints for old clients; absent: 5051. */
+  /** Port of the agents' HTTP endpoints for legacy clients. Default: 5051. */
   readonly agentPort?: number | undefined;
-  /** Ports offered on every agent; absent: none. */
+  /** Ports offered on every agent. Default: none. */
   readonly agentPorts?: PortRange | undefined;
   /** The ports in one offer. */
   readonly portsIn: (offer: OfferId) => readonly PortRange[];
@@ -51,10 +51,10 @@ export function gatherClusterView(input: ClusterViewInput): ClusterView {
   const tasks = viewedTasks(world.pods.list(), sentStates(summaries), usage);
   const windows = world.maintenanceWindows
     .list()
-    .map((one) => viewedWindow(world, one, nowMs))
-    .filter((one) => nowMs < one.startMs + one.durationMs);
+    .map((windowObject) => viewedWindow(world, windowObject, nowMs))
+    .filter((window) => nowMs < window.startMs + window.durationMs);
   const tasksOf = Map.groupBy(tasks, (task) => task.framework);
-  const summaryOf = new Map(summaries.map((one) => [one.id, one]));
+  const summaryOf = new Map(summaries.map((summary) => [summary.id, summary]));
   const frameworks = [
     ...jobsFramework(input, tasksOf.get(JOBS_FRAMEWORK) ?? []),
     ...world.frameworks.list().flatMap((object) => {
@@ -65,7 +65,7 @@ export function gatherClusterView(input: ClusterViewInput): ClusterView {
   ];
   return {
     agents: viewedAgents(input, { tasks, windows, frameworks }),
-    reservations: standingReservations(world),
+    reservations: activeReservations(world),
     frameworks,
     tasks,
     executors: viewedExecutors(world.pods.list()),
@@ -76,12 +76,12 @@ export function gatherClusterView(input: ClusterViewInput): ClusterView {
   };
 }
 
-const standingReservations = (world: World): ReadonlyMap<string, ReservationObject> =>
+const activeReservations = (world: World): ReadonlyMap<string, ReservationObject> =>
   new Map(
     world.reservations
       .list()
-      .filter(isStanding)
-      .map((one) => [one.metadata.name, one] as const),
+      .filter(reservesResources)
+      .map((reservation) => [reservation.metadata.name, reservation] as const),
   );
 
 export const frameworkIdOf = (object: FrameworkObject): string | undefined =>
@@ -90,13 +90,13 @@ export const frameworkIdOf = (object: FrameworkObject): string | undefined =>
 const isLive = (task: ViewedTask): boolean => BUCKETS[task.state] === 'live';
 
 const holdingOf = (parts: readonly Holding[]): Holding => ({
-  resources: sumOf(parts.map((one) => one.resources)),
-  revocable: sumOf(parts.map((one) => one.revocable)),
+  resources: sumOf(parts.map((part) => part.resources)),
+  revocable: sumOf(parts.map((part) => part.revocable)),
   ...portsOf(portsOfAll(parts)),
 });
 
 const portsOfAll = (parts: readonly Holding[]): readonly PortRange[] =>
-  joined(parts.flatMap((one) => one.ports ?? []));
+  joined(parts.flatMap((part) => part.ports ?? []));
 
 const portsOf = (ports: readonly PortRange[]): Pick<Holding, 'ports'> =>
   ports.length === 0 ? {} : { ports };
@@ -106,21 +106,26 @@ function viewedAgents(
   { tasks, windows, frameworks }: Pick<ClusterView, 'tasks' | 'windows' | 'frameworks'>,
 ): readonly ViewedAgent[] {
   const madeOn = Map.groupBy(
-    frameworks.flatMap((one) => one.offers),
-    (one) => one.agent,
+    frameworks.flatMap((framework) => framework.offers),
+    (offer) => offer.agent,
   );
   const tasksOn = Map.groupBy(tasks, (task) => task.agent);
-  const offers = gathered.snapshot.allocations.filter((one) => one.kind === 'offer');
-  const offersOn = Map.groupBy(offers, (one) => one.agent);
+  const offers = gathered.snapshot.allocations.filter((allocation) => allocation.kind === 'offer');
+  const offersOn = Map.groupBy(offers, (offer) => offer.agent);
   const reservations = new Map(
-    world.reservations.list().map((one) => [one.metadata.name, one] as const),
+    world.reservations
+      .list()
+      .map((reservation) => [reservation.metadata.name, reservation] as const),
   );
   const pending = Map.groupBy(
     world.reservations
       .list()
-      .filter(isStanding)
-      .filter((one) => one.status?.observedGeneration === -1 || one.status?.agents === undefined),
-    (one) => one.spec.agent ?? '',
+      .filter(reservesResources)
+      .filter(
+        (reservation) =>
+          reservation.status?.observedGeneration === -1 || reservation.status?.agents === undefined,
+      ),
+    (reservation) => reservation.spec.agent ?? '',
   );
   const drained = new Set(
     windows
@@ -133,7 +138,7 @@ function viewedAgents(
       (task) => BUCKETS[task.state] !== 'completed',
     );
     const ready = node?.status?.conditions?.some(
-      (one) => one.type === 'Ready' && one.status === 'True',
+      (condition) => condition.type === 'Ready' && condition.status === 'True',
     );
     const draining = drained.has(agent.id);
     return {
@@ -157,14 +162,19 @@ function viewedAgents(
         ...holdingOf(offersOn.get(agent.id) ?? []),
         ...portsOf(portsOfAll(madeOn.get(agent.id) ?? [])),
       },
-      reservations: agent.reservations.map((one) =>
-        viewedReservation(one.role, one.resources, one.reservationId, reservations),
-      ),
-      pendingReservations: (pending.get(agent.id) ?? []).map((one) =>
+      reservations: agent.reservations.map((reservation) =>
         viewedReservation(
-          one.spec.role,
-          parseResources(one.spec.resources),
-          one.metadata.name,
+          reservation.role,
+          reservation.resources,
+          reservation.reservationId,
+          reservations,
+        ),
+      ),
+      pendingReservations: (pending.get(agent.id) ?? []).map((reservation) =>
+        viewedReservation(
+          reservation.spec.role,
+          parseResources(reservation.spec.resources),
+          reservation.metadata.name,
           reservations,
         ),
       ),
@@ -198,7 +208,7 @@ function viewedReservation(
 function jobsFramework(input: ClusterViewInput, own: readonly ViewedTask[]): ViewedFramework[] {
   const offers = input.outstanding(JOBS_FRAMEWORK);
   if (own.length === 0 && offers.length === 0) return [];
-  const roles = new Set([...own, ...offers].map((one) => one.role));
+  const roles = new Set([...own, ...offers].map((taskOrOffer) => taskOrOffer.role));
   const framework: ViewedFramework = {
     id: JOBS_FRAMEWORK,
     name: JOBS_FRAMEWORK,

@@ -3,7 +3,10 @@ import type { Pod } from '../../schema/kubeObjects.ts';
 import { isTaskPod, taskViewOf } from '../task/taskView.ts';
 import type { ViewedExecutor } from './types.ts';
 
-/** Custom executors, and the default executors of task groups; the Pod of a group also stands for its executor. */
+/**
+ * Returns the custom executors and the default executors of task groups. A group's Pod also
+ * represents its executor.
+ */
 export function viewedExecutors(pods: readonly Pod[]): readonly ViewedExecutor[] {
   const executors = new Map<string, ViewedExecutor>();
   for (const pod of pods) {

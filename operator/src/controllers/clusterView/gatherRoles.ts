@@ -9,7 +9,8 @@ import { roleViews, type ViewInput } from '../views/gatherViews.ts';
 import type { ViewedFramework, ViewedRole } from './types.ts';
 
 /**
- * All roles with an object, a framework or resources, and their parents; amounts include all roles below.
+ * Returns all roles that have an object, a framework or resources, and their ancestors. Amounts
+ * include sub-roles.
  * Source: Mesos `src/master/master.cpp`, `Master::knownRoles` and `RoleResourceBreakdown`.
  */
 export function viewedRoles(
@@ -18,19 +19,21 @@ export function viewedRoles(
 ): readonly ViewedRole[] {
   const { world, gathered } = input;
   const table = roleTableOf(world.roles.list(), world.quotas.list());
-  const live = frameworks.filter((one) => !one.completed);
+  const live = frameworks.filter((framework) => !framework.completed);
   const named = new Set<string>([
-    ...table.specs.map((one) => one.path),
-    ...gathered.ledger.tasks.map((one) => one.role),
-    ...gathered.snapshot.agents.flatMap((agent) => agent.reservations.map((one) => one.role)),
-    ...live.flatMap((one) => one.roles),
+    ...table.specs.map((spec) => spec.path),
+    ...gathered.ledger.tasks.map((task) => task.role),
+    ...gathered.snapshot.agents.flatMap((agent) =>
+      agent.reservations.map((reservation) => reservation.role),
+    ),
+    ...live.flatMap((framework) => framework.roles),
   ]);
   const rows = roleViews(
     input,
     [...named].flatMap((role) => pathAndAncestors(role)),
   );
-  const allocated = withSubRoles(rows, (one) => one.allocated);
-  const offered = withSubRoles(rows, (one) => one.offered);
+  const allocated = withSubRoles(rows, (row) => row.allocated);
+  const offered = withSubRoles(rows, (row) => row.offered);
   const members = Map.groupBy(
     live.flatMap(({ id, roles }) => [...new Set(roles)].map((role) => ({ id, role }))),
     ({ role }): string => role,

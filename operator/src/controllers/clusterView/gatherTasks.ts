@@ -56,7 +56,7 @@ export function viewedTasks(
 
 function singleTask(pod: Pod, sent: SentStates, usage: UsageBoard): ViewedTask {
   const task = taskViewOf(pod);
-  // Shows the state last sent to the framework, since that of the Pod may be newer.
+  // Show the state last sent to the framework, because the Pod's state may be newer.
   const state =
     (task.terminal ? undefined : sent.get(keyOf(task.framework, task.task))) ??
     MESOS_STATES[task.state.state];
@@ -77,7 +77,10 @@ function singleTask(pod: Pod, sent: SentStates, usage: UsageBoard): ViewedTask {
   };
 }
 
-/** A task that shares its Pod with others; resources and final state are those of its container. */
+/**
+ * Builds the view of a task that shares its Pod with other tasks. Its resources and final state
+ * come from its container.
+ */
 function groupTask(
   pod: Pod,
   member: PodTask,
@@ -88,7 +91,7 @@ function groupTask(
   },
 ): ViewedTask {
   const task = taskViewOf(pod);
-  const container = pod.spec.containers.find((one) => one.name === member.container);
+  const container = pod.spec.containers.find((candidate) => candidate.name === member.container);
   const state = memberState(pod, task, member, context.sent);
   const requests = resourcesFromKube(container?.resources?.requests);
   const isFirst = context.index === 0;
@@ -112,7 +115,10 @@ function groupTask(
   };
 }
 
-/** The tasks of a custom executor share its container, so their resources are those they were launched with. */
+/**
+ * The tasks of a custom executor share its container, so each task's resources are taken from its
+ * launch request.
+ */
 function executorTasks(
   pod: Pod,
   { tasks }: ExecutorView,
@@ -145,7 +151,9 @@ function executorTasks(
 function memberState(pod: Pod, task: TaskView, member: PodTask, sent: SentStates): MesosTaskState {
   const known = sent.get(keyOf(task.framework, member.task));
   if (known !== undefined && !task.terminal) return known;
-  const status = pod.status?.containerStatuses?.find((one) => one.name === member.container);
+  const status = pod.status?.containerStatuses?.find(
+    (candidate) => candidate.name === member.container,
+  );
   const ended = status?.state?.terminated;
   if (ended === undefined) return MESOS_STATES[task.state.state];
   if (ended.exitCode === 0) return 'TASK_FINISHED';
@@ -203,7 +211,10 @@ function nameOf(pod: Pod, task: TaskView): string {
   return task.framework === JOBS_FRAMEWORK ? (task.jobKey?.split('/')[2] ?? task.task) : task.task;
 }
 
-/** Only the steps whose time is known from the Pod. `container`: the container whose health is that of the task. */
+/**
+ * Returns only the statuses whose time is known from the Pod. `container` is the container that
+ * determines the task's health.
+ */
 function statusesOf(
   task: TaskView,
   state: MesosTaskState,

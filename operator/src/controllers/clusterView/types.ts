@@ -14,9 +14,12 @@ export interface ClusterView {
   readonly roles: readonly ViewedRole[];
   readonly windows: readonly ViewedWindow[];
   readonly inverseAnswers: readonly ViewedInverseAnswer[];
-  /** Counters since this process leads, by the keys of Mesos's `/metrics/snapshot`; absent: none. */
+  /**
+   * Counters since this process became the leader, keyed as in Mesos's `/metrics/snapshot`.
+   * Default: none.
+   */
   readonly counts?: { readonly [key: string]: number } | undefined;
-  /** Reservations and volumes by name, without destroyed ones. */
+  /** Reservations and volumes by name, excluding destroyed volumes and reservations. */
   readonly reservations?: ReadonlyMap<string, ReservationObject>;
 }
 
@@ -38,7 +41,7 @@ export interface ViewedInverseAnswer {
 export interface Holding {
   readonly resources: Resources;
   readonly revocable: Resources;
-  /** Sorted and disjoint; absent: none. */
+  /** Port ranges, sorted and disjoint. Omitted if there are none. */
   readonly ports?: readonly PortRange[];
 }
 
@@ -48,11 +51,11 @@ export interface ViewedReservation extends Pick<Holding, 'resources'> {
   readonly name: string;
   readonly principal: string | undefined;
   readonly labels: { readonly [key: string]: string };
-  /** Resources in the spec; the bound resources follow them. */
+  /** Resources requested in the spec. The bound resources are adjusted to match them. */
   readonly wanted: Resources;
   /** Persistence id of a persistent volume; undefined for other reservations. */
   readonly volume: string | undefined;
-  /** True when it is bound to this agent only. */
+  /** True if the reservation is bound only to this agent. */
   readonly hereOnly: boolean;
 }
 
@@ -60,24 +63,27 @@ export interface ViewedAgent {
   readonly id: string;
   readonly hostname: string;
   readonly ip: string;
-  /** Port of its HTTP endpoints for old clients. */
+  /** Port of the agent's HTTP endpoints for legacy clients. */
   readonly port: number;
   readonly attributes: { readonly [name: string]: string };
   /** Reachable and open for new tasks. */
   readonly active: boolean;
   /** Closed for new tasks by a user. */
   readonly deactivated: boolean;
-  /** Its node is unreachable. */
+  /** True if the agent's node is unreachable. */
   readonly unreachable: boolean;
-  /** Why it is closed for new tasks, as a CamelCase reason. */
+  /** CamelCase reason why the agent accepts no new tasks. */
   readonly reason: string | undefined;
   readonly registeredMs: number | undefined;
-  /** What Mezzo may offer: allocatable of the node, less the requests of foreign Pods. */
+  /**
+   * Resources that Mezzo may offer: the node's allocatable resources minus the requests of foreign
+   * Pods.
+   */
   readonly total: Holding;
   readonly allocated: Holding;
   readonly offered: Holding;
   readonly reservations: readonly ViewedReservation[];
-  /** Created for this agent but not bound yet. */
+  /** Reservations created for this agent but not bound yet. */
   readonly pendingReservations: readonly ViewedReservation[];
   readonly drain: 'DRAINING' | 'DRAINED' | undefined;
   /** True when an Agent object exists. */
@@ -95,10 +101,10 @@ export interface ViewedFramework {
   readonly id: string;
   readonly name: string;
   readonly user: string;
-  /** As sent by the framework; empty if missing. */
+  /** Hostname as sent by the framework; empty if it sent none. */
   readonly hostname: string;
   readonly webuiUrl: string;
-  /** Namespace of its object; undefined for Mezzo's own job scheduler. */
+  /** Namespace of the Framework object; undefined for Mezzo's own job scheduler. */
   readonly namespace: string | undefined;
   readonly objectName: string | undefined;
   readonly principal: string | undefined;
@@ -113,7 +119,7 @@ export interface ViewedFramework {
   readonly allocated: Holding;
   readonly offered: Holding;
   readonly offers: readonly ViewedOffer[];
-  /** Counters of its offers by outcome; undefined if not counted. */
+  /** Counts of the framework's offers by outcome; undefined if they are not counted. */
   readonly counts:
     | {
         readonly sent: number;
@@ -127,31 +133,34 @@ export interface ViewedFramework {
 export interface ViewedStatus {
   readonly state: MesosTaskState;
   readonly atMs: number;
-  /** Result of its health check, if any. */
+  /** Result of the task's health check, if it has a check. */
   readonly healthy?: boolean;
 }
 
-/** Called on every change of the cluster. `departed`: tasks that left the view, in their final state; absent: none. */
+/**
+ * Called on every change in the cluster. `departed` lists the tasks that left the view, if any, in
+ * their final state.
+ */
 export type ClusterListener = (departed?: readonly ViewedTask[]) => void;
 
 export interface ViewedTask extends Holding {
   readonly podUid: string;
   readonly podName: string;
   readonly namespace: string;
-  /** Its container in the Pod, which tasks of a group share. */
+  /** Name of the task's container. The tasks of a group share one Pod. */
   readonly container: string;
-  /** As sent by its framework. */
+  /** Task labels as sent by the framework. */
   readonly labels: readonly object[] | undefined;
   readonly discovery: object | undefined;
   readonly id: string;
   readonly name: string;
   readonly framework: string;
-  /** Id of its executor; undefined for a task without one. */
+  /** Id of the task's executor; undefined if it has no executor. */
   readonly executor: string | undefined;
   readonly agent: string;
   readonly role: string;
   readonly reserved: Resources;
-  /** Names of its persistent volumes, which are part of the reserved resources. */
+  /** Names of the task's persistent volumes, which are part of the reserved resources. */
   readonly volumes: readonly string[];
   readonly state: MesosTaskState;
   readonly message: string;
@@ -159,13 +168,13 @@ export interface ViewedTask extends Holding {
   readonly statuses: readonly ViewedStatus[];
   readonly image: string | undefined;
   readonly podIp: string | undefined;
-  /** As sent to its framework; undefined before its container exists. */
+  /** Container id as sent to the framework; undefined until the container exists. */
   readonly containerId?: string | undefined;
   /** Measured usage; undefined if not measured yet. */
   readonly used: Resources | undefined;
 }
 
-/** Amounts include all roles below. */
+/** A role in the cluster view. Amounts include all sub-roles. */
 export interface ViewedRole {
   readonly role: string;
   readonly weight: number;
@@ -173,10 +182,10 @@ export interface ViewedRole {
   readonly roleObject: string | undefined;
   /** Name of the role's Quota object. */
   readonly quotaObject: string | undefined;
-  /** The spec of that object, in effect or not; a write replaces all of it. */
+  /** The spec of the Quota object, whether or not it is in effect. A write replaces all of it. */
   readonly quotaAsked?: { readonly guarantees: Resources; readonly limits: Resources } | undefined;
   readonly guarantees: Resources;
-  /** An absent name is unlimited; 0 forbids. */
+  /** Limits by resource. A missing resource is unlimited; a limit of 0 forbids it. */
   readonly limits: Resources;
   /** Resources of tasks and reservations, used or not; without offers. */
   readonly consumed: Resources;
@@ -194,7 +203,7 @@ export interface ViewedWindow {
   readonly durationMs: number;
   readonly mode: 'Freeze' | 'Drain';
   readonly active: boolean;
-  /** Its object selects agents by labels. */
+  /** True if the MaintenanceWindow selects agents by label. */
   readonly bySelector: boolean;
   /** True for a DRAIN_AGENT call, which is not part of the schedule. */
   readonly isAgentDrain: boolean;

@@ -17,13 +17,15 @@ export function indexOf(view: ClusterView): ViewIndex {
   const known = indexes.get(view);
   if (known !== undefined) return known;
   const live = view.tasks.filter((task) => BUCKETS[task.state] === 'live');
-  const hostnames = new Map(view.agents.map((one) => [one.id, one.hostname]));
+  const hostnames = new Map(
+    view.agents.map((viewedAgent) => [viewedAgent.id, viewedAgent.hostname]),
+  );
   const made: ViewIndex = {
     liveOn: lookUp(live, (task) => task.agent),
     liveOf: lookUp(live, (task) => task.framework),
     tasksOf: lookUp(view.tasks, (task) => task.framework),
     offersOn: lookUp(
-      view.frameworks.flatMap((one) => one.offers),
+      view.frameworks.flatMap((framework) => framework.offers),
       (offer) => offer.agent,
     ),
     hostnameOf: (agent) => hostnames.get(agent) ?? agent,

@@ -85,10 +85,11 @@ const setRunStatus = (name: string, status: AdhocJobObject['status']): void => {
 const setSpec = (spec: object): void => {
   all.api.patch(CRON_JOBS, { name: 'tick', namespace: 'apps' }, 'merge', { spec });
 };
-const ready = (): unknown => cron().status?.conditions?.find((one) => one.type === 'Ready');
+const ready = (): unknown =>
+  cron().status?.conditions?.find((condition) => condition.type === 'Ready');
 
 describe('a schedule', () => {
-  test('is waited for until its next time', async () => {
+  test('requeues the CronJob for its next scheduled time', async () => {
     make();
     expect(await reconcile()).toEqual({ kind: 'requeueAfter', delayMs: 300_000 });
     expect(runs()).toEqual([]);
@@ -108,7 +109,7 @@ describe('a schedule', () => {
     });
     expect(cron().status).not.toHaveProperty('lastScheduleTime');
   });
-  test('says that the right to start a run is missing, and starts it once that is back', async () => {
+  test('reports a missing permission to create a run, and starts the run once the permission is restored', async () => {
     make();
     await reconcile();
     await clock.advance(300_000);
@@ -126,11 +127,11 @@ describe('a schedule', () => {
     expect(runs()).toHaveLength(1);
     expect(ready()).toMatchObject({ status: 'True' });
   });
-  test('is checked every ten minutes at least, since clocks step', async () => {
+  test('is rechecked at least every ten minutes, because the clock may jump', async () => {
     make({ schedule: '0 0 1 * *' });
     expect(await reconcile()).toEqual({ kind: 'requeueAfter', delayMs: 600_000 });
   });
-  test('that is wrong says so and starts nothing', async () => {
+  test('reports InvalidSchedule and starts nothing if it is invalid', async () => {
     make({ schedule: '0 0 30 2 *' });
     expect(await reconcile()).toEqual({ kind: 'awaitChange' });
     expect(cron().status?.conditions).toMatchObject([
@@ -143,7 +144,7 @@ describe('a schedule', () => {
     ]);
     expect(runs()).toEqual([]);
   });
-  test('that is suspended says so and counts what it misses', async () => {
+  test('reports Suspended and counts missed runs while it is suspended', async () => {
     make({ suspend: true });
     await clock.advance(600_000);
     await reconcile();
@@ -160,7 +161,7 @@ describe('a schedule', () => {
 });
 
 describe('a run', () => {
-  test('is an AdhocJob named by its minute, owned by the CronJob, made of its template', async () => {
+  test('is an AdhocJob built from the template, named after its scheduled minute and owned by the CronJob', async () => {
     make();
     await clock.advance(300_000);
     await reconcile();
@@ -190,7 +191,7 @@ describe('a run', () => {
   test.each([
     ['while it is active', () => undefined],
     ['when it has ended', () => endRun('tick-29453765', 'Succeeded')],
-  ])('is not started twice, though the record of it was lost: %s', async (_when, then) => {
+  ])("is not started twice after the CronJob's status was lost: %s", async (_when, then) => {
     make();
     await clock.advance(300_000);
     await reconcile();
@@ -201,14 +202,14 @@ describe('a run', () => {
     expect(names()).toEqual(['tick-29453765']);
     expect(cron().status?.missed).toBe(0);
   });
-  test('of an outage: the latest is made up, the others count as missed', async () => {
+  test('is started for the latest time missed in an outage, and earlier times count as missed', async () => {
     make();
     await clock.advance(17 * 60_000);
     await reconcile();
     expect(names()).toEqual(['tick-29453775']);
     expect(cron().status).toMatchObject({ missed: 2, skipped: 2 });
   });
-  test('that ended well is reported with its time', async () => {
+  test('sets lastSuccessfulTime when it succeeds', async () => {
     make();
     await clock.advance(300_000);
     await reconcile();
@@ -222,7 +223,7 @@ describe('a run', () => {
   });
 });
 
-/** A second run is due while the first is under way. */
+/** Makes a second run due while the first is still active. */
 async function collide(collisionPolicy: Spec['collisionPolicy']): Promise<void> {
   make(collisionPolicy === undefined ? {} : { collisionPolicy });
   await clock.advance(300_000);
@@ -233,7 +234,7 @@ async function collide(collisionPolicy: Spec['collisionPolicy']): Promise<void> 
 }
 
 describe('a run that is due while another is active', () => {
-  test('CancelNew: is dropped and reported', async () => {
+  test('CancelNew: is skipped and reported in an event', async () => {
     await collide('CancelNew');
     expect(names()).toEqual(['tick-29453765']);
     expect(events.lines.at(-1)).toBe(
@@ -241,7 +242,7 @@ describe('a run that is due while another is active', () => {
     );
     expect(cron().status).toMatchObject({ missed: 0, skipped: 1 });
   });
-  test('Allow: runs beside it', async () => {
+  test('Allow: runs concurrently with the active run', async () => {
     await collide('Allow');
     expect(names()).toEqual(['tick-29453765', 'tick-29453770']);
   });
@@ -256,12 +257,13 @@ describe('a run that is due while another is active', () => {
           type: 'Succeeded',
           status: 'False',
           reason: 'Stopped',
-          message: 'it still ran when the next run was due (spec.collisionPolicy KillExisting)',
+          message:
+            'it was still running when the next run was due (spec.collisionPolicy KillExisting)',
         },
       ],
     });
     expect(events.lines.at(-1)).toBe(
-      'tick: Warning RunStopped: stopped run tick-29453765: it still ran when the next run was due (spec.collisionPolicy KillExisting)',
+      'tick: Warning RunStopped: stopped run tick-29453765: it was still running when the next run was due (spec.collisionPolicy KillExisting)',
     );
     expect(cron().status).toMatchObject({
       waitingScheduleTime: '2026-01-01T00:10:00Z',
@@ -283,7 +285,7 @@ describe('a run that is due while another is active', () => {
   });
 });
 
-const PULL_TROUBLE = 'instance 0 on node-1: ImagePullBackOff: Back-off pulling image "app:1"';
+const PULL_ERROR = 'instance 0 on node-1: ImagePullBackOff: Back-off pulling image "app:1"';
 
 describe('a run that cannot start', () => {
   beforeEach(async () => {
@@ -293,18 +295,18 @@ describe('a run that cannot start', () => {
     podOf('tick-29453765', PULL_FAILS);
     const condition = { type: 'Succeeded', status: 'Unknown', lastTransitionTime: 'now' } as const;
     setRunStatus('tick-29453765', {
-      conditions: [{ ...condition, reason: 'ImagePullBackOff', message: PULL_TROUBLE }],
+      conditions: [{ ...condition, reason: 'ImagePullBackOff', message: PULL_ERROR }],
     });
     await reconcile();
   });
-  test('is reported in the condition Ready', () => {
+  test('is reported in the Ready condition', () => {
     expect(ready()).toMatchObject({
       status: 'False',
       reason: 'RunCannotStart',
-      message: `run tick-29453765 cannot start: ${PULL_TROUBLE}; next run at 2026-01-01T00:10:00Z`,
+      message: `run tick-29453765 cannot start: ${PULL_ERROR}; next run at 2026-01-01T00:10:00Z`,
     });
   });
-  test('makes room for the next one, which takes the corrected template', async () => {
+  test('is replaced by the next run, which uses the corrected template', async () => {
     setSpec({ jobTemplate: { spec: { template: { image: 'app:2' } } } });
     await reconcile();
     expect(ready()).toMatchObject({ status: 'True', message: 'next run at 2026-01-01T00:10:00Z' });
@@ -319,7 +321,7 @@ describe('a run that cannot start', () => {
     expect(runOf('tick-29453770').spec.template?.image).toBe('app:2');
     expect(cron().status).toMatchObject({ active: ['tick-29453770'], missed: 0 });
   });
-  test('is still the trouble to report while its successor has got nowhere', async () => {
+  test('is still reported while the next run has not started either', async () => {
     await clock.advance(300_000);
     await reconcile();
     all.report('tick-29453765-0-0', { phase: 'Failed' });
@@ -329,7 +331,7 @@ describe('a run that cannot start', () => {
   });
 });
 
-test('a run that waits for room keeps its turn until the template changes', async () => {
+test('a run waiting for capacity is not replaced by later runs until the template changes', async () => {
   make();
   await clock.advance(300_000);
   await reconcile();
@@ -344,7 +346,7 @@ test('a run that waits for room keeps its turn until the template changes', asyn
   expect(runOf('tick-29453765').status?.result).toBe('Failed');
 });
 
-test('a template that no run can start from is reported at once, and its run waits for the correction', async () => {
+test('an invalid template is reported immediately, and the due run waits until it is fixed', async () => {
   make({
     jobTemplate: { spec: { role: 'nosuch', template: { image: 'a', resources: { cpus: '1' } } } },
   });
@@ -362,7 +364,7 @@ test('a template that no run can start from is reported at once, and its run wai
   expect(names()).toEqual(['tick-29453765']);
 });
 
-test('the failure of the last run is reported with the next time', async () => {
+test("the last run's failure is reported together with the next scheduled time", async () => {
   make();
   await clock.advance(300_000);
   await reconcile();
@@ -387,7 +389,7 @@ test('the failure of the last run is reported with the next time', async () => {
   });
 });
 
-test('a run whose end is not recorded yet, as after a change of leader, holds up no other', async () => {
+test('a finished run whose end is not recorded yet, as after a leader change, does not block the next run', async () => {
   make();
   await clock.advance(300_000);
   await reconcile();
@@ -398,7 +400,7 @@ test('a run whose end is not recorded yet, as after a change of leader, holds up
   expect(cron().status?.active).toEqual(['tick-29453770']);
 });
 
-test('catchUp All makes up every missed run, one after the other', async () => {
+test('catchUp All starts every missed run in sequence', async () => {
   make({ catchUp: 'All' });
   await clock.advance(12 * 60_000);
   await reconcile();
@@ -411,7 +413,7 @@ test('catchUp All makes up every missed run, one after the other', async () => {
   expect(cron().status).not.toHaveProperty('waitingScheduleTime');
 });
 
-describe('a schedule that is changed', () => {
+describe('a changed schedule', () => {
   test('starts no run for a time before the change', async () => {
     make({ schedule: '0 0 1 1 *' });
     await reconcile();
@@ -426,7 +428,7 @@ describe('a schedule that is changed', () => {
       missed: 0,
     });
   });
-  test('nor for one by another time zone', async () => {
+  test('starts no run for an earlier time when the time zone changes', async () => {
     make({ schedule: '5 1 * * *' });
     await reconcile();
     await clock.advance(7 * 60_000);
@@ -434,7 +436,7 @@ describe('a schedule that is changed', () => {
     await reconcile();
     expect(names()).toEqual([]);
   });
-  test('other changes during an outage lose no run', async () => {
+  test('loses no run if only other fields changed during an outage', async () => {
     make();
     await reconcile();
     await clock.advance(7 * 60_000);
@@ -443,9 +445,9 @@ describe('a schedule that is changed', () => {
     expect(names()).toEqual(['tick-29453765']);
   });
   test.each([
-    ['goes on where it was', 1, ['tick-29453765']],
-    ['was edited meanwhile, and begins now', 2, []],
-  ])('after an upgrade from a release that did not note the schedule it %s', async (...row) => {
+    ['an unedited CronJob starts its missed run', 1, ['tick-29453765']],
+    ['an edited CronJob starts no missed run', 2, []],
+  ])('after an upgrade from a release that did not record the schedule, %s', async (...row) => {
     const [, generation, expected] = row;
     make();
     await clock.advance(7 * 60_000);
@@ -460,7 +462,7 @@ describe('a schedule that is changed', () => {
   });
 });
 
-test('a record from the future, left by a wrong clock, does not silence it', async () => {
+test('a future lastScheduleTime left by a wrong clock does not stop new runs', async () => {
   make();
   await reconcile();
   const status = { ...cron().status, lastScheduleTime: '2027-01-01T00:00:00Z' };
@@ -473,7 +475,7 @@ test('a record from the future, left by a wrong clock, does not silence it', asy
   expect(names()).toEqual(['tick-29453765']);
 });
 
-test('of ended runs only the newest are kept, good and bad ones apart', async () => {
+test('keeps only the newest ended runs, with separate limits for succeeded and failed runs', async () => {
   make({ historyLimits: { succeeded: 2, failed: 1 } });
   for (const result of ['Succeeded', 'Failed', 'Succeeded', 'Succeeded', 'Failed'] as const) {
     await clock.advance(300_000);

@@ -49,10 +49,13 @@ const COLLISIONS = {
   Allow: 'ALLOW',
 } as const satisfies Record<NonNullable<Spec['collisionPolicy']>, CollisionPolicy>;
 
-/** Interval of checks whether a stopped run is gone, so that the next can start. */
+/** Interval for checking whether a stopped run is gone, so that the next run can start. */
 const WAITING_CHECK_MS = 1_000;
-/** Longest timer, since the clock may jump and daylight saving moves scheduled times. */
-const LONGEST_SLEEP_MS = 10 * 60_000;
+/**
+ * Maximum requeue delay, because the clock may jump and daylight saving time shifts scheduled
+ * times.
+ */
+const MAX_SLEEP_MS = 10 * 60_000;
 
 /** Starts the runs of CronJobs. Keys are `namespace/name`. */
 export function createCronJobController(options: CronJobOptions): {
@@ -103,7 +106,7 @@ async function reportForbidden(
   throw error;
 }
 
-/** Why no run of this template can start, such as an unknown role. */
+/** Returns the reason why no run of this template can start, such as an unknown role. */
 function templateFault(world: World, cron: CronJobObject, nowMs: number): JobFault | undefined {
   const run = runObject(cron, nowMs);
   const roles = roleTableOf(world.roles.list(), world.quotas.list());
@@ -118,7 +121,8 @@ async function runCron(
   const { kube, recorder } = options;
   const { cron, runs, nowMs } = facts;
   const decision = decideCronRuns(cronInput(facts, nextAfter));
-  // Runs are created before they are recorded. That cannot start one twice, since its name follows from its scheduled time.
+  // Runs are created before they are recorded. A run cannot start twice, because its name is
+  // derived from its scheduled time.
   const started: string[] = [];
   for (const target of decision.start) {
     const run = runObject(cron, target);
@@ -127,7 +131,8 @@ async function runCron(
     if (await createRun(kube, run))
       recorder.event(cron, 'Normal', 'RunStarted', startedNote(name, isoTime(target)));
   }
-  for (const run of runs) if (decision.kill.includes(run.id)) await giveWay(options, facts, run);
+  for (const run of runs)
+    if (decision.kill.includes(run.id)) await stopForNextRun(options, facts, run);
   const status = decideCronStatus(facts, decision);
   const active = [...new Set([...(status.active ?? []), ...started])].toSorted();
   const next = { ...status, active: active.slice(0, 100), activeCount: active.length };
@@ -142,15 +147,15 @@ async function runCron(
     iso: isoTime(nowMs),
   });
   await writeStatus<CronJobObject>(kube, CRON_JOBS, cron, sized);
-  announce(recorder, facts, decision);
+  recordSkippedRuns(recorder, facts, decision);
   await trimHistory(kube, cron, runs);
   const isStopping =
     decision.kill.length > 0 || [...runs, ...facts.vanished].some((run) => run.state === 'ending');
   const untilMs =
     decision.waiting.length > 0 && isStopping
       ? WAITING_CHECK_MS
-      : (decision.nextMs ?? nowMs + LONGEST_SLEEP_MS) - nowMs;
-  return { kind: 'requeueAfter', delayMs: Math.min(Math.max(untilMs, 1), LONGEST_SLEEP_MS) };
+      : (decision.nextMs ?? nowMs + MAX_SLEEP_MS) - nowMs;
+  return { kind: 'requeueAfter', delayMs: Math.min(Math.max(untilMs, 1), MAX_SLEEP_MS) };
 }
 
 function cronInput(
@@ -179,12 +184,14 @@ function cronInput(
 }
 
 /** Stops a run so that the next one can start, and records an event. */
-async function giveWay(
+async function stopForNextRun(
   { kube, recorder }: CronJobOptions,
   { cron, nowMs }: CronFacts,
   run: RunView,
 ): Promise<void> {
-  const state = run.object.status?.conditions?.find((one) => one.type === 'Succeeded')?.message;
+  const state = run.object.status?.conditions?.find(
+    (condition) => condition.type === 'Succeeded',
+  )?.message;
   const end =
     run.state === 'stuck'
       ? {
@@ -193,13 +200,18 @@ async function giveWay(
         }
       : {
           reason: STOPPED,
-          message: 'it still ran when the next run was due (spec.collisionPolicy KillExisting)',
+          message:
+            'it was still running when the next run was due (spec.collisionPolicy KillExisting)',
         };
   await stopRun(kube, run, { ...end, nowMs });
   recorder.event(cron, 'Warning', 'RunStopped', `stopped run ${run.id}: ${end.message}`);
 }
 
-function announce(recorder: Recorder, { cron, fault }: CronFacts, decision: CronDecision): void {
+function recordSkippedRuns(
+  recorder: Recorder,
+  { cron, fault }: CronFacts,
+  decision: CronDecision,
+): void {
   if (decision.cancelled > 0)
     recorder.event(
       cron,

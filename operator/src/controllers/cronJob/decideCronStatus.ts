@@ -7,7 +7,7 @@ import type { CronRuns, RunView } from './gatherCronRuns.ts';
 
 type Status = NonNullable<CronJobObject['status']>;
 
-/** Why a run was stopped early; reasons of its condition `Succeeded`. */
+/** Reasons set on the `Succeeded` condition of a run that was stopped early. */
 export const NEVER_STARTED = 'NeverStarted';
 export const STOPPED = 'Stopped';
 
@@ -97,13 +97,13 @@ function readyOf(facts: CronFacts, { nextMs }: CronDecision): ConditionValue {
   if (fault !== undefined)
     return not(fault.reason, fault.message.replace(/^spec\./, 'spec.jobTemplate.spec.'));
   if (nextMs === undefined)
-    return not('NeverFires', `spec.schedule \`${cron.spec.schedule}\` has no further time`);
+    return not('NeverFires', `spec.schedule \`${cron.spec.schedule}\` will never fire again`);
   const next = `next run at ${isoTime(nextMs)}`;
   const last = lastVerdict(facts);
   if (last?.kind === 'cannotStart')
     return not('RunCannotStart', `run ${last.run} cannot start: ${last.message}; ${next}`);
-  const trouble = last?.kind === 'failed' ? `; run ${last.run} failed: ${last.message}` : '';
-  return { type, status: 'True', reason: 'Scheduled', message: `${next}${trouble}` };
+  const failureNote = last?.kind === 'failed' ? `; run ${last.run} failed: ${last.message}` : '';
+  return { type, status: 'True', reason: 'Scheduled', message: `${next}${failureNote}` };
 }
 
 interface Verdict {
@@ -112,7 +112,7 @@ interface Verdict {
   readonly message: string;
 }
 
-/** The outcome of the newest run of the current template that has one. */
+/** Returns the outcome of the newest run that uses the current template and has an outcome. */
 function lastVerdict({ runs, nowMs }: CronFacts): Verdict | undefined {
   for (const run of runs) {
     const verdict = run.isOfTemplate ? verdictOf(run, nowMs) : undefined;
@@ -121,7 +121,10 @@ function lastVerdict({ runs, nowMs }: CronFacts): Verdict | undefined {
   return undefined;
 }
 
-/** Reasons of a run that waits for an agent: a fault only if they last. */
+/**
+ * Normal reasons for a run that is waiting for an agent. They only indicate a problem if they
+ * persist.
+ */
 const USUAL_REASONS: ReadonlySet<string> = new Set([
   'InstancesPending',
   'InstancesStarting',
@@ -130,7 +133,7 @@ const USUAL_REASONS: ReadonlySet<string> = new Set([
 
 function verdictOf(run: RunView, nowMs: number): Verdict | undefined {
   const { status } = run.object;
-  const end = status?.conditions?.find((one) => one.type === 'Succeeded');
+  const end = status?.conditions?.find((condition) => condition.type === 'Succeeded');
   const verdict = { run: run.id, message: end?.message ?? '' };
   if (status?.result === 'Failed') {
     const hasTried = run.hasStarted && end?.reason !== NEVER_STARTED;

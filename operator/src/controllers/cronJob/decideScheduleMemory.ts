@@ -1,11 +1,11 @@
 import type { CronJobObject } from '../../schema/mezzoKinds.ts';
 import { timeOf } from '../task/taskView.ts';
 
-/** The scheduled starts that were already decided. */
+/** Records which scheduled starts have already been handled. */
 export interface ScheduleMemory {
   /** Schedule and time zone, to detect changes. */
   readonly observedSchedule: string;
-  /** Runs start only for later times. */
+  /** Runs start only for scheduled times after this time. */
   readonly sinceMs: number;
   /** The last scheduled time for which a decision was made. */
   readonly lastMs: number | undefined;
@@ -15,15 +15,15 @@ export interface ScheduleMemory {
 }
 
 /**
- * A clock that jumps back by up to this much starts no run twice. A recorded time further in the future comes from a wrong
- * clock.
+ * If the clock jumps back by up to this much, no run starts twice. A recorded time further in the
+ * future is assumed to come from a wrong clock.
  */
-const MOST_AHEAD_MS = 5 * 60_000;
+const MAX_AHEAD_MS = 5 * 60_000;
 
 /**
- * Reads the decided starts from the status.
- * Guarantees: a changed schedule starts no run for a time before the change was seen; a recorded time in the future does not
- * stop the CronJob until then.
+ * Reads from the status which scheduled starts have already been handled.
+ * Guarantees: a changed schedule starts no run for a time before the change was seen; a recorded
+ * time in the future does not pause the CronJob until that time.
  */
 export function decideScheduleMemory(
   { metadata, spec, status }: Pick<CronJobObject, 'metadata' | 'spec' | 'status'>,
@@ -31,7 +31,7 @@ export function decideScheduleMemory(
 ): ScheduleMemory {
   const observedSchedule = `${spec.timeZone ?? 'Etc/UTC'} ${spec.schedule}`;
   const isPossible = (ms: number | undefined): ms is number =>
-    ms !== undefined && ms <= nowMs + MOST_AHEAD_MS;
+    ms !== undefined && ms <= nowMs + MAX_AHEAD_MS;
   const lastMs = timeOf(status?.lastScheduleTime);
   const sinceMs = timeOf(status?.scheduleSince) ?? timeOf(metadata.creationTimestamp) ?? nowMs;
   const isWrong = !isPossible(sinceMs) || (lastMs !== undefined && !isPossible(lastMs));

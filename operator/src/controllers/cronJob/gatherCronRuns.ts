@@ -19,13 +19,13 @@ const MINUTE_MS = 60_000;
 /** A run whose AdhocJob exists. */
 export interface RunView extends CronRun {
   readonly object: AdhocJobObject;
-  /** It has the current template. */
+  /** True if the run uses the CronJob's current template. */
   readonly isOfTemplate: boolean;
   readonly hasStarted: boolean;
 }
 
 export interface CronRuns {
-  /** The newest first. */
+  /** The runs, newest first. */
   readonly runs: readonly RunView[];
   /** Runs whose AdhocJob was deleted while their Pods still run, so a new run must not start yet. */
   readonly vanished: readonly CronRun[];
@@ -71,7 +71,10 @@ function runViewOf(
   };
 }
 
-/** The end is recorded, or follows from the Pods or the deadline, since after an outage it is recorded late. */
+/**
+ * Returns true if the run's end is recorded or can be inferred from its Pods or deadline. After an
+ * outage, the end is recorded late.
+ */
 function hasEnded(run: AdhocJobObject, tasks: readonly TaskView[], nowMs: number): boolean {
   const { metadata, spec, status = {} } = run;
   if (status.result !== undefined) return true;

@@ -11,7 +11,10 @@ function item(min: number, max: number): fc.Arbitrary<string> {
   return fc.oneof(value.map(String), range, step);
 }
 
-/** The two items of a list lie in different halves, because the oracle refuses an overlap. */
+/**
+ * The two items of a list come from different halves of the range, because the reference parser
+ * rejects overlaps.
+ */
 function field(min: number, max: number, ...more: readonly string[]): fc.Arbitrary<string> {
   const middle = Math.floor((min + max) / 2);
   const list = fc.tuple(item(min, middle), item(middle + 1, max)).map((items) => items.join(','));
@@ -33,7 +36,7 @@ const times = fc.integer({ min: Date.UTC(2020, 0), max: Date.UTC(2110, 0) });
 
 const RUNS = 4;
 
-/** Both return no times for a schedule that never fires. */
+/** This function and `oracleTimes` both return no times for a schedule that never fires. */
 function ourTimes(schedule: string, fromMs: number): readonly number[] {
   const parsed = parseSchedule(schedule, 'Etc/UTC');
   if (!parsed.ok) return [];

@@ -24,61 +24,61 @@ interface Row {
 
 const ROWS: readonly Row[] = [
   {
-    sentence: 'the time itself is not after itself',
+    sentence: 'the next run is strictly after the given time',
     schedule: '0 3 * * *',
     from: '2026-01-01T03:00:00Z',
     expected: ['2026-01-02T03:00'],
   },
   {
-    sentence: 'a millisecond before it, it is',
+    sentence: 'a run one millisecond after the given time is found',
     schedule: '0 3 * * *',
     from: '2026-01-01T02:59:59.999Z',
     expected: ['2026-01-01T03:00'],
   },
   {
-    sentence: 'hours are those of the time zone',
+    sentence: 'hours are interpreted in the time zone',
     schedule: '30 9 * * *',
     zone: 'America/New_York',
     from: '2026-01-01T00:00:00Z',
     expected: ['2026-01-01T14:30'],
   },
   {
-    sentence: 'and follow its daylight saving',
+    sentence: 'hours follow daylight saving time',
     schedule: '30 9 * * *',
     zone: 'America/New_York',
     from: '2026-07-01T00:00:00Z',
     expected: ['2026-07-01T13:30'],
   },
   {
-    sentence: 'a time the clocks skip runs once, an hour later by the wall, not never',
+    sentence: 'a time skipped by daylight saving runs once, an hour later by the wall clock',
     schedule: '30 2 * * *',
     zone: 'Europe/Zurich',
     from: '2026-03-28T12:00:00Z',
     expected: ['2026-03-29T01:30', '2026-03-30T00:30'],
   },
   {
-    sentence: 'a time the clocks pass twice runs once',
+    sentence: 'a time repeated by daylight saving runs once',
     schedule: '30 2 * * *',
     zone: 'Europe/Zurich',
     from: '2026-10-24T12:00:00Z',
     expected: ['2026-10-25T00:30', '2026-10-26T01:30'],
   },
   {
-    sentence: 'a frequent schedule runs in both of the hours that come twice',
+    sentence: 'a frequent schedule runs in both occurrences of a repeated hour',
     schedule: '*/30 * * * *',
     zone: 'Europe/Zurich',
     from: '2026-10-25T00:00:00Z',
     expected: ['2026-10-25T00:30', '2026-10-25T01:00', '2026-10-25T01:30', '2026-10-25T02:00'],
   },
   {
-    sentence: 'midnight where the clocks skip it is the first moment of the day',
+    sentence: 'a skipped midnight runs at the first moment of the day',
     schedule: '0 0 * * *',
     zone: 'America/Sao_Paulo',
     from: '2018-11-03T12:00:00Z',
     expected: ['2018-11-04T03:00', '2018-11-05T02:00'],
   },
   {
-    sentence: 'the 31st skips months without one',
+    sentence: 'a schedule for the 31st skips shorter months',
     schedule: '0 0 31 * *',
     from: '2026-01-01T00:00:00Z',
     expected: ['2026-01-31T00:00', '2026-03-31T00:00'],
@@ -96,7 +96,7 @@ const ROWS: readonly Row[] = [
     expected: ['2026-02-28T00:00'],
   },
   {
-    sentence: 'a day of the month and a day of the week: either will do, as in every cron',
+    sentence: 'if both day of month and day of week are set, either may match, as in standard cron',
     schedule: '0 0 13 * FRI',
     from: '2026-01-10T00:00:00Z',
     expected: ['2026-01-13T00:00', '2026-01-16T00:00'],
@@ -108,20 +108,20 @@ const ROWS: readonly Row[] = [
     expected: ['2026-01-04T00:00'],
   },
   {
-    sentence: 'names of days hold an H',
+    sentence: 'the H in a day name such as THU is accepted',
     schedule: '0 0 * * THU',
     from: '2026-01-02T00:00:00Z',
     expected: ['2026-01-08T00:00'],
   },
   {
-    sentence: 'a time that half an hour skips runs half an hour later',
+    sentence: 'a time skipped by a 30-minute clock change runs 30 minutes later',
     schedule: '15 2 * * *',
     zone: 'Australia/Lord_Howe',
     from: '2026-10-02T16:00:00Z',
     expected: ['2026-10-03T15:45', '2026-10-04T15:15'],
   },
   {
-    sentence: 'all times of a skipped hour run, though the search begins again after each',
+    sentence: 'every scheduled time in a skipped hour runs',
     schedule: '*/30 2 * * *',
     zone: 'Europe/Zurich',
     from: '2026-03-28T12:00:00Z',
@@ -175,7 +175,7 @@ test.each(ROWS)('$sentence', ({ schedule, zone = 'Etc/UTC', from, expected }) =>
   expect(times(schedule, zone, from, expected.length)).toEqual(expected);
 });
 
-describe('a schedule that cannot be is refused with the field at fault', () => {
+describe('an invalid schedule is rejected with a message that names the field', () => {
   test.each([
     [
       '* * * *',
@@ -228,7 +228,7 @@ describe('a schedule that cannot be is refused with the field at fault', () => {
 });
 
 test.each(['HHH 0 * * *', '0 0 ? * *', '0 0 1,L * *', '0 0 * * 5L', '0 0 * * 1#2'])(
-  'refuses `%s`, which only cron-parser can run',
+  'rejects `%s`, which only cron-parser supports',
   (schedule) => {
     expect(parseSchedule(schedule, 'Etc/UTC')).toEqual({
       ok: false,

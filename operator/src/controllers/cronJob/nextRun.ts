@@ -16,14 +16,14 @@ export function parseSchedule(schedule: string, timeZone: string): Result<NextRu
   if (known !== undefined) return known;
   const result = readSchedule(schedule, timeZone);
   const oldest = parsed.keys().next().value;
-  if (parsed.size >= MOST_PARSED && oldest !== undefined) parsed.delete(oldest);
+  if (parsed.size >= MAX_CACHED_SCHEDULES && oldest !== undefined) parsed.delete(oldest);
   parsed.set(key, result);
   return result;
 }
 
-/** The result for a text never changes. */
+/** Cache of parsed schedules. The result for a given text never changes. */
 const parsed = new Map<string, Result<NextRun, string>>();
-const MOST_PARSED = 10_000;
+const MAX_CACHED_SCHEDULES = 10_000;
 
 const MINUTE_MS = 60_000;
 
@@ -36,15 +36,18 @@ function readSchedule(schedule: string, timeZone: string): Result<NextRun, strin
       `spec.timeZone \`${timeZone}\` is not a name of the time zone database, such as Europe/Zurich`,
     );
   return ok(
-    remembering((afterMs) => {
+    withCache((afterMs) => {
       const nextMin = nextFire(fields.value, clock, Math.floor(afterMs / MINUTE_MS));
       return nextMin === undefined ? undefined : nextMin * MINUTE_MS;
     }),
   );
 }
 
-/** Cached until the next scheduled time, since this is called much more often than the schedule fires. */
-function remembering(find: NextRun): NextRun {
+/**
+ * Caches the result until the next scheduled time, because it is requested much more often than the
+ * schedule fires.
+ */
+function withCache(find: NextRun): NextRun {
   let fromMs = 0;
   let nextMs: number | undefined;
   return (afterMs) => {

@@ -24,8 +24,8 @@ export async function createRun(kube: KubeApi, run: AdhocJobObject): Promise<boo
 }
 
 /**
- * Ends a run early by recording a failure; its tasks are then stopped as those of any ended job. So the run stays in the
- * history with the reason.
+ * Ends a run early by recording a failure. Its tasks are then stopped like the tasks of any ended
+ * job, and the run stays in the history with the reason.
  */
 export async function stopRun(
   kube: KubeApi,

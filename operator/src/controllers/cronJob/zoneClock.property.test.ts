@@ -5,7 +5,10 @@ import { parseSchedule } from './nextRun.ts';
 const MINUTE_MS = 60_000;
 const DAY_MIN = 24 * 60;
 
-/** What the clocks on the wall show, as the minutes of a UTC that shows the same. */
+/**
+ * Returns a function that gives the zone's wall-clock time, as minutes since the epoch if that time
+ * were read as UTC.
+ */
 function wallOf(timeZone: string): (atMin: number) => number {
   const format = new Intl.DateTimeFormat('en', {
     timeZone,
@@ -24,7 +27,7 @@ function wallOf(timeZone: string): (atMin: number) => number {
   };
 }
 
-/** Schedules with the wall times they name, said without any parser. */
+/** Schedules, each with a hand-written predicate for the wall-clock times that it matches. */
 const SCHEDULES: readonly (readonly [string, (hour: number, minute: number) => boolean])[] = [
   ['0 * * * *', (_hour, minute) => minute === 0],
   ['0 0 * * *', (hour, minute) => hour === 0 && minute === 0],
@@ -32,7 +35,10 @@ const SCHEDULES: readonly (readonly [string, (hour: number, minute: number) => b
   ['*/20 0-3,23 * * *', (hour, minute) => (hour <= 3 || hour === 23) && minute % 20 === 0],
 ];
 
-/** Minute by minute: a skipped time fires as much later as the clocks jump, a repeated one once, or with every hour twice. */
+/**
+ * Reference implementation that checks every minute. A skipped time fires later by the size of the
+ * clock jump. A repeated time fires once, or twice if the schedule covers every hour.
+ */
 function firesBetween(
   wall: (atMin: number) => number,
   [fromMin, toMin]: readonly [number, number],
@@ -53,7 +59,10 @@ function firesBetween(
   return [...fires].filter((atMin) => atMin >= fromMin).toSorted((left, right) => left - right);
 }
 
-/** A day within a year on which the clocks change; any day where they never do. */
+/**
+ * Returns a day within the next year on which the clocks change, or an arbitrary day if they never
+ * do.
+ */
 function changeAfter(wall: (atMin: number) => number, fromMin: number): number {
   const offset = (atMin: number): number => wall(atMin) - atMin;
   for (let day = 0; day < 366; day += 1)
@@ -62,10 +71,10 @@ function changeAfter(wall: (atMin: number) => number, fromMin: number): number {
   return fromMin;
 }
 
-/** All zones over ten years take minutes; each seed is another sample. */
+/** Testing all zones over ten years takes minutes, so the seed picks a sample. */
 const SEED = 'zones/1';
 
-test('where clocks change schedules fire as a plain walk through the minutes says', () => {
+test('around clock changes, schedules fire at the same times as a minute-by-minute reference', () => {
   const rng = createSeededRng(SEED);
   const all = Intl.supportedValuesOf('timeZone');
   const zones = Array.from({ length: 25 }, () => all[rng.int(all.length)] ?? 'UTC');

@@ -19,7 +19,7 @@ interface AgentRowsOptions {
   readonly tables: FeedTables;
   readonly sums: Sums;
   readonly frameworks: Pick<FrameworkRows, 'object'>;
-  /** When the tasks of an unreachable agent are replaced. */
+  /** Returns the time at which the tasks of an unreachable agent will be replaced. */
   readonly lostAt: (agent: AgentId) => number | undefined;
 }
 
@@ -35,14 +35,17 @@ export class AgentRows {
     this.#options = options;
   }
 
-  /** Marks every agent now, and each one that changes; returns a function that unsubscribes. */
+  /**
+   * Marks every agent for refresh immediately, and again whenever it changes. Returns a function
+   * that unsubscribes.
+   */
   follow(): () => void {
     return this.#options.scheduling.followAgents((agent) => this.#marked.add(agent));
   }
 
   /**
-   * Marks the next few agents and yields the tasks of each, so that all are covered in `turns` calls: usage changes all the time,
-   * and nobody needs it every second.
+   * Marks the next few agents for refresh and yields the tasks of each, so that all agents are
+   * covered in `turns` calls. Usage changes constantly, and readers do not need it every second.
    */
   *takeTurn(turns: number): Generator<readonly TaskView[], void> {
     for (let left = Math.ceil(this.#offers.size / turns); left > 0; left -= 1) {
@@ -79,7 +82,7 @@ export class AgentRows {
     tables.set('agents', agent, { row, access: { ref: AGENTS } });
   }
 
-  /** Undefined while nothing was measured. */
+  /** Sums the usage of the tasks; undefined if none of them has been measured. */
   #usedBy(tasks: readonly TaskView[]): Part['used'] {
     const { usage } = this.#options;
     const measured = tasks
@@ -100,7 +103,7 @@ export class AgentRows {
     for (const [id, offer] of now) {
       if (former.has(id)) continue;
       this.#add(offer, 1);
-      // Offers have a monotonic time.
+      // Convert the offer's monotonic timestamp to wall-clock time.
       const since = clock.nowMs() - Math.round(clock.monotonicMs() - offer.issuedAtMs);
       tables.set('offers', id, { row: offerRow(offer, since), access: this.#accessTo(offer) });
     }

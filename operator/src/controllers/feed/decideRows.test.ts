@@ -69,13 +69,13 @@ test.each<[FeedTable, string, object]>([
   expect(FEED_COLUMNS[table]).toEqual(expect.arrayContaining(Object.keys(row)));
 });
 
-test('an agent stands where its node or its object says', () => {
+test("an agent's zone and rack come from its node labels or Agent attributes", () => {
   const ofNode = agentIn({ 'topology.kubernetes.io/zone': 'eu1-a', rack: 'r17' });
   expect(ofNode).toMatchObject({ zone: 'eu1-a', rack: 'r17' });
   expect(agentIn({ zone: 'cellar' })).toMatchObject({ zone: 'cellar', rack: undefined });
 });
 
-test('what a role has consumed stands in its Quota where only roles below it have a Role', () => {
+test('a role without a Role object takes its consumed resources from its Quota', () => {
   const quota = {
     metadata: { name: 'eng' },
     spec: { role: 'eng', limits: { cpus: '8' } },
@@ -84,18 +84,21 @@ test('what a role has consumed stands in its Quota where only roles below it hav
   expect(roleRow('eng', { ...NO_OBJECTS, quota }, SUMS).consumed).toEqual({ cpus: 3_000 });
 });
 
-test('a task says which template it was made from', () => {
+test('a task row includes the template hash', () => {
   expect(taskRow(taskViewOf(taskPod({ hash: '7c1f' }))).template).toBe('7c1f');
 });
 
 test.each([
   [1_000, 1_010],
   [2 ** 30, 2 ** 30 + 2 ** 20],
-])('use of %i and %i is shown as the same', (one, another) => {
-  expect(roundedUse({ mem: another })).toEqual(roundedUse({ mem: one }));
+])('usage values %i and %i round to the same value', (amount, another) => {
+  expect(roundedUse({ mem: another })).toEqual(roundedUse({ mem: amount }));
 });
 
-test.each([0, 1, 31, 1_000, 987_654_321])('use of %i is shown within two percent', (amount) => {
-  const shown = roundedUse({ cpus: amount })['cpus'] ?? 0;
-  expect(Math.abs(shown - amount)).toBeLessThanOrEqual(amount * 0.02);
-});
+test.each([0, 1, 31, 1_000, 987_654_321])(
+  'rounding changes usage %i by at most two percent',
+  (amount) => {
+    const shown = roundedUse({ cpus: amount })['cpus'] ?? 0;
+    expect(Math.abs(shown - amount)).toBeLessThanOrEqual(amount * 0.02);
+  },
+);

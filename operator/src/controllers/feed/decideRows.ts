@@ -17,13 +17,13 @@ import { type TaskView, timeOf } from '../task/taskView.ts';
 
 // Builds the rows of the feed from the objects they show. Readers see these rows change with their objects.
 
-/** Most characters of a message from a task or a job; its object has the rest. */
-const LONGEST_MESSAGE = 300;
+/** Maximum length of a task's or job's message in a row. The object has the full text. */
+const MAX_MESSAGE_LENGTH = 300;
 
-/** Precision of usage: steps of at most a thirty-second of it. */
+/** Precision of usage values in bits: the rounding step is at most 1/32 of the value. */
 const USE_BITS = 5;
 
-/** Rounded, so that a row does not change with every measurement. */
+/** Rounds usage so that a row does not change with every measurement. */
 export function roundedUse(used: Resources): Resources {
   const rounded: { [name: string]: number } = {};
   for (const name in used) {
@@ -47,7 +47,7 @@ export const taskRow = (task: TaskView): FeedRows['tasks'] => ({
   priority: task.priority,
   state: task.state.state,
   reason: task.state.reason,
-  message: task.state.message.slice(0, LONGEST_MESSAGE),
+  message: task.state.message.slice(0, MAX_MESSAGE_LENGTH),
   created: task.createdAtMs,
   started: task.startedAtMs,
   ended: task.terminalAtMs,
@@ -77,14 +77,17 @@ export function agentRow(
     lent: agent.revocable,
     closed: agent.unschedulableReason,
     tasks: tasks.length,
-    allocated: sumOf(tasks.map((one) => one.resources)),
-    revocable: sumOf(tasks.map((one) => one.revocable)),
+    allocated: sumOf(tasks.map((task) => task.resources)),
+    revocable: sumOf(tasks.map((task) => task.revocable)),
     used: used && roundedUse(used),
-    offered: sumOf(offers.map((one) => one.resources)),
+    offered: sumOf(offers.map((offer) => offer.resources)),
   };
 }
 
-/** `spec`: the one in effect; undefined for a role that only tasks use. */
+/**
+ * Builds a role's row. `spec` is the spec in effect; it is undefined for a role that only tasks
+ * use.
+ */
 export function roleRow(
   role: string,
   of: {
@@ -138,7 +141,7 @@ export const serviceJobRow = (
   update: status?.update?.state,
   paused: spec.update?.paused === true,
   waitingSince: timeOf(status?.pending?.since),
-  why: status?.pending?.summary.slice(0, LONGEST_MESSAGE),
+  why: status?.pending?.summary.slice(0, MAX_MESSAGE_LENGTH),
 });
 
 export const adhocJobRow = (
@@ -148,11 +151,11 @@ export const adhocJobRow = (
   ...jobBase('AdhocJob', metadata, spec, sums),
   counts: status?.counts,
   waitingSince: timeOf(status?.pending?.since),
-  why: status?.pending?.summary.slice(0, LONGEST_MESSAGE),
+  why: status?.pending?.summary.slice(0, MAX_MESSAGE_LENGTH),
   result: status?.result,
 });
 
-/** Its tasks belong to its AdhocJobs. */
+/** Builds a CronJob's row. Tasks are counted on its AdhocJobs instead. */
 export const cronJobRow = (
   { metadata, spec, status }: CronJobObject,
   sums: FeedSums,

@@ -6,7 +6,7 @@ import type { FeedAccess } from './feedAccess.ts';
 import { FeedHistory } from './feedChanges.ts';
 import { FeedTables } from './feedTables.ts';
 
-/** So few are kept that readers are sent back to the start now and then. */
+/** The history is this short so that readers sometimes have to start over. */
 const CHANGES_KEPT = 5;
 const ROWS = 6;
 const NAMESPACES = ['a', 'b'] as const;
@@ -19,7 +19,10 @@ const anyStep = fc.oneof(
   fc.record({ kind: fc.constant('reset'), row: fc.nat(2), value: fc.constant(0) }),
 );
 
-/** Reader 1 reads everything while a row is in its namespace, which nobody else hears of. */
+/**
+ * Reader 1 reads the full state while a row is briefly in its namespace, a state that no other
+ * reader sees.
+ */
 const SEEN_FOR_A_MOMENT = [
   { kind: 'set', row: 0, value: 0 },
   { kind: 'publish', row: 0, value: 0 },
@@ -35,7 +38,7 @@ class Feed {
   /** Where each row has been, as `row namespace`. */
   readonly places = new Set<string>();
 
-  /** A row may come back in another namespace, which others see. */
+  /** A deleted row may reappear in another namespace, which is visible to other readers. */
   set(row: number, since: number): void {
     const offer = `${row}`;
     const namespace = NAMESPACES[since % 2] ?? 'a';
@@ -84,7 +87,7 @@ class Reader {
     this.#revision = history.revision;
   }
 
-  /** Reads everything, with changes that are not published yet. */
+  /** Reads the full state, including changes that are not published yet. */
   reset(): void {
     this.rows = new Map();
     for (const update of allRows(this.#feed.tables, this.sees)) this.#apply(update);
@@ -98,14 +101,16 @@ class Reader {
       this.rows.set(key, text);
     }
     for (const key of gone) {
-      const couldSee = this.#namespaces.some((one) => this.#feed.places.has(`${key} ${one}`));
+      const couldSee = this.#namespaces.some((seenNamespace) =>
+        this.#feed.places.has(`${key} ${seenNamespace}`),
+      );
       expect(couldSee).toBe(true);
       this.rows.delete(key);
     }
   }
 }
 
-test('a reader that follows the changes has what one has that reads everything, and nothing of others', () => {
+test('a reader that follows changes has the same rows as a full read, and none from other namespaces', () => {
   fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 40 }), (steps) => {
       const feed = new Feed();

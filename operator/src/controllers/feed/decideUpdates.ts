@@ -12,8 +12,8 @@ export interface TableUpdate {
   readonly gone: readonly string[];
 }
 
-/** Most rows in one update, so that neither side is blocked. */
-const ROWS_AT_ONCE = 400;
+/** Maximum rows in one update, so that neither the operator nor the reader is blocked. */
+const MAX_ROWS_PER_UPDATE = 400;
 
 /** All rows that a reader may see, in parts. Rows may change between two parts. */
 export function* allRows(
@@ -25,7 +25,7 @@ export function* allRows(
     for (const { text, access } of tables.rows(table)) {
       if (!sees(access)) continue;
       rows.push(text);
-      if (rows.length < ROWS_AT_ONCE) continue;
+      if (rows.length < MAX_ROWS_PER_UPDATE) continue;
       yield { table, rows, gone: [] };
       rows = [];
     }
@@ -34,8 +34,8 @@ export function* allRows(
 }
 
 /**
- * The changes for a reader that has everything up to then. Rows that it may no longer see are removed; rows that it could
- * never see are left out.
+ * Computes the updates for a reader that was up to date before these changes. Rows that it may no
+ * longer see are removed; rows that it could never see are left out.
  */
 export function decideUpdates(
   tables: Pick<FeedTables, 'row'>,

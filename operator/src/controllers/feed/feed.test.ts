@@ -32,7 +32,7 @@ beforeEach(() => {
   all.node('node-1', { cpu: '4', memory: '4Gi', pods: '10' });
 });
 
-/** A row by the names of its columns. */
+/** Returns a row as an object keyed by column name. */
 function rowOf({ tables }: FeedRun, table: FeedTable, key: string): object | undefined {
   const text = tables.row(table, key)?.text;
   if (text === undefined) return undefined;
@@ -48,7 +48,7 @@ async function follow(): Promise<{ readonly run: FeedRun; readonly heard: number
   return { run, heard };
 }
 
-test('a task is in its own row, and in the sums of its agent, its job and the roles above', async () => {
+test('a task has its own row and counts in the sums of its agent, job, role and parent roles', async () => {
   const template = { image: 'app:1', resources: { cpus: '1', mem: '64Mi' } };
   all.make(SERVICE_JOBS, 'shop', { role: 'eng/web', instances: 1, template });
   all.pod(taskPod({ role: 'eng/web', status: RUNNING, metadata: { finalizers: [] } }));
@@ -81,7 +81,7 @@ test('a task is in its own row, and in the sums of its agent, its job and the ro
   expect(rowOf(run, 'jobs', 'ServiceJob/apps/shop')).toBeUndefined();
 });
 
-test('an offer is there until it is answered', async () => {
+test('an offer has a row until it is answered', async () => {
   const offer = await operator.hoard(clock, 'eng');
   const { run } = await follow();
   const offered = { cpus: 4000, mem: 4 * 2 ** 30 };
@@ -95,7 +95,7 @@ test('an offer is there until it is answered', async () => {
   expect(rowOf(run, 'roles', 'eng')).toHaveProperty('offered', {});
 });
 
-test('an agent that does not answer shows when its tasks are replaced', async () => {
+test('the row of an unreachable agent shows when its tasks will be replaced', async () => {
   const sinceMs = clock.nowMs() - 60_000;
   const silent = { type: 'Ready', status: 'Unknown', lastTransitionTime: isoTime(sinceMs) };
   all.api.create(NODES, nodeOf('node-2', {}, { status: { conditions: [silent] } }));
@@ -105,7 +105,7 @@ test('an agent that does not answer shows when its tasks are replaced', async ()
   expect(rowOf(run, 'agents', 'node-1')).toHaveProperty('lostAt', null);
 });
 
-test('a change that no row shows is not passed on', async () => {
+test('a change that affects no row is not published', async () => {
   all.pod(taskPod({ role: 'eng', status: RUNNING }));
   const { heard } = await follow();
   heard.length = 0;
@@ -128,7 +128,7 @@ test('a cron job shows when it runs next', async () => {
   expect(rowOf(run, 'jobs', 'CronJob/apps/tick')).toMatchObject(expected);
 });
 
-test('it goes on for two minutes without a reader, then ends', async () => {
+test('the feed keeps running for two minutes without a reader, then stops', async () => {
   const { feed } = operator.set;
   const first = feed.follow(() => undefined);
   await clock.advance(2_000);

@@ -4,10 +4,12 @@ import { type FeedOptions, FeedRun } from './feedRun.ts';
 
 export type FeedListener = (changes: FeedChanges) => void;
 
-/** How long the rows are kept without a reader, so that one that reconnects can continue. */
-const KEPT_MS = 120_000;
+/** How long the rows are retained without a reader, so that a reconnecting reader can resume. */
+const IDLE_TIMEOUT_MS = 120_000;
 
-/** The rows of the console and their changes. Without a reader it does nothing. */
+/**
+ * Maintains the console's rows and publishes their changes. It is idle while there is no reader.
+ */
 export class Feed {
   readonly #options: FeedOptions;
   readonly #listeners = new Set<FeedListener>();
@@ -23,7 +25,7 @@ export class Feed {
     this.#cancelEnd();
     this.#listeners.add(listener);
     this.#run ??= new FeedRun(this.#options, (changes) => {
-      for (const one of this.#listeners) one(changes);
+      for (const notify of this.#listeners) notify(changes);
     });
     return {
       run: this.#run,
@@ -34,7 +36,7 @@ export class Feed {
   }
 
   #planEnd(): void {
-    this.#cancelEnd = this.#options.clock.setTimer(KEPT_MS, () => {
+    this.#cancelEnd = this.#options.clock.setTimer(IDLE_TIMEOUT_MS, () => {
       this.#run?.stop();
       this.#run = undefined;
     });

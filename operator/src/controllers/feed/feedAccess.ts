@@ -1,10 +1,13 @@
 import type { ResourceRef } from '../../ports/kubeApi.ts';
 
-/** Who may see a row: users who may list that kind in that namespace, and the owner. */
+/**
+ * Access rule of a row. The row is visible to users who may list that kind in that namespace, and
+ * to the owner.
+ */
 export interface FeedAccess {
   readonly ref: Pick<ResourceRef, 'group' | 'plural'>;
   readonly namespace?: string | undefined;
-  /** Principal of the framework it belongs to. */
+  /** Principal of the framework that the row belongs to. */
   readonly owner?: string | undefined;
 }
 
@@ -13,7 +16,7 @@ export class FeedAccesses {
   readonly #known = new Map<string, { readonly access: FeedAccess; rows: number }>();
 
   all(): readonly FeedAccess[] {
-    return [...this.#known.values()].map((one) => one.access);
+    return [...this.#known.values()].map((entry) => entry.access);
   }
 
   /** Returns the shared rule of a new row. */

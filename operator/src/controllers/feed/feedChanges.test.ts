@@ -18,7 +18,7 @@ const keysSince = (history: FeedHistory, revision: number): readonly string[] | 
   return changes && [...changes.tables()].flatMap(([, rows]) => [...rows.keys()]);
 };
 
-test('a reader that comes back hears of each row once', () => {
+test('a reconnecting reader gets each changed row once', () => {
   const history = historyOf(10, ['a', 'b'], ['b', 'c'], ['b']);
   expect(keysSince(history, 0)).toEqual(['a', 'b', 'c']);
   expect(keysSince(history, 1)).toEqual(['b', 'c']);
@@ -26,15 +26,15 @@ test('a reader that comes back hears of each row once', () => {
 });
 
 test.each([
-  ['was away for too long', 0],
-  ['was never here', 9],
-])('a reader that %s has to read everything', (_why, revision) => {
+  ['was disconnected for too long', 0],
+  ['has an unknown revision', 9],
+])('a reader that %s must read the full state', (_why, revision) => {
   const history = historyOf(3, ['a', 'b'], ['b'], ['c', 'd']);
   expect(history.since(revision)).toBeUndefined();
   expect(keysSince(history, 1)).toEqual(['b', 'c', 'd']);
 });
 
-test('more changes at once than are kept: everybody who was not there has to read everything', () => {
+test('after a batch larger than the history, readers that missed it must read the full state', () => {
   const history = historyOf(3, ['a', 'b', 'c', 'd']);
   expect(history.since(0)).toBeUndefined();
   expect(keysSince(history, 1)).toEqual([]);

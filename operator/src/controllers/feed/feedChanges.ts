@@ -4,7 +4,7 @@ import type { FeedAccess } from './feedAccess.ts';
 /** The keys of changed rows, each with the rules by which it was visible before. */
 type ChangedRows = ReadonlyMap<string, readonly FeedAccess[]>;
 
-/** Changed rows, and who could see them before. */
+/** A set of changed rows, with the access rules that they had before. */
 export class FeedChanges {
   readonly #tables = new Map<FeedTable, Map<string, readonly FeedAccess[]>>();
   #size = 0;
@@ -13,7 +13,10 @@ export class FeedChanges {
     return this.#size;
   }
 
-  /** Everyone who could see the row before one of its changes may have a copy. */
+  /**
+   * Records a changed row. Its earlier access rules accumulate, because any reader that could see
+   * an earlier version may have a copy.
+   */
   note(table: FeedTable, key: string, former: readonly FeedAccess[]): void {
     const rows = this.#tables.get(table) ?? new Map<string, readonly FeedAccess[]>();
     this.#tables.set(table, rows);
@@ -42,7 +45,7 @@ export class FeedHistory {
   #batches: { readonly revision: number; readonly changes: FeedChanges }[] = [];
   #size = 0;
   #newest = 0;
-  /** Readers that have this revision or a later one can continue. */
+  /** The oldest revision from which a reader can resume. */
   #oldest = 0;
 
   constructor(maxChanges: number) {

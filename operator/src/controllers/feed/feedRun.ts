@@ -28,28 +28,31 @@ export interface FeedOptions {
 
 /** Interval of updates. */
 const EVERY_MS = 1_000;
-/** Longest time that the event loop is blocked, and the pause after it. */
+/** Maximum time for which an update blocks the event loop, and also the pause after each slice. */
 const SLICE_MS = 4;
-/** Most changes passed on together. */
-const CHANGES_AT_ONCE = 1_000;
-/** Most changes kept for readers that reconnect; with more, reading everything costs the same. */
+/** Maximum number of changes published in one batch. */
+const MAX_CHANGES_PER_BATCH = 1_000;
+/**
+ * Maximum number of changes retained for reconnecting readers. With more changes, a full read costs
+ * the same.
+ */
 const CHANGES_KEPT = 10_000;
 /** The usage on each agent is read once in this many updates. */
 const USE_TURNS = 30;
 
 /** Keeps the rows of the feed up to date. Events only mark rows; once a second, all marked rows are updated, in slices. */
 export class FeedRun {
-  /** Unique for each run, since positions are valid in one run only. */
+  /** Unique id of this run. A reader's position is only valid within one run. */
   readonly id: string;
   readonly tables = new FeedTables();
-  /** Resolves when all rows were read once. */
+  /** Resolves when every row has been read for the first time. */
   readonly ready: Promise<void>;
   readonly #options: FeedOptions;
   readonly #onChanges: (changes: FeedChanges) => void;
   readonly #history = new FeedHistory(CHANGES_KEPT);
   readonly #tasks: TaskRows;
   readonly #agents: AgentRows;
-  /** In this order, since later rows show sums over earlier ones. */
+  /** The row sources, in refresh order: later rows show sums over earlier rows. */
   readonly #parts: readonly {
     readonly follow: () => () => void;
     readonly refresh: () => Generator<void, void>;
@@ -78,12 +81,13 @@ export class FeedRun {
     const roles = new RoleRows({ world, tables, sums });
     const jobs = new JobRows({ world, tables, sums });
     this.#parts = [this.#tasks, this.#agents, roles, jobs, frameworks];
-    // All subscribe before the first read, since the access to a task depends on its framework.
+    // All parts subscribe before the first read, because a task's access rule depends on its
+    // framework.
     this.#stops = this.#parts.map((part) => part.follow());
     this.ready = this.#start();
   }
 
-  /** The revision of `tables`, without changes that were not passed on yet. */
+  /** The revision of `tables`, excluding changes that have not been published yet. */
   get revision(): number {
     return this.#history.revision;
   }
@@ -99,7 +103,9 @@ export class FeedRun {
     for (const stop of this.#stops) stop();
   }
 
-  /** Delayed, since marking all rows takes a while already. */
+  /**
+   * Defers the first pass, because marking all rows has already blocked the event loop for a while.
+   */
   async #start(): Promise<void> {
     await sleep(this.#options.clock, 0);
     await this.#pass();
@@ -109,7 +115,7 @@ export class FeedRun {
     const { clock, log } = this.#options;
     try {
       await inSlices(this.#refresh(), { clock, sliceMs: SLICE_MS, restMs: SLICE_MS });
-      this.#passOn();
+      this.#publishChanges();
     } catch (error) {
       // The object with the error is skipped; the others stay marked.
       log.error('the feed could not be brought up to date', { error });
@@ -126,12 +132,12 @@ export class FeedRun {
     for (const part of this.#parts)
       for (const _ of part.refresh()) {
         if (this.#isStopped) return;
-        if (this.tables.changed >= CHANGES_AT_ONCE) this.#passOn();
+        if (this.tables.changed >= MAX_CHANGES_PER_BATCH) this.#publishChanges();
         yield;
       }
   }
 
-  #passOn(): void {
+  #publishChanges(): void {
     const changes = this.tables.takeChanges();
     if (changes.size === 0) return;
     this.#history.add(changes);

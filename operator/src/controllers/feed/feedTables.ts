@@ -8,7 +8,7 @@ import { type FeedAccess, FeedAccesses } from './feedAccess.ts';
 import { FeedChanges } from './feedChanges.ts';
 
 export interface FeedRow {
-  /** Its values as JSON, in the order of the columns. */
+  /** The row's values as JSON, in column order. */
   readonly text: string;
   readonly access: FeedAccess;
 }

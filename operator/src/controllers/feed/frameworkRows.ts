@@ -26,7 +26,10 @@ export class FrameworkRows {
     return this.#objects.get(id);
   }
 
-  /** Marks every framework now, and each one that changes; returns a function that unsubscribes. */
+  /**
+   * Marks every framework for refresh immediately, and again whenever it changes. Returns a
+   * function that unsubscribes.
+   */
   follow(): () => void {
     return this.#options.frameworks.subscribe(({ kind, object }) => {
       const id = frameworkIdOf(object);

@@ -15,7 +15,7 @@ interface JobRowsOptions {
 
 interface JobKind {
   readonly ref: ResourceRef;
-  /** Calls `mark` for every job now, and for each one that changes. */
+  /** Calls `mark` for every job immediately, and again whenever a job changes. */
   readonly follow: (mark: (job: KubeObject) => void) => () => void;
   readonly row: (name: JobName, sums: FeedSums) => FeedRows['jobs'] | undefined;
 }
@@ -44,7 +44,7 @@ function kindOf<T extends KubeObject>(
 export class JobRows {
   readonly #options: JobRowsOptions;
   readonly #kinds: ReadonlyMap<string, JobKind>;
-  /** `kind/namespace/name`. */
+  /** Keys (`kind/namespace/name`) of the jobs whose rows need a refresh. */
   readonly #marked = new Set<string>();
 
   constructor(options: JobRowsOptions) {
@@ -55,10 +55,13 @@ export class JobRows {
       kindOf(ADHOC_JOBS, adhocJobs, adhocJobRow),
       kindOf(CRON_JOBS, cronJobs, cronJobRow),
     ];
-    this.#kinds = new Map(kinds.map((one) => [one.ref.kind, one]));
+    this.#kinds = new Map(kinds.map((jobKind) => [jobKind.ref.kind, jobKind]));
   }
 
-  /** Marks every job now, and each one that changes; returns a function that unsubscribes. */
+  /**
+   * Marks every job for refresh immediately, and again whenever it changes. Returns a function that
+   * unsubscribes.
+   */
   follow(): () => void {
     const stops = [...this.#kinds].map(([kind, { follow }]) =>
       follow(({ metadata: { namespace = '', name } }) =>

@@ -24,7 +24,10 @@ export class RoleRows {
     this.#options = options;
   }
 
-  /** Marks every role now, and each one that changes; returns a function that unsubscribes. */
+  /**
+   * Marks every role for refresh immediately, and again whenever it changes. Returns a function
+   * that unsubscribes.
+   */
   follow(): () => void {
     const { roles, quotas } = this.#options.world;
     const stops = [
@@ -63,7 +66,7 @@ export class RoleRows {
   #tableNow(): RoleTable {
     const { roles, quotas } = this.#options.world;
     const table = roleTableOf(roles.list(), quotas.list());
-    if (table !== this.#table) this.#specs = new Map(table.specs.map((one) => [one.path, one]));
+    if (table !== this.#table) this.#specs = new Map(table.specs.map((spec) => [spec.path, spec]));
     this.#table = table;
     return table;
   }

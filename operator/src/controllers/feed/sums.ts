@@ -3,12 +3,12 @@ import { pathAndAncestors } from '../../model/rolePaths.ts';
 import type { FeedSums } from '../../schema/http/feed.ts';
 import { roundedUse } from './decideRows.ts';
 
-/** What one task or offer adds to the sums. */
+/** The contribution of one task or offer to the sums. */
 export interface Part {
   readonly tasks: 0 | 1;
   readonly allocated: Resources;
   readonly revocable: Resources;
-  /** Undefined while it was not measured. */
+  /** Measured usage; undefined until it has been measured. */
   readonly used: Resources | undefined;
   readonly offered: Resources;
 }

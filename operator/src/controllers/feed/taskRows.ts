@@ -24,7 +24,7 @@ export class TaskRows {
   readonly #options: TaskRowsOptions;
   /** Pods whose rows must be updated, by uid. */
   readonly #marked = new Map<string, Pod>();
-  /** Pods from the start that were not read yet. */
+  /** Pods that existed at startup and have not been read yet. */
   #unread: Iterable<Pod> = [];
   /** The tasks in the sums, by the key of their Pod, and the usage with which each is counted. */
   readonly #counted = new Map<string, TaskView>();
@@ -35,8 +35,8 @@ export class TaskRows {
   }
 
   /**
-   * Marks each Pod that changes; returns a function that unsubscribes. Does not mark existing Pods, which would take too
-   * long at once.
+   * Marks each changed Pod for refresh, and returns a function that unsubscribes. Existing Pods are
+   * not marked, because doing that in one step would take too long.
    */
   follow(): () => void {
     const { pods } = this.#options;
@@ -44,7 +44,10 @@ export class TaskRows {
     return pods.subscribeToChanges(({ object }) => this.#mark(object));
   }
 
-  /** Brings the usage of a task up to date in the sums; for another version of its Pod than the counted one, a little later. */
+  /**
+   * Updates a task's usage in the sums. If the sums hold a different version of its Pod, the update
+   * waits for the next refresh.
+   */
   measure(task: TaskView): void {
     if (this.#used.has(task)) this.#measure(task);
     else this.#mark(task.pod);
@@ -63,7 +66,7 @@ export class TaskRows {
     this.#marked.set(pod.metadata.uid ?? pod.metadata.name, pod);
   }
 
-  /** Updates the rows of marked Pods; at first of all. */
+  /** Updates the rows of marked Pods. The first call reads all Pods. */
   *refresh(): Generator<void, void> {
     for (const { metadata } of this.#unread) {
       this.#read(metadata);

@@ -36,7 +36,7 @@ const rackIs = (role: string, value: string): object => ({
 });
 
 describe('UPDATE_FRAMEWORK', () => {
-  test('changes roles, suppressed roles, filters and constraints as a whole', async () => {
+  test('replaces roles, suppressed roles, filters and constraints together', async () => {
     const who = await world.subscribe({ ...MULTI, failover_timeout: 60 });
     const outcome = await world.updateFramework(
       who,
@@ -87,16 +87,16 @@ describe('UPDATE_FRAMEWORK', () => {
     ['another user', { user: 'nobody' }, {}, "'user' cannot change from 'root' to 'nobody'"],
     ['another checkpoint', { checkpoint: true }, {}, "'checkpoint' cannot change"],
     ['another principal', { principal: 'eve' }, {}, "'eve' does not match"],
-    ['a role that is none', { roles: ['a//b'] }, {}, "'a//b' has an empty component"],
+    ['an invalid role name', { roles: ['a//b'] }, {}, "'a//b' has an empty component"],
     ['a role that does not exist', { roles: ['nope'] }, {}, "Role 'nope' does not exist"],
     [
-      'a role to suppress that is not its own',
+      'suppressing a role that the framework does not have',
       {},
       { suppressed_roles: ['eng/web'] },
       "Suppressed role 'eng/web'",
     ],
     [
-      'constraints of a role that is not its own',
+      'a constraint for a role that the framework does not have',
       {},
       { offer_constraints: rackIs('eng/web', 'r') },
       "role 'eng/web' are not valid: the framework does not subscribe to it",
@@ -153,13 +153,13 @@ describe('UPDATE_FRAMEWORK', () => {
       'groups[0].attribute_constraints[0].selector: exactly one',
     ],
     [
-      'a smallest offer of nothing',
+      'an empty minimum offer',
       { offer_filters: { ops: { min_allocatable_resources: { quantities: [{}] } } } },
       {},
       "role 'ops': a set must contain at least one quantity",
     ],
     [
-      'a negative smallest offer',
+      'a negative minimum offer',
       {
         offer_filters: {
           ops: {
@@ -170,7 +170,7 @@ describe('UPDATE_FRAMEWORK', () => {
       {},
       "'cpus' must be a number of at least 0",
     ],
-  ])('%s: 400, and nothing changes', async (_name, info, more, message) => {
+  ])('%s returns 400 and changes nothing', async (_name, info, more, message) => {
     const who = await world.subscribe({ ...MULTI });
     const before = world.scheduling.registrationOf(idOf(who));
     const outcome = await world.updateFramework(who, { ...MULTI, ...info }, more);
@@ -178,7 +178,7 @@ describe('UPDATE_FRAMEWORK', () => {
     expect(world.scheduling.registrationOf(idOf(who))).toBe(before);
   });
 
-  test('a role the principal may not use: 403 with the permission; 503 while permissions cannot be reviewed', async () => {
+  test('returns 403 naming the permission for a forbidden role, and 503 while permissions cannot be checked', async () => {
     const who = await world.subscribe(MULTI);
     world.authorizer.denied.add('alice offer eng/web');
     const wanted = { ...MULTI, roles: ['eng/web'] };
@@ -190,7 +190,7 @@ describe('UPDATE_FRAMEWORK', () => {
     expect((await world.updateFramework(who, wanted)).kind).toBe('unavailable');
   });
 
-  test('the checks of every other call come first', async () => {
+  test('applies the same caller checks as other calls first', async () => {
     const who = await world.subscribe(MULTI);
     const forged = { id: who.id, streamId: 'x' };
     expect(await world.updateFramework(forged, MULTI)).toMatchObject({ kind: 'badRequest' });
@@ -203,7 +203,7 @@ describe('UPDATE_FRAMEWORK', () => {
     expect((await world.updateFramework(away, MULTI)).kind).toBe('forbidden');
   });
 
-  test('a framework that failed over while it was being judged: 409, and the newer one stays', async () => {
+  test('returns 409 if the framework fails over during the permission check, and keeps the newer subscription', async () => {
     const who = await world.subscribe({ ...MULTI, failover_timeout: 60 });
     const answer = Promise.withResolvers<AccessVerdict>();
     world.authorizer.mayOffer = () => answer.promise;
@@ -217,12 +217,12 @@ describe('UPDATE_FRAMEWORK', () => {
 });
 
 describe('the status of the Framework object', () => {
-  test('counts offers that were its own, tasks by state, and what they hold, every 5 s', async () => {
+  test("is updated every 5 s with the framework's own offers, its tasks by state and their resources", async () => {
     const who = await world.subscribe();
     const offers = [1, 2, 3].map(() =>
       world.scheduling.offer(idOf(who), { resources: { cpus: 1000, mem: 2 ** 30 } }),
     );
-    const [first, second] = offers.map((one) => one.id);
+    const [first, second] = offers.map((offer) => offer.id);
     const ids = (...values: (string | undefined)[]) => values.map((value) => ({ value }));
     world.call(who, 'DECLINE', { offer_ids: ids(second, 'nobody-s', second) });
     world.call(who, 'ACCEPT', launchOf([first ?? ''], [taskInfo('one'), taskInfo('two')]));
@@ -245,8 +245,8 @@ describe('the status of the Framework object', () => {
   });
 });
 
-describe('offers contain', () => {
-  test('attributes, domain and when the agent will be away', async () => {
+describe('offers', () => {
+  test("include the agent's attributes, domain and unavailability", async () => {
     world.addNode('node-2', {
       rack: 'r1',
       'kubernetes.io/arch': 'amd64',
@@ -259,7 +259,7 @@ describe('offers contain', () => {
       resources: { cpus: 1000 },
       unavailability: { startMs: 1_700_000_000_000, durationMs: 60_000 },
     });
-    const offers = who.sink.events.find((one) => one.type === 'OFFERS');
+    const offers = who.sink.events.find((event) => event.type === 'OFFERS');
     expect(offers).toMatchObject({
       offers: {
         offers: [
@@ -276,7 +276,7 @@ describe('offers contain', () => {
     });
   });
 
-  test('inverse offers, their answers and their end', async () => {
+  test('inverse offers are sent, answered and rescinded', async () => {
     const who = await world.subscribe();
     const id = world.scheduling.inverseOffer(idOf(who), {
       startMs: 5_000,
@@ -316,7 +316,7 @@ describe('offers contain', () => {
 });
 
 describe('executors', () => {
-  test('SHUTDOWN ends the task whose executor it names, on that agent only', async () => {
+  test('SHUTDOWN ends only the task of the named executor on the named agent', async () => {
     const who = await world.subscribe();
     const offer = world.scheduling.offer(idOf(who), { resources: { cpus: 4000, mem: 2 ** 30 } });
     world.call(who, 'ACCEPT', launchOf([offer.id], [taskInfo('one'), taskInfo('two')]));
@@ -334,7 +334,7 @@ describe('executors', () => {
     expect(world.podOf('two').metadata.deletionTimestamp).toBeUndefined();
   });
 
-  test('messages to unknown executors are no error', async () => {
+  test('a message to an unknown executor is accepted', async () => {
     const who = await world.subscribe();
     const body = { agent_id: { value: 'node-1' }, executor_id: { value: 'e' }, data: 'aGk=' };
     expect(world.call(who, 'MESSAGE', body)).toEqual({ kind: 'accepted' });
@@ -343,7 +343,7 @@ describe('executors', () => {
 });
 
 describe('RECONCILE_OPERATIONS', () => {
-  test('an unknown operation, with and without its agent', async () => {
+  test('reports an unknown operation, with or without an agent id', async () => {
     const who = await world.subscribe();
     world.call(who, 'RECONCILE_OPERATIONS', {
       operations: [
@@ -368,7 +368,7 @@ describe('RECONCILE_OPERATIONS', () => {
     ]);
   });
 
-  test('soon after a restart: RECOVERING', async () => {
+  test('reports an unknown operation as RECOVERING shortly after a restart', async () => {
     world.stop();
     world = new FrameworkHarness(clock, { reconcileQuietMs: 10_000 });
     const who = await world.subscribe();

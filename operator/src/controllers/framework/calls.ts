@@ -60,13 +60,17 @@ export class Calls {
     return ACCEPTED;
   }
 
-  /** Source: Mesos `src/master/http.cpp`, `Master::Http::scheduler`: these checks, in this order. */
+  /**
+   * Validates the caller.
+   * Source: Mesos `src/master/http.cpp`, `Master::Http::scheduler`, which runs these checks in this
+   * order.
+   */
   callerFault(id: FrameworkId, caller: Caller): CallOutcome | undefined {
     const registration = this.#options.registry.live(id);
     if (registration === undefined)
       return { kind: 'badRequest', message: 'Framework cannot be found' };
     if (registration.profile.principal !== caller.principal) {
-      const message = `Authenticated principal '${caller.principal}' is not the framework's`;
+      const message = `Authenticated principal '${caller.principal}' does not match the framework's principal`;
       return { kind: 'badRequest', message };
     }
     if (registration.presence.kind !== 'connected')
@@ -79,7 +83,7 @@ export class Calls {
     if (caller.streamId !== registration.presence.session.streamId)
       return {
         kind: 'badRequest',
-        message: "The 'Mesos-Stream-Id' of this call is not that of the framework's current stream",
+        message: "The 'Mesos-Stream-Id' of this call does not match the framework's current stream",
       };
     return undefined;
   }
@@ -111,7 +115,7 @@ export class Calls {
       case 'SHUTDOWN':
         return tasks.shutdown(id, call.body);
       case 'MESSAGE':
-        return this.#passOn(id, call.body);
+        return this.#forwardMessage(id, call.body);
       case 'ACKNOWLEDGE_OPERATION_STATUS':
         return operations.acknowledge(id, call.body);
       case 'RECONCILE_OPERATIONS':
@@ -121,7 +125,7 @@ export class Calls {
     }
   }
 
-  #passOn(
+  #forwardMessage(
     framework: FrameworkId,
     { agent_id, executor_id, data }: Extract<PlainCall, { readonly kind: 'MESSAGE' }>['body'],
   ): void {

@@ -34,7 +34,7 @@ async function launch(who: Subscription, ...tasks: string[]): Promise<void> {
   await clock.settle();
 }
 
-/** Acknowledges whatever is sent until nothing more comes. */
+/** Acknowledges updates until no more arrive. */
 async function acknowledgeAll(who: Subscription): Promise<void> {
   for (let seen = 0; ; ) {
     const fresh = who.sink.updates().slice(seen);
@@ -108,7 +108,7 @@ describe('subscription', () => {
     });
   });
 
-  test('the last 50 that completed are remembered, however long ago they subscribed', async () => {
+  test('remembers the 50 most recently completed frameworks, regardless of when they subscribed', async () => {
     const eldest = await world.subscribe();
     const others: Subscription[] = [];
     for (let count = 0; count < 55; count += 1) {
@@ -126,7 +126,7 @@ describe('subscription', () => {
     expect(await again(others[0])).toBe('accepted');
   });
 
-  test('of many that complete together each is forgotten once', async () => {
+  test('deletes each Framework object only once when many frameworks complete together', async () => {
     const asked: string[] = [];
     const remove = world.api.delete.bind(world.api);
     world.api.delete = (ref, key, options) => {
@@ -182,7 +182,7 @@ describe('subscription', () => {
     expect(world.call(who, 'TEARDOWN', undefined, 'mallory').kind).toBe('badRequest');
   });
 
-  test('a service account runs at home, but never in the operator’s namespace', async () => {
+  test("a service account's framework runs in the account's namespace, but never in the operator's or kube-system", async () => {
     await world.subscribe({}, { name: 'system:serviceaccount:team-a:runner', groups: [] });
     expect(world.frameworkObjects()[0]?.metadata.namespace).toBe('team-a');
     for (const namespace of ['mezzo-system', 'kube-system']) {
@@ -191,7 +191,7 @@ describe('subscription', () => {
     }
   });
 
-  test('an object made beforehand lends its template', async () => {
+  test('a Framework object created in advance supplies the Pod template', async () => {
     await world.kube.create(FRAMEWORKS, {
       metadata: { name: 'example', namespace: 'tenants' },
       spec: { podTemplate: { image: 'registry.test/own:2' } },
@@ -203,7 +203,7 @@ describe('subscription', () => {
   });
 });
 
-test('tolerations of a Framework open agents to it, from the moment they are written', async () => {
+test("a Framework's tolerations apply as soon as they are written", async () => {
   const who = await world.subscribe();
   const tolerated = () => world.scheduling.tolerations.get(frameworkId(who.id));
   expect(tolerated()).toEqual([]);
@@ -218,14 +218,14 @@ test('tolerations of a Framework open agents to it, from the moment they are wri
   expect(world.scheduling.tolerations.get(frameworkId(again.id))).toEqual(tolerations);
 });
 
-describe('a Role that changes', () => {
+describe('changes to a Role', () => {
   const rewrite = async (namespaces: readonly string[] | null): Promise<void> => {
     await world.kube.patch(ROLES, { name: 'eng' }, 'merge', { spec: { namespaces } });
     await clock.settle();
   };
   const closedTo = (who: Subscription) => world.scheduling.closedRoles.get(frameworkId(who.id));
 
-  test('holds for frameworks that are subscribed: who may not use it any more launches nothing there', async () => {
+  test('apply to subscribed frameworks: a framework that loses access can launch nothing more in that role', async () => {
     world.addRole('eng');
     const who = await world.subscribe({ role: 'eng' });
     await launch(who, 'before');
@@ -241,7 +241,7 @@ describe('a Role that changes', () => {
     expect(closedTo(who)).toEqual([]);
   });
 
-  test('or is deleted, is closed to all; the other roles stay open', async () => {
+  test('deleting a Role closes it to frameworks, and their other roles stay open', async () => {
     for (const path of ['eng', 'ops']) world.addRole(path);
     const capabilities = [{ type: 'MULTI_ROLE' }];
     const who = await world.subscribe({ roles: ['eng', 'ops'], capabilities });
@@ -276,7 +276,7 @@ describe('calls', () => {
     expect(world.call(who, 'MESSAGE', message).kind).toBe('accepted');
   });
 
-  test('REVIVE and SUPPRESS of a role that is not mine are dropped whole', async () => {
+  test('REVIVE and SUPPRESS are ignored entirely if they name a role that the framework does not have', async () => {
     const who = await world.subscribe();
     world.call(who, 'SUPPRESS', { roles: ['*', 'other'] });
     world.call(who, 'REVIVE', { roles: ['other'] });
@@ -290,7 +290,7 @@ describe('calls', () => {
 });
 
 describe('offers', () => {
-  test('an offer has an address, and its role only for MULTI_ROLE', async () => {
+  test("an offer includes the agent's address, and includes the role only for MULTI_ROLE frameworks", async () => {
     const old = await world.subscribe();
     world.scheduling.offer(frameworkId(old.id), { resources: RESOURCES });
     expect(old.sink.events.at(-1)).toMatchObject({
@@ -344,7 +344,7 @@ describe('offers', () => {
 });
 
 describe('tasks', () => {
-  test('STARTING, RUNNING, FINISHED: each after the acknowledgement of the one before', async () => {
+  test('STARTING, RUNNING and FINISHED are each sent after the previous update is acknowledged', async () => {
     const who = await world.subscribe();
     await launch(who, 't1');
     world.run('t1');
@@ -360,7 +360,7 @@ describe('tasks', () => {
     expect(world.pods()).toEqual([]);
   });
 
-  test('edited labels do not take a task from its framework', async () => {
+  test('a task still belongs to its framework after its labels are edited', async () => {
     const who = await world.subscribe();
     await launch(who, 't1');
     const { name, namespace } = world.podOf('t1').metadata;
@@ -384,10 +384,10 @@ describe('tasks', () => {
       if (who.sink.updates().length > before) at.push(second + 1);
     }
     expect(at).toEqual([10, 30, 70, 150, 310, 630, 1230, 1830]);
-    expect(new Set(who.sink.updates().map((one) => one.uuid)).size).toBe(1);
+    expect(new Set(who.sink.updates().map((update) => update.uuid)).size).toBe(1);
   });
 
-  test('a wrong uuid, agent or task acknowledges nothing', async () => {
+  test('an acknowledgement with a wrong uuid, agent or task is ignored', async () => {
     const who = await world.subscribe();
     await launch(who, 't1');
     world.run('t1');
@@ -432,7 +432,7 @@ describe('tasks', () => {
     expect(states(back)).toEqual(['TASK_STARTING', 'TASK_RUNNING']);
   });
 
-  test('KILL ends the Pod with the task’s grace, and the end is KILLED whatever the exit code', async () => {
+  test("KILL deletes the Pod with the task's grace period, and the task ends as KILLED regardless of its exit code", async () => {
     const who = await world.subscribe();
     await launch(who, 't1');
     world.run('t1');
@@ -452,7 +452,7 @@ describe('tasks', () => {
     expect(states(who).at(-1)).toBe('TASK_KILLED');
   });
 
-  test('KILL of a task that is not there yet waits for its Pod', async () => {
+  test('KILL of a task whose Pod does not exist yet is applied once the Pod appears', async () => {
     const who = await world.subscribe();
     const offer = world.scheduling.offer(frameworkId(who.id), { resources: RESOURCES });
     world.call(who, 'ACCEPT', launchOf([offer.id], [taskInfo('t1')]));
@@ -462,7 +462,7 @@ describe('tasks', () => {
     expect(world.podOf('t1').metadata.deletionTimestamp).toBeDefined();
   });
 
-  test('KILL of an unknown task is answered like a question about it', async () => {
+  test('KILL of an unknown task is answered with a reconciliation update', async () => {
     const who = await world.subscribe();
     world.call(who, 'KILL', { task_id: { value: 'ghost' } });
     expect(who.sink.updates()).toMatchObject([
@@ -471,7 +471,7 @@ describe('tasks', () => {
     expect(who.sink.updates()[0]).not.toHaveProperty('uuid');
   });
 
-  test('a Pod that vanishes is KILLED if it was being ended, else lost', async () => {
+  test('a Pod that vanishes is KILLED if it was being killed, and lost otherwise', async () => {
     const who = await world.subscribe({ capabilities: [{ type: 'PARTITION_AWARE' }] });
     await launch(who, 'killed', 'vanished');
     world.run('killed');
@@ -519,7 +519,7 @@ describe('tasks', () => {
     expect(who.sink.updates()[0]).not.toHaveProperty('uuid');
   });
 
-  test('a LimitRange that refuses a task is named, and what to do about it', async () => {
+  test('a task rejected by a LimitRange gets a message that names the cause and the fix', async () => {
     const who = await world.subscribe();
     const why = 'minimum cpu usage per Container is 100m, but request is 0';
     const message = `pods "t1" is forbidden: ${why}`;
@@ -534,7 +534,7 @@ describe('tasks', () => {
     ]);
   });
 
-  test('void offers lose every task of the call', async () => {
+  test('all tasks of an ACCEPT with invalid offers are lost', async () => {
     const who = await world.subscribe();
     world.call(who, 'ACCEPT', launchOf(['gone'], [taskInfo('t1'), taskInfo('t2')]));
     expect(who.sink.updates()).toMatchObject([
@@ -543,7 +543,7 @@ describe('tasks', () => {
     ]);
   });
 
-  test('one bad task does not hold up the others', async () => {
+  test('an invalid task does not block the other tasks of the call', async () => {
     const who = await world.subscribe();
     const offer = world.scheduling.offer(frameworkId(who.id), { resources: RESOURCES });
     const tasks = [
@@ -557,7 +557,9 @@ describe('tasks', () => {
     ];
     world.call(who, 'ACCEPT', launchOf([offer.id], tasks));
     await clock.settle();
-    const sent = who.sink.updates().map((one) => [one.task_id.value, one.state, one.reason]);
+    const sent = who.sink
+      .updates()
+      .map((update) => [update.task_id.value, update.state, update.reason]);
     expect(sent).toEqual([
       ['other-agent', 'TASK_ERROR', 'REASON_TASK_INVALID'],
       ['good', 'TASK_ERROR', 'REASON_TASK_INVALID'],
@@ -568,7 +570,7 @@ describe('tasks', () => {
     expect(world.pods()).toHaveLength(1);
   });
 
-  test('operations that are not served fail with OPERATION_ERROR when they have an id', async () => {
+  test('rejected operations get OPERATION_ERROR only if they have an id', async () => {
     const who = await world.subscribe();
     const offer = world.scheduling.offer(frameworkId(who.id), { resources: RESOURCES });
     world.call(who, 'ACCEPT', {
@@ -587,7 +589,7 @@ describe('tasks', () => {
 });
 
 describe('reconciliation', () => {
-  test('implicit: every live task; explicit: the named ones; no uuid', async () => {
+  test('implicit reconciliation reports all live tasks and explicit reconciliation the named tasks, without uuids', async () => {
     const who = await world.subscribe();
     await launch(who, 't1', 't2');
     world.run('t1');
@@ -628,8 +630,8 @@ describe('reconciliation', () => {
   });
 });
 
-describe('failover time-out', () => {
-  test('a framework that comes back in time keeps its tasks; one that does not loses them', async () => {
+describe('failover timeout', () => {
+  test('a framework keeps its tasks if it reconnects in time, and loses them otherwise', async () => {
     const who = await world.subscribe({ failover_timeout: 100 });
     await launch(who, 't1');
     who.close();
@@ -646,7 +648,7 @@ describe('failover time-out', () => {
     expect((await world.trySubscribe({ id: { value: who.id } })).kind).toBe('refused');
   });
 
-  describe('written to the object', () => {
+  describe('a timeout edited on the Framework object', () => {
     const edit = async (failoverTimeoutSeconds: number): Promise<void> => {
       const name = world.frameworkObjects()[0]?.metadata.name ?? '';
       const where = { name, namespace: 'tenants' };
@@ -657,20 +659,20 @@ describe('failover time-out', () => {
     const isGone = () => world.podOf('t1').metadata.deletionTimestamp !== undefined;
 
     test.each<[string, (who: Subscription) => Promise<Subscription>]>([
-      ['while it is connected', async (who) => who],
+      ['when edited while the framework is connected', async (who) => who],
       [
-        'and it subscribes again as before',
+        'after the framework resubscribes with the same timeout',
         (who) => world.subscribe({ id: { value: who.id }, failover_timeout: 10 }),
       ],
       [
-        'and the operator restarts',
+        'after the operator restarts',
         async (who) => {
           await clock.settle();
           world.restart(2);
           return await world.subscribe({ id: { value: who.id }, failover_timeout: 10 });
         },
       ],
-    ])('%s holds', async (_when, then) => {
+    ])('applies %s', async (_when, then) => {
       const who = await world.subscribe({ failover_timeout: 10 });
       await launch(who, 't1');
       await edit(3600);
@@ -682,7 +684,7 @@ describe('failover time-out', () => {
       await clock.advance(20_000);
       expect(isGone()).toBe(true);
     });
-    test('while it is away holds for that absence', async () => {
+    test('applies to the current disconnection if set while the framework is disconnected', async () => {
       const who = await world.subscribe({ failover_timeout: 10 });
       await launch(who, 't1');
       who.close();
@@ -693,7 +695,7 @@ describe('failover time-out', () => {
       await clock.advance(10_000);
       expect(isGone()).toBe(true);
     });
-    test('holds until the framework asks for something else', async () => {
+    test('applies until the framework subscribes with a different timeout', async () => {
       const who = await world.subscribe({ failover_timeout: 10 });
       await clock.settle();
       await edit(3600);
@@ -701,7 +703,7 @@ describe('failover time-out', () => {
       await clock.settle();
       expect(stored()).toBe(20);
     });
-    test('before the framework came holds', async () => {
+    test('applies if it was set before the framework first subscribed', async () => {
       await world.kube.create(FRAMEWORKS, {
         metadata: { name: 'example', namespace: 'tenants' },
         spec: { failoverTimeoutSeconds: 3600 },
@@ -714,7 +716,7 @@ describe('failover time-out', () => {
     });
   });
 
-  test('the time-out continues through a restart, but lasts at least the grace period', async () => {
+  test('keeps counting across an operator restart, but lasts at least the grace period', async () => {
     const who = await world.subscribe({ failover_timeout: 100 });
     await launch(who, 't1');
     who.close();
@@ -726,7 +728,7 @@ describe('failover time-out', () => {
     expect(world.podOf('t1').metadata.deletionTimestamp).toBeDefined();
   });
 
-  test('a framework without time-out that was connected at the crash has the grace to return', async () => {
+  test('a framework with no timeout that was connected when the operator crashed gets a grace period to reconnect', async () => {
     const who = await world.subscribe();
     await launch(who, 't1');
     await clock.advance(10_000);
@@ -766,7 +768,7 @@ describe('failover time-out', () => {
   });
 });
 
-test('what a framework ends is recorded with its call', async () => {
+test('KILL and TEARDOWN calls are recorded as actions of the framework', async () => {
   const who = await world.subscribe();
   await launch(who, 't1');
   world.call(who, 'KILL', { task_id: { value: 't1' } });
@@ -778,7 +780,7 @@ test('what a framework ends is recorded with its call', async () => {
   ]);
 });
 
-describe('faults of the API server', () => {
+describe('API server failures', () => {
   test('a Pod in another namespace that claims to be a task of the framework is ignored', async () => {
     const who = await world.subscribe();
     await launch(who, 't1');
@@ -798,7 +800,7 @@ describe('faults of the API server', () => {
     expect(states(who, 'fake')).toEqual([]);
   });
 
-  test('stop cuts every stream', async () => {
+  test('stopping the hub aborts every stream', async () => {
     const who = await world.subscribe({}, ALICE);
     world.hub.stop();
     expect(who.sink.state).toBe('cut');

@@ -79,7 +79,7 @@ export function createFrameworkHub(options: FrameworkHubOptions): FrameworkHub {
     },
     openExecutorLink: (hello, sink) => executors.openLink(hello, sink),
     handleExecutorCall: (call) => executors.handleCall(call),
-    frameworks: () => registry.all().map((one) => summaryOf(one, tasks)),
+    frameworks: () => registry.all().map((registered) => summaryOf(registered, tasks)),
     portsIn: (offer) => work.ports.in(offer),
     stop() {
       unfollow();
@@ -119,7 +119,7 @@ function subscriptionsOf(options: FrameworkHubOptions, parts: HubParts): Subscri
       operations.resume(id);
     },
     disconnect: (id) => lifecycle.disconnect(id),
-    offerEvents: (one) => offerEvents(one, events),
+    offerEvents: (registered) => offerEvents(registered, events),
   });
 }
 

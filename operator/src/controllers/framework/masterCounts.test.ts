@@ -12,7 +12,7 @@ const above0 = (counts: MasterCounts): object =>
       .map(([key, count]) => [key.replace('master/', ''), count]),
   );
 
-test('calls, updates and refused tasks are counted by the names of a Mesos master', async () => {
+test('calls, updates and rejected tasks are counted under Mesos master metric names', async () => {
   const clock = new FakeClock();
   const world = new FrameworkHarness(clock);
   const who = await world.subscribe();
@@ -43,7 +43,7 @@ test('calls, updates and refused tasks are counted by the names of a Mesos maste
   });
 });
 
-test('agents are counted as they come, go silent, come back and leave', () => {
+test('counts agents that register, become unreachable, reregister and are removed', () => {
   const counts = new MasterCounts();
   const node = (ready: string): ReturnType<typeof nodeOf> =>
     nodeOf('node-1', {}, { status: { conditions: [{ type: 'Ready', status: ready }] } });

@@ -8,7 +8,7 @@ import { UnreachableAgents } from './status/unreachableAgents.ts';
 import type { CallCounts, JudgedCalls } from './types.ts';
 
 /** Counters since the start of a term. Source of names and meanings: Mesos `src/master/metrics.cpp`, `docs/monitoring.md`. */
-const COUNTED = [
+const COUNTER_NAMES = [
   'messages_register_framework',
   'messages_reregister_framework',
   'messages_unregister_framework',
@@ -52,10 +52,10 @@ const COUNTED = [
   'tasks_gone',
   'tasks_gone_by_operator',
 ] as const;
-type Counted = (typeof COUNTED)[number];
+type CounterName = (typeof COUNTER_NAMES)[number];
 
 /** Calls whose counter does not depend on their content. */
-const CALLS: Partial<Record<Call['kind'], Counted>> = {
+const CALLS: Partial<Record<Call['kind'], CounterName>> = {
   TEARDOWN: 'messages_unregister_framework',
   DECLINE: 'messages_decline_offers',
   REVIVE: 'messages_revive_offers',
@@ -71,7 +71,7 @@ const CALLS: Partial<Record<Call['kind'], Counted>> = {
 
 /** The counters of a Mesos master, for dashboards; in memory, as in Mesos. */
 export class MasterCounts implements CallCounts {
-  readonly #counts = new Map<string, number>(COUNTED.map((name) => [name, 0]));
+  readonly #counts = new Map<string, number>(COUNTER_NAMES.map((name) => [name, 0]));
   readonly #unreachable = new UnreachableAgents();
   #hasSeenAgents = false;
 
@@ -110,7 +110,10 @@ export class MasterCounts implements CallCounts {
     this.#add('valid_status_updates');
   }
 
-  /** Counts an ended task that has left the cluster view; the view itself covers the others. */
+  /**
+   * Counts an ended task that has left the cluster view. Ended tasks still in the view are counted
+   * from the view.
+   */
   departed(state: MesosTaskState): void {
     this.#add(`tasks_${wordOf(state)}`);
   }
@@ -141,7 +144,7 @@ export class MasterCounts implements CallCounts {
     }
   }
 
-  /** All agents that existed at the start have been observed. */
+  /** Called once all agents that existed at startup have been observed. */
   startAgents(): void {
     this.#hasSeenAgents = true;
   }
@@ -156,5 +159,5 @@ export class MasterCounts implements CallCounts {
   }
 }
 
-/** `finished` of `TASK_FINISHED`. */
+/** Converts `TASK_FINISHED` to `finished`. */
 const wordOf = (state: MesosTaskState): string => state.slice('TASK_'.length).toLowerCase();

@@ -20,7 +20,7 @@ export interface Principal {
   readonly name: string;
   readonly groups: readonly string[];
   readonly uid?: string;
-  /** The caller sent no credentials and uses the name shared by such callers. */
+  /** Set if the caller sent no credentials. All such callers share one name. */
   readonly isAnonymous?: true;
   readonly extra?: { readonly [key: string]: readonly string[] };
 }
@@ -42,12 +42,15 @@ export interface FrameworkProfile {
   readonly roles: readonly RolePath[];
   readonly capabilities: ReadonlySet<MesosCapability>;
   readonly failoverTimeoutMs: number;
-  /** Undefined for a framework recovered from its object, which does not store it. */
+  /**
+   * Undefined for a framework recovered from its object, because the object does not store this
+   * field.
+   */
   readonly checkpoint?: boolean;
-  /** Host name that its scheduler reported. */
+  /** Host name reported by the framework's scheduler. */
   readonly hostname?: string | undefined;
   readonly webuiUrl?: string | undefined;
-  /** In memory only, since each subscription sends it again. */
+  /** Not persisted, because each subscription sends the rules again. */
   readonly offerRules: OfferRules;
 }
 
@@ -59,11 +62,16 @@ export interface FrameworkPlace {
   readonly objectUid: string;
 }
 
-/** Checks permissions of principals. The adapter caches answers; `unavailable` when the API server cannot be asked. */
+/**
+ * Checks permissions of principals. The adapter caches the results. The verdict is `unavailable` if
+ * the API server cannot be reached.
+ */
 export interface FrameworkAuthorizer {
   mayOffer(principal: Principal, role: RolePath): Promise<AccessVerdict>;
   mayCreatePods(principal: Principal, namespace: string): Promise<AccessVerdict>;
-  /** Privileges that give access to the node: privileged containers, paths of the host … */
+  /**
+   * Checks a privilege that gives access to the node, such as privileged containers or host paths.
+   */
   mayUse(principal: Principal, privilege: Privilege, namespace: string): Promise<AccessVerdict>;
 }
 
@@ -74,19 +82,21 @@ export type AccessVerdict =
   | { readonly kind: 'unavailable'; readonly message: string };
 
 export interface FrameworkHubConfig {
-  /** Count of lease transitions; part of new framework ids. */
+  /** Number of lease transitions so far. It is part of every new framework id. */
   readonly epoch: number;
-  /** Namespace of frameworks whose principal has none of its own. */
+  /** Namespace for frameworks whose principal has no namespace of its own. */
   readonly defaultNamespace: string;
   /** Namespaces where frameworks never run: the operator's own, `kube-*`. */
   readonly forbiddenNamespaces: readonly string[];
-  /** Image of tasks without one, unless their Framework object sets one. */
+  /** Image for tasks that specify no image, unless their Framework object sets a default. */
   readonly defaultImage: string;
-  /** Fetches the URIs of tasks; absent: tasks with URIs are refused. */
+  /**
+   * Configuration of the fetcher that downloads task URIs. If unset, tasks with URIs are refused.
+   */
   readonly fetcher?: FetcherConfig;
-  /** Ports of every agent that are offered to frameworks; absent: none. */
+  /** Port range that is offered to frameworks on every agent. If unset, no ports are offered. */
   readonly agentPorts?: PortRange;
-  /** Port of the agents' HTTP endpoints for old clients; absent: 5051. */
+  /** Port of the agents' HTTP endpoints, used by old clients. Default: 5051. */
   readonly agentPort?: number;
   /** User id of task containers. */
   readonly runAsUser: number;
@@ -94,11 +104,17 @@ export interface FrameworkHubConfig {
   readonly impersonate: boolean;
   /** Address at which frameworks reach this master. */
   readonly advertised: { readonly hostname: string; readonly ip: string; readonly port: number };
-  /** Interval of heartbeats. Below 10 s: old clients give up after that. */
+  /** Heartbeat interval. Must be below 10 s, because old clients time out after that. */
   readonly heartbeatMs: number;
-  /** After a restart, least time for a framework to reconnect, even if its failover time-out has passed. */
+  /**
+   * Minimum time that a framework gets to reconnect after a restart, even if its failover timeout
+   * has passed.
+   */
   readonly recoveryGraceMs: number;
-  /** After a restart, time without answers about unknown tasks, since their Pods may not be in the cache yet. */
+  /**
+   * How long after a restart requests about unknown tasks go unanswered, because their Pods may not
+   * be in the cache yet.
+   */
   readonly reconcileQuietMs: number;
 }
 
@@ -111,23 +127,25 @@ export type JudgedCalls =
 /** Receives the events that a Mesos master counts. */
 export interface CallCounts {
   call(call: Call): void;
-  /** Whether an acknowledgement matched an update, or a message reached its executor. */
+  /**
+   * Counts whether an acknowledgement matched an update, or whether a message reached its executor.
+   */
   judged(what: JudgedCalls, isValid: boolean): void;
   sent(event: SchedulerEvent): void;
   refused(state: MesosTaskState, reason: MesosReason): void;
 }
 
-/** A call that ends something. */
+/** A call that ends a task, an executor or a framework. */
 export type ActingCall = Extract<Call, { readonly kind: 'KILL' | 'SHUTDOWN' | 'TEARDOWN' }>;
 
-/** What a framework did besides launching tasks. */
+/** An action of a framework other than launching tasks. */
 export type FrameworkAction =
   | { readonly kind: 'call'; readonly call: ActingCall }
   | {
       readonly kind: 'operation';
       readonly agent: string;
       readonly operation: ReservationOperation | VolumeOperation;
-      /** Why it was refused, or could not be written. */
+      /** Why the operation was refused or could not be written. */
       readonly fault?: string;
     };
 
@@ -139,7 +157,7 @@ export interface ActingFramework {
 export interface FrameworkHubOptions {
   readonly scheduling: Scheduling;
   readonly kube: KubeApi;
-  /** Must be synced, since objects that are missing count as deleted. */
+  /** These caches must be synced, because missing objects are treated as deleted. */
   readonly world: Pick<World, 'frameworks' | 'nodes' | 'pods' | 'reservations' | 'roles'>;
   readonly authorizer: FrameworkAuthorizer;
   readonly clock: Clock;
@@ -147,11 +165,14 @@ export interface FrameworkHubOptions {
   readonly rng: Rng;
   readonly log: Logger;
   readonly config: FrameworkHubConfig;
-  /** Absent: nothing is counted. */
+  /** Receiver of call metrics. If unset, nothing is counted. */
   readonly counts?: CallCounts;
-  /** Called when a framework has done something. Must neither throw nor wait. */
+  /** Called after each action of a framework. Must not throw or block. */
   readonly onAction?: (framework: ActingFramework, action: FrameworkAction) => void;
-  /** True while launches wait for the API server, so that writes that are not urgent are delayed; absent: never. */
+  /**
+   * Returns true while launches are waiting for the API server. Non-urgent writes are then delayed.
+   * Default: never busy.
+   */
   readonly isBusy?: () => boolean;
 }
 
@@ -160,7 +181,7 @@ export interface ExecutorMessage {
   readonly framework: FrameworkId;
   readonly agent: string;
   readonly executor: string;
-  /** Base64. */
+  /** Base64-encoded payload. */
   readonly data: string;
 }
 

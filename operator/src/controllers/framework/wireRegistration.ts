@@ -9,7 +9,7 @@ import type { Registry } from './registration/registry.ts';
 import type { Tasks } from './status/tasks.ts';
 import type { FrameworkHubOptions } from './types.ts';
 
-/** Everything that keeps frameworks known, here and in their objects. */
+/** The components that track framework registrations, in memory and in Framework objects. */
 export interface RegistrationParts {
   readonly saves: FrameworkSaves;
   readonly lifecycle: Lifecycle;

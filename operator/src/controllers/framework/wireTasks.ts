@@ -13,7 +13,7 @@ import { StatusUpdates } from './status/statusUpdates.ts';
 import { Tasks } from './status/tasks.ts';
 import type { FrameworkHubOptions } from './types.ts';
 
-/** Everything that has to do with tasks, from their launch to the acknowledgement of their end. */
+/** The components that handle tasks, from launch to the acknowledgement of the terminal update. */
 export interface TaskParts {
   readonly tasks: Tasks;
   readonly launches: Launches;

@@ -10,7 +10,10 @@ export interface WriteQueueOptions
 
 const RETRY: BackOff = { firstMs: 200, longestMs: 30_000, jitter: [0.5, 1] };
 
-/** Repeats each write until it succeeds, since nothing else would do it. Only a lost lease ends the attempts. */
+/**
+ * Creates a queue that retries each write until it succeeds, because nothing else would repeat it.
+ * Retries stop only when the lease is lost.
+ */
 export function writeQueue({ write, ...options }: WriteQueueOptions): WorkQueue {
   const queue = new WorkQueue({
     ...options,

@@ -11,15 +11,15 @@ const volume = (name: string, driver = 'disk.example.com'): PersistentVolume => 
   spec: { csi: { driver } },
 });
 
-test('a node is full once its driver has attached as many volumes as it can, but for those it has', async () => {
+test("a node at its driver's attach limit is full, except for volumes already attached to it", async () => {
   const { api, kube } = new OperatorWorld(new FakeClock());
   const make = (ref: typeof CSI_NODES, name: string, spec: object): void =>
     void api.create(ref, { metadata: { name }, spec } as KubeObject);
   const drivers = [{ name: 'disk.example.com', allocatable: { count: 2 } }];
   for (const node of ['full', 'open']) make(CSI_NODES, node, { drivers });
   make(CSI_NODES, 'unlimited', { drivers: [{ name: 'disk.example.com' }] });
-  for (const [node, name] of ['full a', 'full b', 'open c', 'unlimited d'].map((one) =>
-    one.split(' '),
+  for (const [node, name] of ['full a', 'full b', 'open c', 'unlimited d'].map((entry) =>
+    entry.split(' '),
   ))
     make(VOLUME_ATTACHMENTS, `${node}-${name}`, {
       attacher: 'disk.example.com',
@@ -31,7 +31,7 @@ test('a node is full once its driver has attached as many volumes as it can, but
   expect(await nodesFullFor(kube, volume('new', 'files.example.com'))).toEqual([]);
 });
 
-test('without the right to read what is attached no node counts as full', async () => {
+test('no node counts as full without permission to list volume attachments', async () => {
   const list = () => Promise.reject(new KubeApiError('forbidden', 'no'));
   expect(await nodesFullFor({ list } as Pick<KubeApi, 'list'>, volume('new'))).toEqual([]);
 });

@@ -8,8 +8,9 @@ import { CSI_NODES, VOLUME_ATTACHMENTS } from '../../schema/kubeKinds.ts';
 import type { CsiNode, PersistentVolume, VolumeAttachment } from '../../schema/kubeObjects.ts';
 
 /**
- * Nodes that have as many volumes of the driver attached as they can, and not this one. A Pod there would wait for minutes
- * before its kubelet refuses it. Source: Kubernetes `plugins/nodevolumelimits/csi.go`.
+ * Returns the nodes that have reached the driver's attach limit and do not have this volume
+ * attached. A Pod on such a node would wait for minutes before the kubelet refuses it.
+ * Source: Kubernetes `plugins/nodevolumelimits/csi.go`.
  */
 export async function nodesFullFor(
   kube: Pick<KubeApi, 'list'>,
@@ -30,14 +31,17 @@ export async function nodesFullFor(
       const most = spec.drivers?.find(({ name }) => name === driver)?.allocatable?.count;
       const here = attached.get(metadata.name) ?? [];
       const isHere = here.some(
-        (one) => one.spec.source?.persistentVolumeName === volume.metadata.name,
+        (attachment) => attachment.spec.source?.persistentVolumeName === volume.metadata.name,
       );
       return most !== undefined && !isHere && here.length >= most;
     })
     .map(({ metadata }) => metadata.name);
 }
 
-/** Older roles of the operator do not allow it: then kubelets refuse what is too much. */
+/**
+ * Returns an empty list if listing is forbidden, as with older RBAC roles of the operator. Kubelets
+ * then refuse Pods over the limit.
+ */
 async function listIfAllowed<T extends KubeObject>(
   kube: Pick<KubeApi, 'list'>,
   ref: ResourceRef,

@@ -12,7 +12,7 @@ import { bindingPlanOf } from './bindingPlan.ts';
 const JOB = { apiVersion: API_VERSION, kind: 'ServiceJob', name: 'shop', uid: 'uid-shop' };
 const NOW_MS = Date.parse('2026-01-01T00:00:00Z');
 
-/** Chosen for node-1, and not yet handed over. */
+/** A task that was placed on node-1 and not yet handed over to kube-scheduler. */
 function gatedTask(tolerations: readonly Toleration[] = []): TaskView {
   const annotations = { [ANNOTATION.agent]: 'node-1' };
   const pod = taskPod({ annotations, hash: 'now', metadata: { ownerReferences: [JOB] } });
@@ -33,15 +33,15 @@ const cordoned = { unschedulable: true };
 const tainted = { taints: [{ key: 'gpu', effect: 'NoSchedule' as const }] };
 
 test.each<[string, NonNullable<Node['spec']>, readonly Toleration[], string | undefined]>([
-  ['open is handed over', {}, [], undefined],
-  ['cordoned is given up', cordoned, [], 'NodeCordoned'],
+  ['schedulable is handed over to kube-scheduler', {}, [], undefined],
+  ['cordoned is killed', cordoned, [], 'NodeCordoned'],
   [
     'cordoned is handed over if it tolerates that',
     cordoned,
     [{ key: 'node.kubernetes.io/unschedulable', operator: 'Exists' }],
     undefined,
   ],
-  ['tainted is given up', tainted, [], 'NodeTainted'],
+  ['tainted is killed', tainted, [], 'NodeTainted'],
   [
     'tainted is handed over if it tolerates that',
     tainted,
@@ -61,15 +61,18 @@ test.each<[string, NonNullable<Node['spec']>, readonly Toleration[], string | un
 test.each<[string, readonly string[]]>([
   ['now', ['the claim is gone']],
   ['next', []],
-])('a task is given up for a claim of its own template only: %s', (templateHash, whys) => {
-  makeNode();
-  const claims = { fault: 'the claim is gone', oneByOne: false, constraints: [] };
-  const facts = { tasks: [gatedTask()], templateHash, nowMs: NOW_MS };
-  const { kills } = bindingPlanOf(all.world, facts, { claims });
-  expect(kills.map(({ why }) => why)).toEqual(whys);
-});
+])(
+  'kills an unbound task only if the broken claim belongs to its own template: %s',
+  (templateHash, whys) => {
+    makeNode();
+    const claims = { fault: 'the claim is gone', oneByOne: false, constraints: [] };
+    const facts = { tasks: [gatedTask()], templateHash, nowMs: NOW_MS };
+    const { kills } = bindingPlanOf(all.world, facts, { claims });
+    expect(kills.map(({ why }) => why)).toEqual(whys);
+  },
+);
 
-test('a claim that can only not be read costs no task that waits for it', () => {
+test('does not kill a waiting task when its claim merely cannot be read', () => {
   makeNode();
   const fault = 'Mezzo may not get storageclasses';
   const claims = { fault, exceptWaiting: true, oneByOne: false, constraints: [] };

@@ -24,7 +24,7 @@ interface CheckOptions {
   readonly trials: PodTrials;
 }
 
-/** What the API server says about one template. */
+/** Results of checking one template against the API server. */
 interface Checks {
   readonly claims?: ClaimsVerdict;
   readonly trial?: Trial;
@@ -32,8 +32,8 @@ interface Checks {
 
 /**
  * Adds the claims and dry runs of a job's templates to `prepared`. While the template of an update
- * is invalid or refused, the former template takes its place as the target, so that the job still
- * replaces lost instances. `refusal` then says why.
+ * is invalid or refused, the former template becomes the target, so that the job still replaces
+ * lost instances. `refusal` then holds the reason.
  */
 export async function checkTemplates(
   options: CheckOptions,
@@ -81,7 +81,10 @@ async function check(options: CheckOptions, job: JobObject, template: Template):
   return { ...(claims === undefined ? {} : { claims }), ...(trial === undefined ? {} : { trial }) };
 }
 
-/** The template without its claims for devices if the cluster drops them, as it does before 1.34. */
+/**
+ * Removes the template's resource claims (for devices) if the cluster drops that field, as
+ * Kubernetes does before 1.34.
+ */
 function withAdmittedDevices(spec: Template['spec'], trial: Trial | undefined): Template['spec'] {
   if (spec.podTemplate === undefined || trial?.kind !== 'admitted') return spec;
   if (trial.pod.spec.resourceClaims !== undefined) return spec;
@@ -89,7 +92,10 @@ function withAdmittedDevices(spec: Template['spec'], trial: Trial | undefined): 
   return { ...spec, podTemplate: { ...spec.podTemplate, spec: podSpec } };
 }
 
-/** The checks of the template of an update, or the reason why none of its Pods can be created. */
+/**
+ * Checks the template of an update. Returns the results, or the reason why none of its Pods can be
+ * created.
+ */
 async function checkUpdate(
   options: CheckOptions,
   job: JobObject,
@@ -103,8 +109,8 @@ async function checkUpdate(
     const group = groupOf(kind, updated, { hash: template.hash, trial: checks.trial });
     const fault = jobFault(updated, group, roles);
     if (fault !== undefined) return fault;
-    // A short template needs a dry run too: its update stops an instance before it creates the
-    // first new Pod.
+    // A `spec.template` needs a dry run too, because the update stops an instance before it creates
+    // the first new Pod.
     const trial = checks.trial ?? (await tryTemplate(options, job, asPodTemplate(template)));
     return (trial?.kind === 'admitted' ? undefined : trial?.fault) ?? checks;
   } catch (error) {

@@ -1,31 +1,38 @@
 import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
-import { asItRan } from './ranImages.ts';
+import { withPinnedImages } from './ranImages.ts';
 import type { Revision, RevisionSpec } from './revision.ts';
 import type { TemplatesOfJob } from './revisionBook.ts';
 
-/** The templates of a job: the requested one, and the one that it runs. */
+/** The requested template of a job and the templates that it actually runs. */
 export interface ChosenTemplates {
-  /** The requested template: that of the spec, or the revision in spec.update.revision. */
+  /**
+   * The requested template: the template in the spec, or the revision named by
+   * spec.update.revision.
+   */
   readonly asked: { readonly hash: string; readonly revision?: number };
-  /** The template of new instances: the requested one, or the one to which a failed update rolls back. */
+  /**
+   * The template for new instances: the requested template, or the rollback target of a failed
+   * update.
+   */
   readonly target: { readonly hash: string; readonly spec: RevisionSpec };
-  /** The newest template that all instances ran and that worked. */
+  /** The newest template that all instances ran successfully. */
   readonly good?: Revision;
   /**
-   * The template before `target`: one that ready instances run, or else the last good or the
-   * previous one.
+   * The template before `target`: a template that ready instances run, or else the last good or the
+   * previous template.
    */
   readonly former?: Revision;
-  /** The known templates, newest first; absent: those in the status still apply. */
+  /** The known templates, newest first. If unset, the revisions in the status still apply. */
   readonly revisions?: readonly Revision[];
   /** Set when spec.update.revision names an unknown revision: the job keeps its template. */
   readonly unknown?: number;
 }
 
 /**
- * `revisions`: all revisions of the job, the current one included; undefined while the job needs
- * none.
- * `working`: the template hashes of its ready tasks.
+ * Chooses the templates of a job.
+ * `revisions`: all revisions of the job, including the current revision; undefined while the job
+ * needs none.
+ * `working`: the template hashes of the job's ready tasks.
  */
 export function chooseTemplate(
   { spec, status }: ServiceJobObject,
@@ -35,10 +42,10 @@ export function chooseTemplate(
   const present = { hash: specHash, spec };
   if (revisions === undefined) return { asked: { hash: specHash }, target: present };
   const byHash = (hash: string | undefined): Revision | undefined =>
-    revisions.find((one) => one.hash === hash);
-  const good = byHash(status?.revisions?.find((one) => one.good === true)?.hash);
+    revisions.find((revision) => revision.hash === hash);
+  const good = byHash(status?.revisions?.find((revision) => revision.good === true)?.hash);
   const pin = spec.update?.revision;
-  const pinned = revisions.find((one) => one.revision === pin);
+  const pinned = revisions.find((revision) => revision.revision === pin);
   const isUnknown = pin !== undefined && pinned === undefined;
   const wanted = pinned ?? (isUnknown ? byHash(status?.templateHash) : undefined) ?? present;
   const asked = byHash(wanted.hash) ?? wanted;
@@ -54,17 +61,22 @@ export function chooseTemplate(
       hash: asked.hash,
       ...('revision' in asked ? { revision: asked.revision } : {}),
     },
-    target: back !== undefined || isEarlier(pinned, revisions) ? asItRanIn(status, target) : target,
+    target:
+      back !== undefined || isEarlier(pinned, revisions)
+        ? withImagesFromStatus(status, target)
+        : target,
     ...(good === undefined ? {} : { good }),
-    ...(former === undefined || back !== undefined ? {} : { former: asItRanIn(status, former) }),
+    ...(former === undefined || back !== undefined
+      ? {}
+      : { former: withImagesFromStatus(status, former) }),
     revisions,
     ...(isUnknown ? { unknown: pin } : {}),
   };
 }
 
 /**
- * A revision that ready tasks run, the `preferred` ones first; without such tasks, the first
- * preferred one.
+ * Returns a revision other than the target that ready tasks run, trying `preferred` first. If there
+ * is none, returns the first preferred revision.
  */
 function chooseFormer(
   preferred: readonly (Revision | undefined)[],
@@ -78,12 +90,15 @@ function chooseFormer(
 }
 
 const isEarlier = (pinned: Revision | undefined, revisions: readonly Revision[]): boolean =>
-  revisions.some((one) => pinned !== undefined && one.revision > pinned.revision);
+  revisions.some((revision) => pinned !== undefined && revision.revision > pinned.revision);
 
-const asItRanIn = <T extends Pick<Revision, 'hash' | 'spec'>>(
+const withImagesFromStatus = <T extends Pick<Revision, 'hash' | 'spec'>>(
   status: ServiceJobObject['status'],
-  one: T,
+  revision: T,
 ): T => ({
-  ...one,
-  spec: asItRan(one.spec, status?.revisions?.find(({ hash }) => hash === one.hash)?.ran),
+  ...revision,
+  spec: withPinnedImages(
+    revision.spec,
+    status?.revisions?.find(({ hash }) => hash === revision.hash)?.ran,
+  ),
 });

@@ -8,23 +8,32 @@ import type {
 export interface ClaimUse {
   readonly name: string;
   readonly claim: PersistentVolumeClaim | undefined;
-  /** Read only while the claim has no volume; undefined: no storage class has its name. */
+  /**
+   * The claim's storage class, read only while the claim has no volume. Undefined if the class does
+   * not exist.
+   */
   readonly storageClass?: StorageClass | undefined;
-  /** The volume it is bound to. */
+  /** The volume that the claim is bound to. */
   readonly volume: PersistentVolume | undefined;
-  /** Agents that can mount its volume, or a volume that it may get; undefined: all. */
+  /**
+   * Agents that can mount the claim's volume, or a volume that it may be bound to. Undefined means
+   * all agents.
+   */
   readonly reachedFrom: readonly string[] | undefined;
-  /** Agents that can attach no further volume of its driver. */
+  /** Agents that have reached the attach limit of the volume's driver. */
   readonly fullAgents?: readonly string[];
-  /** Live Pods that mount it, and their agents. */
+  /** Live Pods that mount the claim, with their agents. */
   readonly users: readonly { readonly pod: string; readonly agent: string }[];
 }
 
-/** A volume with a claim of its own for each Pod, deleted with the Pod. */
+/** An ephemeral volume: each Pod gets its own claim, which is deleted with the Pod. */
 export interface EphemeralClaim {
   readonly name: string;
   readonly storageClass: StorageClass | undefined;
-  /** Constraints of the job tie each Pod to the agent that was chosen before it had its volume. */
+  /**
+   * True if the job's constraints tie each Pod to the agent that was chosen before its volume
+   * existed.
+   */
   readonly isTied: boolean;
 }
 
@@ -42,11 +51,11 @@ export const isBoundLater = ({ claim, storageClass }: ClaimUse): boolean =>
 export const isBeingBound = ({ claim }: ClaimUse): boolean =>
   claim?.spec.volumeName !== undefined && claim.status?.phase === 'Pending';
 
-/** Whether only one Pod may mount it, on any agent. */
+/** Whether only one Pod in the cluster may mount the claim. */
 export const isForOnePod = ({ claim }: ClaimUse): boolean =>
   claim?.spec.accessModes?.includes('ReadWriteOncePod') === true;
 
-/** Whether Pods on several agents may mount it at the same time. */
+/** Whether Pods on several agents may mount the claim at the same time. */
 export const isShared = ({ claim, volume }: ClaimUse): boolean =>
   (volume ?? claim)?.spec.accessModes?.some(
     (mode) => mode === 'ReadWriteMany' || mode === 'ReadOnlyMany',

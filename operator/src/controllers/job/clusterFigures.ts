@@ -5,7 +5,10 @@ import { type KeptRoom, type KeptRoomSources, keptForUpdates } from '../capacity
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 import type { TaskView } from '../task/taskView.ts';
 
-/** Sums over all tasks of the cluster that decisions about jobs need. Computed once per snapshot, for all jobs. */
+/**
+ * Cluster-wide task totals that job decisions need. Computed once per snapshot and shared by all
+ * jobs.
+ */
 export interface ClusterFigures {
   readonly consumption: RoleConsumption;
   readonly roomOn: (agent: AllocatorAgent) => AgentRoom;
@@ -30,15 +33,15 @@ export function clusterFigures(snapshot: AllocatorSnapshot): ClusterFigures {
 
 function readFigures(snapshot: AllocatorSnapshot): ClusterFigures {
   const byAgent = Map.groupBy(
-    snapshot.allocations.filter((one) => one.kind !== 'offer'),
-    (one) => one.agent,
+    snapshot.allocations.filter((allocation) => allocation.kind !== 'offer'),
+    (allocation) => allocation.agent,
   );
   const rooms = new Map<AllocatorAgent, AgentRoom>();
   const roomOn = (agent: AllocatorAgent): AgentRoom => {
     const taken = byAgent.get(agent.id) ?? [];
     const room = rooms.get(agent) ?? {
-      resources: subtract(agent.total, sumOf(taken.map((one) => one.resources))),
-      revocable: subtract(agent.revocable, sumOf(taken.map((one) => one.revocable))),
+      resources: subtract(agent.total, sumOf(taken.map((allocation) => allocation.resources))),
+      revocable: subtract(agent.revocable, sumOf(taken.map((allocation) => allocation.revocable))),
       taken,
     };
     rooms.set(agent, room);
@@ -47,7 +50,7 @@ function readFigures(snapshot: AllocatorSnapshot): ClusterFigures {
   return { consumption: consumptionWithoutOffers(snapshot), roomOn };
 }
 
-/** The room that updates kept when the snapshot was made. */
+/** Returns the capacity that updates had set aside for rollbacks when the snapshot was taken. */
 export function keptAt(reading: GatheredSnapshot, world: KeptRoomSources): readonly KeptRoom[] {
   const known = kept.get(reading) ?? keptForUpdates(world);
   kept.set(reading, known);
@@ -59,10 +62,10 @@ export type TaskKind = Pick<TaskView, 'role' | 'tier' | 'priority'>;
 
 const kinds = new WeakMap<readonly TaskView[], readonly TaskKind[]>();
 
-/** The distinct kinds among all tasks: thousands of tasks have only a few. */
+/** Returns the distinct kinds among the tasks. Thousands of tasks have only a few kinds. */
 export function kindsOf(tasks: readonly TaskView[]): readonly TaskKind[] {
   const known = kinds.get(tasks) ?? [
-    ...new Map(tasks.map((one) => [`${one.role} ${one.tier} ${one.priority}`, one])).values(),
+    ...new Map(tasks.map((task) => [`${task.role} ${task.tier} ${task.priority}`, task])).values(),
   ];
   kinds.set(tasks, known);
   return known;

@@ -23,13 +23,13 @@ const ROWS: readonly Row[] = [
     allowed: true,
   },
   {
-    sentence: 'In: another value is not',
+    sentence: 'In: an unlisted value is refused',
     rule: rule('In', { values: ['a'] }),
     zone: 'b',
     allowed: false,
   },
   {
-    sentence: 'In: an agent without the attribute is not',
+    sentence: 'In: an agent without the attribute is refused',
     rule: rule('In', { values: ['a'] }),
     zone: undefined,
     allowed: false,
@@ -48,13 +48,13 @@ const ROWS: readonly Row[] = [
   },
   { sentence: 'Exists: any value is allowed', rule: rule('Exists'), zone: '', allowed: true },
   {
-    sentence: 'Exists: no value is refused',
+    sentence: 'Exists: an agent without the attribute is refused',
     rule: rule('Exists'),
     zone: undefined,
     allowed: false,
   },
   {
-    sentence: 'DoesNotExist: no value is allowed',
+    sentence: 'DoesNotExist: an agent without the attribute is allowed',
     rule: rule('DoesNotExist'),
     zone: undefined,
     allowed: true,
@@ -66,36 +66,36 @@ const ROWS: readonly Row[] = [
     allowed: false,
   },
   {
-    sentence: 'MaxPerValue: below the limit there is room',
+    sentence: 'MaxPerValue: an agent below the limit is allowed',
     rule: rule('MaxPerValue', { limit: 2 }),
     zone: 'a',
     running: 1,
     allowed: true,
   },
   {
-    sentence: 'MaxPerValue: at the limit there is none',
+    sentence: 'MaxPerValue: an agent at the limit is refused',
     rule: rule('MaxPerValue', { limit: 2 }),
     zone: 'a',
     running: 2,
     allowed: false,
   },
   {
-    sentence: 'MaxPerValue: an agent without the attribute belongs to no value',
+    sentence: 'MaxPerValue: an agent without the attribute is refused',
     rule: rule('MaxPerValue', { limit: 2 }),
     zone: undefined,
     allowed: false,
   },
 ];
 
-test.each(ROWS)('$sentence', ({ rule: one, zone, running = 0, allowed }) => {
+test.each(ROWS)('$sentence', ({ rule: constraint, zone, running = 0, allowed }) => {
   const attributes: Record<string, string> = zone === undefined ? {} : { zone };
-  const broken = brokenConstraint([one], attributes, (attribute, value) =>
+  const broken = brokenConstraint([constraint], attributes, (attribute, value) =>
     attribute === 'zone' && value === zone ? running : 99,
   );
-  expect(broken).toBe(allowed ? undefined : one);
+  expect(broken).toBe(allowed ? undefined : constraint);
 });
 
-test('the first broken rule is the one that is reported', () => {
+test('reports the first violated constraint', () => {
   const rules = [rule('Exists'), rule('In', { values: ['z'] }), rule('NotIn', { values: ['a'] })];
   expect(brokenConstraint(rules, { zone: 'a' }, () => 0)).toBe(rules[1]);
 });

@@ -39,16 +39,20 @@ const on = (...values: readonly string[]) => ({
 });
 
 test.each<[string, Partial<ClaimUse>, RegExp]>([
-  ['there is none', { claim: undefined }, /data does not exist; create it, or correct claimName/],
   [
-    'its volume is not made yet',
+    'the claim does not exist',
+    { claim: undefined },
+    /data does not exist; create it, or correct claimName/,
+  ],
+  [
+    'its volume is not provisioned yet',
     { claim: claim({ storageClassName: 'fast' }, 'Pending'), storageClass: classOf('Immediate') },
     /not bound to a volume yet; kubectl describe pvc data/,
   ],
   [
     'its storage class does not exist',
     { claim: claim({ storageClassName: 'fsat' }, 'Pending') },
-    /wants storage class fsat, which does not exist; create the class, or create claim data again/,
+    /requests storage class fsat, which does not exist; create the class, or create claim data again/,
   ],
   [
     'it has no storage class',
@@ -56,31 +60,31 @@ test.each<[string, Partial<ClaimUse>, RegExp]>([
     /names no storage class, and none is the default/,
   ],
   [
-    'none of the volumes that people made fits it',
+    'no statically provisioned volume fits it',
     { ...waiting, reachedFrom: [] },
-    /data finds no volume: none of storage class local is free and fits/,
+    /data finds no volume: storage class local has no free volume that fits/,
   ],
   ['it lost its volume', { claim: claim({}, 'Lost') }, /has lost its volume/],
-  ['it is a device', { claim: claim({ volumeMode: 'Block' }) }, /raw block device/],
+  ['it is a raw block device', { claim: claim({ volumeMode: 'Block' }) }, /raw block device/],
 ])('a task waits for its claim when %s', (_why, use, fault) => {
   expect(judge(use).fault).toMatch(fault);
 });
 
-test('a claim that waits for its first consumer is bound with the first Pod, and the others wait for that', () => {
+test('a WaitForFirstConsumer claim is bound with the first Pod, and other tasks wait for that', () => {
   const later = { boundLater: true, exclusive: 'data', constraints: [] };
   expect(judge(waiting)).toEqual({ ...later, oneByOne: true });
   expect(judge({ ...waiting, reachedFrom: ['node-1'] }).constraints).toEqual([on('node-1')]);
   expect(judge({ ...waiting, users: [user] }).busy).toMatch(/together with Pod shop-0$/);
 });
 
-test('a claim that is just being bound costs no task that waits for it', () => {
+test('does not kill waiting tasks while their claim is being bound', () => {
   const bound = claim({ storageClassName: 'local', volumeName: 'pv' }, 'Pending');
   const { fault, exceptWaiting } = judge({ claim: bound, users: [user] });
   expect(fault).toMatch(/not bound to a volume yet/);
   expect(exceptWaiting).toBe(true);
 });
 
-test('no task starts while a volume is made for an agent, with or without a task', () => {
+test('no task starts while a volume is being provisioned for an agent, even if no Pod uses the claim', () => {
   const made = claim(waiting.claim.spec, 'Pending');
   const annotations = { 'volume.kubernetes.io/selected-node': 'node-1' };
   const busy = judge({
@@ -88,11 +92,11 @@ test('no task starts while a volume is made for an agent, with or without a task
     claim: { ...made, metadata: { name: 'data', annotations } },
   }).busy;
   expect(busy).toMatch(
-    /data waits for its volume, which storage class local is making for agent node-1/,
+    /data waits for its volume, which storage class local is provisioning for agent node-1/,
   );
 });
 
-test('an ephemeral volume needs a class that waits for its Pod only where constraints tie that', () => {
+test('an ephemeral volume needs a WaitForFirstConsumer class only if constraints tie its Pod to an agent', () => {
   const verdict = (mode: 'Immediate' | 'WaitForFirstConsumer', isTied: boolean) =>
     decideClaims([], 'podTemplate', [{ name: 'scratch', storageClass: classOf(mode), isTied }]);
   const later = { boundLater: true, oneByOne: false, constraints: [] };
@@ -103,12 +107,12 @@ test('an ephemeral volume needs a class that waits for its Pod only where constr
   );
 });
 
-test('no task goes where its driver can attach no further volume', () => {
+test("excludes agents that have reached the volume driver's attach limit", () => {
   const full = { ...on('node-3'), operator: 'NotIn' };
   expect(judge({ fullAgents: ['node-3'] }).constraints).toEqual([full]);
 });
 
-test('tasks go where the volume is, and to the agent that uses it', () => {
+test('restricts tasks to agents that can reach the volume, and to the agent that already mounts it', () => {
   expect(judge({ reachedFrom: ['node-1', 'node-2'], users: [user] })).toEqual({
     oneByOne: false,
     exclusive: 'data',
@@ -116,16 +120,16 @@ test('tasks go where the volume is, and to the agent that uses it', () => {
   });
 });
 
-test('the first of several that share an agent goes ahead', () => {
+test('starts one task at a time while a single-agent volume is not mounted yet', () => {
   expect(judge({})).toEqual({ oneByOne: true, exclusive: 'data', constraints: [] });
 });
 
-test('a volume for many agents binds nobody', () => {
+test('a ReadWriteMany volume adds no constraints', () => {
   const volume = { metadata: { name: 'pv' }, spec: { accessModes: ['ReadWriteMany'] } };
   expect(judge({ volume, users: [user] })).toEqual({ oneByOne: false, constraints: [] });
 });
 
-test('a claim for one Pod is free once that Pod has ended', () => {
+test('a ReadWriteOncePod claim is free once the Pod that mounts it has ended', () => {
   const once = claim({ accessModes: ['ReadWriteOncePod'] });
   expect(judge({ claim: once, users: [user] }).busy).toMatch(/mounted by Pod shop-0$/);
   expect(judge({ claim: once })).toEqual({

@@ -9,7 +9,7 @@ import {
 } from './claimUse.ts';
 import { whyNoClaim, whyNoEphemeral } from './whyNoClaim.ts';
 
-/** Where tasks may start with the claims of their template, and how many. */
+/** Where tasks may start, and how many, given the claims of their template. */
 export interface ClaimsVerdict {
   /** Why no task can start until a user changes something. */
   readonly fault?: string;
@@ -19,23 +19,29 @@ export interface ClaimsVerdict {
   readonly busy?: string;
   /** Start one task at a time: several might be placed on agents that cannot share the volume. */
   readonly oneByOne: boolean;
-  /** A claim that tasks on two agents cannot mount together: an update stops the old task first. */
+  /**
+   * Name of a claim that tasks on two agents cannot mount at the same time. An update stops the old
+   * task first.
+   */
   readonly exclusive?: string;
   /** A claim that a second task cannot mount, not even on the same agent. */
   readonly onePod?: string;
-  /** The number of tasks for which devices are free; absent: any number. */
+  /** Maximum number of tasks for which devices are free. If unset, there is no limit. */
   readonly most?: number;
   /** kube-scheduler binds a claim or volume together with the Pod. */
   readonly boundLater?: boolean;
   readonly constraints: readonly PlacementConstraint[];
-  /** In place of `constraints` where tasks of the job end first; absent: the same. */
+  /**
+   * Constraints that replace `constraints` when other tasks of the job end first and free their
+   * claims. Defaults to `constraints`.
+   */
   readonly onceFreed?: readonly PlacementConstraint[];
 }
 
 /**
- * Applies the volume rules of kube-scheduler, since Mezzo places Pods itself: a Pod on an agent that cannot mount its volume
- * would wait for ever. A claim without a volume gets one with the first task, which starts alone; the others follow to its
- * agent.
+ * Applies kube-scheduler's volume rules, because Mezzo places Pods itself and a Pod on an agent
+ * that cannot mount its volume would wait forever. An unbound claim is bound with the first task,
+ * which starts alone. The other tasks then go to the same agent.
  * Source: Kubernetes `pkg/scheduler/framework/plugins/volumebinding` and `volumerestrictions`.
  */
 export function decideClaims(
@@ -46,12 +52,12 @@ export function decideClaims(
   const fault = [
     ...uses.map((use) => whyNoClaim(use, writtenAs)),
     ...ephemeral.map(whyNoEphemeral),
-  ].find((one) => one !== undefined);
+  ].find((message) => message !== undefined);
   const exclusive = uses.find(
     (use) => (use.volume !== undefined || isBoundLater(use)) && !isShared(use),
   )?.name;
   const onePod = uses.find(isForOnePod)?.name;
-  const busy = uses.map(busyWith).find((one) => one !== undefined);
+  const busy = uses.map(busyWith).find((message) => message !== undefined);
   return {
     ...(fault === undefined ? {} : { fault }),
     ...(uses.some(isBeingBound) ? { exceptWaiting: true } : {}),
@@ -92,12 +98,15 @@ function busyWith(use: ClaimUse): string | undefined {
     : `PersistentVolumeClaim ${name} gets its volume together with Pod ${user.pod}`;
 }
 
-/** Set while a volume is being created for one agent: no other agent can mount it. */
+/**
+ * Returns a message while a volume is being provisioned for one agent. No other agent can mount
+ * that volume.
+ */
 function whyNotMade({ name, claim, storageClass }: ClaimUse): string | undefined {
   const agent = claim?.metadata.annotations?.['volume.kubernetes.io/selected-node'];
   if (agent === undefined) return undefined;
   return (
-    `PersistentVolumeClaim ${name} waits for its volume, which storage class ${storageClass?.metadata.name} is making for agent ${agent}; ` +
+    `PersistentVolumeClaim ${name} waits for its volume, which storage class ${storageClass?.metadata.name} is provisioning for agent ${agent}; ` +
     `kubectl describe pvc ${name} shows why it is delayed. To use another agent, delete the claim and create it again`
   );
 }
@@ -108,11 +117,11 @@ export const withClaims = (group: TaskGroup, claims: ClaimsVerdict | undefined):
     ? group
     : { ...group, constraints: [...group.constraints, ...claims.constraints] };
 
-/** The same for a task that starts when another one of the job has ended. */
+/** Like `withClaims`, but for a task that starts after another task of the job has ended. */
 export const withFreedClaims = (group: TaskGroup, claims: ClaimsVerdict | undefined): TaskGroup =>
   withClaims(group, claims && { ...claims, constraints: claims.onceFreed ?? claims.constraints });
 
-/** Both must allow it. */
+/** Combines two verdicts. A task may start only if both allow it. */
 export function bothClaims(
   left: ClaimsVerdict | undefined,
   right: ClaimsVerdict | undefined,
@@ -128,13 +137,13 @@ export function bothClaims(
     ...(busy === undefined ? {} : { busy }),
     oneByOne: left.oneByOne || right.oneByOne,
     constraints: [...left.constraints, ...right.constraints],
-    onceFreed: [left, right].flatMap((one) => one.onceFreed ?? one.constraints),
+    onceFreed: [left, right].flatMap((verdict) => verdict.onceFreed ?? verdict.constraints),
   };
 }
 
 /** How tasks with claims start. */
 export interface ClaimStarts {
-  /** How many tasks the claims allow to start now; absent: any number. */
+  /** Number of tasks that the claims allow to start now. If unset, there is no limit. */
   readonly starts?: number;
   /** kube-scheduler binds the Pods together with their claims. */
   readonly boundLater?: boolean;

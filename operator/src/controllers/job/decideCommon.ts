@@ -18,7 +18,7 @@ export interface CommonPlan {
   readonly releases: readonly TaskView[];
   readonly demand: readonly DemandSlot[];
   readonly live: readonly TaskView[];
-  /** When to decide again without an event. */
+  /** Time at which to reconcile again if no event arrives. */
   readonly wakeAtMs: number | undefined;
 }
 
@@ -85,7 +85,7 @@ export function decideCommon<Spec, Status>(
         keepsLogs: why === 'JobStopping' && !facts.stopping,
       })),
   );
-  const begun = begunKills(facts).filter((one) => !kills.some(({ task }) => task === one.task));
+  const begun = begunKills(facts).filter((kill) => !kills.some(({ task }) => task === kill.task));
   const demand =
     facts.fault === undefined
       ? withoutHopeless(slots.pending, facts.tasks).map((slot) =>
@@ -95,12 +95,12 @@ export function decideCommon<Spec, Status>(
   const startable = withinClaims(demand, facts);
   const claimsCheckMs =
     startable.length === 0 && demand.length > 0 ? facts.nowMs + CLAIMS_CHECK_MS : undefined;
-  const wakes = [slots.nextWakeMs, claimsCheckMs, ...begun.map((one) => one.dueMs)].filter(
+  const wakes = [slots.nextWakeMs, claimsCheckMs, ...begun.map((kill) => kill.dueMs)].filter(
     (ms) => ms !== undefined && ms > facts.nowMs,
   );
   return {
     slots,
-    kills: [...kills, ...begun.filter((one) => one.dueMs <= facts.nowMs)],
+    kills: [...kills, ...begun.filter((kill) => kill.dueMs <= facts.nowMs)],
     releases: slots.release.flatMap(viewOf),
     demand: startable,
     live: facts.tasks.filter((task) => !task.terminal),
@@ -111,7 +111,10 @@ export function decideCommon<Spec, Status>(
 /** Claims are not watched, so the job checks them at this interval. */
 const CLAIMS_CHECK_MS = 3_000;
 
-/** As many tasks as their claims allow to start now; those with the shortest back-off first. */
+/**
+ * Limits the demand to the number of tasks that their claims allow to start now. Tasks with the
+ * shortest back-off come first.
+ */
 function withinClaims<Spec, Status>(
   demand: readonly DemandSlot[],
   { starts, former }: JobFacts<Spec, Status>,
@@ -121,15 +124,21 @@ function withinClaims<Spec, Status>(
     (left, right) => (left.notBeforeMs ?? 0) - (right.notBeforeMs ?? 0),
   );
   return [
-    ...byDue.filter((one) => one.former === undefined).slice(0, starts),
-    ...byDue.filter((one) => one.former !== undefined).slice(0, former?.starts),
+    ...byDue.filter((slot) => slot.former === undefined).slice(0, starts),
+    ...byDue.filter((slot) => slot.former !== undefined).slice(0, former?.starts),
   ];
 }
 
-/** A task is deleted right after its kill reason was written; after this time, that was interrupted. */
-const BEGUN_KILL_MS = 5_000;
+/**
+ * A task is deleted right after its kill reason is written. If it still exists after this time, the
+ * kill was interrupted.
+ */
+const INTERRUPTED_KILL_MS = 5_000;
 
-/** Tasks with a kill reason that were not deleted, since the process stopped in between. */
+/**
+ * Returns tasks that have a kill reason but were not deleted, because the operator stopped between
+ * the two writes.
+ */
 function begunKills<Spec, Status>(
   facts: JobFacts<Spec, Status>,
 ): readonly (KillOrder & { readonly dueMs: number })[] {
@@ -143,12 +152,15 @@ function begunKills<Spec, Status>(
     const graceSeconds = isStoppedByDeadline(task.pod)
       ? (task.pod.spec.terminationGracePeriodSeconds ?? 30)
       : 0;
-    const dueMs = sinceMs + graceSeconds * 1000 + BEGUN_KILL_MS;
+    const dueMs = sinceMs + graceSeconds * 1000 + INTERRUPTED_KILL_MS;
     return [{ task, intent: intent as Intent, why, dueMs }];
   });
 }
 
-/** False for a task that its kubelet is stopping, or that leaves its Services first: `begunKills` deletes it later. */
+/**
+ * False for a task that its kubelet is stopping, or that is first being removed from its Services.
+ * `begunKills` deletes such a task later.
+ */
 const isNotStopping = ({ pod }: TaskView): boolean => !isStoppedByDeadline(pod) && !hasLeft(pod);
 
 /** Live instances by state, for `status.counts`. */
@@ -168,8 +180,11 @@ export function countStates(live: readonly TaskView[]): {
   };
 }
 
-/** A task that needs attention: a stuck one, or the last failure of an instance without a newer task. */
-export function trouble(tasks: readonly TaskView[]): TaskView | undefined {
+/**
+ * Returns a task that needs attention: a stuck task, or else the latest failed task that has no
+ * successor.
+ */
+export function findProblemTask(tasks: readonly TaskView[]): TaskView | undefined {
   const stuck = tasks.find((task) => !task.terminal && STUCK_REASONS.has(task.state.reason));
   if (stuck !== undefined) return stuck;
   const newest = new Map<number, TaskView>();
@@ -183,12 +198,15 @@ export function trouble(tasks: readonly TaskView[]): TaskView | undefined {
     .at(-1);
 }
 
-/** True when an agent refused the task for what its template asks: it would refuse the next one too. Lack of room passes. */
+/**
+ * True if an agent refused the task because of its template, so it would refuse the next task too.
+ * Lack of resources is temporary and does not count.
+ */
 const wasRefused = ({ pod }: TaskView): boolean =>
   podFailureOf(pod.status?.reason, pod.status?.message) === 'refused' &&
   pod.status?.reason?.startsWith('OutOf') !== true;
 
-/** Waiting reasons of a container that do not end by themselves. */
+/** Container waiting reasons that do not resolve by themselves. */
 export const STUCK_REASONS: ReadonlySet<string> = new Set([
   'ImagePullBackOff',
   'ErrImagePull',
@@ -203,7 +221,10 @@ export const STUCK_REASONS: ReadonlySet<string> = new Set([
 const byEnd = (left: TaskView, right: TaskView): number =>
   (left.terminalAtMs ?? 0) - (right.terminalAtMs ?? 0);
 
-/** The condition of a job with a fault, the most useful cause first; undefined without one. */
+/**
+ * Returns the condition for a job with a fault or a rejected Pod, preferring the fault. Undefined
+ * if the job has neither.
+ */
 export function faultCondition<Spec, Status>(
   type: 'Ready' | 'Succeeded',
   facts: JobFacts<Spec, Status>,

@@ -5,7 +5,7 @@ import type {
   ResourceClaim,
   ResourceSlice,
 } from '../../schema/kubeObjects.ts';
-import { type AskedDevices, type DeviceFacts, decideDevices } from './decideDevices.ts';
+import { type DeviceFacts, decideDevices, type RequestedDevices } from './decideDevices.ts';
 
 const classOf = (name: string, expression: string): [string, DeviceClass] => [
   name,
@@ -31,13 +31,13 @@ const on = (nodeName: string) => ({ nodeName });
 const exactly = (deviceClassName: string, count = 1): DeviceRequest => ({
   exactly: { deviceClassName, count },
 });
-const template = (...requests: readonly DeviceRequest[]): AskedDevices => ({
+const template = (...requests: readonly DeviceRequest[]): RequestedDevices => ({
   kind: 'ResourceClaimTemplate',
   name: 'asked',
   requests,
 });
 
-/** A claim that has devices of a node. */
+/** A claim that has been allocated devices of a node. */
 const taken = (node: string, ...devices: readonly string[]): ResourceClaim => ({
   metadata: { name: 'taken' },
   spec: {},
@@ -60,7 +60,7 @@ const NODES = ['a', 'b'].map((name) => ({
   labels: { zone: name },
 }));
 
-const judge = (asked: AskedDevices, facts: Partial<DeviceFacts> = {}) => {
+const judge = (asked: RequestedDevices, facts: Partial<DeviceFacts> = {}) => {
   const { constraints, onceFreed, ...verdict } = decideDevices({
     asked: [asked],
     classes: CLASSES,
@@ -73,13 +73,19 @@ const judge = (asked: AskedDevices, facts: Partial<DeviceFacts> = {}) => {
   return { ...verdict, free: constraints[0]?.values, able: onceFreed?.[0]?.values };
 };
 
-test.each<[string, AskedDevices, Partial<DeviceFacts>, number, readonly string[]]>([
-  ['one each', template(exactly('gpu')), {}, 5, ['host-a', 'host-b']],
-  ['two each', template(exactly('gpu', 2)), {}, 2, ['host-a']],
-  ['two of one class in two requests', template(exactly('gpu'), exactly('gpu')), {}, 2, ['host-a']],
-  ['one of each class', template(exactly('gpu'), exactly('nic')), {}, 1, ['host-a']],
+test.each<[string, RequestedDevices, Partial<DeviceFacts>, number, readonly string[]]>([
+  ['one device each', template(exactly('gpu')), {}, 5, ['host-a', 'host-b']],
+  ['two devices each', template(exactly('gpu', 2)), {}, 2, ['host-a']],
   [
-    'the better of two',
+    'two devices of one class in two requests',
+    template(exactly('gpu'), exactly('gpu')),
+    {},
+    2,
+    ['host-a'],
+  ],
+  ['one device of each class', template(exactly('gpu'), exactly('nic')), {}, 1, ['host-a']],
+  [
+    'the first available of two classes',
     template({
       firstAvailable: [{ deviceClassName: 'nic' }, { deviceClassName: 'gpu', count: 4 }],
     }),
@@ -87,30 +93,30 @@ test.each<[string, AskedDevices, Partial<DeviceFacts>, number, readonly string[]
     1,
     ['host-a'],
   ],
-  ['any driver', template(exactly('any')), {}, 6, ['host-a', 'host-b']],
+  ['a device of any driver', template(exactly('any')), {}, 6, ['host-a', 'host-b']],
   [
-    'one each, but for those that claims have',
+    'one device each, excluding allocated devices',
     template(exactly('gpu')),
     { claims: [taken('a', 'gpu-0', 'gpu-3'), taken('b', 'gpu-0')] },
     2,
     ['host-a'],
   ],
   [
-    'one each, but for those that tasks wait for',
+    'one device each, excluding devices that other tasks wait for',
     template(exactly('gpu')),
     { waiting: 3 },
     2,
     ['host-a', 'host-b'],
   ],
   [
-    'one each of a pool that was published again',
+    'one device each from a republished pool',
     template(exactly('gpu')),
     { slices: [slice('gpu', 4, on('a')), slice('gpu', 1, on('a'), 2)] },
     1,
     ['host-a'],
   ],
   [
-    'one each of those that a network leads to',
+    'one network-attached device each',
     template(exactly('gpu')),
     {
       slices: [
@@ -124,13 +130,13 @@ test.each<[string, AskedDevices, Partial<DeviceFacts>, number, readonly string[]
     3,
     ['host-a', 'host-b'],
   ],
-])('tasks start that ask for %s', (_what, asked, facts, most, free) => {
+])('starts tasks that request %s', (_what, asked, facts, most, free) => {
   const verdict = judge(asked, facts);
   expect(verdict).toMatchObject({ most, free, boundLater: true, oneByOne: false });
   expect([verdict.fault, verdict.busy]).toEqual([undefined, undefined]);
 });
 
-test('without a free device no task starts, but one may replace another', () => {
+test('starts no new task when no device is free, but allows a task to replace another', () => {
   const claims = [taken('a', 'nic-0')];
   expect(judge(template(exactly('nic')), { claims })).toMatchObject({
     busy: expect.stringMatching(/^no devices are free for ResourceClaimTemplate asked; stop/),
@@ -140,15 +146,15 @@ test('without a free device no task starts, but one may replace another', () => 
   });
 });
 
-test('devices that no agent has are a fault of the template, which costs no task that waits', () => {
+test('reports a template fault if no agent has the devices, without killing waiting tasks', () => {
   expect(judge(template(exactly('nic', 2)))).toMatchObject({
     fault: expect.stringMatching(/^no agent has the devices that ResourceClaimTemplate asked/),
     exceptWaiting: true,
   });
 });
 
-describe('a claim that Pods share', () => {
-  const shared = (status?: ResourceClaim['status']): AskedDevices => ({
+describe('a ResourceClaim shared by Pods', () => {
+  const shared = (status?: ResourceClaim['status']): RequestedDevices => ({
     ...template(exactly('gpu')),
     kind: 'ResourceClaim',
     shared: { metadata: { name: 'asked' }, spec: {}, ...(status === undefined ? {} : { status }) },
@@ -156,12 +162,12 @@ describe('a claim that Pods share', () => {
   const matchFields = [{ key: 'metadata.name', operator: 'In' as const, values: ['b'] }];
   const allocation = { nodeSelector: { nodeSelectorTerms: [{ matchFields }] } };
 
-  test('gets its devices with the first of them, and the others wait for that', () => {
+  test('is allocated with the first Pod, and the other Pods wait for that', () => {
     expect(judge(shared())).toMatchObject({ oneByOne: true });
     expect(judge({ ...shared(), waiting: 'web-0' }).busy).toMatch(/together with Pod web-0$/);
   });
 
-  test('leads the others to its devices, however many these are', () => {
+  test('places any number of further Pods on the agent that has its devices', () => {
     const verdict = judge(shared({ allocation }), { claims: [taken('b', 'gpu-0')] });
     expect(verdict).toMatchObject({ free: ['host-b'], oneByOne: false });
     expect(verdict).not.toHaveProperty('most');

@@ -42,18 +42,18 @@ test.each<[string, object, object, readonly string[]]>([
   ],
   ['a removed entry is named', { volumes: [{ name: 'a' }] }, { volumes: [] }, ['spec.volumes[a]']],
   [
-    'empty values are no loss',
+    'empty values are not reported',
     { hostNetwork: false, priority: 0, nodeName: '', volumes: [], affinity: { a: {} }, os: null },
     {},
     [],
   ],
-  ['hostUsers: false is a loss', { hostUsers: false }, {}, ['spec.hostUsers']],
-  ['changed and added values are no loss', { cpu: 0.5 }, { cpu: '500m', memory: '1Gi' }, []],
+  ['a dropped hostUsers: false is reported', { hostUsers: false }, {}, ['spec.hostUsers']],
+  ['changed and added values are not reported', { cpu: 0.5 }, { cpu: '500m', memory: '1Gi' }, []],
 ])('dropped fields: %s', (_name, sent, kept, expected) => {
   expect(droppedFields(sent, kept, 'spec')).toEqual(expected);
 });
 
-describe('the condition FieldsDropped', () => {
+describe('the FieldsDropped condition', () => {
   interface Status {
     readonly conditions?: readonly StoredCondition[];
   }
@@ -77,7 +77,7 @@ describe('the condition FieldsDropped', () => {
     expect(droppedCondition(status)?.message).toContain('spec.podTemplate.spec.f7 and 2 more;');
   });
 
-  test('stays while no dry run is admitted', () => {
+  test('stays unchanged until a dry run succeeds', () => {
     expect(decide(reported, job, undefined)).toBe(reported);
     expect(decide(reported, job, { kind: 'undecided', isSizeUnknown: false })).toBe(reported);
   });

@@ -11,7 +11,7 @@ const POD_SPEC = 'spec.podTemplate.spec';
 const MAX_NAMED_FIELDS = 8;
 const MAX_PATH_LENGTH = 200;
 
-/** What a Pod loses with a field, where that is more than the field's name suggests. */
+/** The consequence of dropping each field, for fields whose name does not make it obvious. */
 const CONSEQUENCES: { readonly [path: string]: string } = {
   [`${POD_SPEC}.resources`]: 'only the requests and limits of containers apply and are counted',
   [`${POD_SPEC}.resourceClaims`]: 'the Pods get none of these devices',

@@ -5,11 +5,11 @@ import { describeKept, withKept } from './decideKept.ts';
 
 const DELETED = { deletionTimestamp: '2026-01-01T00:10:00Z' };
 
-test('Pods that are on their way out are kept by nobody', () => {
+test('does not report Pods that are already being deleted as unstoppable', () => {
   const [first, second] = [0, 1].map((instance) => taskViewOf(taskPod({ instance })));
   const leaving = taskPod({ instance: 2 });
   const gone = taskViewOf({ ...leaving, metadata: { ...leaving.metadata, ...DELETED } });
-  const all = [second, first, gone].filter((one) => one !== undefined);
+  const all = [second, first, gone].filter((task) => task !== undefined);
   expect(describeKept(all, 'a webhook')).toBe(
     'Pod shop-0-0 and 1 more of a deleted job with this name cannot be stopped: a webhook',
   );
@@ -17,8 +17,8 @@ test('Pods that are on their way out are kept by nobody', () => {
 });
 
 test.each([
-  ['goes on', undefined, '1 of 1 instances run; kept'],
-  ['has ended, which stays as it was reported', 'Succeeded', '1 of 1 instances run'],
+  ['is running reports unstoppable Pods in its condition', undefined, '1 of 1 instances run; kept'],
+  ['has ended keeps its final condition', 'Succeeded', '1 of 1 instances run'],
 ])('a job that %s', (_how, result, text) => {
   const condition = {
     type: 'Succeeded',

@@ -2,8 +2,8 @@ import type { TaskView } from '../task/taskView.ts';
 import type { JobPlan } from './types.ts';
 
 /**
- * Describes tasks of a deleted job that cannot be stopped; undefined when there are none. `why`: the refusal, which names
- * who refuses.
+ * Describes the tasks of a deleted job that cannot be stopped, or returns undefined if there are
+ * none. `why` is the refusal message, which names the component that refused.
  */
 export function describeKept(tasks: readonly TaskView[], why: string): string | undefined {
   const names = tasks.filter((task) => !task.deleting).map(({ pod }) => pod.metadata.name);
@@ -19,7 +19,10 @@ interface ReportedStatus {
   readonly result?: string | undefined;
 }
 
-/** The plan of the current job with this name, with `kept` added to its condition. */
+/**
+ * Appends the message `kept` (see `describeKept`) to the condition in the plan of the current job
+ * with the same name.
+ */
 export function withKept<Status extends ReportedStatus>(
   plan: JobPlan<Status>,
   kept: string | undefined,
@@ -27,8 +30,8 @@ export function withKept<Status extends ReportedStatus>(
   const { status, condition } = plan;
   if (kept === undefined || status.result !== undefined) return plan;
   const message = `${condition.message}; ${kept}`;
-  const conditions = status.conditions?.map((one) =>
-    one.type === condition.type ? { ...one, message } : one,
+  const conditions = status.conditions?.map((existing) =>
+    existing.type === condition.type ? { ...existing, message } : existing,
   );
   return { ...plan, condition: { ...condition, message }, status: { ...status, conditions } };
 }

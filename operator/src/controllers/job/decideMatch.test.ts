@@ -57,16 +57,16 @@ const match = (input: Partial<MatchInput>): string[] =>
     attributesOf: (agent) => ({ hostname: agent, zone: agent.slice(0, 1) }),
     agentsOfJob: () => [],
     ...input,
-  }).map((one) => `${one.task.podName} on ${one.offer}`);
+  }).map((placement) => `${placement.task.podName} on ${placement.offer}`);
 
-describe('a job that spreads', () => {
+describe('a job with spreading enabled', () => {
   const three = [0, 1, 2].map((instance) => pending('web', 1000, { instance, spread: true }));
   const offers = [offer('o1', 'a1', 4000), offer('o2', 'b1', 8000), offer('o3', 'b2', 9000)];
   const zoned: MatchInput['attributesOf'] = (agent) => ({
     'topology.kubernetes.io/zone': agent.slice(0, 1),
   });
 
-  test('has its instances on different agents, and in different zones first', () => {
+  test('places its instances on different agents, preferring different zones', () => {
     expect(match({ pending: three, offers, attributesOf: zoned })).toEqual([
       'web-0 on o1',
       'web-1 on o2',
@@ -78,7 +78,7 @@ describe('a job that spreads', () => {
       match({ pending: [first as PendingTask], offers, attributesOf: zoned, agentsOfJob }),
     ).toEqual(['web-0 on o1']);
   });
-  test('goes where instances run already when there is no other room', () => {
+  test('uses agents that already run its instances when no other agent has room', () => {
     const agentsOfJob = () => [agentId('a1'), agentId('a1')];
     expect(match({ pending: three, offers: offers.slice(0, 1), agentsOfJob })).toHaveLength(3);
   });
@@ -105,7 +105,7 @@ describe('the rules of a Pod template', () => {
   };
   const port = asking({ containers: [{ ports: [{ containerPort: 80, hostPort: 80 }] }] });
 
-  test('an instance that was placed counts for the next: a port of the host is given once', () => {
+  test('a placed instance counts against the next, so a host port is assigned once per agent', () => {
     const foreign = {
       on: 'b',
       spec: { hostNetwork: true, containers: [{ ports: [{ containerPort: 80 }] }] },
@@ -116,7 +116,7 @@ describe('the rules of a Pod template', () => {
       'web-1 on on-c',
     ]);
   });
-  test('it counts for other jobs too, in both directions', () => {
+  test('anti-affinity of a placed instance applies to other jobs too, in both directions', () => {
     const apart = asking({
       affinity: {
         podAntiAffinity: {
@@ -138,7 +138,7 @@ describe('the rules of a Pod template', () => {
       'shy-0 on on-b',
     ]);
   });
-  test('a tainted agent takes only those that tolerate the taint', () => {
+  test('a tainted agent gets only tasks that tolerate the taint', () => {
     const taints = [{ key: 'gpu', effect: 'NoSchedule' as const }];
     const cluster = handCluster([{ name: 'a', taints }], []);
     const [gpu, plain] = [
@@ -149,7 +149,7 @@ describe('the rules of a Pod template', () => {
       'gpu-0 on on-a',
     ]);
   });
-  test('what is preferred comes first, and a taint that asks not to be used last', () => {
+  test('ranks agents with preferred affinity first and agents with a PreferNoSchedule taint last', () => {
     const taints = [{ key: 'old', effect: 'PreferNoSchedule' as const }];
     const cluster = handCluster(
       [{ name: 'a', taints }, { name: 'b' }, { name: 'c', labels: { disk: 'ssd' } }],
@@ -180,7 +180,7 @@ describe('the rules of a Pod template', () => {
     { isFresh: true, alone: [] },
     { isFresh: false, alone: ['web-0 on on-a'] },
   ])(
-    'an agent that refused a task gets none of its job, or the last: $isFresh',
+    'an agent that refused a task of a job is skipped if the refusal is fresh, and else ranked last (fresh: $isFresh)',
     ({ isFresh, alone }) => {
       const refusedBy = (jobUid: string) =>
         new Map(jobUid === 'uid-web' ? [[agentId('a'), { reason: 'OutOfcpu', isFresh }]] : []);
@@ -197,7 +197,7 @@ describe('the rules of a Pod template', () => {
   );
 });
 
-test('an agent gets no more tasks than its kubelet takes Pods; the others go elsewhere', () => {
+test("an agent gets no more tasks than its kubelet's Pod limit, and the rest go elsewhere", () => {
   const left = new Map([
     [agentId('a'), 2],
     [agentId('b'), 1],
@@ -225,7 +225,7 @@ describe('tiers', () => {
       tierLimits: { preemptible: { cpus: 3 } },
     },
   ];
-  test('no more of a tier is placed than its limit has room for; other tiers go on', () => {
+  test("places tasks of a tier only up to the tier's limit, and still places other tiers", () => {
     const live = [
       { role: 'web', tier: 'preemptible' as const, resources: { cpus: 1 }, revocable: {} },
     ];
@@ -243,25 +243,25 @@ describe('tiers', () => {
   });
 });
 
-describe('who goes first', () => {
+describe('placement order', () => {
   test('production before preemptible before revocable, whatever their priority', () => {
     const order = [
       pending('lent', 1, { tier: 'revocable', priority: 9 }),
       pending('batch', 1, { priority: 5 }),
       pending('front', 1, { tier: 'production' }),
     ].toSorted(byUrgency);
-    expect(order.map((one) => one.podName)).toEqual(['front-0', 'batch-0', 'lent-0']);
+    expect(order.map((task) => task.podName)).toEqual(['front-0', 'batch-0', 'lent-0']);
   });
-  test('within a tier priority, then waiting time, then the name', () => {
+  test('within a tier, orders by priority, then waiting time, then name', () => {
     const order = [
       pending('late', 1, { sinceMs: 9 }),
       pending('b', 1, { sinceMs: 2 }),
       pending('a', 1, { sinceMs: 2 }),
       pending('vip', 1, { priority: 1, sinceMs: 50 }),
     ].toSorted(byUrgency);
-    expect(order.map((one) => one.podName)).toEqual(['vip-0', 'a-0', 'b-0', 'late-0']);
+    expect(order.map((task) => task.podName)).toEqual(['vip-0', 'a-0', 'b-0', 'late-0']);
   });
-  test('of many only the most urgent that find room, when no more are to be placed', () => {
+  test('with a limit on placements, places only the most urgent tasks that fit', () => {
     const waiting = [
       pending('huge', 9000, { tier: 'production' }),
       ...['a', 'b', 'c'].map((name) => pending(name, 1000)),
@@ -271,7 +271,7 @@ describe('who goes first', () => {
       'b-0 on o1',
     ]);
   });
-  test('the only room goes to the more urgent one', () => {
+  test('when only one task fits, places the more urgent task', () => {
     const waiting = [pending('batch', 1000), pending('front', 1000, { tier: 'production' })];
     expect(match({ offers: [offer('o1', 'a1', 1500)], pending: waiting })).toEqual([
       'front-0 on o1',
@@ -279,27 +279,27 @@ describe('who goes first', () => {
   });
 });
 
-describe('where', () => {
-  test('on the offer it leaves least of', () => {
+describe('choice of offer', () => {
+  test('picks the offer that leaves the least unused capacity', () => {
     const offers = [offer('big', 'a1', 8000), offer('snug', 'a2', 1200), offer('mid', 'a3', 4000)];
     expect(match({ offers, pending: [pending('one', 1000)] })).toEqual(['one-0 on snug']);
   });
-  test('an offer is filled by several tasks and never beyond what it has', () => {
+  test('places several tasks on one offer without exceeding it', () => {
     const waiting = [0, 1, 2].map((instance) => pending('many', 1000, { instance }));
     expect(match({ offers: [offer('o1', 'a1', 2000)], pending: waiting })).toEqual([
       'many-0 on o1',
       'many-1 on o1',
     ]);
   });
-  test('an offer of another role is not for the task', () => {
+  test('does not use an offer made for another role', () => {
     const other = offer('o1', 'a1', 4000, { role: rolePath('batch') });
     expect(match({ offers: [other], pending: [pending('one', 1000)] })).toEqual([]);
   });
-  test('a task that is too large for every offer does not keep the next from its place', () => {
+  test('a task that is too large for every offer does not block the next task', () => {
     const waiting = [pending('huge', 9000, { tier: 'production' }), pending('one', 1000)];
     expect(match({ offers: [offer('o1', 'a1', 2000)], pending: waiting })).toEqual(['one-0 on o1']);
   });
-  test('a revocable task needs revocable CPU and its own memory', () => {
+  test('a revocable task needs revocable CPU and non-revocable memory', () => {
     const lent = pending('lent', 0, {
       tier: 'revocable',
       resources: { mem: GIB },
@@ -311,7 +311,7 @@ describe('where', () => {
   });
 });
 
-test('however many jobs wait, the attributes of an agent are read once', () => {
+test('reads the attributes of each agent once, however many jobs are pending', () => {
   const read: string[] = [];
   const placed = match({
     offers: [offer('o1', 'a1', 4000), offer('o2', 'a2', 4000)],
@@ -327,7 +327,7 @@ test('however many jobs wait, the attributes of an agent are read once', () => {
 
 describe('constraints', () => {
   const perZone = [{ attribute: 'zone', operator: 'MaxPerValue' as const, limit: 1 }];
-  test('count what runs and what was just placed', () => {
+  test('count both running tasks and tasks that were just placed', () => {
     const waiting = [0, 1, 2].map((instance) =>
       pending('spread', 100, { instance, constraints: perZone }),
     );
@@ -358,15 +358,15 @@ describe('capacity held by a preemption', () => {
   test.each([
     ['another job', pending('other', 1000)],
     ['another instance of the same job', pending('vip', 1000, { instance: 0, tier: 'production' })],
-  ])('is not for %s, though it is more urgent', (_who, other) => {
+  ])('is not given to %s, even if that is more urgent', (_who, other) => {
     expect(match({ offers, pending: [other], holds: [hold] })).toEqual([]);
   });
-  test('leaves what is beyond it to others', () => {
+  test('leaves the rest of the offer to other tasks', () => {
     expect(match({ offers, pending: [pending('other', 500)], holds: [hold] })).toEqual([
       'other-0 on o1',
     ]);
   });
-  test('on another agent or for another role keeps nobody away', () => {
+  test('does not block tasks if it is on another agent or for another role', () => {
     const elsewhere = { ...hold, agent: agentId('a2') };
     const foreign = { ...hold, role: rolePath('batch') };
     expect(

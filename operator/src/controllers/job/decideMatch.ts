@@ -12,11 +12,12 @@ export interface Placement {
 }
 
 /**
- * Places pending tasks on offers: highest priority first, longest waiting next. Each goes where its job has the fewest
- * instances (`TaskGroup.spread`), then to the offer that it fills best.
- * Guarantees: capacity held for one instance is given to that instance only; no tier exceeds its limit; no task takes room
- * that the update of another job keeps for its rollback.
- * Does not: consider other agents; tasks without a place wait for further offers.
+ * Places pending tasks on offers, ordered by priority and then by waiting time. Each task goes
+ * where its job has the fewest instances (`TaskGroup.spread`), then to the offer that it fills
+ * best.
+ * Guarantees: capacity held for one instance is given to that instance only; no tier exceeds its
+ * limit; no task takes capacity that another job's update has set aside for a rollback.
+ * Does not: consider agents without an offer; tasks that do not fit wait for further offers.
  */
 export function decideMatch(given: MatchInput): readonly Placement[] {
   const input = { ...given, attributesOf: readOnce(given.attributesOf) };
@@ -54,7 +55,7 @@ export function decideMatch(given: MatchInput): readonly Placement[] {
   return placements;
 }
 
-/** Caches the attributes: each waiting job reads those of all agents. */
+/** Caches agent attributes, because every pending job reads the attributes of all agents. */
 function readOnce(read: MatchInput['attributesOf']): MatchInput['attributesOf'] {
   const known = new Map<AgentId, ReturnType<typeof read>>();
   return (agent) => {

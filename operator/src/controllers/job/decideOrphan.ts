@@ -2,25 +2,26 @@ import type { TaskView } from '../task/taskView.ts';
 
 /** The next step for a task whose job was deleted. */
 export type OrphanStep =
-  /** It runs: remove its finalizer and delete its Pod. */
+  /** The task is running: remove its finalizer and delete its Pod. */
   | 'stop'
-  /** Its Pod is being deleted: remove the finalizer. */
+  /** The Pod is already being deleted: remove the finalizer. */
   | 'letGo'
-  /** It has ended, or its agent is lost: delete its Pod without waiting for a kubelet. */
+  /** The task has ended or its agent is lost: delete its Pod without waiting for a kubelet. */
   | 'release'
-  /** Its kubelet is about to remove the Pod. */
+  /** The kubelet is about to remove the Pod: do nothing. */
   | 'wait';
 
-/** A working kubelet removes the Pod within this time after the end. */
+/** A healthy kubelet removes a Pod within this time after the task ends. */
 const LAST_STEP_MS = 30_000;
 
-/** True when only the kubelet still has to act before the Pod of such a task goes. */
+/** True if the removal of the task's Pod waits only for the kubelet. */
 export const isLeftToKubelet = ({ deleting, held, state }: TaskView): boolean =>
   deleting && !held && state.state !== 'LOST';
 
 /**
- * Without its job a task needs no successor, and nobody needs its result. So its finalizer has no purpose, and stopping the
- * task costs one write and a share of a joint deletion.
+ * Decides the next step for a task whose job was deleted. Such a task needs no successor and its
+ * result is not needed, so its finalizer has no purpose. Stopping it costs one write, plus one bulk
+ * deletion shared with other tasks.
  */
 export function decideOrphan(task: TaskView, nowMs: number): OrphanStep {
   if (!task.deleting) return task.terminal ? 'release' : 'stop';

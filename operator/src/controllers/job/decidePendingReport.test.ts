@@ -46,7 +46,7 @@ const report = (
     readonly limits?: Resources;
     readonly consumed?: Resources;
     readonly tierLimits?: TierAmounts;
-    /** Of role db, which uses nothing. */
+    /** Guarantee of role db, which uses no resources. */
     readonly guarantee?: Resources;
     readonly rules?: PlacementRules;
     readonly refusals?: PendingReportInput['refusals'];
@@ -56,7 +56,10 @@ const report = (
   decidePendingReport({
     group: group(options.group),
     agents,
-    freeOn: (one) => ({ resources: options.free?.[one.id] ?? one.total, revocable: one.revocable }),
+    freeOn: (candidate) => ({
+      resources: options.free?.[candidate.id] ?? candidate.total,
+      revocable: candidate.revocable,
+    }),
     sameJobPerValue: () => 1,
     consumption: {
       roles: [
@@ -82,7 +85,7 @@ const report = (
     roomBeingMade: options.roomBeingMade,
   });
 
-describe('what the template and other Pods forbid is reported', () => {
+describe('reporting of placement rules from the template and other Pods', () => {
   const gpu = { key: 'gpu', value: 'yes', effect: 'NoSchedule' as const };
   const names = ['node-1', 'node-2', 'node-3'];
   const summaryFor = (spec: PodRules, pods: readonly HandPod[] = []): string => {
@@ -103,24 +106,24 @@ describe('what the template and other Pods forbid is reported', () => {
   const port = { containers: [{ ports: [{ containerPort: 8080, hostPort: 8080 }] }] };
   const tainted = '1 agent has the taint gpu=yes:NoSchedule, which the job does not tolerate';
 
-  test('each reason with its number of agents', () => {
+  test('lists each reason with its number of agents', () => {
     const taken = ['node-1', 'node-2'].map((on) => ({ on, spec: port, namespace: 'apps' }));
     expect(summaryFor(port, taken)).toBe(
       `none of 3 agents fits; 2 agents have port 8080 taken; ${tainted}`,
     );
   });
-  test('a taint that is tolerated keeps nothing back', () => {
+  test('a tolerated taint excludes no agent', () => {
     const taken = ['node-1', 'node-2'].map((on) => ({ on, spec: port, namespace: 'apps' }));
     expect(summaryFor({ ...port, tolerations: [{ operator: 'Exists' }] }, taken)).toBe(
       '1 of 3 agents has room; waiting for an offer; 2 agents have port 8080 taken',
     );
   });
-  test('a selector that no agent meets', () => {
+  test('reports a node selector that matches no agent', () => {
     expect(summaryFor({ nodeSelector: { disk: 'ssd' } })).toBe(
       `none of 3 agents fits; 2 agents are not selected by nodeSelector or nodeAffinity of the template; ${tainted}`,
     );
   });
-  test('an agent that refused a task', () => {
+  test('reports an agent that refused a task', () => {
     const refusals = new Map([['node-1', { reason: 'OutOfcpu', isFresh: true }]]);
     expect(report([agent('node-1')], { refusals }).summary).toBe(
       'the only agent does not fit; 1 agent refused a task of the job just now (OutOfcpu)',
@@ -128,14 +131,14 @@ describe('what the template and other Pods forbid is reported', () => {
   });
 });
 
-describe('the sentence', () => {
+describe('the pending summary', () => {
   test('begins with the tasks that are being stopped to make room', () => {
     const roomBeingMade = '2 tasks are being stopped on node-1 to make room';
     const { summary } = report([agent('node-1')], { free: { 'node-1': {} }, roomBeingMade });
     expect(summary).toMatch(/^2 tasks are being stopped on node-1 to make room; the only agent/);
   });
 
-  test('names the agent that comes nearest and what it lacks', () => {
+  test('names the agent that is closest to fitting and the resources it lacks', () => {
     const free = { 'node-1': { cpus: 200, mem: 8 * GIB }, 'node-2': { cpus: 1000, mem: 8 * GIB } };
     const { summary, heldBack } = report([agent('node-1'), agent('node-2')], { free });
     expect(summary).toBe(
@@ -163,9 +166,9 @@ describe('the sentence', () => {
     ['NodeDeleting', '1 agent is being deleted'],
     ['AgentFrozen', '1 agent is frozen (spec.freeze)'],
     ['InMaintenance', '1 agent is in a maintenance window'],
-    ['PodLimitReached', '1 agent runs as many Pods as it may'],
+    ['PodLimitReached', '1 agent is at its Pod limit'],
     ['SomethingNew', '1 agent is excluded by SomethingNew'],
-  ])('a closed agent (%s) is described', (reason, words) => {
+  ])('describes an unschedulable agent (%s)', (reason, words) => {
     expect(report([closed('node-1', reason)]).summary).toBe(
       `the only agent does not fit; ${words}`,
     );
@@ -180,23 +183,23 @@ describe('the sentence', () => {
       'none of 3 agents fits; 2 agents are frozen (spec.freeze); 1 agent is cordoned',
     );
   });
-  test('reports the constraint that keeps agents out', () => {
+  test('reports the constraint that excludes agents', () => {
     const constraints = [{ attribute: 'zone', operator: 'In' as const, values: ['z'] }];
     expect(report([agent('n1'), agent('n2')], { group: { constraints } }).summary).toBe(
       'none of 2 agents fits; 2 agents break the constraint on zone',
     );
   });
-  test('a job that is larger than every agent is informed that no waiting helps', () => {
+  test('reports that a task is too large for every agent, even an empty agent', () => {
     expect(report([agent('n1')], { group: { resources: { mem: 9 * GIB } } }).summary).toBe(
       'no agent has 9Gi mem even when empty; the largest has 8Gi; ask for less mem or add a larger agent',
     );
   });
-  test('says that there is room when there is', () => {
+  test('reports how many agents have room', () => {
     expect(report([agent('n1'), closed('n2', 'NodeCordoned')]).summary).toBe(
       '1 of 2 agents has room; waiting for an offer; 1 agent is cordoned',
     );
   });
-  test('names the guarantee that what is free is kept for', () => {
+  test('names the role whose guarantee holds the free capacity', () => {
     const agents = [agent('n1'), agent('n2')];
     const free = { n1: { cpus: 2000, mem: GIB }, n2: { cpus: 100, mem: GIB } };
     const { summary, heldBack } = report(agents, { free, guarantee: { cpus: 700 } });
@@ -208,7 +211,7 @@ describe('the sentence', () => {
       '1 of 2 agents has room',
     );
   });
-  test('says so when nothing is lent', () => {
+  test('reports a lack of revocable capacity', () => {
     const lent = { tier: 'revocable' as const, resources: { mem: GIB }, revocable: { cpus: 500 } };
     expect(report([agent('n1')], { group: lent }).summary).toBe(
       'the only agent does not fit; 1 agent lends too little revocable cpus (nearest: n1, which lacks 500m cpus)',
@@ -217,7 +220,7 @@ describe('the sentence', () => {
   test('an empty cluster is reported as such', () => {
     expect(report([]).summary).toBe('there are no agents: no node has joined the cluster');
   });
-  test('a tier that is at its limit is reported with its figures and the remedy', () => {
+  test('reports a tier at its limit, with the amounts and the remedy', () => {
     const { summary } = report([agent('n1')], { tierLimits: { preemptible: { cpus: 1000 } } });
     expect(summary).toBe(
       'the quota of role eng limits tier preemptible of role eng to cpus 1: its tasks hold 0 and one more needs 1500m; ' +
@@ -229,7 +232,7 @@ describe('the sentence', () => {
     ).toContain('has room');
   });
 
-  test('a limit that is reached comes before everything else, with its figures and the remedy', () => {
+  test('reports a reached quota limit before any other cause, with the amounts and the remedy', () => {
     const { summary } = report([agent('n1')], { limits: { cpus: 4000 }, consumed: { cpus: 3000 } });
     expect(summary).toBe(
       'role eng is at its limit: cpus limit 4, consumed 3, one instance needs 1500m; raise the Quota or stop other work of the role',
@@ -237,7 +240,7 @@ describe('the sentence', () => {
   });
 });
 
-test('rows and texts stay within what the status holds', () => {
+test('truncates rows and texts to the size limits of the status', () => {
   const long = `example.com/${'x'.repeat(300)}`;
   const agents = Array.from({ length: 40 }, (_, index) => closed(`n${index}`, `Reason${index}`));
   const { heldBack } = report(agents);

@@ -10,9 +10,9 @@ import { tierExcessSentence } from '../capacity/tierGate.ts';
 import { brokenConstraint } from './constraints.ts';
 import type { Refusal } from './refusals.ts';
 
-/** The summary while nothing prevents a start; true for a second or two. */
-export const OFFER_COMES = 'waiting for an offer';
-/** After this time a pending instance needs an explanation: most have their offer by then. */
+/** The summary shown while nothing prevents a start. This normally lasts a second or two. */
+export const WAITING_FOR_OFFER = 'waiting for an offer';
+/** Delay before a pending instance gets a report. Most instances receive an offer sooner. */
 export const FIRST_PENDING_REPORT_MS = 1_000;
 
 /** Why instances are pending: for each check, the number of agents that fail it first, and the nearest fit. */
@@ -34,15 +34,17 @@ export interface PendingReportInput {
     readonly revocable: Resources;
   };
   readonly sameJobPerValue: (attribute: string, value: string) => number;
-  /** The rules of the template and of other Pods; absent: none apply. */
+  /** Placement rules from the template and from other Pods. If unset, none apply. */
   readonly rules?: PlacementRules;
-  /** Refused tasks of the job, by agent. */
+  /** Refusals of the job's tasks, keyed by agent. */
   readonly refusals?: ReadonlyMap<string, Refusal>;
   readonly consumption: RoleConsumption;
-  /** Jobs whose updates keep room that counts as consumed. */
+  /**
+   * Jobs whose updates have set aside capacity for a rollback. That capacity counts as consumed.
+   */
   readonly keptFor?: readonly string[];
   readonly format: (amounts: Resources) => { readonly [name: string]: string };
-  /** The tasks that are being stopped to make room for the job. */
+  /** Description of the tasks that are being stopped to make room for the job. */
   readonly roomBeingMade?: string | undefined;
   /** Why the job does not preempt other tasks although it could; called only when no agent fits. */
   readonly whyNotPreempting?: () => string | undefined;
@@ -100,8 +102,8 @@ export function decidePendingReport(
 /** The maximum length of `status.pending.summary`. */
 const MAX_SUMMARY = 2048;
 
-/** All free capacity may be kept for the guarantee of another role. */
-function guaranteeAgainst(input: PendingReportInput): HeldBack | undefined {
+/** Checks whether the free capacity is held for the guarantee of another role. */
+function guaranteeAgainst(input: PendingReportInput): FailedCheck | undefined {
   const { consumption, group } = input;
   if (consumption.roles.every((role) => isEmpty(role.guarantees))) return undefined;
   const room = { consumption, free: freeInCluster(input) };
@@ -113,13 +115,16 @@ function guaranteeAgainst(input: PendingReportInput): HeldBack | undefined {
 export const freeInCluster = ({ agents, freeOn }: PendingReportInput): Resources =>
   sumOf(agents.filter((agent) => agent.schedulable).map((agent) => freeOn(agent).resources));
 
-interface HeldBack {
+interface FailedCheck {
   readonly check: string;
   readonly lacks?: Resources;
 }
 
 /** The first check that excludes the agent for one more instance. */
-export function heldBack(agent: AllocatorAgent, input: PendingReportInput): HeldBack | undefined {
+export function heldBack(
+  agent: AllocatorAgent,
+  input: PendingReportInput,
+): FailedCheck | undefined {
   const closed = whyClosed(agent, input);
   if (closed !== undefined) return { check: closed };
   const broken = brokenConstraint(input.group.constraints, agent.attributes, input.sameJobPerValue);
@@ -143,7 +148,10 @@ export function heldBack(agent: AllocatorAgent, input: PendingReportInput): Held
   return undefined;
 }
 
-/** A taint excludes an agent only for jobs that do not tolerate it. */
+/**
+ * Returns why the agent is unschedulable for this job. A taint excludes an agent only for jobs that
+ * do not tolerate it.
+ */
 function whyClosed(agent: AllocatorAgent, { group }: PendingReportInput): string | undefined {
   const { schedulable, unschedulableReason: reason = 'AgentUnschedulable', taints } = agent;
   if (schedulable || taints === undefined) return schedulable ? undefined : reason;
@@ -151,7 +159,7 @@ function whyClosed(agent: AllocatorAgent, { group }: PendingReportInput): string
   return taint && (reason === 'NodeTainted' ? `${reason}:${taintText(taint)}` : reason);
 }
 
-function countIn(rows: Map<string, Row>, agent: AllocatorAgent, held: HeldBack): void {
+function countIn(rows: Map<string, Row>, agent: AllocatorAgent, held: FailedCheck): void {
   const row: Row = rows.get(held.check) ?? { check: held.check, agents: 0 };
   rows.set(held.check, row);
   row.agents += 1;
@@ -180,7 +188,7 @@ function summaryOf(
   if (larger !== undefined) return larger;
   const first =
     fitting > 0
-      ? `${fitting} of ${input.agents.length} agents ${fitting === 1 ? 'has' : 'have'} room; ${OFFER_COMES}`
+      ? `${fitting} of ${input.agents.length} agents ${fitting === 1 ? 'has' : 'have'} room; ${WAITING_FOR_OFFER}`
       : input.agents.length === 1
         ? 'the only agent does not fit'
         : `none of ${input.agents.length} agents fits`;
@@ -192,7 +200,10 @@ function summaryOf(
     .join('; ');
 }
 
-/** The first resource that exceeds even the largest empty agent. */
+/**
+ * Returns a message about the first requested resource that exceeds even the largest empty agent,
+ * if there is any.
+ */
 export function largerThanAgents(input: PendingReportInput): string | undefined {
   const { group, format } = input;
   const allowed = input.agents.filter(
@@ -224,14 +235,14 @@ function sentenceOf(row: Row, input: PendingReportInput): string {
   return `${sentence} (nearest: ${row.nearest.agent}, which lacks ${lacks})`;
 }
 
-/** The text for a check: its form for one agent, or for several. */
+/** Returns the text for a check, in singular or plural form depending on the number of agents. */
 function textFor({ check, agents }: Row): string {
   const [kind = '', ...rest] = check.split(':');
-  const [one, several] = CHECK_TEXTS[kind] ?? [
+  const [singular, several] = CHECK_TEXTS[kind] ?? [
     `is excluded by ${check}`,
     `are excluded by ${check}`,
   ];
-  return (agents === 1 ? one : several).replace('%', rest.join(':'));
+  return (agents === 1 ? singular : several).replace('%', rest.join(':'));
 }
 
 const CHECK_TEXTS: { readonly [check: string]: readonly [string, string] } = {
@@ -247,8 +258,8 @@ const CHECK_TEXTS: { readonly [check: string]: readonly [string, string] } = {
     'cannot mount PersistentVolumeClaim %, whose volume is elsewhere',
   ],
   VolumeLimit: [
-    'has as many volumes attached as it can, so not that of PersistentVolumeClaim %',
-    'have as many volumes attached as they can, so not that of PersistentVolumeClaim %',
+    'is at its volume limit and cannot attach PersistentVolumeClaim %',
+    'are at their volume limit and cannot attach PersistentVolumeClaim %',
   ],
   Devices: ['has no free devices for %', 'have no free devices for %'],
   NodeNotReady: ['is not ready', 'are not ready'],
@@ -268,16 +279,16 @@ const CHECK_TEXTS: { readonly [check: string]: readonly [string, string] } = {
   OperatingSystem: ['does not run %', 'do not run %'],
   HostPort: ['has port % taken', 'have port % taken'],
   PodAffinity: [
-    'has no Pod that podAffinity wants in its %',
-    'have no Pod that podAffinity wants in their %',
+    'has no Pod that matches podAffinity in its %',
+    'have no Pod that matches podAffinity in their %',
   ],
   PodAntiAffinity: [
     'has a Pod that podAntiAffinity forbids in its %',
     'have a Pod that podAntiAffinity forbids in their %',
   ],
   AvoidedByPods: [
-    'has a Pod whose podAntiAffinity forbids this one in its %',
-    'have a Pod whose podAntiAffinity forbids this one in their %',
+    'has a Pod whose podAntiAffinity excludes this task from its %',
+    'have a Pod whose podAntiAffinity excludes this task from their %',
   ],
   TopologySpread: [
     'would break topologySpreadConstraints on %',
@@ -287,5 +298,5 @@ const CHECK_TEXTS: { readonly [check: string]: readonly [string, string] } = {
   NodeDeleting: ['is being deleted', 'are being deleted'],
   AgentFrozen: ['is frozen (spec.freeze)', 'are frozen (spec.freeze)'],
   InMaintenance: ['is in a maintenance window', 'are in a maintenance window'],
-  PodLimitReached: ['runs as many Pods as it may', 'run as many Pods as they may'],
+  PodLimitReached: ['is at its Pod limit', 'are at their Pod limit'],
 };

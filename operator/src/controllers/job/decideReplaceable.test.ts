@@ -15,23 +15,23 @@ const WEB = rolePath('web');
 
 interface Case {
   readonly name: string;
-  /** Free milli-CPU beside the old tasks, by agent; each agent has 2000. */
+  /** Free milli-CPU per agent while the old tasks run. Each agent has 2000 in total. */
   readonly free: { readonly [agent: string]: number };
-  /** Agents of the old tasks of 500 milli-CPU each, in their turn. */
+  /** Agent of each old task (500 milli-CPU each), in replacement order. */
   readonly old: readonly string[];
   /** Milli-CPU of a successor. */
   readonly next: number;
   readonly count?: number;
   readonly limit?: number;
   readonly tierLimit?: number;
-  /** Milli-CPU that role db is guaranteed and does not use. */
+  /** Unused guarantee of role db, in milli-CPU. */
   readonly guarantee?: number;
   readonly leaving?: readonly string[];
   readonly owed?: number;
   readonly constraints?: readonly PlacementConstraint[];
-  /** All tasks need port 80 of their agent, and others have it on these. */
+  /** If set, all tasks need host port 80, and other Pods already use it on these agents. */
   readonly portTakenOn?: readonly string[];
-  /** Indices of `old`. */
+  /** Indices into `old` of the tasks that are expected to be replaced. */
   readonly replaced: readonly number[];
   readonly held?: string;
 }
@@ -42,21 +42,21 @@ const ONE_PER_HOST: readonly PlacementConstraint[] = [
 
 const CASES: readonly Case[] = [
   {
-    name: 'the room an old task frees is enough',
+    name: 'replaces a task whose successor fits in the capacity it frees',
     free: { a: 0 },
     old: ['a'],
     next: 500,
     replaced: [0],
   },
   {
-    name: 'room elsewhere is enough',
+    name: 'replaces a task whose successor fits on another agent',
     free: { a: 0, b: 900 },
     old: ['a'],
     next: 900,
     replaced: [0],
   },
   {
-    name: 'no agent would have room: the reason names the nearest',
+    name: 'names the closest agent when the successor fits nowhere',
     free: { a: 100, b: 300 },
     old: ['a'],
     next: 700,
@@ -72,14 +72,14 @@ const CASES: readonly Case[] = [
     held: 'no agent has 3 cpus even when empty; the largest has 2; ask for less cpus or add a larger agent',
   },
   {
-    name: 'one that can be replaced does not wait for one that cannot',
+    name: 'a replaceable task does not wait for a task that cannot be replaced',
     free: { a: 0, b: 300 },
     old: ['a', 'b'],
     next: 700,
     replaced: [1],
   },
   {
-    name: 'two that would need the same room go one after the other',
+    name: 'two tasks whose successors need the same capacity are replaced in turn',
     free: { a: 0, b: 700, c: 0 },
     old: ['a', 'c'],
     next: 700,
@@ -88,7 +88,7 @@ const CASES: readonly Case[] = [
     held: 'none of 3 agents fits; 3 agents have too little cpus free (nearest: a, which lacks 200m cpus)',
   },
   {
-    name: 'room that a task stopped before will need is not there',
+    name: 'capacity needed by the successor of a stopping task is not available',
     free: { a: 0, b: 700, c: 0 },
     old: ['a'],
     next: 700,
@@ -97,7 +97,7 @@ const CASES: readonly Case[] = [
     held: 'none of 3 agents fits; 3 agents have too little cpus free (nearest: a, which lacks 200m cpus)',
   },
   {
-    name: 'nor is that of a successor that still waits',
+    name: 'capacity needed by a pending successor is not available',
     free: { a: 0, b: 700 },
     old: ['a'],
     next: 700,
@@ -106,7 +106,7 @@ const CASES: readonly Case[] = [
     held: 'none of 2 agents fits; 2 agents have too little cpus free (nearest: a, which lacks 200m cpus)',
   },
   {
-    name: 'the limit of the role holds with the old task gone',
+    name: 'checks the role limit without counting the old task',
     free: { a: 1000 },
     old: ['a', 'a'],
     next: 600,
@@ -115,7 +115,7 @@ const CASES: readonly Case[] = [
     held: 'role web is at its limit: cpus limit 1, consumed 500m, one instance needs 600m; raise the Quota or stop other work of the role',
   },
   {
-    name: 'a role at its limit is updated to the same size',
+    name: 'a role at its limit can replace tasks with tasks of the same size',
     free: { a: 1000 },
     old: ['a', 'a'],
     next: 500,
@@ -123,7 +123,7 @@ const CASES: readonly Case[] = [
     replaced: [0],
   },
   {
-    name: 'so is a tier at its limit',
+    name: 'a tier at its limit can replace tasks with tasks of the same size',
     free: { a: 1000 },
     old: ['a', 'a'],
     next: 500,
@@ -131,7 +131,7 @@ const CASES: readonly Case[] = [
     replaced: [0],
   },
   {
-    name: 'what a guarantee lacks is no room for a successor',
+    name: 'a successor cannot use capacity held for an unmet guarantee',
     free: { a: 500, b: 0 },
     old: ['a'],
     next: 500,
@@ -140,7 +140,7 @@ const CASES: readonly Case[] = [
     held: 'none of 2 agents fits; 1 agent has room that is kept for the guarantee of role db; 1 agent has too little cpus free (nearest: b, which lacks 500m cpus)',
   },
   {
-    name: 'a guarantee that finds its room beside the successor holds up nothing',
+    name: 'a guarantee that still fits next to the successor does not block it',
     free: { a: 600 },
     old: ['a', 'a'],
     next: 500,
@@ -166,7 +166,7 @@ const CASES: readonly Case[] = [
     replaced: [0, 1],
   },
   {
-    name: 'a task that is owed takes the port of an agent where none runs, and no other',
+    name: 'a pending successor takes the host port only on an agent without an old task',
     free: { a: 1500, b: 1500 },
     old: ['a'],
     next: 700,
@@ -175,7 +175,7 @@ const CASES: readonly Case[] = [
     replaced: [0],
   },
   {
-    name: 'a port that others have stays taken',
+    name: 'a host port used by other Pods stays unavailable',
     free: { a: 0, b: 1500 },
     old: ['a'],
     next: 700,
@@ -198,7 +198,7 @@ const withPort = (pod: Pod): Pod => ({
   ...pod,
   spec: {
     ...pod.spec,
-    containers: pod.spec.containers.map((one) => ({ ...one, ...PORT.containers[0] })),
+    containers: pod.spec.containers.map((container) => ({ ...container, ...PORT.containers[0] })),
   },
 });
 const PORT = { containers: [{ ports: [{ containerPort: 80, hostPort: 80 }] }] };
@@ -228,7 +228,7 @@ function decide(given: Case) {
   const candidates = given.old.map(oldOn);
   const leaving = (given.leaving ?? []).map(oldOn);
   const all = [...candidates, ...leaving];
-  const held = sumOf(all.map((one) => one.resources));
+  const held = sumOf(all.map((task) => task.resources));
   const tierLimits =
     given.tierLimit === undefined ? {} : { tierLimits: { preemptible: { cpus: given.tierLimit } } };
   const found = decideReplaceable({
@@ -246,7 +246,7 @@ function decide(given: Case) {
     ...(given.portTakenOn === undefined ? {} : { makeRules: rulesBeside(given, all) }),
     agents: Object.keys(given.free).map(agentOf),
     freeOn: (agent) => ({ resources: { cpus: given.free[agent.id] ?? 0 }, revocable: {} }),
-    sameJobPerValue: (_attribute, value) => all.filter((one) => one.agent === value).length,
+    sameJobPerValue: (_attribute, value) => all.filter((task) => task.agent === value).length,
     consumption: {
       roles: [
         {

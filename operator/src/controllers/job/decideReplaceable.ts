@@ -39,24 +39,25 @@ export interface ReplaceableInput<Task extends OldTask> extends PendingReportInp
   /** Working old tasks, in the order in which to replace them. */
   readonly candidates: readonly Task[];
   readonly count: number;
-  /** Tasks that are being stopped already: their room is for their own successors. */
+  /** Tasks that are already being stopped. The capacity they free is for their own successors. */
   readonly leaving: readonly OldTask[];
-  /** The number of successors without room whose old tasks are gone. */
+  /** Number of successors that are not placed yet although their old tasks are gone. */
   readonly owed: number;
   /** Creates new `rules`, since they change with each placed or removed task. */
   readonly makeRules?: () => PlacementRules;
 }
 
 export interface Replaceable<Task> {
-  /** At most `count` of the candidates, whose successors all fit at the same time. */
+  /** Up to `count` candidates whose successors all fit at the same time. */
   readonly tasks: readonly Task[];
-  /** Why there are fewer than `count` although candidates remain. */
+  /** Why fewer than `count` tasks were chosen although candidates remain. */
   readonly held?: string;
 }
 
 /**
- * Which old tasks may be stopped: those whose successors fit somewhere, if only in the room that the old ones free.
- * Does not: consider other jobs that may take this room first.
+ * Decides which old tasks may be stopped. A task qualifies if its successor fits somewhere,
+ * counting the capacity that the old tasks free.
+ * Does not: consider other jobs that may take this capacity first.
  */
 export function decideReplaceable<Task extends OldTask>(
   input: ReplaceableInput<Task>,
@@ -81,14 +82,14 @@ class Room {
   readonly #input: PendingReportInput;
   readonly #agents: ReadonlyMap<string, AllocatorAgent>;
   #consumption: RoleConsumption;
-  /** Free in the whole cluster. */
+  /** Free resources in the whole cluster. */
   #free: Resources;
   /** Tasks stopped on each agent; `#taken` counts their successors. */
   readonly #freed = new Map<string, Pick<OldTask, 'resources' | 'revocable'>[]>();
   readonly #taken = new Map<string, number>();
-  /** True when no agent has room for one more unless a task is stopped there. */
+  /** True if no agent has room for another task unless a task is stopped there. */
   #isFull = false;
-  /** Include the replacements so far. */
+  /** Placement rules, updated with the replacements so far. */
   readonly #rules: PlacementRules | undefined;
 
   constructor(input: ReplaceableInput<OldTask>) {
@@ -143,10 +144,10 @@ class Room {
     const after = this.#after(old);
     const own = old === undefined ? undefined : this.#agents.get(old.agent);
     if (own !== undefined && heldBack(own, after) === undefined) return own.id;
-    // With rules that count instances, stopping one may allow another anywhere.
+    // If rules count instances, stopping one instance may allow a successor on any agent.
     const isCounted =
       this.#rules?.dependOnPods === true ||
-      this.#input.group.constraints.some((one) => one.operator === 'MaxPerValue');
+      this.#input.group.constraints.some((constraint) => constraint.operator === 'MaxPerValue');
     if (this.#isFull && !isCounted) return undefined;
     const other = this.#input.agents.find((agent) => heldBack(agent, after) === undefined);
     this.#isFull = other === undefined;
@@ -168,8 +169,8 @@ class Room {
         const taken = Array.from({ length: this.#taken.get(agent.id) ?? 0 }, () => group);
         const left = (name: 'resources' | 'revocable'): Resources =>
           subtract(
-            add(free[name], sumOf(freed.map((one) => one[name]))),
-            sumOf(taken.map((one) => one[name])),
+            add(free[name], sumOf(freed.map((task) => task[name]))),
+            sumOf(taken.map((task) => task[name])),
           );
         return { resources: left('resources'), revocable: left('revocable') };
       },

@@ -10,9 +10,9 @@ const at = (second: number): string => `2026-01-01T00:00:${String(second).padSta
 interface End {
   readonly exitCode: number;
   readonly reason?: string;
-  /** Seconds after the start. */
+  /** End time, in seconds after the start. */
   readonly endedAt: number;
-  /** When readiness changed last; never ready when left out. */
+  /** Time of the last readiness change. If unset, the task was never ready. */
   readonly unreadyAt?: number;
   readonly hasHealth?: boolean;
 }
@@ -21,7 +21,7 @@ function ended({ exitCode, reason = 'Error', endedAt, unreadyAt, hasHealth = tru
   const pod = taskPod();
   const probe = { initialDelaySeconds: 15, periodSeconds: 10, failureThreshold: 1 };
   const containers = pod.spec.containers.map(
-    (one): Container => (hasHealth ? { ...one, livenessProbe: probe } : one),
+    (container): Container => (hasHealth ? { ...container, livenessProbe: probe } : container),
   );
   const terminated = { exitCode, reason, startedAt: STARTED, finishedAt: at(endedAt) };
   const lastTransitionTime = unreadyAt === undefined ? STARTED : at(unreadyAt);
@@ -40,26 +40,38 @@ const KILLED = /^instance 0 on node-1: its health check failed and it was killed
 const LIKE_KILLED = /exited with 143, possibly killed after a failed health check/;
 
 test.each<[string, End, RegExp]>([
-  ['never ready until its patience ended', { exitCode: 137, endedAt: 45 }, KILLED],
-  ['unready long before its end', { exitCode: 137, endedAt: 50, unreadyAt: 20 }, KILLED],
-  ['gone with the first signal', { exitCode: 143, endedAt: 20, unreadyAt: 20 }, LIKE_KILLED],
-  ['ended by itself', { exitCode: 3, endedAt: 20, unreadyAt: 20 }, /: Error: exited with 3$/],
-  ['ended before the first check', { exitCode: 3, endedAt: 5 }, /: Error: exited with 3$/],
+  ['when it was never ready before the failure threshold', { exitCode: 137, endedAt: 45 }, KILLED],
   [
-    'killed by the kernel',
+    'when it became unready long before it ended',
+    { exitCode: 137, endedAt: 50, unreadyAt: 20 },
+    KILLED,
+  ],
+  [
+    'when it exited on the first signal',
+    { exitCode: 143, endedAt: 20, unreadyAt: 20 },
+    LIKE_KILLED,
+  ],
+  [
+    'when it exited by itself',
+    { exitCode: 3, endedAt: 20, unreadyAt: 20 },
+    /: Error: exited with 3$/,
+  ],
+  ['when it ended before the first check', { exitCode: 3, endedAt: 5 }, /: Error: exited with 3$/],
+  [
+    'when the kernel killed it',
     { exitCode: 137, reason: 'OOMKilled', endedAt: 20, unreadyAt: 20 },
     /: OOMKilled: exited with 137; it needs more than/,
   ],
   [
-    'without a check',
+    'when it has no health check',
     { exitCode: 137, endedAt: 45, hasHealth: false },
     /: Error: exited with 137$/,
   ],
-])('a task that failed reports its health check, %s', (_how, end, text) => {
+])('describes the health check of a failed task, %s', (_how, end, text) => {
   expect(describeTrouble(taskViewOf(ended(end)))).toMatch(text);
 });
 
-test('a task that is being made reports what it cannot be made without', () => {
+test('lists the required volumes of a task whose container is being created', () => {
   const pod = taskPod();
   const waiting = { reason: 'ContainerCreating' };
   const volumes = [
@@ -77,24 +89,24 @@ test('a task that is being made reports what it cannot be made without', () => {
   );
 });
 
-test('a task without its secret reports which one, and where it is named', () => {
+test('names a missing secret and the template fields that may refer to it', () => {
   const waiting = { reason: 'CreateContainerConfigError', message: 'secret "db" not found' };
   const status = {
     phase: 'Pending' as const,
     containerStatuses: [{ name: 'task', state: { waiting } }],
   };
   expect(describeTrouble(taskViewOf({ ...taskPod(), status }))).toMatch(
-    /: secret "db" not found; create what is missing.*or correct env, envFrom or volumes of spec.template$/,
+    /: secret "db" not found; create the missing object.*or correct env, envFrom or volumes of spec.template$/,
   );
 });
 
-test('a task that agents of a kind refuse alike reports what to change', () => {
+test('advises a template change for a refusal that similar agents would repeat', () => {
   const status = {
     phase: 'Failed' as const,
     reason: 'SysctlForbidden',
     message: 'forbidden sysctl: "a"',
   };
   expect(describeTrouble(taskViewOf(taskPod({ status })))).toMatch(
-    /^instance 0 on node-1: SysctlForbidden: forbidden sysctl: "a"; change what the template asks for: /,
+    /^instance 0 on node-1: SysctlForbidden: forbidden sysctl: "a"; correct the template: /,
   );
 });

@@ -6,7 +6,7 @@ import { isOfPodTemplate } from '../task/podTemplateOf.ts';
 import { diedUnhealthy, endedLikeUnhealthy } from '../task/taskHealth.ts';
 import type { TaskView } from '../task/taskView.ts';
 
-/** The fields that remedies name, for one kind of template. */
+/** The field paths that remedy messages refer to, for one kind of template. */
 interface Fields {
   readonly image: string;
   readonly command: string;
@@ -18,7 +18,7 @@ interface Fields {
   readonly health: string;
 }
 
-const OF_TEMPLATE: Fields = {
+const TEMPLATE_FIELDS: Fields = {
   image: 'spec.template.image',
   command: 'spec.template.command',
   pullPolicy: 'spec.template.imagePullPolicy',
@@ -30,7 +30,7 @@ const OF_TEMPLATE: Fields = {
 };
 
 const ofContainer = (field: string): string => `${field} of the container in spec.podTemplate`;
-const OF_POD_TEMPLATE: Fields = {
+const POD_TEMPLATE_FIELDS: Fields = {
   image: ofContainer('image'),
   command: ofContainer('command'),
   pullPolicy: ofContainer('imagePullPolicy'),
@@ -41,7 +41,10 @@ const OF_POD_TEMPLATE: Fields = {
   health: ofContainer('livenessProbe'),
 };
 
-/** What to do about a task, by the reason of its state. For other reasons the message is enough. */
+/**
+ * Remedies for a task's problem, keyed by the reason of its state. Other reasons need no remedy
+ * beyond their message.
+ */
 const remediesOf = (fields: Fields): { readonly [reason: string]: string } => {
   const image = `check ${fields.image} and whether the agents can pull it`;
   const program = `check ${fields.command} and whether the image has the program`;
@@ -50,22 +53,22 @@ const remediesOf = (fields: Fields): { readonly [reason: string]: string } => {
     ErrImagePull: image,
     ErrImageNeverPull: `load the image onto the agents or change ${fields.pullPolicy}`,
     InvalidImageName: `correct ${fields.image}`,
-    CreateContainerConfigError: `create what is missing, after which it starts, or correct ${fields.inputs}`,
+    CreateContainerConfigError: `create the missing object (the task then starts automatically), or correct ${fields.inputs}`,
     CreateContainerError: program,
     RunContainerError: program,
     StartError: program,
     ContainerCannotRun: program,
-    DiskLimitExceeded: `write less, its log included, or raise the limit: ${fields.disk}, or sizeLimit of an emptyDir`,
+    DiskLimitExceeded: `reduce disk usage (logs count too), or raise the limit: ${fields.disk}, or sizeLimit of an emptyDir`,
     OOMKilled: `it needs more than ${fields.memory}`,
   };
 };
 
-const REMEDIES = remediesOf(OF_TEMPLATE);
-const POD_REMEDIES = remediesOf(OF_POD_TEMPLATE);
-/** For refusals that every agent of the same kind would repeat. */
-const REFUSED = 'change what the template asks for: after three refusals it is not started again';
+const REMEDIES = remediesOf(TEMPLATE_FIELDS);
+const POD_REMEDIES = remediesOf(POD_TEMPLATE_FIELDS);
+/** Remedy for refusals that every agent of the same kind would repeat. */
+const REFUSED = 'correct the template: the task is not retried after three refusals';
 
-/** What is wrong with a task, and what to do. */
+/** Describes a task's problem and its remedy. */
 export function describeTrouble(task: TaskView): string {
   const crash = lastCrashOf(task.pod);
   const { reason, message } = crash ?? task.state;
@@ -81,21 +84,27 @@ const placeOf = (task: TaskView): string => `instance ${task.instance} on ${task
 function describeCrash({ message, count, isUnhealthy, reason }: Crash): string {
   const times = count === 1 ? '' : `, ${count} times so far`;
   const why = isUnhealthy && reason !== 'OOMKilled';
-  const probe = `, possibly killed after a failed health check; check ${OF_POD_TEMPLATE.health}`;
+  const probe = `, possibly killed after a failed health check; check ${POD_TEMPLATE_FIELDS.health}`;
   return `${message}${times}${why ? probe : ''}`;
 }
 
-/** The kubelet kills a task that fails its health check; the Pod then shows only an exit code. */
+/**
+ * Describes a failed health check. The kubelet kills a task that fails its health check, and the
+ * Pod then shows only an exit code.
+ */
 function healthTrouble({ pod, terminal, state: { message } }: TaskView): string | undefined {
   if (!terminal) return undefined;
   if (diedUnhealthy(pod, TASK_CONTAINER))
-    return `its health check failed and it was killed (${message}); check ${OF_TEMPLATE.health} and what the program answers`;
+    return `its health check failed and it was killed (${message}); check ${TEMPLATE_FIELDS.health} and how the program responds to it`;
   return endedLikeUnhealthy(pod, TASK_CONTAINER)
-    ? `${message}, possibly killed after a failed health check; check ${OF_TEMPLATE.health}`
+    ? `${message}, possibly killed after a failed health check; check ${TEMPLATE_FIELDS.health}`
     : undefined;
 }
 
-/** How many instances have a Pod but do not run, and the state of the oldest; empty when all run. */
+/**
+ * Describes how many instances have a Pod but are not running, and the state of the oldest. Empty
+ * if all are running.
+ */
 export function describeUnready(live: readonly TaskView[]): string {
   const unready = live.filter(({ state }) => state.state !== 'RUNNING');
   const [first] = unready.toSorted((left, right) => left.createdAtMs - right.createdAtMs);
@@ -104,10 +113,13 @@ export function describeUnready(live: readonly TaskView[]): string {
   return `, ${unready.length} not ready; ${placeOf(first)}: ${reason}: ${message}${needsOf(first)}`;
 }
 
-/** The volumes that a Pod waits for: the kubelet names the missing one only in events of the Pod. */
+/**
+ * Lists the volumes that a Pod may be waiting for. The kubelet names the missing volume only in the
+ * Pod's events.
+ */
 function needsOf({ pod, state: { state, reason } }: TaskView): string {
   if (state !== 'ASSIGNED' || !CREATING.has(reason)) return '';
-  const fields = isOfPodTemplate(pod) ? OF_POD_TEMPLATE : OF_TEMPLATE;
+  const fields = isOfPodTemplate(pod) ? POD_TEMPLATE_FIELDS : TEMPLATE_FIELDS;
   const needed = (pod.spec.volumes ?? []).flatMap(
     ({ secret, configMap, persistentVolumeClaim }) => [
       ...(secret === undefined || secret.optional === true ? [] : [`secret ${secret.secretName}`]),

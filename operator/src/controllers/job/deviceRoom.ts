@@ -8,7 +8,7 @@ import type {
 } from '../../schema/kubeObjects.ts';
 import { matchesNode } from '../../state/placement/nodeSelector.ts';
 
-/** A node with devices, as its labels and name say which it can use. */
+/** The name and labels of a node, which determine the devices it can use. */
 export interface DeviceNode {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -18,29 +18,32 @@ interface Device {
   readonly id: string;
   readonly driver: string;
   readonly place: DevicePlace;
-  /** Any number of claims may have it. */
+  /** True if any number of claims may use the device. */
   readonly isShared: boolean;
 }
 
 interface Choice {
-  /** Undefined: the class does not name one driver. */
+  /** Undefined if the device class does not select a single driver. */
   readonly driver: string | undefined;
   readonly count: number;
 }
 
 /**
- * How many tasks could have their devices, counted by driver: other conditions of a DeviceClass are CEL expressions, which
- * only kube-scheduler evaluates. So it may be fewer, never more.
+ * Estimates how many tasks could get their devices, counting devices by driver. The other
+ * conditions of a DeviceClass are CEL expressions that only kube-scheduler evaluates, so the result
+ * is an upper bound.
  */
 export class DeviceRoom {
   readonly #devices: readonly Device[];
-  /** Devices of one node each, and the others. */
+  /** Devices keyed by node name. Devices that are not local to one node are under `undefined`. */
   readonly #byNode: ReadonlyMap<string | undefined, readonly Device[]>;
   readonly #taken: ReadonlySet<string>;
-  /** One for each request: any of its choices is enough. */
+  /** The alternatives of each request. Any single alternative satisfies the request. */
   readonly #needs: readonly (readonly Choice[])[];
 
-  /** `requests`: those of one task. `claims`: all of the cluster. */
+  /**
+   * `requests` are the device requests of one task. `claims` are all ResourceClaims in the cluster.
+   */
   constructor(
     slices: readonly ResourceSlice[],
     claims: readonly ResourceClaim[],
@@ -48,25 +51,30 @@ export class DeviceRoom {
     classes: ReadonlyMap<string, DeviceClass>,
   ) {
     this.#devices = devicesOf(slices);
-    this.#byNode = Map.groupBy(this.#devices, (one) => one.place.nodeName);
+    this.#byNode = Map.groupBy(this.#devices, (device) => device.place.nodeName);
     this.#taken = new Set(claims.flatMap(takenBy));
     this.#needs = requests.flatMap((request) => needOf(request, classes));
   }
 
-  /** On a node, or in the whole cluster. `isFree`: without the devices that claims have. */
+  /**
+   * Returns how many tasks could get devices on the node, or in the whole cluster if `node` is
+   * undefined. With `isFree`, devices already allocated to claims are excluded.
+   */
   tasksOn(node: DeviceNode | undefined, isFree: boolean): number {
     const here = (node === undefined ? this.#devices : this.#devicesOn(node)).filter(
-      (one) => !isFree || one.isShared || !this.#taken.has(one.id),
+      (device) => !isFree || device.isShared || !this.#taken.has(device.id),
     );
     const found = ({ driver }: Pick<Choice, 'driver'>): number =>
-      here.filter((one) => driver === undefined || one.driver === driver).length;
+      here.filter((device) => driver === undefined || device.driver === driver).length;
     const sums = new Map<string | undefined, number>();
     for (const [only, ...others] of this.#needs)
       if (only !== undefined && others.length === 0)
         sums.set(only.driver, (sums.get(only.driver) ?? 0) + only.count);
     const ofChoices = this.#needs
       .filter((choices) => choices.length > 1)
-      .map((choices) => Math.max(...choices.map((one) => Math.floor(found(one) / one.count))));
+      .map((choices) =>
+        Math.max(...choices.map((choice) => Math.floor(found(choice) / choice.count))),
+      );
     const ofSums = [...sums].map(([driver, count]) => Math.floor(found({ driver }) / count));
     return Math.min(...ofSums, ...ofChoices);
   }
@@ -104,17 +112,20 @@ const isWithin = ({ allNodes, nodeSelector }: DevicePlace, node: DeviceNode): bo
 
 const takenBy = ({ status }: ResourceClaim): readonly string[] =>
   (status?.allocation?.devices?.results ?? [])
-    .filter((one) => one.adminAccess !== true)
+    .filter((result) => result.adminAccess !== true)
     .map(({ driver, pool, device }) => `${driver}/${pool}/${device}`);
 
-/** Empty for administrators' access, which takes no device from others. */
+/**
+ * Returns the alternatives of a request. Empty for admin access, which takes no device from other
+ * claims.
+ */
 function needOf(
   { exactly, firstAvailable = [] }: DeviceRequest,
   classes: ReadonlyMap<string, DeviceClass>,
 ): readonly (readonly Choice[])[] {
   if (exactly?.adminAccess === true) return [];
   const choices = exactly === undefined ? firstAvailable : [exactly];
-  return choices.length === 0 ? [] : [choices.map((one) => choiceOf(one, classes))];
+  return choices.length === 0 ? [] : [choices.map((choice) => choiceOf(choice, classes))];
 }
 
 const DRIVER = /\bdevice\.driver\s*==\s*(["'])(?<driver>[^"']+)\1/;
@@ -125,8 +136,11 @@ function choiceOf(
 ): Choice {
   const expressions = [...(classes.get(deviceClassName)?.spec.selectors ?? []), ...selectors]
     .map(({ cel }) => cel?.expression ?? '')
-    // The device need not have the driver if another condition is enough.
+    // Skip expressions with alternatives or negation, because a device may match them without
+    // having the driver.
     .filter((expression) => !/\|\||\?|!/.test(expression));
-  const driver = expressions.map((one) => DRIVER.exec(one)?.groups?.['driver']).find(Boolean);
+  const driver = expressions
+    .map((selector) => DRIVER.exec(selector)?.groups?.['driver'])
+    .find(Boolean);
   return { driver, count: allocationMode === 'All' ? 1 : count };
 }

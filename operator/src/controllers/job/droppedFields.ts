@@ -1,9 +1,10 @@
 type Fields = { readonly [name: string]: unknown };
 
 /**
- * Paths of the fields in `sent` that `kept` lacks, such as `containers[web].resources.claims`. The
- * API server drops unknown fields, and those of disabled features, without an error.
- * Does not: report changed values, or empty ones, which the API server omits without a loss.
+ * Returns the paths of the fields in `sent` that `kept` lacks, such as
+ * `containers[web].resources.claims`. The API server silently drops unknown fields and fields of
+ * disabled features.
+ * Does not: report changed values, or empty values, which the API server omits without any effect.
  */
 export function droppedFields(sent: unknown, kept: unknown, path: string): readonly string[] {
   if (kept === undefined || kept === null) return hasEffect(sent, path) ? [path] : [];

@@ -17,7 +17,7 @@ const amountsOf = (list: string): ReadonlyMap<string, number> =>
   );
 
 /**
- * True when the refusal by a ResourceQuota shows that the Pod would not fit even into an empty
+ * True if a ResourceQuota refusal shows that the Pod would exceed the quota even in an empty
  * namespace.
  */
 export function exceedsQuotaAlone(message: string): boolean {

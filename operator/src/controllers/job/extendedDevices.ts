@@ -6,12 +6,16 @@ import { podTemplateOf } from '../task/podTemplateOf.ts';
 import type { ClaimsVerdict } from './decideClaims.ts';
 import type { RevisionSpec } from './revision.ts';
 
-/** Names a class by itself, without a name that its author chose. */
-const OF_CLASS = 'deviceclass.resource.kubernetes.io/';
+/**
+ * Prefix of the implicit extended resource name that every DeviceClass has, in addition to any name
+ * its author chose.
+ */
+const DEVICE_CLASS_PREFIX = 'deviceclass.resource.kubernetes.io/';
 
 /**
- * Why no agent has an extended resource, if devices of a class are behind its name: only kube-scheduler turns that name into
- * a claim. It makes a call only for names that no node knows.
+ * Explains why no agent has an extended resource if the resource is backed by a DeviceClass: only
+ * kube-scheduler turns such a name into a claim. Calls the API server only for resource names that
+ * no node advertises.
  */
 export async function whyNoExtendedResource(
   { kube, world }: { readonly kube: Pick<KubeApi, 'list'>; readonly world: Pick<World, 'nodes'> },
@@ -25,11 +29,11 @@ export async function whyNoExtendedResource(
   for (const name of unknown) {
     const found = classes.find(
       ({ metadata, spec }) =>
-        spec.extendedResourceName === name || `${OF_CLASS}${metadata.name}` === name,
+        spec.extendedResourceName === name || `${DEVICE_CLASS_PREFIX}${metadata.name}` === name,
     )?.metadata.name;
     if (found === undefined) continue;
     const fault =
-      `${name} stands for devices of DeviceClass ${found}, which a job gets by a claim: in its place, ` +
+      `${name} is provided by DeviceClass ${found}, whose devices a job must request with a claim: remove this resource and ` +
       'name a ResourceClaimTemplate of this class in spec.podTemplate.spec.resourceClaims';
     return { fault, exceptWaiting: true, oneByOne: false, constraints: [] };
   }
@@ -44,7 +48,10 @@ function extendedResourcesOf(template: RevisionSpec): readonly string[] {
   return [...new Set(names)].filter((name) => name.includes('/') && !name.startsWith('mezzo.dev/'));
 }
 
-/** None where the cluster has no such kind, or the operator may not read it: then agents just lack the resource. */
+/**
+ * Lists DeviceClasses. Returns an empty list if the cluster lacks this kind or the operator may not
+ * read it; agents are then reported as lacking the resource.
+ */
 async function listClasses(kube: Pick<KubeApi, 'list'>): Promise<readonly DeviceClass[]> {
   try {
     return (await kube.list<DeviceClass>(DEVICE_CLASSES, {})).items;

@@ -10,7 +10,7 @@ const changed = (name: string, changedAt: string): FollowedConfig[number] => ({
   changedAt,
 });
 
-test('what changed last is named, and of many at once only some', () => {
+test('names the config that changed last, and shortens the list when many changed together', () => {
   expect(lastConfigChange([changed('web', '9:00'), changed('db', '8:00')])).toBe(
     'ConfigMap web changed at 9:00',
   );

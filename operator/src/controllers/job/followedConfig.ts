@@ -11,37 +11,41 @@ export type FollowedConfig = NonNullable<NonNullable<ServiceJobObject['status']>
 export interface ConfigFacts {
   readonly followed: FollowedConfig;
   readonly condition: ConditionValue;
-  /** When to read it again. */
+  /** Time at which to read the config again. */
   readonly nextCheckMs: number;
 }
 
 /**
- * A hash that changes with the content of this config. Undefined while the content is the first that was seen, so that a job
- * that starts to follow its config replaces nothing.
+ * Returns a hash that changes with the content of the followed config. Undefined while the content
+ * is unchanged since it was first seen, so that a job replaces no instances when it starts
+ * following its config.
  */
 export function configMarkOf(
   fields: JobTemplateFields,
   followed: FollowedConfig = [],
 ): string | undefined {
-  const changed = followed.filter((one) => one.hash !== one.first);
+  const changed = followed.filter((config) => config.hash !== config.first);
   if (changed.length === 0) return undefined;
   const named = new Set(namedConfig(podTemplateOf(fields)).map(configName));
   const texts = changed
-    .filter((one) => named.has(configName(one)))
-    .map((one) => `${configName(one)} ${one.hash}`);
+    .filter((config) => named.has(configName(config)))
+    .map((config) => `${configName(config)} ${config.hash}`);
   return texts.length === 0 ? undefined : shortHash(texts.join());
 }
 
-/** The most names in one message: a release may change dozens at once, and statuses are short. */
-const MOST_NAMED = 3;
+/**
+ * Maximum number of names in one message. A release may change dozens of objects together, and
+ * status fields are short.
+ */
+const MAX_LISTED_NAMES = 3;
 
 /** The last change as a text: `ConfigMap web changed at 2026-01-01T00:00:00Z`. */
 export function lastConfigChange(followed: FollowedConfig = []): string | undefined {
   const times = followed.map(({ changedAt = '' }) => changedAt);
-  const at = times.reduce((last, one) => (one > last ? one : last), '');
+  const at = times.reduce((last, time) => (time > last ? time : last), '');
   if (at === '') return undefined;
   const names = followed.filter(({ changedAt }) => changedAt === at).map(configName);
-  const others = names.length - MOST_NAMED;
-  const listed = others > 0 ? [...names.slice(0, MOST_NAMED), `${others} more`] : names;
+  const others = names.length - MAX_LISTED_NAMES;
+  const listed = others > 0 ? [...names.slice(0, MAX_LISTED_NAMES), `${others} more`] : names;
   return `${listed.join(' and ')} changed at ${at}`;
 }

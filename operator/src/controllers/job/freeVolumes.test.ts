@@ -24,19 +24,27 @@ const isFree = (
 };
 
 test.each<[string, Partial<PersistentVolume['spec']>, boolean]>([
-  ['that fits', {}, true],
-  ['that is larger', { capacity: { storage: '2Gi' } }, true],
-  ['that is too small', { capacity: { storage: '1G' } }, false],
-  ['of another class', { storageClassName: 'fast' }, false],
-  ['that is a device', { volumeMode: 'Block' }, false],
-  ['without the access mode', { accessModes: ['ReadOnlyMany'] }, false],
-  ['that is kept for the claim', { claimRef: { name: 'data', namespace: 'shop' } }, true],
-  ['that is kept for another', { claimRef: { name: 'data', namespace: 'bank' } }, false],
+  ['that fits is free', {}, true],
+  ['that is larger is free', { capacity: { storage: '2Gi' } }, true],
+  ['that is too small is not free', { capacity: { storage: '1G' } }, false],
+  ['of another storage class is not free', { storageClassName: 'fast' }, false],
+  ['that is a block device is not free', { volumeMode: 'Block' }, false],
+  ['without the access mode is not free', { accessModes: ['ReadOnlyMany'] }, false],
+  [
+    'that is pre-bound to the claim is free',
+    { claimRef: { name: 'data', namespace: 'shop' } },
+    true,
+  ],
+  [
+    'that is pre-bound to another claim is not free',
+    { claimRef: { name: 'data', namespace: 'bank' } },
+    false,
+  ],
 ])('a volume %s', (_what, spec, free) => {
   expect(isFree(spec, 'Available')).toBe(free);
 });
 
-test('a volume with the data of a deleted claim is not free', () => {
+test('a Released volume, which holds the data of a deleted claim, is not free', () => {
   expect(isFree({ claimRef: { name: 'old', namespace: 'shop' } }, 'Released')).toBe(false);
   expect(isFree({}, 'Released')).toBe(false);
 });

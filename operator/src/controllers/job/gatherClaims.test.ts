@@ -7,7 +7,10 @@ import { DEVICE_CLASSES } from '../../schema/kubeKinds.ts';
 import { gatherClaims } from './gatherClaims.ts';
 import type { RevisionSpec } from './revision.ts';
 
-/** Reads the claims of a template with both kinds while storage classes cannot be read. */
+/**
+ * A script that reads the claims of a template with persistent and ephemeral volumes, while storage
+ * classes cannot be read.
+ */
 const SCRIPT = `
 import { gatherClaims } from ${JSON.stringify(new URL('gatherClaims.ts', import.meta.url).href)};
 const later = () => new Promise((resolve) => setTimeout(resolve, 50));
@@ -21,20 +24,20 @@ const options = { kube: { get }, world: { pods: { byIndex: () => [] } } };
 await gatherClaims(options, 'apps', template).catch(({ message }) => console.log(message));
 `;
 
-test('a storage class that cannot be read fails the reconcile of one job, not the process', () => {
+test('an unreadable storage class fails the reconcile of one job without crashing the process', () => {
   const program = ['--input-type=module', '--eval', SCRIPT];
   const { status, stdout } = spawnSync(process.execPath, program, { encoding: 'utf8' });
   expect({ status, stdout }).toEqual({ status: 0, stdout: 'down\n' });
 });
 
-test('an ephemeral volume that says nothing of its claim is reported', async () => {
+test('reports an ephemeral volume whose claim template is empty', async () => {
   const volumes = [{ name: 'scratch', ephemeral: { volumeClaimTemplate: {} } }];
   const template = { podTemplate: { spec: { containers: [], volumes } } } as RevisionSpec;
   const verdict = await gatherClaims(new OperatorWorld(new FakeClock()), 'apps', template);
   expect(verdict?.fault).toMatch(/volumes\[scratch\].ephemeral needs a storage class/);
 });
 
-test('an extended resource that stands for devices of a class leads to a claim, and is no lack of agents', async () => {
+test('an extended resource backed by a DeviceClass is reported as needing a claim, not as missing on agents', async () => {
   const world = new OperatorWorld(new FakeClock());
   const { api } = world;
   const judge = async (name: string) => {
@@ -45,7 +48,7 @@ test('an extended resource that stands for devices of a class leads to a claim, 
   const spec = { extendedResourceName: 'example.com/gpu' };
   api.create(DEVICE_CLASSES, { metadata: { name: 'gpu' }, spec } as KubeObject);
   expect(await judge('example.com/gpu')).toBe(
-    'example.com/gpu stands for devices of DeviceClass gpu, which a job gets by a claim: in its place, name a ResourceClaimTemplate of this class in spec.podTemplate.spec.resourceClaims',
+    'example.com/gpu is provided by DeviceClass gpu, whose devices a job must request with a claim: remove this resource and name a ResourceClaimTemplate of this class in spec.podTemplate.spec.resourceClaims',
   );
   expect(await judge('deviceclass.resource.kubernetes.io/gpu')).toMatch(/of DeviceClass gpu/);
   expect(await judge('example.com/fpga')).toBeUndefined();

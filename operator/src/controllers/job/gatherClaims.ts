@@ -28,9 +28,11 @@ interface ReadClaimsOptions extends GatherClaimsOptions {
 }
 
 /**
- * Reads the claims that a template names, for volumes and for devices; without claims it makes no call. If reading is
- * forbidden, no task starts: a Pod placed without this check might wait for its claim for ever.
- * `isStarting`: false if no task is about to start, so that only what running ones need is read.
+ * Reads the volume and device claims that a template names. Makes no API call if there are none. If
+ * reading is forbidden, no task starts, because a Pod placed without this check might wait for its
+ * claim forever.
+ * `isStarting`: false if no task is about to start, so that only the data needed for running tasks
+ * is read.
  */
 export async function gatherClaims(
   options: GatherClaimsOptions,
@@ -58,9 +60,11 @@ async function readClaims(
   template: RevisionSpec,
 ): Promise<ClaimsVerdict | undefined> {
   const { volumes = [] } = podTemplateOf(template).spec;
-  const names = new Set(volumes.flatMap((one) => one.persistentVolumeClaim?.claimName ?? []));
-  const ephemeral = volumes.flatMap(({ name, ephemeral: one }) =>
-    one === undefined ? [] : [{ name, className: one.volumeClaimTemplate?.spec?.storageClassName }],
+  const names = new Set(volumes.flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? []));
+  const ephemeral = volumes.flatMap(({ name, ephemeral: source }) =>
+    source === undefined
+      ? []
+      : [{ name, className: source.volumeClaimTemplate?.spec?.storageClassName }],
   );
   if (names.size === 0 && ephemeral.length === 0) return undefined;
   // Awaited together, since an unhandled rejection would end the process.
@@ -113,23 +117,25 @@ async function reachOfVolume(
 }
 
 /** The provisioner of storage classes without dynamic provisioning. */
-const MAKES_NONE = 'kubernetes.io/no-provisioner';
+const NO_PROVISIONER = 'kubernetes.io/no-provisioner';
 
-/** The storage class of a claim without a volume, and where it may get one. */
+/** Returns the storage class of an unbound claim, and the agents on which it can get a volume. */
 async function reachOfUnbound(
   { kube, world }: GatherClaimsOptions,
   claim: PersistentVolumeClaim,
 ): Promise<Reach> {
-  // A claim without a class asks for none, or there is no default class.
+  // A claim without a class either requests no class, or the cluster has no default class.
   const storageClass = await findStorageClass(kube, claim.spec.storageClassName ?? '');
-  if (storageClass?.provisioner !== MAKES_NONE)
+  if (storageClass?.provisioner !== NO_PROVISIONER)
     return { storageClass, volume: undefined, reachedFrom: undefined };
   const { items } = await kube.list<PersistentVolume>(PERSISTENT_VOLUMES, {});
   const reachedFrom = agentsReaching(world, freeVolumes(claim, items));
   return { storageClass, volume: undefined, reachedFrom };
 }
 
-/** Agents that can mount at least one of the volumes; undefined: all can. */
+/**
+ * Returns the agents that can mount at least one of the volumes, or undefined if all agents can.
+ */
 function agentsReaching(
   world: World,
   volumes: readonly PersistentVolume[],

@@ -19,7 +19,7 @@ import type { World } from '../shared/world.ts';
 import { WAITS_FOR_DEVICES } from '../task/agentOfPod.ts';
 import { podTemplateOf } from '../task/podTemplateOf.ts';
 import type { ClaimsVerdict } from './decideClaims.ts';
-import { type AskedDevices, decideDevices } from './decideDevices.ts';
+import { decideDevices, type RequestedDevices } from './decideDevices.ts';
 import { hostnameOf } from './hostnameOf.ts';
 import type { RevisionSpec } from './revision.ts';
 
@@ -39,8 +39,9 @@ const faulty = (fault: string): ClaimsVerdict => ({
 });
 
 /**
- * Reads the claims for devices that a template names, and which devices are free; undefined without such claims.
- * `isStarting`: false if no task is about to start, so that it need not know the devices.
+ * Reads the device claims that a template names, and which devices are free. Returns undefined if
+ * the template has no such claims.
+ * `isStarting`: false if no task is about to start, in which case the devices are not read.
  */
 export async function gatherDevices(
   options: GatherDevicesOptions,
@@ -56,16 +57,18 @@ export async function gatherDevices(
     .byIndex(WAITS_FOR_DEVICES, WAITS_FOR_DEVICES)
     .filter((pod) => !hasEnded(pod));
   const found = await Promise.all(
-    resourceClaims.map((one) => findAsked(kube, { namespace, waiting }, one)),
+    resourceClaims.map((entry) => findRequestedDevices(kube, { namespace, waiting }, entry)),
   );
-  const asked = found.filter((one) => typeof one === 'object');
-  const missing = found.find((one) => typeof one === 'string');
+  const asked = found.filter((result) => typeof result === 'object');
+  const missing = found.find((result) => typeof result === 'string');
   if (missing !== undefined) return faulty(missing);
   const classes = new Map<string, DeviceClass>();
   for (const name of classNames(asked)) {
     const known = await findObject(kube.get<DeviceClass>(DEVICE_CLASSES, { name }));
     if (known === undefined)
-      return faulty(`DeviceClass ${name}, which ${FIELD} leads to, does not exist; create it`);
+      return faulty(
+        `DeviceClass ${name}, requested by a claim in ${FIELD}, does not exist; create it`,
+      );
     classes.set(name, known);
   }
   const [slices, claims] = await Promise.all([
@@ -87,17 +90,20 @@ export async function gatherDevices(
   });
 }
 
-interface Among {
+interface ClaimLookup {
   readonly namespace: string;
   readonly waiting: readonly Pod[];
 }
 
-/** What the entry of a template asks for, or why that is not there. */
-async function findAsked(
+/**
+ * Returns the devices that one `resourceClaims` entry requests, or an error message if its claim or
+ * claim template is missing.
+ */
+async function findRequestedDevices(
   kube: GatherDevicesOptions['kube'],
-  { namespace, waiting }: Among,
+  { namespace, waiting }: ClaimLookup,
   { resourceClaimName, resourceClaimTemplateName = '' }: PodResourceClaim,
-): Promise<AskedDevices | string> {
+): Promise<RequestedDevices | string> {
   if (resourceClaimName === undefined) {
     const key = { namespace, name: resourceClaimTemplateName };
     const found = await findObject(kube.get<ResourceClaimTemplate>(RESOURCE_CLAIM_TEMPLATES, key));
@@ -113,21 +119,21 @@ async function findAsked(
   const first = waiting.find(
     ({ metadata, spec }) =>
       metadata.namespace === namespace &&
-      spec.resourceClaims?.some((one) => one.resourceClaimName === key.name),
+      spec.resourceClaims?.some((entry) => entry.resourceClaimName === key.name),
   )?.metadata.name;
   const requests = shared.spec.devices?.requests ?? [];
-  const asked: AskedDevices = { kind: 'ResourceClaim', name: key.name, requests, shared };
+  const asked: RequestedDevices = { kind: 'ResourceClaim', name: key.name, requests, shared };
   return first === undefined ? asked : { ...asked, waiting: first };
 }
 
-const classNames = (asked: readonly AskedDevices[]): ReadonlySet<string> =>
+const classNames = (asked: readonly RequestedDevices[]): ReadonlySet<string> =>
   new Set(
     asked
-      .filter((one) => one.shared?.status?.allocation === undefined)
-      .flatMap((one) => one.requests)
+      .filter((claim) => claim.shared?.status?.allocation === undefined)
+      .flatMap((claim) => claim.requests)
       .flatMap(({ exactly, firstAvailable = [] }) => [
         ...(exactly === undefined ? [] : [exactly]),
         ...firstAvailable,
       ])
-      .map((one) => one.deviceClassName),
+      .map((choice) => choice.deviceClassName),
   );

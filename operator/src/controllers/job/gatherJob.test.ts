@@ -60,9 +60,9 @@ interface Row {
 }
 
 const ROWS: readonly Row[] = [
-  { sentence: 'a job that is right has no fault', job: job(), reason: undefined },
+  { sentence: 'a valid job has no fault', job: job(), reason: undefined },
   {
-    sentence: 'a role that does not exist, with the roles there are',
+    sentence: 'an unknown role is reported with the existing roles',
     job: job({ role: 'nope' }),
     reason: 'RoleNotFound',
     message:
@@ -90,7 +90,7 @@ const ROWS: readonly Row[] = [
       'role `eng/web` may not be used from namespace apps; its spec.namespaces allows: shop, shop-test',
   },
   {
-    sentence: 'a namespace that may',
+    sentence: 'a namespace that may use the role has no fault',
     job: job({}, 'shop'),
     roles: [role('eng/web', { namespaces: ['shop'] })],
     reason: undefined,
@@ -104,7 +104,7 @@ const ROWS: readonly Row[] = [
       'spec.tier `production` is not allowed in role `eng/web`; its spec.tiers allows: preemptible, revocable',
   },
   {
-    sentence: 'a tier left out is preemptible',
+    sentence: 'the tier defaults to preemptible',
     job: job(),
     roles: [role('eng/web', { tiers: ['production'] })],
     reason: 'TierNotAllowed',
@@ -126,25 +126,25 @@ const ROWS: readonly Row[] = [
       'spec.template.resources.mem: one instance needs 1Gi, the limit of role `eng` is 512Mi; lower it or raise the Quota',
   },
   {
-    sentence: 'a limit of zero allows none of it',
+    sentence: 'a limit of zero forbids the resource',
     job: job(),
     quotas: [quota('eng', { cpus: '0' })],
     reason: 'QuotaExceeded',
   },
   {
-    sentence: 'exactly the limit fits',
+    sentence: 'an instance exactly at the limit is allowed',
     job: job(),
     quotas: [quota('eng', { cpus: '500m' })],
     reason: undefined,
   },
   {
-    sentence: 'the limit of a neighbour is none of its business',
+    sentence: 'the limit of a sibling role does not apply',
     job: job(),
     quotas: [quota('eng/we', { cpus: '0' })],
     reason: undefined,
   },
   {
-    sentence: 'what is borrowed is not charged to the quota',
+    sentence: 'revocable resources are not charged to the quota',
     job: job({ tier: 'revocable' }),
     quotas: [quota('eng', { cpus: '0' })],
     reason: undefined,
@@ -157,7 +157,7 @@ const ROWS: readonly Row[] = [
       'spec.template.image `Busybox:1` must be an image reference such as registry.example/team/app:1.0, its name in lower case and without spaces',
   },
   {
-    sentence: 'an amount too large to count is not taken for none',
+    sentence: 'an amount too large to parse is reported, not treated as zero',
     job: job({
       template: { image: 'a', resources: { cpus: '1', 'example.com/fpga': '9999999999999P' } },
     }),
@@ -166,14 +166,14 @@ const ROWS: readonly Row[] = [
       'spec.template.resources.example.com/fpga: `9999999999999P` is not a valid amount; write one such as 500m, 2 or 512Mi',
   },
   {
-    sentence: 'a probe that asks a port which is not there',
+    sentence: 'a probe that names an undefined port is reported',
     job: podJob({ readinessProbe: { httpGet: { path: '/', port: 'http' } } }),
     reason: 'UnknownPort',
     message:
-      'spec.podTemplate.spec.containers[web].readinessProbe asks port `http`, which the container does not have; correct it, or name one of its ports so',
+      'spec.podTemplate.spec.containers[web].readinessProbe uses port `http`, which the container does not define; correct the probe, or give a container port this name',
   },
   {
-    sentence: 'a probe that asks a port by its name, or by its number',
+    sentence: 'a probe may refer to a port by name or by number',
     job: podJob({
       ports: [{ name: 'http', containerPort: 80 }],
       startupProbe: { tcpSocket: { port: 81 } },
@@ -187,13 +187,13 @@ const ROWS: readonly Row[] = [
     reason: 'HugePagesNotSupported',
   },
   {
-    sentence: 'no huge pages, though they are named',
+    sentence: 'a request for zero huge pages is allowed',
     job: podJob(pages('0')),
     reason: undefined,
   },
 ];
 
-describe('why a job cannot run as it is written', () => {
+describe("faults in a job's spec", () => {
   test.each(ROWS)('$sentence', ({ job: object, roles, quotas, reason, message }) => {
     const fault = faultOf(object, roles, quotas);
     expect(fault?.reason).toBe(reason);
@@ -201,12 +201,12 @@ describe('why a job cannot run as it is written', () => {
   });
 });
 
-describe('needs of one instance', () => {
-  test('a revocable task borrows its CPU and owns its memory', () => {
+describe('resources of one instance', () => {
+  test('a revocable task requests revocable CPU and non-revocable memory', () => {
     const group = groupOf('ServiceJob', job({ tier: 'revocable' }));
     expect(group).toMatchObject({ resources: { mem: 2 ** 30 }, revocable: { cpus: 500 } });
   });
-  test('any other owns all of it', () => {
+  test('a task of any other tier requests only non-revocable resources', () => {
     expect(groupOf('ServiceJob', job())).toMatchObject({
       jobKey: 'ServiceJob/apps/shop',
       tier: 'preemptible',
@@ -234,7 +234,7 @@ describe('the template hash', () => {
   });
 });
 
-/** A cluster without agents, in which the demand of the job has waited so long. */
+/** Options for a cluster without agents, in which the job has been pending for `waitedMs`. */
 const optionsAfter = (waitedMs: number, coming: readonly Pod[] = []): GatherOptions => ({
   world: new OperatorWorld(new FakeClock()).world,
   snapshot: () => ({
@@ -249,7 +249,7 @@ const optionsAfter = (waitedMs: number, coming: readonly Pod[] = []): GatherOpti
   standsSinceMs: () => 0,
 });
 
-test('a wait counts from the time in the status, unless that wait is over', () => {
+test('takes the start of the pending time from the status, unless that wait has ended', () => {
   const pending = { instances: 1, since: new Date(5_000).toISOString(), summary: '' };
   const waiting: ServiceJobObject = { ...job({ role: '*' }), status: { pending } };
   const sinceMs = (isWaitOver: boolean): number =>
@@ -257,7 +257,7 @@ test('a wait counts from the time in the status, unless that wait is over', () =
   expect([sinceMs(false), sinceMs(true)]).toEqual([5_000, 99_000]);
 });
 
-describe('the cluster is evaluated for a pending job', () => {
+describe('the cluster is evaluated for a pending report', () => {
   function gather(object: ServiceJobObject, waitedMs: number, coming: readonly Pod[] = []) {
     let evaluations = 0;
     const options = optionsAfter(waitedMs, coming);
@@ -270,7 +270,7 @@ describe('the cluster is evaluated for a pending job', () => {
   }
   const NOT = { summary: undefined, evaluations: 0 };
 
-  test('during an update only when a replaced instance has waited for a second', () => {
+  test('during an update only after a replaced instance has been pending for a second', () => {
     const updated = (finishedAt?: string): ServiceJobObject => {
       const update = { state: 'ROLLING_FORWARD' as const, targetHash: 'b', updatedInstances: 0 };
       const status = { update: { ...update, startedAt: '', ...(finishedAt && { finishedAt }) } };

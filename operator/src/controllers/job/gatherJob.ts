@@ -19,7 +19,7 @@ import { CachedCluster } from '../capacity/seenCluster.ts';
 import { allocationsOn, type GatheredSnapshot } from '../capacity/snapshot.ts';
 import { type ConditionValue, isoTime } from '../shared/conditions.ts';
 import type { World } from '../shared/world.ts';
-import type { Measured } from '../sizing/sizingStatus.ts';
+import type { MeasuredUsage } from '../sizing/sizingStatus.ts';
 import { type TaskView, taskViewOf, timeOf } from '../task/taskView.ts';
 import type { ChosenTemplates } from './chooseTemplate.ts';
 import { clusterFigures, keptAt, kindsOf, type TaskKind } from './clusterFigures.ts';
@@ -57,9 +57,9 @@ export interface GatherOptions {
   readonly snapshot: () => GatheredSnapshot;
   readonly rejectionOf: (jobKey: string) => JobFault | undefined;
   readonly nowMs: number;
-  /** Since when instances are pending, for as long as the status does not say so. */
+  /** Time since which instances have been pending. Used until the status records it. */
   readonly pendingSinceMs?: number | undefined;
-  /** The wait that the status shows has ended. */
+  /** True if the pending period recorded in the status has ended. */
   readonly isWaitOver?: boolean;
   readonly retentionMs: number;
   readonly lateCreates: LateCreates;
@@ -70,7 +70,10 @@ export interface GatherOptions {
 export interface LateCreates {
   /** Pods of this process that may still appear. */
   readonly coming: () => readonly Pod[];
-  /** Until then creates of a former leader may arrive; undefined: there was no former leader. */
+  /**
+   * Time until which Pod creations by the previous leader may still arrive. Undefined if there was
+   * no previous leader.
+   */
   readonly strangersUntilMs: () => number | undefined;
 }
 
@@ -82,8 +85,8 @@ export interface Prepared {
   readonly discoverable?: ConditionValue;
   readonly config?: ConfigFacts;
   readonly stepAnswer?: StepAnswer;
-  /** Measured usage of its instances. */
-  readonly measured?: Measured;
+  /** Measured resource usage of the job's instances. */
+  readonly measured?: MeasuredUsage;
   /** The claims of the template of new instances. */
   readonly claims?: ClaimsVerdict;
   readonly formerClaims?: ClaimsVerdict;
@@ -110,7 +113,7 @@ export function gatherJob<T extends JobObject>(
   const status = (object.status ?? {}) as NonNullable<T['status']>;
   const roles = roleTableOf(options.world.roles.list(), options.world.quotas.list());
   const ownFault = jobFault(object, group, roles) ?? refusalBy(trial);
-  // If neither template can start, the user has to correct the requested one.
+  // If neither template can start, the user has to correct the requested template.
   const fault = ownFault && { ...ownFault, ...rest.refusal };
   const storedSince = options.isWaitOver === true ? undefined : status.pending?.since;
   const pendingSinceMs = timeOf(storedSince) ?? options.pendingSinceMs ?? options.nowMs;
@@ -177,8 +180,10 @@ export function gatherJob<T extends JobObject>(
 const TIMES = { isoOf: isoTime, parseTime: (iso: string): number => Date.parse(iso) };
 
 /**
- * True when instances may be pending for long enough that the job has to say why. This evaluates all agents, and each
- * instance that an update replaces is pending for a moment. `placed`: its tasks, also those whose Pods are being created.
+ * True if instances may have been pending long enough to need a pending report. The report is
+ * skipped otherwise, because it evaluates all agents and every instance that an update replaces is
+ * briefly pending.
+ * `placed`: the job's tasks, including tasks whose Pods are being created.
  */
 function mayExplain(job: JobObject, placed: readonly TaskView[], waitedMs: number): boolean {
   const isBrief = isUpdating(job) && waitedMs < FIRST_PENDING_REPORT_MS;
@@ -190,7 +195,7 @@ function mayExplain(job: JobObject, placed: readonly TaskView[], waitedMs: numbe
 const isUpdating = ({ status = {} }: JobObject): boolean =>
   'update' in status && status.update !== undefined && status.update.finishedAt === undefined;
 
-/** How many instances are wanted now, extra ones included. */
+/** Returns the number of instances currently wanted, including extra instances. */
 function instancesOf({ spec, status = {} }: JobObject): number {
   const numbers = 'numbers' in status ? decodeIndexRanges(status.numbers ?? '') : new Set();
   return Math.max(spec.instances ?? 1, numbers.size);
@@ -199,7 +204,7 @@ function instancesOf({ spec, status = {} }: JobObject): number {
 const boundLater = (template: RevisionSpec, trial: Trial | undefined): ClaimStarts =>
   isLeftToScheduler(template, trial) ? { boundLater: true } : {};
 
-/** How tasks with a template start, as its claims and kube-scheduler allow. */
+/** Returns the limits that claims and kube-scheduler put on starting tasks with this template. */
 const startFacts = (
   template: RevisionSpec,
   claims: ClaimsVerdict | undefined,
@@ -296,7 +301,10 @@ export function jobFault(
   return templateFault(object.spec) ?? overLimit(group, roles, amountIn);
 }
 
-/** Set when one instance exceeds a limit of its role, or of a role above, and so can never run. */
+/**
+ * Returns a fault if a single instance exceeds a limit of its role or of an ancestor role, and so
+ * can never run.
+ */
 function overLimit(
   group: TaskGroup,
   roles: RoleTable,
@@ -331,7 +339,7 @@ function withoutVictims(
       ruleFor(group, { ...task, jobKey: task.jobKey ?? '', terminating: false }) === undefined,
   );
   const staying = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
-  const holds = snapshot.allocations.filter((one) => one.kind === 'hold');
+  const holds = snapshot.allocations.filter((allocation) => allocation.kind === 'hold');
   return { ...snapshot, allocations: [...staying, ...holds] };
 }
 
@@ -374,7 +382,7 @@ export function reportInput(
     rules: rulesOf(group, options),
     refusals: refusalsOf(tasks, options.nowMs),
     consumption: withKeptRoom(consumption, kept, group.jobUid),
-    keptFor: kept.filter((one) => one.jobUid !== group.jobUid).map((one) => one.job),
+    keptFor: kept.filter((room) => room.jobUid !== group.jobUid).map((room) => room.job),
     format: formatResources,
   };
 }

@@ -11,11 +11,11 @@ import { templateHashOf } from './revision.ts';
 
 type JobSpec = (ServiceJobObject | AdhocJobObject)['spec'];
 
-/** What is known of the template of a job. */
+/** The hash and dry-run result of a job's template, where available. */
 interface KnownTemplate {
   /** Set when the job has several templates. */
   readonly hash?: string;
-  /** The dry run of a podTemplate; without one, the template counts as written. */
+  /** Dry-run result of a podTemplate. If unset, the template is used as written. */
   readonly trial?: Trial | undefined;
 }
 

@@ -5,7 +5,7 @@ import { groupLabels } from '../task/buildTaskPod.ts';
 
 const known = new WeakMap<TaskGroup, PodPlacement>();
 
-/** What the Pods of a group require of their agents, with the labels that Mezzo adds. */
+/** Returns the placement requirements of a group's Pods, including the labels that Mezzo adds. */
 export function groupPlacement(group: TaskGroup): PodPlacement {
   const found = known.get(group) ?? read(group);
   known.set(group, found);

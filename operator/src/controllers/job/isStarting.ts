@@ -7,7 +7,10 @@ import { tasksOf } from './gatherJob.ts';
 export const hasEnded = ({ metadata, status }: ServiceJobObject | AdhocJobObject): boolean =>
   metadata.deletionTimestamp !== undefined || (status !== undefined && 'result' in status);
 
-/** Whether tasks with this template may have to start: not while all instances run it where they can stay. */
+/**
+ * Whether tasks with this template may have to start. False while all instances run the template on
+ * agents that are not being emptied.
+ */
 export function isStarting(
   world: World,
   job: ServiceJobObject | AdhocJobObject,

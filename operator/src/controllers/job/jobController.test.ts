@@ -22,38 +22,41 @@ import type { PersistentVolumeClaim, Pod } from '../../schema/kubeObjects.ts';
 import { ROLES, SERVICE_JOBS, type ServiceJobObject } from '../../schema/mezzoKinds.ts';
 
 test.each([
-  ['scaled to nothing', false],
+  ['scaled to zero', false],
   ['deleted', true],
-])('a job is %s: a task that a webhook keeps does not keep the others', async (_how, isDeleted) => {
-  const clock = new FakeClock();
-  const all = new OperatorWorld(clock);
-  const denied = 'admission webhook "a" denied the request: keep it';
-  // That of many ends with the first one that is kept.
-  const kube = directClient(all.api, 'operator', (what) =>
-    /^delete pods .*-2-0$|^deletecollection pods$/.test(what) ? denied : undefined,
-  );
-  const operator = new ControllersByHand(all, clock, { kube });
-  const pods = (): readonly Pod[] => [...all.api.all(PODS)] as Pod[];
-  all.make(ROLES, 'web', { path: 'web' });
-  all.node('node-1', { cpu: '4', memory: '8Gi', pods: '20' });
-  const template = { image: 'app:1', resources: { cpus: '1', mem: '64Mi' } };
-  all.make(SERVICE_JOBS, 'shop', { role: 'web', instances: 3, template });
-  await operator.reconcile('serviceJob', 'apps/shop');
-  await clock.advance(100);
-  for (const { metadata } of pods()) all.report(metadata.name, RUNNING);
-  const key = { name: 'shop', namespace: 'apps' };
-  if (isDeleted) all.api.delete(SERVICE_JOBS, key);
-  else all.api.patch(SERVICE_JOBS, key, 'merge', { spec: { instances: 0 } });
-  await operator.reconcile('serviceJob', 'apps/shop');
-  const leaving = pods().filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
-  expect(leaving.map(({ metadata }) => metadata.name.split('-').at(-2))).toEqual(['0', '1']);
-  if (isDeleted) return;
-  await operator.reconcile('serviceJob', 'apps/shop').catch(() => undefined);
-  const { status } = all.api.get(SERVICE_JOBS, key) as ServiceJobObject;
-  expect(status?.conditions?.[0]?.message).toContain('keep it');
-});
+])(
+  'when a job is %s, a webhook that blocks the deletion of one task does not block the others',
+  async (_how, isDeleted) => {
+    const clock = new FakeClock();
+    const all = new OperatorWorld(clock);
+    const denied = 'admission webhook "a" denied the request: keep it';
+    // A deletecollection call fails at the first Pod that the webhook protects.
+    const kube = directClient(all.api, 'operator', (what) =>
+      /^delete pods .*-2-0$|^deletecollection pods$/.test(what) ? denied : undefined,
+    );
+    const operator = new ControllersByHand(all, clock, { kube });
+    const pods = (): readonly Pod[] => [...all.api.all(PODS)] as Pod[];
+    all.make(ROLES, 'web', { path: 'web' });
+    all.node('node-1', { cpu: '4', memory: '8Gi', pods: '20' });
+    const template = { image: 'app:1', resources: { cpus: '1', mem: '64Mi' } };
+    all.make(SERVICE_JOBS, 'shop', { role: 'web', instances: 3, template });
+    await operator.reconcile('serviceJob', 'apps/shop');
+    await clock.advance(100);
+    for (const { metadata } of pods()) all.report(metadata.name, RUNNING);
+    const key = { name: 'shop', namespace: 'apps' };
+    if (isDeleted) all.api.delete(SERVICE_JOBS, key);
+    else all.api.patch(SERVICE_JOBS, key, 'merge', { spec: { instances: 0 } });
+    await operator.reconcile('serviceJob', 'apps/shop');
+    const leaving = pods().filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
+    expect(leaving.map(({ metadata }) => metadata.name.split('-').at(-2))).toEqual(['0', '1']);
+    if (isDeleted) return;
+    await operator.reconcile('serviceJob', 'apps/shop').catch(() => undefined);
+    const { status } = all.api.get(SERVICE_JOBS, key) as ServiceJobObject;
+    expect(status?.conditions?.[0]?.message).toContain('keep it');
+  },
+);
 
-test('a task whose long end a webhook does not let shorten does not keep the others', async () => {
+test("a webhook that refuses to shorten one task's grace period does not block the other tasks", async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const kube = directClient(all.api, 'operator', (what) =>
@@ -82,7 +85,7 @@ test('a task whose long end a webhook does not let shorten does not keep the oth
   expect(graces).toEqual([3_600, 5, 5]);
 });
 
-test('whoever changes the number of instances finds both numbers in the events', async () => {
+test('scaling a job records an event with the old and new instance counts', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const operator = new ControllersByHand(all, clock);
@@ -98,7 +101,7 @@ test('whoever changes the number of instances finds both numbers in the events',
   ]);
 });
 
-test('the instances that an update replaces are one event, which is counted up', async () => {
+test('instances replaced by an update are recorded as a single event with a count', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const operator = new ControllersByHand(all, clock);
@@ -120,7 +123,7 @@ test('the instances that an update replaces are one event, which is counted up',
   );
 });
 
-test('tasks of a deleted job cost a write each, and one together: their kubelets do the rest', async () => {
+test('stopping a deleted job costs one write per task and one bulk deletion, and kubelets do the rest', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   pretendKubelet({ api: all.api, stepsOf: () => [{ afterMs: 0, ready: true }] });
@@ -152,7 +155,7 @@ test('tasks of a deleted job cost a write each, and one together: their kubelets
   expect(writes).toEqual(['patch', 'patch', 'patch', 'deleteAll']);
 });
 
-test('a task that somebody labelled as one of a deleted job runs on', async () => {
+test('a task that was mislabelled as belonging to a deleted job keeps running', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const operator = new ControllersByHand(all, clock);
@@ -183,7 +186,7 @@ test.each([
   ['deleted', false],
   ['deleted and recreated', true],
 ])(
-  'a job is %s: no more of it starts, though what runs cannot be stopped',
+  'when a job is %s, no more of its tasks start even if its running tasks cannot be stopped',
   async (_how, isAnew) => {
     const clock = new FakeClock();
     const all = new OperatorWorld(clock);
@@ -207,7 +210,7 @@ test.each([
   },
 );
 
-test('a job recreated under its name starts, and says who keeps a task of the former one', async () => {
+test('a job recreated under the same name starts, and reports the webhook that blocks stopping an old task', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const kube = directClient(all.api, 'operator', (what) =>
@@ -237,7 +240,7 @@ test('a job recreated under its name starts, and says who keeps a task of the fo
   });
 });
 
-test('a job has no event for the wait for an offer, but one that says what is short when it finds no room', async () => {
+test('records no event while a job waits for an offer, and records the missing resource when no agent fits', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const operator = new ControllersByHand(all, clock);
@@ -255,7 +258,7 @@ test('a job has no event for the wait for an offer, but one that says what is sh
   expect(pending).toEqual([expect.stringContaining('1 wait: the only agent does not fit')]);
 });
 
-test('why an instance waits is checked again after a second, and then more and more seldom', async () => {
+test('refreshes the pending report after one second, then at growing intervals', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const operator = new ControllersByHand(all, clock);
@@ -271,7 +274,7 @@ test('why an instance waits is checked again after a second, and then more and m
   expect(delays).toMatchObject([{ delayMs: 1_000 }, { delayMs: 4_000 }, { delayMs: 10_000 }]);
 });
 
-test('how long an instance has waited is known before its status is written', async () => {
+test('tracks how long an instance has been pending before the status is written', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const operator = new ControllersByHand(all, clock);
@@ -293,7 +296,7 @@ test('how long an instance has waited is known before its status is written', as
   expect(operator.set.jobs.waiting()).toMatchObject([{ sinceMs }]);
 });
 
-test('what may not be read is asked for again after a while, not at once', async () => {
+test('retries a forbidden read after a delay, not immediately', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const list = async (...asked: Parameters<KubeApi['list']>): Promise<ListPage<KubeObject>> => {
@@ -316,7 +319,7 @@ test('what may not be read is asked for again after a while, not at once', async
   expect(status?.conditions?.[0]?.message).toContain('not yours');
 });
 
-test('without the right to read storage classes no task is placed where nobody would bind its claim', async () => {
+test('places no task with an unbound claim when the operator may not read storage classes', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const get = async (...asked: Parameters<KubeApi['get']>): Promise<KubeObject> => {

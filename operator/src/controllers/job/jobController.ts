@@ -22,13 +22,19 @@ import {
   type TaskView,
   taskViewOf,
 } from '../task/taskView.ts';
-import { explainDeletion, hastenEnd, killTask, letGo, releaseTask } from '../task/taskWrites.ts';
+import {
+  explainDeletion,
+  killTask,
+  releaseTask,
+  removeTaskFinalizer,
+  shortenGracePeriod,
+} from '../task/taskWrites.ts';
 import { bindingPlanOf } from './bindingPlan.ts';
 import { checkTemplates } from './checkTemplates.ts';
 import { droppedCondition, withDropped } from './decideDropped.ts';
 import { describeKept, withKept } from './decideKept.ts';
 import { decideOrphan, type OrphanStep } from './decideOrphan.ts';
-import { FIRST_PENDING_REPORT_MS, OFFER_COMES } from './decidePendingReport.ts';
+import { FIRST_PENDING_REPORT_MS, WAITING_FOR_OFFER } from './decidePendingReport.ts';
 import { type GatherOptions, gatherJob, type Prepared } from './gatherJob.ts';
 import type { Demand, JobFramework } from './jobFramework.ts';
 import { jobOwner } from './jobOwner.ts';
@@ -57,11 +63,17 @@ export interface JobControllerOptions<T extends JobObject> {
   readonly decide: (
     facts: JobFacts<T['spec'], NonNullable<T['status']>>,
   ) => JobPlan<NonNullable<T['status']>>;
-  /** Updates the objects that belong to the job, and reads what the decision needs of them. */
+  /**
+   * Updates the objects that belong to the job, and reads the data that the decision needs from
+   * them.
+   */
   readonly prepare?: (key: string, object: T) => Promise<Prepared>;
   /** Called when the job was deleted. */
   readonly forget?: (key: string) => void;
-  /** Called after the plan was applied; true deletes the job, since its time to live is over. */
+  /**
+   * Called after the plan is applied. Returning true deletes the job because its time to live has
+   * expired.
+   */
   readonly isExpired?: (facts: JobFacts<T['spec'], NonNullable<T['status']>>) => boolean;
 }
 
@@ -69,8 +81,8 @@ export interface JobController {
   reconcile(key: string): Promise<WorkResult>;
 }
 
-interface Forbidden {
-  /** Uid of the job; undefined for a deleted one. */
+interface PermissionFailure {
+  /** Uid of the job, or undefined if the job was deleted. */
   readonly uid: string | undefined;
   readonly fault: JobFault;
 }
@@ -80,31 +92,31 @@ export function createJobController<T extends JobObject>(
   options: JobControllerOptions<T>,
 ): JobController {
   /** Jobs whose last reconcile failed for a missing permission, by key. */
-  const forbidden = new Map<string, Forbidden>();
+  const forbidden = new Map<string, PermissionFailure>();
   return {
     async reconcile(key) {
       const [namespace = '', name = ''] = key.split('/');
       const uid = options.cache.get({ namespace, name })?.metadata.uid;
       const known = forbidden.get(key);
-      // A fault of a deleted job with this name does not concern the current one.
+      // A fault of a deleted job with the same name does not apply to the current job.
       const reportedFault = known?.uid === uid ? known?.fault : undefined;
       try {
         const result = await reconcileKey(options, key, reportedFault);
         forbidden.delete(key);
-        return reportedFault === undefined ? result : AT_ONCE;
+        return reportedFault === undefined ? result : REQUEUE_NOW;
       } catch (error) {
         if (!isKubeError(error, 'forbidden')) throw error;
         const fault = { reason: 'Forbidden', message: missingRight(error.message) };
         forbidden.set(key, { uid, fault });
-        // The next pass reports it on the job; after that the queue decides when to retry.
-        if (reportedFault === undefined) return AT_ONCE;
+        // The next pass reports the fault on the job. After that, the queue decides when to retry.
+        if (reportedFault === undefined) return REQUEUE_NOW;
         throw error;
       }
     },
   };
 }
 
-const AT_ONCE: WorkResult = { kind: 'requeueAfter', delayMs: 1 };
+const REQUEUE_NOW: WorkResult = { kind: 'requeueAfter', delayMs: 1 };
 
 async function reconcileKey<T extends JobObject>(
   options: JobControllerOptions<T>,
@@ -126,7 +138,7 @@ async function reconcileKey<T extends JobObject>(
     options.readiness.forget(jobKey);
     options.pace.forget(jobKey);
   }
-  const former = strangers(options, jobKey, object?.metadata.uid);
+  const former = orphanedTasks(options, jobKey, object?.metadata.uid);
   const checkMs = former.length > 0 ? options.clock.nowMs() + ORPHAN_CHECK_MS : undefined;
   let result = nextCheck(options, checkMs);
   let kept: string | undefined;
@@ -145,8 +157,8 @@ async function reconcileKey<T extends JobObject>(
 }
 
 /**
- * Stops tasks of deleted jobs. If that is refused, returns the refusal for the condition of the current job; without one it
- * throws.
+ * Stops tasks of deleted jobs. If that is refused, returns a message for the current job's
+ * condition, or throws if there is no current job.
  */
 async function stopFormer<T extends JobObject>(
   options: JobControllerOptions<T>,
@@ -159,11 +171,11 @@ async function stopFormer<T extends JobObject>(
     return undefined;
   } catch (error) {
     if (present === undefined || !isKubeError(error, 'forbidden', 'undecided')) throw error;
-    return describeKept(strangers(options, jobKey, present.metadata.uid), error.message);
+    return describeKept(orphanedTasks(options, jobKey, present.metadata.uid), error.message);
   }
 }
 
-/** The earlier result, with the `restMs` of `right`. */
+/** Returns the result that requeues sooner, with the `restMs` of `right`. */
 function sooner(left: WorkResult, right: WorkResult): WorkResult {
   if (left.kind === 'awaitChange') return right;
   const isLeft = right.kind === 'awaitChange' || left.delayMs < right.delayMs;
@@ -171,13 +183,17 @@ function sooner(left: WorkResult, right: WorkResult): WorkResult {
 }
 
 /**
- * Pause between two reconciles of a job, as a multiple of their duration. Each covers all instances and every change of an
- * instance triggers one, so a starting job with thousands of them would use a whole core.
+ * Pause between two reconciles of a job, as a multiple of the reconcile's duration. Each reconcile
+ * covers all instances, and every instance change triggers a reconcile, so without a pause a
+ * starting job with thousands of instances would use a whole core.
  */
-const RESTS = 4;
+const REST_FACTOR = 4;
 
-/** As many as are created at the same time, so that jobs stop as fast as they start. */
-const STOPS_AT_ONCE = 24;
+/**
+ * Number of tasks stopped concurrently. It equals the number created concurrently, so that jobs
+ * stop as fast as they start.
+ */
+const CONCURRENT_STOPS = 24;
 /** Interval of checks of the Pods of a deleted job. */
 const ORPHAN_CHECK_MS = 30_000;
 
@@ -209,9 +225,12 @@ async function reconcileJob<T extends JobObject>(
     facts.key,
     plan.demand.map((slot) => demandOf(options, facts, slot)),
   );
-  const restMs = Math.max(RESTS * (options.clock.monotonicMs() - fromMs), options.pace.restMs());
-  const statusMs = await keepStatus(options, object, facts.key, plan);
-  // Only until the kubelet's last step can a deletion be explained.
+  const restMs = Math.max(
+    REST_FACTOR * (options.clock.monotonicMs() - fromMs),
+    options.pace.restMs(),
+  );
+  const statusMs = await updateStatus(options, object, facts.key, plan);
+  // The reason for a deletion can be recorded only until the kubelet's final update.
   const unexplained = facts.tasks.filter(({ pod }) => isUnexplainedDeletion(pod));
   const explain = async ({ pod }: TaskView): Promise<void> =>
     await explainDeletion(options.kube, pod, options.clock.nowMs());
@@ -225,14 +244,19 @@ async function reconcileJob<T extends JobObject>(
   const binding = bindingPlanOf(options.world, { ...facts, tasks: staying }, prepared);
   const kills = [...plan.kills, ...binding.kills];
   const steps = [
-    ...kills.map((kill) => () => carryOut(options, object, kill, graceSeconds)),
+    ...kills.map((kill) => () => executeKill(options, object, kill, graceSeconds)),
     ...plan.releases.map((task) => () => releaseTask(options.kube, task.pod)),
     ...binding.handOvers.map((task) => () => handOver(options.kube, task.pod)),
   ];
   const phases = [
-    () => tryEach(unexplained, explain, STOPS_AT_ONCE),
-    () => tryEach(slow, ({ pod }) => hastenEnd(options.kube, pod, graceSeconds), STOPS_AT_ONCE),
-    () => tryEach(steps, (step) => step(), STOPS_AT_ONCE),
+    () => tryEach(unexplained, explain, CONCURRENT_STOPS),
+    () =>
+      tryEach(
+        slow,
+        ({ pod }) => shortenGracePeriod(options.kube, pod, graceSeconds),
+        CONCURRENT_STOPS,
+      ),
+    () => tryEach(steps, (step) => step(), CONCURRENT_STOPS),
   ];
   await tryEach(phases, (phase) => phase());
   if (options.isExpired?.(facts) === true && object.metadata.deletionTimestamp === undefined) {
@@ -254,8 +278,11 @@ async function reconcileJob<T extends JobObject>(
   return { ...nextCheck(options, wakes.reduce(earliest, undefined)), restMs };
 }
 
-/** Writes the status and records events; if the write can wait, returns when it is due. */
-async function keepStatus<T extends JobObject>(
+/**
+ * Writes the status and records events. If the write can be delayed, returns the time at which it
+ * is due instead.
+ */
+async function updateStatus<T extends JobObject>(
   options: JobControllerOptions<T>,
   object: T,
   jobKey: string,
@@ -263,8 +290,8 @@ async function keepStatus<T extends JobObject>(
 ): Promise<number | undefined> {
   const { pace, kube, ref, recorder } = options;
   const isNew = isNewReason(object, condition);
-  const isCalm = CALM_REASONS.has(condition.reason);
-  const waitMs = isNew && !isCalm ? 0 : pace.waitMs(jobKey, object.status, status);
+  const isNormal = NORMAL_REASONS.has(condition.reason);
+  const waitMs = isNew && !isNormal ? 0 : pace.waitMs(jobKey, object.status, status);
   if (waitMs > 0) return options.clock.nowMs() + waitMs;
   const written = await writeStatus<JobObject>(kube, ref, object, status);
   if (written !== object) pace.written(jobKey);
@@ -274,22 +301,23 @@ async function keepStatus<T extends JobObject>(
   const dropped = droppedCondition(status);
   if (dropped !== undefined && dropped.message !== droppedCondition(object.status)?.message)
     recorder.event(object, 'Warning', dropped.reason, dropped.message);
-  if (isNew && !isComing(condition))
-    recorder.event(object, isCalm ? 'Normal' : 'Warning', condition.reason, condition.message);
+  if (isNew && !isWaitingForOffer(condition))
+    recorder.event(object, isNormal ? 'Normal' : 'Warning', condition.reason, condition.message);
   return undefined;
 }
 
 /** Instances that wait only for their next offer need no event. */
-const isComing = ({ reason, message }: ConditionValue): boolean =>
-  reason === 'InstancesPending' && message.includes(OFFER_COMES);
+const isWaitingForOffer = ({ reason, message }: ConditionValue): boolean =>
+  reason === 'InstancesPending' && message.includes(WAITING_FOR_OFFER);
 
-interface Counted {
+interface StatusWithCounts {
   readonly counts?: { readonly desired?: number | undefined } | undefined;
 }
 
-const desiredBy = (status: Counted | undefined): number | undefined => status?.counts?.desired;
+const desiredBy = (status: StatusWithCounts | undefined): number | undefined =>
+  status?.counts?.desired;
 
-async function carryOut<T extends JobObject>(
+async function executeKill<T extends JobObject>(
   options: JobControllerOptions<T>,
   object: T,
   kill: KillOrder,
@@ -302,7 +330,7 @@ async function carryOut<T extends JobObject>(
   });
   if (kill.leavesFirst === true) return;
   const which = `instance ${kill.task.instance} on ${kill.task.agent}`;
-  // The kills of an update become one event with a count; the journal names each.
+  // The kills of an update are merged into one event with a count. The journal records each kill.
   const what = kill.intent === 'restart' ? 'an instance to replace it' : which;
   if (outcome.kind === 'stopped')
     options.recorder.event(object, 'Normal', 'TaskKilled', `killed ${what}: ${kill.why}`);
@@ -318,8 +346,9 @@ async function carryOut<T extends JobObject>(
 const PENDING_REPORT_MS = 10_000;
 
 /**
- * When to refresh the pending report, which depends on the whole cluster: first after a second, since `OFFER_COMES` may no
- * longer be true, and then after as long as the instances have waited.
+ * Returns when to refresh the pending report, which depends on the whole cluster. The first refresh
+ * is after a second, because "waiting for an offer" may no longer be true. Later delays equal the
+ * time the instances have waited, up to `PENDING_REPORT_MS`.
  */
 const pendingReportMs = ({
   nowMs,
@@ -331,7 +360,10 @@ function earliest(left: number | undefined, right: number | undefined): number |
   return left === undefined || right === undefined ? (left ?? right) : Math.min(left, right);
 }
 
-/** If a read is forbidden and `forbidden` says so already, the job continues with what its spec says. */
+/**
+ * Runs the reads that precede a decision. If a read is forbidden and `forbidden` already reports
+ * that, returns undefined, and the job continues from its spec alone.
+ */
 async function prepare<T extends JobObject>(
   options: JobControllerOptions<T>,
   object: T,
@@ -350,7 +382,10 @@ async function prepare<T extends JobObject>(
 const isDiscoverable = (spec: JobObject['spec']): boolean =>
   'discovery' in spec && spec.discovery?.enabled === true;
 
-/** Callers use the Services of the job, or those of the Deployment whose template it has. */
+/**
+ * Whether the job's Pods may receive traffic, through the job's own Services or those of the
+ * Deployment that its podTemplate came from.
+ */
 const isCalled = (
   kind: JobKind,
   spec: JobObject['spec'],
@@ -392,7 +427,7 @@ function demandOf<T extends JobObject>(
 }
 
 /** Reasons that are normal; events with any other reason are warnings. */
-const CALM_REASONS: ReadonlySet<string> = new Set([
+const NORMAL_REASONS: ReadonlySet<string> = new Set([
   'AllInstancesRunning',
   'AllInstancesFinished',
   'InstancesStarting',
@@ -402,18 +437,21 @@ const CALM_REASONS: ReadonlySet<string> = new Set([
   'Running',
 ]);
 
-/** True when the reason of the condition changes, and once more when an instance turns out to have no room. */
+/**
+ * True when the condition's reason changes, and again when an instance that was waiting for an
+ * offer turns out not to fit.
+ */
 function isNewReason({ status }: JobObject, now: ConditionValue): boolean {
-  const before = status?.conditions?.find((one) => one.type === now.type);
+  const before = status?.conditions?.find((condition) => condition.type === now.type);
   return (
     before === undefined ||
     before.reason !== now.reason ||
-    (before.message.includes(OFFER_COMES) && !now.message.includes(OFFER_COMES))
+    (before.message.includes(WAITING_FOR_OFFER) && !now.message.includes(WAITING_FOR_OFFER))
   );
 }
 
 /** Pods of deleted jobs with this name. */
-function strangers<T extends JobObject>(
+function orphanedTasks<T extends JobObject>(
   options: JobControllerOptions<T>,
   jobKey: string,
   uid: string | undefined,
@@ -434,9 +472,14 @@ async function releaseOrphans<T extends JobObject>(
   const isLabelTrue = (jobUid: string): boolean =>
     world.pods.byIndex('jobLabel', jobUid).every((pod) => taskViewOf(pod).jobUid === jobUid);
   const steps = [
-    () => tryEach(podsTo('letGo'), async (pod) => void (await letGo(kube, pod)), STOPS_AT_ONCE),
-    () => stopOrphans({ kube, isLabelTrue, atOnce: STOPS_AT_ONCE }, podsTo('stop')),
-    () => tryEach(podsTo('release'), (pod) => releaseTask(kube, pod), STOPS_AT_ONCE),
+    () =>
+      tryEach(
+        podsTo('letGo'),
+        async (pod) => void (await removeTaskFinalizer(kube, pod)),
+        CONCURRENT_STOPS,
+      ),
+    () => stopOrphans({ kube, isLabelTrue, atOnce: CONCURRENT_STOPS }, podsTo('stop')),
+    () => tryEach(podsTo('release'), (pod) => releaseTask(kube, pod), CONCURRENT_STOPS),
   ];
   await tryEach(steps, (step) => step());
 }

@@ -101,20 +101,20 @@ const waiting = (): string[] => jobs.waiting().map((task) => task.podName);
 const count = (text: string): number =>
   scheduling.log.filter((line) => line.startsWith(text)).length;
 
-describe('demand', () => {
+describe('job demand', () => {
   test('registers the framework with the first role and asks for offers', () => {
     jobs.setDemand(SHOP, [demand(0)]);
     expect(scheduling.registrationOf(JOBS_FRAMEWORK)?.roles).toEqual(['web']);
     expect(scheduling.log.at(-1)).toBe('revive mezzo-jobs [web]');
   });
-  test('that is placed becomes Pods and waits no more', async () => {
+  test('creates Pods for placed tasks and removes them from the waiting list', async () => {
     jobs.setDemand(SHOP, [demand(0), demand(1)]);
     expect(waiting()).toEqual(['shop-0-0', 'shop-1-0']);
     await offer();
     expect(pods()).toEqual(['shop-0-0', 'shop-1-0']);
     expect(waiting()).toEqual([]);
   });
-  test('is measured from when it could start until its Pod is there', async () => {
+  test('measures the wait from when a task could start until its Pod exists', async () => {
     jobs.setDemand(SHOP, [demand(0)]);
     await clock.advance(3_000);
     jobs.setDemand(SHOP, [demand(0)]);
@@ -122,7 +122,7 @@ describe('demand', () => {
     expect(waiting()).toEqual([]);
     expect(waits).toEqual([3_000]);
   });
-  test('that finds no room sends all offers back together, for a while', async () => {
+  test('declines all offers in one call, with a filter, when no task fits', async () => {
     jobs.setDemand(SHOP, [demand(0, { cpus: 9000 })]);
     for (const agent of ['node-1', 'node-2'])
       scheduling.offer(JOBS_FRAMEWORK, { agent, resources: SIZE });
@@ -130,7 +130,7 @@ describe('demand', () => {
     expect(pods()).toEqual([]);
     expect(scheduling.log.at(-1)).toBe('decline 1-1,1-2 5000');
   });
-  test('that does not wait has nobody evaluate the cluster', async () => {
+  test('does not evaluate the cluster when no task is waiting', async () => {
     let reads = 0;
     const calm = createJobFramework({
       scheduling,
@@ -152,7 +152,7 @@ describe('demand', () => {
     await offer();
     expect(reads).toBe(1);
   });
-  test('asks again when it changes, not when it is merely repeated', () => {
+  test('revives offers when the demand changes, not when it is repeated', () => {
     jobs.setDemand(SHOP, [demand(0)]);
     jobs.setDemand(SHOP, [demand(0)]);
     expect(count('revive')).toBe(1);
@@ -161,13 +161,13 @@ describe('demand', () => {
     jobs.setDemand(SHOP, [demand(0), demand(1, { hash: 'hash-2' })]);
     expect(count('revive')).toBe(3);
   });
-  test('that shrinks asks for nothing: its other instances have their places', () => {
+  test('does not revive offers when the demand shrinks', () => {
     jobs.setDemand(SHOP, [demand(0), demand(1)]);
     jobs.setDemand(SHOP, [demand(1)]);
     jobs.setDemand(SHOP, []);
     expect(count('revive')).toBe(1);
   });
-  test('that has ended suppresses its role once an offer came in vain', async () => {
+  test('suppresses a role without demand after an offer goes unused', async () => {
     jobs.setDemand(SHOP, [demand(0)]);
     jobs.setDemand('ServiceJob/apps/batch', [
       demand(0, { job: 'batch', role: 'batch', cpus: 9000 }),
@@ -176,7 +176,7 @@ describe('demand', () => {
     await offer();
     expect(scheduling.log).toContain('suppress mezzo-jobs [web]');
   });
-  test('is not launched twice while its Pod is on its way', async () => {
+  test('does not launch a task twice while its Pod is being created', async () => {
     const never = new Promise<never>(() => undefined);
     const slow = new HandScheduling({ ...all.kube, create: () => never }, all.world);
     const waitingForReply = createJobFramework({
@@ -196,7 +196,7 @@ describe('demand', () => {
     expect(slow.log.filter((line) => line.startsWith('accept'))).toHaveLength(1);
     expect(waitingForReply.waiting()).toEqual([]);
   });
-  test('of thousands is placed by the hundred: the next follow once half of those have their Pods', async () => {
+  test('launches a large demand in batches, starting the next batch when half of the Pods exist', async () => {
     const replies: (() => void)[] = [];
     const create = (...asked: Parameters<KubeApi['create']>): Promise<never> =>
       new Promise((done) => replies.push(() => done(all.kube.create(...asked) as never)));
@@ -222,7 +222,7 @@ describe('demand', () => {
     slow.offer(JOBS_FRAMEWORK, { resources: SIZE });
     await clock.settle();
     expect(replies).toHaveLength(500);
-    // They wait for their turn: nobody has to make room for them.
+    // These tasks are only queued, so nothing needs to be preempted for them.
     expect(many.waiting()).toEqual([]);
     await answer(249);
     expect(revives()).toBe(1);
@@ -232,7 +232,7 @@ describe('demand', () => {
     await clock.settle();
     expect(replies).toHaveLength(350);
   });
-  test('counts for MaxPerValue while its Pod is on its way', async () => {
+  test('counts a task for MaxPerValue while its Pod is being created', async () => {
     const never = new Promise<never>(() => undefined);
     const slow = new HandScheduling({ ...all.kube, create: () => never }, all.world);
     const spread = createJobFramework({
@@ -256,7 +256,7 @@ describe('demand', () => {
       expect.stringContaining('accept 1-3'),
     ]);
   });
-  test('may be launched again when the Pod it became is gone before it was seen', async () => {
+  test('launches a task again if its Pod was deleted before the job saw it', async () => {
     jobs.setDemand(SHOP, [demand(0)]);
     await offer();
     expect(pods()).toEqual(['shop-0-0']);
@@ -267,7 +267,7 @@ describe('demand', () => {
     jobs.setDemand(SHOP, [demand(0)]);
     expect(waiting()).toEqual(['shop-0-0']);
   });
-  test('that is held back comes due by itself', async () => {
+  test('revives offers when the back-off of a delayed task expires', async () => {
     jobs.setDemand(SHOP, [demand(0, { notBeforeMs: clock.nowMs() + 30_000 })]);
     await offer();
     expect(pods()).toEqual([]);
@@ -280,14 +280,14 @@ describe('demand', () => {
 });
 
 describe('offers', () => {
-  test('that are rescinded before they are answered are not answered', async () => {
+  test('does not answer an offer that was rescinded first', async () => {
     jobs.setDemand(SHOP, [demand(0)]);
     const { id } = scheduling.offer(JOBS_FRAMEWORK, { resources: SIZE });
     scheduling.rescind(id);
     await clock.settle();
     expect(count('accept')).toBe(0);
   });
-  test('leave alone what is held for another instance', async () => {
+  test('does not use capacity that is held for another instance', async () => {
     holds = [
       {
         agent: 'node-1' as never,
@@ -301,7 +301,7 @@ describe('offers', () => {
     await offer();
     expect(pods()).toEqual([]);
   });
-  test('nudge asks again for a role that is known, and for no other', () => {
+  test('nudge revives offers only for a registered role', () => {
     jobs.setDemand(SHOP, [demand(0)]);
     const before = count('revive');
     jobs.nudge(WEB);
@@ -310,7 +310,7 @@ describe('offers', () => {
   });
 });
 
-test('tainted agents are asked for as long as a job waits that tolerates them', () => {
+test('requests tainted agents only while a pending job tolerates their taints', () => {
   const AI = 'ServiceJob/apps/ai';
   const gpu: Toleration = { key: 'gpu', operator: 'Exists' };
   const tolerated = () => scheduling.tolerations.get(JOBS_FRAMEWORK) ?? [];
@@ -321,7 +321,7 @@ test('tainted agents are asked for as long as a job waits that tolerates them', 
     [0, 1].map((at) => demand(at, { job: 'ai', tolerations: [gpu] })),
   );
   expect(tolerated()).toEqual([gpu]);
-  // A new role: the framework registers once more.
+  // A new role makes the framework register again.
   jobs.setDemand('ServiceJob/apps/db', [demand(0, { job: 'db', role: 'db' })]);
   expect(tolerated()).toEqual([gpu]);
   jobs.setDemand(AI, []);
@@ -333,7 +333,7 @@ describe('a Pod that the API server refuses', () => {
     scheduling.failNext = FORBIDDEN;
     await offer();
   };
-  test('is reported to its job and tried again later and later', async () => {
+  test('is reported to its job and retried with growing back-off', async () => {
     jobs.setDemand(SHOP, [demand(0)]);
     await refuseOnce();
     expect(rejected).toEqual([SHOP]);
@@ -350,7 +350,7 @@ describe('a Pod that the API server refuses', () => {
     await clock.advance(200);
     expect(waiting()).toEqual(['shop-0-0']);
   });
-  test('is tried every ten seconds for ever, and the others of its job when it gets through', async () => {
+  test("is retried every ten seconds indefinitely, and the job's other tasks are retried once it succeeds", async () => {
     jobs.setDemand(SHOP, [demand(0, { cpus: 3000 }), demand(1, { cpus: 3000 })]);
     for (let attempt = 0; attempt < 12; attempt += 1) {
       for (const _task of waiting()) await refuseOnce();
@@ -361,7 +361,7 @@ describe('a Pod that the API server refuses', () => {
     expect(pods()).toEqual(['shop-0-0']);
     expect(waiting()).toEqual(['shop-1-0']);
   });
-  test('is forgotten when it succeeds', async () => {
+  test('is no longer reported once a retry succeeds', async () => {
     jobs.setDemand(SHOP, [demand(0)]);
     await refuseOnce();
     await clock.advance(2_000);
@@ -371,20 +371,20 @@ describe('a Pod that the API server refuses', () => {
     expect(jobs.rejectionOf(SHOP)).toBeUndefined();
   });
   test.each<[string, readonly Demand[]]>([
-    ['the job wants that instance no more', [demand(1)]],
-    ['the job wants nothing any more', []],
+    ['the job no longer needs that instance', [demand(1)]],
+    ['the job has no pending instances left', []],
     [
-      'its template was corrected: then it is tried at once',
+      'its template is corrected, and it is retried immediately',
       [demand(0, { hash: 'hash-2' }), demand(1)],
     ],
-  ])('is forgotten when %s', async (_why, next) => {
+  ])('is no longer reported when %s', async (_why, next) => {
     jobs.setDemand(SHOP, [demand(0)]);
     await refuseOnce();
     jobs.setDemand(SHOP, next);
     expect(jobs.rejectionOf(SHOP)).toBeUndefined();
-    expect(waiting()).toEqual(next.map((one) => one.task.podName));
+    expect(waiting()).toEqual(next.map((entry) => entry.task.podName));
   });
-  test('for naming its node is left to kube-scheduler, as are others of its namespace for a while', async () => {
+  test('is left to kube-scheduler if refused for setting nodeName, as are later Pods in its namespace for a while', async () => {
     const gates = (): readonly number[] =>
       ([...all.api.all(PODS)] as Pod[]).map(({ spec }) => spec.schedulingGates?.length ?? 0);
     jobs.setDemand(SHOP, [demand(0)]);
@@ -400,7 +400,7 @@ describe('a Pod that the API server refuses', () => {
     await offer();
     expect(gates()).toEqual([1, 1, 0]);
   });
-  test('does not keep other jobs waiting', async () => {
+  test('does not delay other jobs', async () => {
     jobs.setDemand(SHOP, [demand(0)]);
     await refuseOnce();
     jobs.setDemand('ServiceJob/apps/other', [demand(0, { job: 'other' })]);

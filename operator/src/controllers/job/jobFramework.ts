@@ -41,11 +41,17 @@ export interface Demand {
 export interface JobFramework {
   /** Sets the pending tasks of one job; an empty list removes them. */
   setDemand(jobKey: string, demand: readonly Demand[]): void;
-  /** Removes the pending tasks of a deleted job with this name. `uid`: of the current job, if there is one. */
+  /**
+   * Removes the pending tasks of a deleted job with this name. `uid` is the uid of the current job,
+   * if any.
+   */
   endFormerDemand(jobKey: string, uid: string | undefined): void;
-  /** Tasks that may start now and have no place yet, most urgent first. */
+  /** Returns the tasks that may start now and are not placed yet, most urgent first. */
   waiting(): readonly PendingTask[];
-  /** Since when instances of the job are pending, as its last demand says; undefined while none are. */
+  /**
+   * Returns the time since which the job's instances have been pending, according to its last
+   * demand. Undefined if none are pending.
+   */
   pendingSinceMs(jobKey: string): number | undefined;
   /** Why the API server refused the last Pod of the job; undefined when it did not. */
   rejectionOf(jobKey: string): JobFault | undefined;
@@ -60,30 +66,41 @@ export interface JobFrameworkOptions {
   readonly log: Logger;
   readonly starts: StartTimes;
   readonly holds: () => readonly CapacityHold[];
-  /** Room that updates keep for a rollback; absent while none does. */
+  /**
+   * Returns the capacity that updates have set aside for a rollback, or undefined if there is none.
+   */
   readonly kept?: () => MatchInput['kept'];
   /** Called when a job's rejection changed, so that its condition is updated. */
   readonly onRejection: (jobKey: string) => void;
 }
 
-/** Filter of declined offers. Short, since new demand revives the role anyway. */
+/**
+ * Duration of the filter for declined offers. It is short, because new demand revives the role
+ * anyway.
+ */
 const REFUSE_MS = 5_000;
 /**
- * Most tasks being created at the same time. With more of them, jobs would start slowly, each would update its status many
- * times, and an urgent task would have to wait for all others.
+ * Maximum number of tasks being created concurrently. With more, jobs would start slowly, each job
+ * would update its status many times, and an urgent task would have to wait for all the others.
  */
-const MOST_LAUNCHING = 500;
-/** The next tasks are placed when this many of them are left. */
-const NEXT_LAUNCHING = MOST_LAUNCHING / 2;
+const MAX_LAUNCHING = 500;
+/** More tasks are placed when the number of launches in flight drops to this value. */
+const NEXT_LAUNCHING = MAX_LAUNCHING / 2;
 const REJECTION_BASE_MS = 2_000;
-/** Longest pause between attempts with one task of a refused job: no watch reports a granted permission or free quota. */
+/**
+ * Maximum back-off of the one task that probes for a refused job. Probing is needed because no
+ * watch reports a granted permission or freed quota.
+ */
 const PROBE_MAX_MS = 10_000;
 /**
- * Longest pause while the API server or a webhook fails. The first pauses are shorter, so this makes at most 60 attempts in the
- * first hour.
+ * Maximum back-off while the API server or a webhook is failing. The first delays are shorter, and
+ * this value keeps the first hour to at most 60 attempts.
  */
-const TROUBLE_MAX_MS = 66_000;
-/** Longest pause of the job's other tasks, which are retried once the first succeeds. */
+const UNAVAILABLE_MAX_MS = 66_000;
+/**
+ * Maximum back-off of a refused job's other tasks, which are also retried as soon as the first task
+ * succeeds.
+ */
 const REJECTION_MAX_MS = 120_000;
 
 interface Rejection extends JobFault {
@@ -100,21 +117,24 @@ export function createJobFramework(options: JobFrameworkOptions): JobFramework {
 class JobScheduler implements JobFramework, FrameworkCallbacks {
   readonly #options: JobFrameworkOptions;
   readonly #demand = new Map<string, readonly Demand[]>();
-  /** The groups in the demand of each job. Tasks with the same template share one. */
+  /** The task groups in each job's demand. Tasks with the same template share a group. */
   readonly #groupsByJob = new Map<string, ReadonlySet<TaskGroup>>();
   /** Launched tasks whose Pod is not in the cache yet, by `taskKey`. */
-  readonly #launching = new Map<string, Launching>();
+  readonly #launching = new Map<string, LaunchingTask>();
   readonly #rejections = new Map<string, Rejection>();
   readonly #nodeNames: NodeNames;
-  /** Set when the limit of launches was reached: less urgent tasks than this one have not been tried yet. */
+  /**
+   * The last task placed when the launch limit was reached. Less urgent tasks have not been tried
+   * yet.
+   */
   #untriedFrom: PendingTask | undefined;
   #inbox: Offer[] = [];
   #drainPlanned = false;
   #roles: readonly RolePath[] = [];
   /** Tolerations of all pending jobs, as JSON to detect a change. */
-  #tolerated = NOTHING;
+  #tolerated = NO_TOLERATIONS;
   #wake: CancelTimer | undefined;
-  /** When the timer fires; infinite without one. */
+  /** Time at which the timer fires, or infinity if no timer is set. */
   #wakeAtMs = Number.POSITIVE_INFINITY;
   readonly #pace: OfferPace;
 
@@ -151,10 +171,10 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
   waiting(): readonly PendingTask[] {
     const from = this.#launching.size > NEXT_LAUNCHING ? this.#untriedFrom : undefined;
     const tasks = this.#ready()
-      .map((one) => one.task)
+      .map((demand) => demand.task)
       .filter((task) => from === undefined || byUrgency(task, from) < 0);
     const kept = tasks.length === 0 ? undefined : this.#options.kept?.();
-    // No room needs to be made for a task that may not use it.
+    // Do not preempt for a task that is blocked by capacity set aside for a rollback.
     return kept === undefined ? tasks : tasks.filter(({ group }) => !kept.isKept(group));
   }
 
@@ -163,7 +183,7 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
   }
 
   rejectionOf(jobKey: string): JobFault | undefined {
-    const found = [...this.#rejections.values()].find((one) => one.jobKey === jobKey);
+    const found = [...this.#rejections.values()].find((rejection) => rejection.jobKey === jobKey);
     if (found === undefined) return undefined;
     const { reason, message, untilMs, templateHash } = found;
     return { reason, message, retryAtMs: untilMs, templateHash };
@@ -182,44 +202,48 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
   }
 
   onRescind(offer: OfferId): void {
-    this.#inbox = this.#inbox.filter((one) => one.id !== offer);
+    this.#inbox = this.#inbox.filter((queued) => queued.id !== offer);
   }
 
-  /** From here on the cache shows whether the Pod exists. */
+  /** Ends the launch of a task. From this point, the cache shows whether its Pod exists. */
   onLaunched(task: string): void {
     const group = this.#launching.get(task)?.task.group;
     if (group !== undefined) this.#started(task, group);
   }
 
-  /** A task has started, so other tasks of its job are retried immediately. */
+  /**
+   * Records that a task has started. If it had been refused before, the job's other tasks are
+   * retried immediately.
+   */
   #started(task: string, { jobKey, role }: TaskGroup): void {
     const launched = this.#launching.get(task);
     if (launched?.sinceMs !== undefined)
       this.#options.starts.assign(launched.task, launched.sinceMs);
-    this.#landed(task);
+    this.#endLaunch(task);
     if (!this.#rejections.delete(task)) return;
-    for (const [other, one] of this.#rejections)
-      if (one.jobKey === jobKey) this.#rejections.delete(other);
+    for (const [other, rejection] of this.#rejections)
+      if (rejection.jobKey === jobKey) this.#rejections.delete(other);
     this.nudge(role);
     this.#options.onRejection(jobKey);
   }
 
-  #landed(task: string): void {
+  #endLaunch(task: string): void {
     if (!this.#launching.delete(task) || this.#launching.size !== NEXT_LAUNCHING) return;
     for (const role of this.#wantedRoles()) this.nudge(role);
   }
 
   onLaunchFailed(task: string, failure: LaunchFailure): void {
-    this.#landed(task);
-    const demand = [...this.#demand.values()].flat().find((one) => taskKey(one.task) === task);
+    this.#endLaunch(task);
+    const demand = [...this.#demand.values()].flat().find((entry) => taskKey(entry.task) === task);
     if (demand === undefined) return;
     const count = (this.#rejections.get(task)?.count ?? 0) + 1;
     const jobKey = demand.task.group.jobKey;
     if (failure.isForNode === true) this.#nodeNames.noteRefusal(namespaceOf(jobKey));
-    const first = [...this.#rejections].find(([, one]) => one.jobKey === jobKey)?.[0] ?? task;
-    const probeMs = failure.reason === 'Unavailable' ? TROUBLE_MAX_MS : PROBE_MAX_MS;
-    const mostMs = first === task ? probeMs : REJECTION_MAX_MS;
-    const waitMs = backOffMs({ firstMs: REJECTION_BASE_MS, longestMs: mostMs }, count);
+    const first =
+      [...this.#rejections].find(([, rejection]) => rejection.jobKey === jobKey)?.[0] ?? task;
+    const probeMs = failure.reason === 'Unavailable' ? UNAVAILABLE_MAX_MS : PROBE_MAX_MS;
+    const maxMs = first === task ? probeMs : REJECTION_MAX_MS;
+    const waitMs = backOffMs({ firstMs: REJECTION_BASE_MS, longestMs: maxMs }, count);
     const untilMs = this.#options.clock.nowMs() + waitMs;
     const reason = `Pod${failure.reason}`;
     const message = podRefusal(failure.message, demand.task.group.tier);
@@ -241,7 +265,7 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
     this.#inbox = [];
     if (offers.length === 0) return;
     this.#pace.answered(offers.length);
-    const placed = Map.groupBy(this.#place(offers), (one) => one.offer);
+    const placed = Map.groupBy(this.#place(offers), (placement) => placement.offer);
     const unused = offers.filter((offer) => !this.#accept(offer, placed.get(offer.id) ?? []));
     if (unused.length > 0) {
       const ids = unused.map((offer) => offer.id);
@@ -252,8 +276,8 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
 
   /** Evaluates the cluster only if tasks are pending and more may be launched. */
   #place(offers: readonly Offer[]): readonly Placement[] {
-    const most = MOST_LAUNCHING - this.#launching.size;
-    const pending = most > 0 ? this.#ready().map((one) => one.task) : [];
+    const most = MAX_LAUNCHING - this.#launching.size;
+    const pending = most > 0 ? this.#ready().map((demand) => demand.task) : [];
     if (pending.length === 0) return [];
     const placements = this.#match(offers, pending, most);
     this.#untriedFrom = placements.length === most ? placements.at(-1)?.task : undefined;
@@ -282,7 +306,7 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
 
   /** False when no task uses the offer, which must then be declined. */
   #accept(offer: Offer, placements: readonly Placement[]): boolean {
-    const launches = placements.flatMap((one) => this.#launchRequest(one));
+    const launches = placements.flatMap((placement) => this.#launchRequest(placement));
     if (launches.length === 0) return false;
     const outcome = this.#options.scheduling.perform(
       JOBS_FRAMEWORK,
@@ -305,13 +329,13 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
   #launchRequest({ task }: Placement): readonly LaunchRequest[] {
     const demand = this.#demand
       .get(task.group.jobKey)
-      ?.find((one) => one.task.podName === task.podName);
+      ?.find((entry) => entry.task.podName === task.podName);
     if (demand === undefined) return [];
     const { resources, revocable, constraints } = task.group;
     const pod = this.#nodeNames.fit(demand.buildPod());
     const added = subtract(resources, taskViewOf(pod).resources);
     const id = taskId(taskKey(task));
-    // kube-scheduler knows where claims lead, but not the constraints of the job.
+    // kube-scheduler knows which nodes the claims allow, but not the job's constraints.
     const isOnlyHere = constraints.some(isWritten);
     const more = isEmpty(added) ? {} : { added };
     return [{ task: id, resources, revocable, pod, isOnlyHere, ...more }];
@@ -319,10 +343,12 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
 
   #ready(): readonly Demand[] {
     const nowMs = this.#options.clock.nowMs();
-    return [...this.#demand.values()].flat().filter((one) => {
-      const key = taskKey(one.task);
-      if (this.#exists(one.task) || this.#launching.has(key)) return false;
-      return (one.notBeforeMs ?? 0) <= nowMs && (this.#rejections.get(key)?.untilMs ?? 0) <= nowMs;
+    return [...this.#demand.values()].flat().filter((demand) => {
+      const key = taskKey(demand.task);
+      if (this.#exists(demand.task) || this.#launching.has(key)) return false;
+      return (
+        (demand.notBeforeMs ?? 0) <= nowMs && (this.#rejections.get(key)?.untilMs ?? 0) <= nowMs
+      );
     });
   }
 
@@ -348,18 +374,22 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
       };
       if (this.#roles.length === wanted.length) {
         this.#options.scheduling.register(registration, this);
-        this.#tolerated = NOTHING;
+        this.#tolerated = NO_TOLERATIONS;
       } else this.#options.scheduling.update(registration);
     }
     this.#tolerate();
-    for (const role of new Set(added.map((one) => one.task.group.role))) this.nudge(role);
+    for (const role of new Set(added.map((demand) => demand.task.group.role))) this.nudge(role);
   }
 
-  /** Offers tainted agents while a pending job tolerates them; each offer is then checked against the job. */
+  /**
+   * Requests offers of tainted agents while a pending job tolerates their taints. Each offer is
+   * still checked against each job.
+   */
   #tolerate(): void {
     const tolerations = new Map<string, Toleration>();
     for (const { placement } of this.#groups())
-      for (const one of placement?.tolerations ?? []) tolerations.set(JSON.stringify(one), one);
+      for (const toleration of placement?.tolerations ?? [])
+        tolerations.set(JSON.stringify(toleration), toleration);
     const tolerated = JSON.stringify([...tolerations.keys()].toSorted());
     if (tolerated === this.#tolerated) return;
     this.#tolerated = tolerated;
@@ -385,10 +415,10 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
   #planWake(changed: readonly Demand[]): void {
     const nowMs = this.#options.clock.nowMs();
     let nextMs = this.#wakeAtMs;
-    for (const one of changed) {
+    for (const demand of changed) {
       const dueMs = Math.max(
-        one.notBeforeMs ?? 0,
-        this.#rejections.get(taskKey(one.task))?.untilMs ?? 0,
+        demand.notBeforeMs ?? 0,
+        this.#rejections.get(taskKey(demand.task))?.untilMs ?? 0,
       );
       if (dueMs > nowMs) nextMs = Math.min(nextMs, dueMs);
     }
@@ -404,11 +434,11 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
 
   /** Removes refusals of tasks that are no longer wanted or have a new template. */
   #forgetRejections(jobKey: string, before: readonly Demand[], demand: readonly Demand[]): void {
-    const former = new Map(before.map((one) => [taskKey(one.task), one.templateHash]));
+    const former = new Map(before.map((entry) => [taskKey(entry.task), entry.templateHash]));
     const same = new Set(
       demand
-        .filter((one) => former.get(taskKey(one.task)) === one.templateHash)
-        .map((one) => taskKey(one.task)),
+        .filter((entry) => former.get(taskKey(entry.task)) === entry.templateHash)
+        .map((entry) => taskKey(entry.task)),
     );
     for (const [task, rejection] of this.#rejections) {
       if (rejection.jobKey === jobKey && !same.has(task)) this.#rejections.delete(task);
@@ -435,17 +465,17 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
     );
     return [
       ...tasks.filter((task) => !task.terminal).map((task) => agentId(task.agent)),
-      ...coming.map((one) => one.agent),
+      ...coming.map((launch) => launch.agent),
     ];
   }
 }
 
-const NOTHING = JSON.stringify([]);
+const NO_TOLERATIONS = JSON.stringify([]);
 
-interface Launching {
+interface LaunchingTask {
   readonly task: PendingTask;
   readonly agent: AgentId;
-  /** When it could have started. */
+  /** Time from which the task could have started. */
   readonly sinceMs: number | undefined;
 }
 
@@ -454,8 +484,8 @@ const taskKey = (task: PendingTask): string => `${task.group.jobKey}#${task.podN
 
 /** Tasks that are new or changed since `before`. */
 function addedTo(demand: readonly Demand[], before: readonly Demand[]): readonly Demand[] {
-  const textOf = (one: Demand): string =>
-    `${one.task.podName} ${one.notBeforeMs ?? 0} ${one.templateHash}`;
+  const textOf = (entry: Demand): string =>
+    `${entry.task.podName} ${entry.notBeforeMs ?? 0} ${entry.templateHash}`;
   const known = new Set(before.map(textOf));
-  return demand.filter((one) => !known.has(textOf(one)));
+  return demand.filter((entry) => !known.has(textOf(entry)));
 }

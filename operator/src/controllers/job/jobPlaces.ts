@@ -8,7 +8,7 @@ import type { MatchInput, MatchOffer, Remainder } from './matchInput.ts';
 
 export const ZONE = 'topology.kubernetes.io/zone';
 
-/** How many live instances a job has by agent, and by value of an attribute. */
+/** Counts the live instances of a job per agent and per attribute value. */
 export class JobSpread {
   readonly #attributesOf: MatchInput['attributesOf'];
   readonly #byAgent = new Map<AgentId, number>();
@@ -51,14 +51,17 @@ interface Place {
   readonly remainder: Remainder;
   readonly attributes: Readonly<Record<string, string>>;
   readonly holds: readonly CapacityHold[];
-  /** Instances of the job on this agent, and in its zone; shared with other places there. */
+  /**
+   * Number of the job's instances on this agent and in its zone. The counters are shared with other
+   * places on the same agent or zone.
+   */
   readonly onAgent: Count;
   readonly inZone: Count;
-  /** What would remain of the offer. */
+  /** Size of the offer's remainder if one more instance were placed on it. */
   left: number;
-  /** The agent refused a task of the job some time ago. */
+  /** True if the agent refused a task of the job some time ago. */
   readonly isDoubted: boolean;
-  /** Points by the template and the agent's taints; `points` includes those by other Pods. */
+  /** Score from node affinity and taints. `points` adds the score from other Pods. */
   readonly nodePoints: number;
   points: number;
 }
@@ -100,11 +103,11 @@ export class JobPlaces {
     this.#rules = rules;
     const refusedBy = input.refusedBy?.(group.jobUid);
     const fitting = remainders.filter(
-      (one) =>
-        one.offer.role === group.role &&
-        hasRoom(one.resources, one, group) &&
-        refusedBy?.get(one.offer.agent)?.isFresh !== true &&
-        rules?.nodeFault(one.offer.agent) === undefined,
+      (remainder) =>
+        remainder.offer.role === group.role &&
+        hasRoom(remainder.resources, remainder, group) &&
+        refusedBy?.get(remainder.offer.agent)?.isFresh !== true &&
+        rules?.nodeFault(remainder.offer.agent) === undefined,
     );
     const onAgent = countsBy((agent) => spread.on(agent as AgentId));
     const inZone = countsBy((zone) => (zone === '' ? 0 : spread.perValue(ZONE, zone)));
@@ -166,14 +169,14 @@ export class JobPlaces {
     return brokenConstraint(group.constraints, attributes, perValue) === undefined;
   }
 
-  #isBetter(one: Place, other: Place): boolean {
-    if (one.isDoubted !== other.isDoubted) return other.isDoubted;
-    if (one.points !== other.points) return one.points > other.points;
-    if (this.group.spread !== true) return one.left < other.left;
+  #isBetter(place: Place, other: Place): boolean {
+    if (place.isDoubted !== other.isDoubted) return other.isDoubted;
+    if (place.points !== other.points) return place.points > other.points;
+    if (this.group.spread !== true) return place.left < other.left;
     return (
-      (one.onAgent.instances - other.onAgent.instances ||
-        one.inZone.instances - other.inZone.instances ||
-        one.left - other.left) < 0
+      (place.onAgent.instances - other.onAgent.instances ||
+        place.inZone.instances - other.inZone.instances ||
+        place.left - other.left) < 0
     );
   }
 }
@@ -183,7 +186,10 @@ const NO_HOLDS: readonly CapacityHold[] = [];
 const hasRoom = (free: Resources, { revocable }: Remainder, group: TaskGroup): boolean =>
   fits(group.resources, free) && fits(group.revocable, revocable);
 
-/** Best fit: milli-CPU plus MiB left over. Both have a similar scale on common machines (4 GiB per core). */
+/**
+ * Best-fit score: the milli-CPU and MiB left over, weighted to a similar scale for common machines
+ * (4 GiB per core).
+ */
 function leftOver({ resources }: Remainder, group: TaskGroup): number {
   const rest = subtract(resources, group.resources);
   return amountOf(rest, 'cpus') * 4 + amountOf(rest, 'mem') / 2 ** 20;

@@ -10,20 +10,20 @@ const judge = (spec: object) =>
 test.each<[string, object, boolean]>([
   ['nothing special', { hostNetwork: true, volumes: [{ name: 'tmp', emptyDir: {} }] }, false],
   ['devices', { resourceClaims: [{ name: 'gpu', resourceClaimTemplateName: 'gpu' }] }, true],
-  ['a disk without a claim', { volumes: [{ name: 'data', iscsi: { iqn: 'a' } }] }, true],
-  ['users of its own in the network of its node', { hostNetwork: true, hostUsers: false }, true],
+  ['an inline disk volume', { volumes: [{ name: 'data', iscsi: { iqn: 'a' } }] }, true],
+  ['a user namespace with hostNetwork', { hostNetwork: true, hostUsers: false }, true],
   [
-    'all containers restarted for one',
+    'a RestartAllContainers rule',
     {
       containers: [{ ...containers[0], restartPolicyRules: [{ action: 'RestartAllContainers' }] }],
     },
     true,
   ],
-])('a Pod that asks for %s: %#', (_what, spec, isLeft) => {
+])('decides whether kube-scheduler binds a Pod that requests %s: %#', (_what, spec, isLeft) => {
   expect(judge(spec)).toBe(isLeft);
 });
 
-test('what webhooks make of the Pod counts', () => {
+test('takes changes made by admission webhooks into account', () => {
   const template = { podTemplate: { spec: { containers } } } as RevisionSpec;
   const pod: Pod = {
     metadata: { name: 'a' },

@@ -3,13 +3,14 @@ import { type JobTemplateFields, podTemplateOf } from '../task/podTemplateOf.ts'
 import type { Trial } from './podTrials.ts';
 
 /**
- * Whether Pods of a template need something that only kube-scheduler gives or judges, besides PersistentVolumeClaims: then it
- * binds them, to the agent that Mezzo chose if that has it.
+ * Whether the template's Pods need something, other than PersistentVolumeClaims, that only
+ * kube-scheduler provides or checks. If so, kube-scheduler binds them, to the agent that Mezzo
+ * chose if that agent qualifies.
  */
 export function isLeftToScheduler(template: JobTemplateFields, trial: Trial | undefined): boolean {
   if (trial?.kind === 'undecided' && trial.isSizeUnknown) return true;
   const spec = trial?.kind === 'admitted' ? trial.pod.spec : podTemplateOf(template).spec;
-  // A Pod with a gate may not name its node.
+  // A Pod with a scheduling gate may not set nodeName.
   const isGated = (spec.schedulingGates ?? []).length > 0;
   const hasDevices = (spec.resourceClaims ?? []).length > 0;
   return isGated || hasDevices || needsFeature(spec) || (spec.volumes ?? []).some(isInlineDisk);
@@ -23,13 +24,13 @@ const needsFeature = ({
   initContainers = [],
 }: Pod['spec']): boolean =>
   (hostNetwork === true && hostUsers === false) ||
-  [...containers, ...initContainers].some((one) =>
-    one.restartPolicyRules?.some(({ action }) => action === 'RestartAllContainers'),
+  [...containers, ...initContainers].some((container) =>
+    container.restartPolicyRules?.some(({ action }) => action === 'RestartAllContainers'),
   );
 
 /**
- * Volume sources of which a node takes only so many, or the same one once. Source: Kubernetes
- * `plugins/volumerestrictions` and `plugins/nodevolumelimits`.
+ * Volume sources that a node can attach only in limited numbers, or only once per volume.
+ * Source: Kubernetes `plugins/volumerestrictions` and `plugins/nodevolumelimits`.
  */
 const INLINE_DISKS: ReadonlySet<string> = new Set([
   'awsElasticBlockStore',

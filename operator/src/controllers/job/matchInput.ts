@@ -17,7 +17,7 @@ export interface MatchOffer {
 export interface MatchInput {
   readonly offers: readonly MatchOffer[];
   readonly pending: readonly PendingTask[];
-  /** The most tasks to place, the most urgent first; absent: no limit. */
+  /** Maximum number of tasks to place, most urgent first. If unset, there is no limit. */
   readonly most?: number;
   readonly holds: readonly CapacityHold[];
   readonly attributesOf: (agent: AgentId) => Readonly<Record<string, string>>;
@@ -25,24 +25,33 @@ export interface MatchInput {
   readonly agentsOfJob: (jobUid: string) => readonly AgentId[];
   /** Usage of limited tiers, updated with each placed task; absent while no tier is limited. */
   readonly tiers?: Pick<TierMeter, 'excess' | 'take'> | undefined;
-  /** Room that updates keep for a rollback, updated with each placed task; absent while none does. */
+  /**
+   * Capacity that updates have set aside for a rollback, updated with each placed task. Unset if
+   * there is none.
+   */
   readonly kept?:
     | {
         readonly isKept: (group: TaskGroup) => boolean;
         readonly take: (group: TaskGroup) => void;
       }
     | undefined;
-  /** How many more Pods each agent accepts, updated with each placed task; absent: any number. */
+  /**
+   * Number of further Pods that each agent accepts, updated with each placed task. If unset, there
+   * is no limit.
+   */
   readonly places?:
     | { readonly left: (agent: AgentId) => number; readonly take: (agent: AgentId) => void }
     | undefined;
-  /** For the rules of Pod templates and of existing Pods; absent: no rules apply. */
+  /**
+   * Needed to check the placement rules of Pod templates and existing Pods. Omit it to skip these
+   * checks.
+   */
   readonly cluster?: SeenCluster | undefined;
   /** Agents that refused tasks of a job. */
   readonly refusedBy?: (jobUid: string) => ReadonlyMap<AgentId, Refusal>;
 }
 
-/** What remains of an offer. */
+/** The unused part of an offer. */
 export interface Remainder {
   readonly offer: MatchOffer;
   resources: Resources;

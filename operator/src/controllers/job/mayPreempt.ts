@@ -1,14 +1,17 @@
 import type { RoleObject } from '../../schema/mezzoKinds.ts';
 import { isoTime } from '../shared/conditions.ts';
 
-/** From when on an instance that waits since `sinceMs` may preempt others; undefined when its role never may. */
+/**
+ * Returns the time from which an instance pending since `sinceMs` may preempt other tasks, or
+ * undefined if its role may never preempt.
+ */
 export function preemptsFromMs(
   role: RoleObject | undefined,
   sinceMs: number,
-  leastDelayMs = 0,
+  minDelayMs = 0,
 ): number | undefined {
   const { enabled = true, delaySeconds = 0 } = role?.spec.preemption ?? {};
-  return enabled ? sinceMs + Math.max(leastDelayMs, delaySeconds * 1000) : undefined;
+  return enabled ? sinceMs + Math.max(minDelayMs, delaySeconds * 1000) : undefined;
 }
 
 /** The setting of a role that prevents an instance from preempting others now. */
@@ -23,5 +26,5 @@ export function whyNotPreempting(
     return `${others} ${role.spec.path} may not preempt (spec.preemption.enabled of its Role)`;
   return fromMs <= nowMs
     ? undefined
-    : `${others} ${role.spec.path} may preempt only from ${isoTime(fromMs)} (spec.preemption.delaySeconds of its Role)`;
+    : `${others} ${role.spec.path} may not preempt until ${isoTime(fromMs)} (spec.preemption.delaySeconds of its Role)`;
 }

@@ -5,12 +5,12 @@ import { configName, namedConfig } from './namedConfig.ts';
 const container = { name: 'web', image: 'app:1' };
 const reads = (spec: Partial<PodTemplateSpec['spec']>): readonly string[] =>
   namedConfig({ spec: { containers: [container], ...spec } }).map(
-    (one) => `${configName(one)}${one.isOptional ? '?' : ''}`,
+    (config) => `${configName(config)}${config.isOptional ? '?' : ''}`,
   );
 
 test.each<[string, Partial<PodTemplateSpec['spec']>, readonly string[]]>([
   [
-    'variables, one by one and in sets, of init containers too',
+    'env and envFrom references, including init containers',
     {
       initContainers: [{ ...container, envFrom: [{ secretRef: { name: 'db', optional: true } }] }],
       containers: [
@@ -26,7 +26,7 @@ test.each<[string, Partial<PodTemplateSpec['spec']>, readonly string[]]>([
     ['ConfigMap web', 'Secret db?'],
   ],
   [
-    'files, those of projected volumes too',
+    'volumes, including projected volumes',
     {
       volumes: [
         { name: 'a', configMap: { name: 'web' } },
@@ -38,7 +38,7 @@ test.each<[string, Partial<PodTemplateSpec['spec']>, readonly string[]]>([
     ['ConfigMap web', 'Secret tls', 'Secret db'],
   ],
   [
-    'one that is named twice once, and as needed if one place needs it',
+    'an object named twice is listed once, as required if either use requires it',
     {
       containers: [
         {
@@ -52,11 +52,7 @@ test.each<[string, Partial<PodTemplateSpec['spec']>, readonly string[]]>([
     },
     ['ConfigMap web'],
   ],
-  [
-    'nothing of the credentials that images are fetched with',
-    { imagePullSecrets: [{ name: 'registry' }] },
-    [],
-  ],
-])('a template names %s', (_what, spec, names) => {
+  ['image pull secrets are excluded', { imagePullSecrets: [{ name: 'registry' }] }, []],
+])('finds the config that a template names: %s', (_what, spec, names) => {
   expect(reads(spec)).toEqual(names);
 });

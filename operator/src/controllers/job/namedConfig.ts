@@ -4,7 +4,7 @@ import type { PodTemplateSpec } from '../../schema/kubeObjects.ts';
 export interface NamedConfig {
   readonly kind: 'ConfigMap' | 'Secret';
   readonly name: string;
-  /** Instances start without it too. */
+  /** True if instances can start without this object. */
   readonly isOptional: boolean;
 }
 
@@ -14,13 +14,16 @@ interface Reference {
 }
 
 /** The maximum length of `status.config`. */
-const MOST = 64;
+const MAX_CONFIGS = 64;
 
-/** As in messages: `ConfigMap web`. */
+/** Formats a config object for messages, such as `ConfigMap web`. */
 export const configName = ({ kind, name }: Pick<NamedConfig, 'kind' | 'name'>): string =>
   `${kind} ${name}`;
 
-/** The CRD has no types for these fields. The dry run reports a wrong one. */
+/**
+ * Tolerates values of the wrong type, because the CRD does not validate these fields. The dry run
+ * reports them.
+ */
 const listOf = <T>(list: readonly T[] | undefined): readonly T[] =>
   Array.isArray(list) ? list.filter((entry) => entry !== null) : [];
 
@@ -32,28 +35,36 @@ export function namedConfig({ spec }: PodTemplateSpec): readonly NamedConfig[] {
   const sets = all.flatMap(({ envFrom }) => listOf(envFrom));
   const parts = volumes.flatMap(({ projected }) => listOf(projected?.sources));
   const configMaps: readonly (Reference | undefined)[] = [
-    ...variables.map((one) => one?.configMapKeyRef),
-    ...sets.map((one) => one.configMapRef),
-    ...[...volumes, ...parts].map((one) => one.configMap),
+    ...variables.map((source) => source?.configMapKeyRef),
+    ...sets.map((source) => source.configMapRef),
+    ...[...volumes, ...parts].map((source) => source.configMap),
   ];
   const secrets: readonly (Reference | undefined)[] = [
-    ...variables.map((one) => one?.secretKeyRef),
-    ...sets.map((one) => one.secretRef),
+    ...variables.map((source) => source?.secretKeyRef),
+    ...sets.map((source) => source.secretRef),
     ...volumes.map(({ secret }) => secret && { ...secret, name: secret.secretName }),
-    ...parts.map((one) => one.secret),
+    ...parts.map((source) => source.secret),
   ];
-  return [...once('ConfigMap', configMaps), ...once('Secret', secrets)].slice(0, MOST);
+  return [...deduplicate('ConfigMap', configMaps), ...deduplicate('Secret', secrets)].slice(
+    0,
+    MAX_CONFIGS,
+  );
 }
 
-/** It is optional only if it is optional wherever it is named. */
-function once(
+/** Merges references by name. An object is optional only if every reference to it is optional. */
+function deduplicate(
   kind: NamedConfig['kind'],
   references: readonly (Reference | undefined)[],
 ): readonly NamedConfig[] {
   const found = new Map<string, NamedConfig>();
-  for (const one of references) {
-    if (typeof one?.name !== 'string' || found.get(one.name)?.isOptional === false) continue;
-    found.set(one.name, { kind, name: one.name, isOptional: one.optional === true });
+  for (const reference of references) {
+    if (typeof reference?.name !== 'string' || found.get(reference.name)?.isOptional === false)
+      continue;
+    found.set(reference.name, {
+      kind,
+      name: reference.name,
+      isOptional: reference.optional === true,
+    });
   }
   return [...found.values()];
 }

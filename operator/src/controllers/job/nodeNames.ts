@@ -5,9 +5,11 @@ import type { Pod } from '../../schema/kubeObjects.ts';
 import { isGated } from '../task/agentOfPod.ts';
 
 const MAX_NAMESPACES = 1_000;
-const KNOWN_MS = 10 * 60_000;
+const REFUSAL_TTL_MS = 10 * 60_000;
 
-/** The namespaces where Pods may not name their node; kube-scheduler binds the tasks there. */
+/**
+ * Tracks the namespaces in which Pods may not set nodeName. kube-scheduler binds the tasks there.
+ */
 export class NodeNames {
   readonly #refused: ExpiringCache<true>;
 
@@ -16,10 +18,10 @@ export class NodeNames {
   }
 
   noteRefusal(namespace: string): void {
-    this.#refused.set(namespace, true, KNOWN_MS);
+    this.#refused.set(namespace, true, REFUSAL_TTL_MS);
   }
 
-  /** The Pod as its namespace takes it. */
+  /** Adds a scheduling gate to the Pod if its namespace refuses Pods that set nodeName. */
   fit(pod: Pod): Pod {
     const isFree = this.#refused.get(pod.metadata.namespace ?? '') === undefined;
     if (isFree || isGated(pod)) return pod;

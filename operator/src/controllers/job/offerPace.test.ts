@@ -6,7 +6,7 @@ import { OfferPace } from './offerPace.ts';
 const WEB = rolePath('web');
 const BATCH = rolePath('batch');
 
-test('a thousand agents are offered again after half a second, once for all that asked meanwhile', async () => {
+test('after a thousand offers, delays requests by half a second and merges them into a single revive', async () => {
   const clock = new FakeClock();
   const asked: string[] = [];
   const pace = new OfferPace(clock, (roles) =>
@@ -21,7 +21,7 @@ test('a thousand agents are offered again after half a second, once for all that
   expect(asked).toEqual(['0 web', '500 web,batch', '1100 web']);
 });
 
-test('a few agents are offered again at once', () => {
+test('after only a few offers, revives immediately', () => {
   const asked: string[] = [];
   const pace = new OfferPace(new FakeClock(), (roles) => asked.push(...roles));
   pace.answered(90);
@@ -29,7 +29,7 @@ test('a few agents are offered again at once', () => {
   expect(asked).toEqual(['web']);
 });
 
-test('agents that are offered again and again to jobs without room delay no request of another job', async () => {
+test('repeated offers to jobs that do not fit do not delay the request of another job', async () => {
   const clock = new FakeClock();
   const asked: string[] = [];
   const pace = new OfferPace(clock, (roles) =>

@@ -1,16 +1,16 @@
 import type { RolePath } from '../../model/ids.ts';
 import type { Clock } from '../../ports/clock.ts';
 
-/** Pause per offer. Making and declining one takes less than a tenth of a millisecond. */
+/** Pause per offer. Making and declining an offer takes less than 0.1 ms. */
 const REST_MS_PER_OFFER = 0.5;
-/** Shorter pauses are skipped: a hundred offers do not matter. */
-const LEAST_REST_MS = 50;
-/** After this time declined offers are made again anyway. */
-const LONGEST_REST_MS = 5_000;
+/** Minimum pause. Shorter pauses are skipped, because a hundred offers cost very little. */
+const MIN_REST_MS = 50;
+/** Maximum pause. After this time, declined resources are offered again anyway. */
+const MAX_REST_MS = 5_000;
 
 /**
- * Requests offers for a role. After many offers it pauses: each request offers all agents again, which would use a whole
- * core while hundreds of jobs change.
+ * Rate-limits requests for offers by pausing after many offers. Each request makes the allocator
+ * offer all agents again, which would use a whole core while hundreds of jobs change.
  */
 export class OfferPace {
   readonly #clock: Clock;
@@ -25,20 +25,23 @@ export class OfferPace {
     this.#revive = revive;
   }
 
-  /** The offers of one cycle may arrive in several parts. */
+  /**
+   * Extends the pause for the answered offers. The offers of one cycle may arrive in several
+   * batches.
+   */
   answered(offers: number): void {
     const nowMs = this.#clock.monotonicMs();
     const restedMs = Math.max(this.#restUntilMs, nowMs) + offers * REST_MS_PER_OFFER;
-    this.#restUntilMs = Math.min(restedMs, nowMs + LONGEST_REST_MS);
+    this.#restUntilMs = Math.min(restedMs, nowMs + MAX_REST_MS);
   }
 
   ask(role: RolePath): void {
     const nowMs = this.#clock.monotonicMs();
     // Jobs that find no room are offered all agents every few seconds. These offers must not delay the request of a new job.
-    if (nowMs - this.#requestedMs >= LONGEST_REST_MS)
+    if (nowMs - this.#requestedMs >= MAX_REST_MS)
       this.#restUntilMs = Math.min(this.#restUntilMs, nowMs);
     const restMs = this.#restUntilMs - nowMs;
-    if (this.#late.size === 0 && restMs < LEAST_REST_MS) {
+    if (this.#late.size === 0 && restMs < MIN_REST_MS) {
       this.#request([role]);
       return;
     }

@@ -12,7 +12,10 @@ const POD: Pod = {
   spec: { containers: [{ name: 'main', image: 'app:1' }] },
 };
 
-/** Trials on a cluster that answers creates with `answer`, and the Pods it was asked for. */
+/**
+ * Returns a PodTrials for a cluster that fails creates with `answer`, and the Pods that it was
+ * asked to create.
+ */
 function trialsWith(answer: KubeErrorCode | undefined, message = '') {
   const clock = new FakeClock();
   const world = new OperatorWorld(clock);
@@ -29,7 +32,7 @@ function trialsWith(answer: KubeErrorCode | undefined, message = '') {
   return { clock, asked, world, of: (hash: string) => trials.of('apps', hash, () => POD) };
 }
 
-test('a template is tried once, and no Pod is left of it', async () => {
+test('dry-runs each template once, caches the result, and leaves no Pod behind', async () => {
   const { asked, clock, world, of } = trialsWith(undefined);
   expect(await of('a')).toMatchObject({
     kind: 'admitted',
@@ -45,7 +48,7 @@ test('a template is tried once, and no Pod is left of it', async () => {
   expect([...world.api.all(PODS)]).toEqual([]);
 });
 
-test('a refusal is reported with the message of the server, and tried again', async () => {
+test("reports a refusal with the API server's message, and retries later", async () => {
   const policy =
     "pods \"web\" is forbidden: ValidatingAdmissionPolicy 'x' with binding 'x' denied request: no";
   const { asked, clock, of } = trialsWith('forbidden', policy);
@@ -62,15 +65,18 @@ test.each<[KubeErrorCode, boolean]>([
   ['unavailable', false],
   ['alreadyExists', false],
   ['notFound', false],
-])('%s is no refusal; the size is unknown: %s', async (code, isSizeUnknown) => {
-  expect(await trialsWith(code).of('a')).toMatchObject({ kind: 'undecided', isSizeUnknown });
-});
+])(
+  'the error %s does not count as a refusal (Pod size unknown: %s)',
+  async (code, isSizeUnknown) => {
+    expect(await trialsWith(code).of('a')).toMatchObject({ kind: 'undecided', isSizeUnknown });
+  },
+);
 
 test.each([
   ['revocable', 'BestEffort', 'admitted'],
   ['revocable', 'Burstable', 'refused'],
   ['production', 'Burstable', 'admitted'],
-])('of a %s job whose Pods would be %s the template is %s', async (tier, qosClass, kind) => {
+])('for a %s job whose Pods would be %s, the template is %s', async (tier, qosClass, kind) => {
   const create = async (_ref: object, object: object): Promise<object> => ({
     ...object,
     status: { qosClass },
@@ -85,7 +91,7 @@ test.each([
     expect(trial.fault.message).toContain('adds CPU or memory requests to the Pod');
 });
 
-test('a Pod of a group that kube-scheduler would start together is refused with the reason', async () => {
+test('refuses a Pod that sets schedulingGroup, and gives the reason', async () => {
   const create = async (): Promise<object> => ({
     ...POD,
     spec: { ...POD.spec, schedulingGroup: { podGroupName: 'ring' } },

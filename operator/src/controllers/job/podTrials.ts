@@ -10,34 +10,43 @@ import type { JobFault } from './types.ts';
 
 /** The answer of the API server to a dry run of a Pod. */
 export type Trial =
-  /** The Pod with defaults of the namespace, overhead of its runtime and changes by webhooks. */
+  /** The admitted Pod, with namespace defaults, runtime overhead and webhook changes applied. */
   | { readonly kind: 'admitted'; readonly pod: Pod }
   | { readonly kind: 'refused'; readonly fault: JobFault }
-  /** The API server cannot answer now: the Pod counts as written. */
+  /** The API server cannot answer at the moment, so the Pod is used as written. */
   | {
       readonly kind: 'undecided';
-      /** A webhook that may add to the Pod did not answer. */
+      /** True if a webhook that may add resources to the Pod did not respond. */
       readonly isSizeUnknown: boolean;
       /**
-       * Set when stopping instances would not help, as for a missing service account: an update
-       * waits.
+       * Set if stopping instances would not help, for example when a service account is missing. An
+       * update then waits.
        */
       readonly fault?: JobFault;
     };
 
 const MAX_TRIALS = 2_000;
-/** Long, since defaults and webhooks change rarely, and a created Pod counts with its real values. */
+/**
+ * How long an admitted dry run is cached. This can be long, because defaults and webhooks rarely
+ * change and a created Pod is counted with its real values.
+ */
 const ADMITTED_MS = 10 * 60_000;
-/** Short, so that a job starts soon after its namespace was corrected. */
+/**
+ * How long a refusal is cached. This is short, so that a job starts soon after its namespace is
+ * corrected.
+ */
 const REFUSED_MS = 15_000;
 const UNDECIDED_MS = 30_000;
 
-/** The QoS class of Pods that get only what others leave. Any other class would compete with the owners of the CPU. */
-const BORROWS = 'BestEffort';
+/**
+ * The QoS class of Pods that get only CPU that other Pods leave unused. Any other class would
+ * compete with the owners of the CPU.
+ */
+const BEST_EFFORT = 'BestEffort';
 const NOT_BEST_EFFORT =
   'a default or webhook of the namespace adds CPU or memory requests to the Pod, such as those of a sidecar, but a revocable task must have none: exclude Pods with the label mezzo.dev/tier=revocable, or use another tier';
 
-/** Mezzo would start its Pods one by one. */
+/** Scheduling groups are refused because Mezzo would start the group's Pods one by one. */
 const NO_GROUPS =
   'spec.podTemplate.spec.schedulingGroup does not work in a job, as Mezzo places its Pods; leave it out, or use a Deployment';
 
@@ -71,8 +80,8 @@ export class PodTrials {
     try {
       const made = await this.#kube.create(PODS, pod, { dryRun: true });
       if (made.spec.schedulingGroup !== undefined) return this.#refused('PodInvalid', NO_GROUPS);
-      const { qosClass = BORROWS } = made.status ?? {};
-      return tier === 'revocable' && qosClass !== BORROWS
+      const { qosClass = BEST_EFFORT } = made.status ?? {};
+      return tier === 'revocable' && qosClass !== BEST_EFFORT
         ? this.#refused('PodNotBestEffort', NOT_BEST_EFFORT)
         : { kind: 'admitted', pod: made };
     } catch (error) {

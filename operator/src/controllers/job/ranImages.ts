@@ -13,10 +13,13 @@ export function ranImages(spec: RevisionSpec, { spec: pod, status }: Pod): reado
   const running = [...(pod.initContainers ?? []), ...pod.containers];
   const statuses = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
   const found = [...initContainers, ...containers].flatMap(({ name, image }) => {
-    const started = running.find((one) => one.name === name)?.image ?? '';
+    const started = running.find((container) => container.name === name)?.image ?? '';
     if (DIGEST.test(image)) return [];
     if (started.startsWith(`${image}@`)) return [started];
-    const id = statuses.find((one) => one.name === name)?.imageID?.replace(/^.*:\/\//, '') ?? '';
+    const id =
+      statuses
+        .find((containerStatus) => containerStatus.name === name)
+        ?.imageID?.replace(/^.*:\/\//, '') ?? '';
     const digest = DIGEST.exec(id)?.[0];
     const isOfImage = started === image && repositoryOf(id) === repositoryOf(image);
     return digest === undefined || !isOfImage ? [] : [`${image}${digest}`];
@@ -24,7 +27,10 @@ export function ranImages(spec: RevisionSpec, { spec: pod, status }: Pod): reado
   return [...new Set(found)];
 }
 
-/** The full name, as runtimes use it: `busybox:1.36` is from `docker.io/library/busybox`. */
+/**
+ * Returns the full repository name as container runtimes use it: `busybox:1.36` gives
+ * `docker.io/library/busybox`.
+ */
 function repositoryOf(image: string): string {
   const name = image.replace(/@.*$/, '').replace(/:[^/:]*$/, '');
   const [host = '', ...path] = name.split('/');
@@ -32,17 +38,17 @@ function repositoryOf(image: string): string {
   return /[.:]|^localhost$/.test(host) ? name : `docker.io/${name}`;
 }
 
-interface Fetched {
+interface ImageFields {
   readonly image?: string | null | undefined;
   readonly imagePullPolicy?: unknown;
 }
 
 /** The template with the images that its instances ran, even if the tags have moved since. */
-export function asItRan<T extends RevisionSpec>(spec: T, ran: readonly string[] = []): T {
+export function withPinnedImages<T extends RevisionSpec>(spec: T, ran: readonly string[] = []): T {
   if (ran.length === 0) return spec;
   const { template, podTemplate } = spec;
-  const fixed = <C extends Fetched>(container: C): C => {
-    const image = ran.find((one) => one.replace(DIGEST, '') === container.image);
+  const fixed = <C extends ImageFields>(container: C): C => {
+    const image = ran.find((pinned) => pinned.replace(DIGEST, '') === container.image);
     if (image === undefined || container.imagePullPolicy === 'Never') return container;
     // The image of a digest never changes, so a node that has it need not pull it again.
     return { ...container, imagePullPolicy: 'IfNotPresent', image };

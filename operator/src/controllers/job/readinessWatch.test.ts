@@ -5,7 +5,7 @@ import { taskViewOf } from '../task/taskView.ts';
 import { ReadinessWatch } from './readinessWatch.ts';
 
 test.each([-300, 0, 300])(
-  'a task is ready since it was seen so, though the clock of its agent differs by %d s',
+  "readiness counts from when the operator observed it, even if the agent's clock is off by %d s",
   async (seconds) => {
     const clock = new FakeClock();
     const watch = new ReadinessWatch(clock);

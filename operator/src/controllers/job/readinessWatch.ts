@@ -3,19 +3,25 @@ import { lastCrashOf } from '../task/crashes.ts';
 import type { TaskView } from '../task/taskView.ts';
 
 /**
- * Since when tasks have been ready, or not ready, as this process saw it: the clocks of agents differ, and the wall clock
- * may jump. Starts from zero in a new process.
+ * Tracks since when each task has been ready or not ready, as observed by this process, because
+ * agent clocks differ and the wall clock may jump. Tracking starts over in a new process.
  */
 export class ReadinessWatch {
   readonly #clock: Clock;
-  /** Monotonic time by task, for each job; only tasks of the last reconcile. */
+  /**
+   * Monotonic time of each task's last readiness change, per job. Holds only the tasks of the last
+   * reconcile.
+   */
   readonly #seen = new Map<string, ReadonlyMap<string, number>>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** For one reconcile of a job: returns the function that gives the time of a task, on the current wall clock. */
+  /**
+   * Call once per reconcile of a job. Returns a function that gives the time of a task's last
+   * readiness change, on the current wall clock.
+   */
   forJob(jobKey: string): (task: TaskView) => number {
     const before = this.#seen.get(jobKey);
     const asked = new Map<string, number>();

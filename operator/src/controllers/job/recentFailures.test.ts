@@ -16,7 +16,7 @@ const failed = (instance: number, secondsAgo: number, message?: string): TaskSha
 const after = (tasks: readonly TaskShape[], status: object = {}) =>
   recentFailures(factsOf({}, status, tasks));
 
-test('a task that failed is reported with what it wrote last, after its Pod is gone too', () => {
+test('reports a failed task with its last output, even after its Pod is gone', () => {
   const first = after([failed(1, 9, 'starting\nno such table: users\n')]);
   expect(first).toEqual([
     {
@@ -31,10 +31,10 @@ test('a task that failed is reported with what it wrote last, after its Pod is g
   expect(after([], { recentFailures: first })).toBe(first);
 });
 
-test('five are kept, the last first, and the same ones in every reconcile', () => {
+test('keeps the five newest failures, newest first, and the same five in every reconcile', () => {
   const tasks = Array.from({ length: 8 }, (_, instance) => failed(instance, instance < 4 ? 5 : 60));
   const kept = after(tasks);
-  expect(kept?.map((one) => one.pod)).toEqual([
+  expect(kept?.map((failure) => failure.pod)).toEqual([
     'shop-0-0',
     'shop-1-0',
     'shop-2-0',
@@ -44,6 +44,6 @@ test('five are kept, the last first, and the same ones in every reconcile', () =
   expect(after(tasks, { recentFailures: kept })).toEqual(kept);
 });
 
-test('what did not fail is not reported', () => {
+test('does not report tasks that did not fail', () => {
   expect(after([{ instance: 0 }, { instance: 1, status: ended(0) }])).toBeUndefined();
 });

@@ -6,10 +6,13 @@ import type { JobFacts } from './types.ts';
 
 type RecentFailures = NonNullable<NonNullable<ServiceJobObject['status']>['recentFailures']>;
 
-const KEPT = 5;
-const LONGEST = 1024;
+const MAX_FAILURES = 5;
+const MAX_TEXT_LENGTH = 1024;
 
-/** `status.recentFailures`: the known ones and those since. Must be written before the Pods are deleted. */
+/**
+ * Computes `status.recentFailures` from the recorded failures and any newer failures. It must be
+ * written before the Pods are deleted.
+ */
 export function recentFailures({
   status,
   tasks,
@@ -19,14 +22,14 @@ export function recentFailures({
   'status' | 'tasks' | 'isoOf'
 >): RecentFailures | undefined {
   const before = status.recentFailures ?? [];
-  const known = new Map(before.map((one) => [one.pod, one]));
+  const known = new Map(before.map((failure) => [failure.pod, failure]));
   const added = tasks
     .flatMap((task) => failureOf(task, isoOf))
     .filter(({ pod, at }) => (known.get(pod)?.at ?? '') < at);
   if (added.length === 0) return status.recentFailures;
-  const renewed = new Set(added.map((one) => one.pod));
-  const others = before.filter((one) => !renewed.has(one.pod));
-  return [...added, ...others].toSorted(lastFirst).slice(0, KEPT);
+  const renewed = new Set(added.map((failure) => failure.pod));
+  const others = before.filter((failure) => !renewed.has(failure.pod));
+  return [...added, ...others].toSorted(lastFirst).slice(0, MAX_FAILURES);
 }
 
 /** A total order, so that failures at the same time always give the same list. */
@@ -40,19 +43,19 @@ function failureOf(task: TaskView, isoOf: (ms: number) => string): RecentFailure
   const crash = lastCrashOf(task.pod);
   if (task.state.state !== 'FAILED' && crash === undefined) return [];
   const { reason, message } = crash ?? task.state;
-  const lastWords = (crash?.output ?? lastOutputOf(task)).slice(-LONGEST);
+  const lastWords = (crash?.output ?? lastOutputOf(task)).slice(-MAX_TEXT_LENGTH);
   return [
     {
       pod: task.pod.metadata.name,
       agent: task.agent,
       at: isoOf(crash?.atMs ?? task.terminalAtMs ?? task.createdAtMs),
       reason,
-      message: message.slice(0, LONGEST),
+      message: message.slice(0, MAX_TEXT_LENGTH),
       ...(lastWords === '' ? {} : { lastWords }),
     },
   ];
 }
 
-/** The last output of its program, as the kubelet stored it. */
+/** Returns the last output of the task's program, as stored by the kubelet. */
 const lastOutputOf = ({ pod }: TaskView): string =>
   (failedStatusOf(pod)?.state?.terminated?.message ?? '').trim();

@@ -17,14 +17,14 @@ const dead = (agent: string, reason: string, generation = 0): TaskView =>
     }),
   );
 
-test('an agent that refused a task rests for 45 seconds; one whose task failed does not', () => {
+test('an agent that refused a task is skipped for 45 seconds, but an agent whose task failed is not', () => {
   const tasks = [dead('node-1', 'OutOfcpu'), dead('node-2', 'DeadlineExceeded')];
   const after = (ms: number) => [...refusalsOf(tasks, MADE_MS + ms)];
   expect(after(44_000)).toEqual([['node-1', { reason: 'OutOfcpu', isFresh: true }]]);
   expect(after(45_000)).toEqual([['node-1', { reason: 'OutOfcpu', isFresh: false }]]);
 });
 
-test('an agent on which a task was not bound rests from when the task was given up', () => {
+test('an agent on which a task was not bound is skipped from the time the task was given up', () => {
   const killedAt = '2026-01-01T00:11:00Z';
   const owner = { apiVersion: API_VERSION, kind: 'ServiceJob', name: 'shop', uid: 'uid-shop' };
   const pod = taskPod({
@@ -44,10 +44,13 @@ test('an agent on which a task was not bound rests from when the task was given 
 const slot = (flaps: number): PendingSlot => ({ instance: 0, generation: 3, flaps, failures: 0 });
 
 test.each<[string, string, number, boolean]>([
-  ['for what the template asks', 'SysctlForbidden', 3, false],
-  ['for that, though not often enough', 'SysctlForbidden', 2, true],
-  ['for want of room', 'OutOfcpu', 3, true],
-])('a task refused %s (%s, %i times) starts again: %s', (_why, reason, flaps, starts) => {
-  const slots = [slot(flaps)];
-  expect(withoutHopeless(slots, [dead('node-1', reason, 2)])).toEqual(starts ? slots : []);
-});
+  ['because of its template', 'SysctlForbidden', 3, false],
+  ['because of its template, below the refusal limit', 'SysctlForbidden', 2, true],
+  ['for lack of resources', 'OutOfcpu', 3, true],
+])(
+  'whether a task refused %s (%s, %i times) is started again: %s',
+  (_why, reason, flaps, starts) => {
+    const slots = [slot(flaps)];
+    expect(withoutHopeless(slots, [dead('node-1', reason, 2)])).toEqual(starts ? slots : []);
+  },
+);

@@ -7,19 +7,25 @@ import type { TaskView } from '../task/taskView.ts';
 export interface Refusal {
   /** The reason of the kubelet, or `NotBound`. */
   readonly reason: string;
-  /** The agent gets no other task of the job for now; later it is the last choice. */
+  /** While true, the agent gets no other task of the job. Afterwards it is the last choice. */
   readonly isFresh: boolean;
 }
 
-/** Longer than the back-off after a first refusal, so that the next attempt uses another agent. */
+/**
+ * How long a refusal stays fresh. It exceeds the back-off after a first refusal, so that the next
+ * attempt uses another agent.
+ */
 const FRESH_MS = 45_000;
-/** After this many refusals in a row for what its template asks, a task is not started again. */
-const MOST_REFUSALS = 3;
+/** A task is not started again after this many consecutive refusals caused by its template. */
+const MAX_REFUSALS = 3;
 
 const reasonOf = ({ pod: { status } }: TaskView): string | undefined =>
   podFailureOf(status?.reason, status?.message) === 'refused' ? status?.reason : undefined;
 
-/** Agents that refused tasks of a job, for as long as the dead Pods exist. `tasks`: those of the job. */
+/**
+ * Returns the agents that refused any of a job's `tasks`. A refusal is remembered as long as the
+ * dead Pod exists.
+ */
 export function refusalsOf(
   tasks: readonly TaskView[],
   nowMs: number,
@@ -37,12 +43,15 @@ export function refusalsOf(
   return refusals;
 }
 
-/** Leaves out slots whose task every agent refuses alike, until the template changes. */
+/**
+ * Removes slots whose task was repeatedly refused because of its template, until the template
+ * changes.
+ */
 export function withoutHopeless(
   slots: readonly PendingSlot[],
   tasks: readonly TaskView[],
 ): readonly PendingSlot[] {
-  if (slots.every((slot) => slot.flaps < MOST_REFUSALS)) return slots;
+  if (slots.every((slot) => slot.flaps < MAX_REFUSALS)) return slots;
   const hopeless = new Set(
     tasks
       .filter((task) => isOfTemplate(reasonOf(task)))
@@ -50,6 +59,6 @@ export function withoutHopeless(
   );
   return slots.filter(
     ({ flaps, instance, generation }) =>
-      flaps < MOST_REFUSALS || !hopeless.has(`${instance}-${generation - 1}`),
+      flaps < MAX_REFUSALS || !hopeless.has(`${instance}-${generation - 1}`),
   );
 }

@@ -29,7 +29,7 @@ const specOf = (spec: object, metadata?: object): Spec =>
   ({ role: 'eng', podTemplate: { spec, ...(metadata && { metadata }) } }) as object as Spec;
 const hashOf = (spec: Spec): string => templateHashOf({ spec });
 
-/** The same as Kubernetes gives it back. */
+/** The same spec as Kubernetes returns it, with defaults filled in. */
 const EXPORTED = {
   dnsPolicy: 'ClusterFirst',
   restartPolicy: 'Always',
@@ -69,7 +69,7 @@ const EXPORTED = {
 };
 
 describe('a podTemplate', () => {
-  test('is the same as Kubernetes gives it back, with all it fills in', () => {
+  test('has the same hash after Kubernetes has filled in its defaults', () => {
     const exported = specOf(EXPORTED, { creationTimestamp: null, name: 'ignored' });
     expect(hashOf(exported)).toBe(hashOf(specOf(SPEC)));
     expect(isSameTemplate(exported, specOf(SPEC))).toBe(true);
@@ -77,20 +77,23 @@ describe('a podTemplate', () => {
 
   test.each<[string, object]>([
     ['another image', { ...SPEC, containers: [{ ...WEB, image: 'app:2' }] }],
-    ['another policy of pulls', { ...SPEC, containers: [{ ...WEB, imagePullPolicy: 'Always' }] }],
+    ['another image pull policy', { ...SPEC, containers: [{ ...WEB, imagePullPolicy: 'Always' }] }],
     ['a field Mezzo does not know', { ...SPEC, hostUsers: false }],
     ['an empty selector, which selects all', { ...SPEC, affinity: { podAntiAffinity: { x: {} } } }],
     ['other amounts', { ...SPEC, overhead: { cpu: '1m' } }],
-  ])('is another with %s', (_what, spec) => {
+  ])('has a different hash with %s', (_what, spec) => {
     expect(hashOf(specOf(spec))).not.toBe(hashOf(specOf(SPEC)));
   });
 
-  test('is another with other labels', () => {
+  test('has a different hash with different labels', () => {
     expect(hashOf(specOf(SPEC, { labels: { app: 'web' } }))).not.toBe(hashOf(specOf(SPEC)));
   });
 });
 
-/** Those that were there when templates were first hashed. A new one belongs in LATER_DEFAULTS. */
+/**
+ * The defaults that existed when templates were first hashed. New defaults belong in
+ * LATER_DEFAULTS.
+ */
 const FIRST_DEFAULTS = [
   'template.health.initialDelaySeconds',
   'template.health.intervalSeconds',
@@ -104,14 +107,14 @@ const FIRST_DEFAULTS = [
 function defaultsIn(schema: StructuralSchema, path: readonly string[]): readonly string[] {
   return [
     ...(schema.default === undefined ? [] : [path.join('.')]),
-    ...Object.entries(schema.properties ?? {}).flatMap(([name, one]) =>
-      defaultsIn(one, [...path, name]),
+    ...Object.entries(schema.properties ?? {}).flatMap(([name, property]) =>
+      defaultsIn(property, [...path, name]),
     ),
     ...(schema.items === undefined ? [] : defaultsIn(schema.items, path)),
   ];
 }
 
-test('a new default of the schema changes no hash, so that an upgrade restarts nothing', () => {
+test('a new schema default changes no hash, so an upgrade restarts no instances', () => {
   const kind = KIND_TABLE.find(({ ref }) => ref.kind === 'ServiceJob');
   const { properties = {} } =
     kind === undefined ? {} : (rootSchemaOf(kind).properties?.['spec'] ?? {});

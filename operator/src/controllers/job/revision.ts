@@ -18,7 +18,7 @@ export interface Revision {
   readonly revision: number;
   readonly hash: string;
   readonly spec: RevisionSpec;
-  /** Why it was made, as its author wrote. */
+  /** The author's description of the change. */
   readonly cause?: string;
 }
 
@@ -28,7 +28,10 @@ export interface Revision {
  */
 export const LATER_DEFAULTS: Rules = {};
 
-/** The shortest form of a template, which is the same for all ways to write it and for all versions of its schema. */
+/**
+ * Returns the canonical form of a template, which is the same for all ways to write it and for all
+ * versions of its schema.
+ */
 function formOf({ template, podTemplate, tier, constraints }: RevisionSpec) {
   const pod = podTemplate && podTemplateOf({ podTemplate });
   return {
@@ -39,7 +42,7 @@ function formOf({ template, podTemplate, tier, constraints }: RevisionSpec) {
   };
 }
 
-/** Compares the whole templates; equal hashes are no proof. */
+/** Compares the whole templates, because hashes may collide. */
 export const isSameTemplate = (left: RevisionSpec, right: RevisionSpec): boolean =>
   left === right || equalJson(formOf(left), formOf(right));
 
@@ -48,7 +51,10 @@ interface HashedJob {
   readonly status?: JobObject['status'];
 }
 
-/** Changes with what an instance is, where it may run, or the config that the job follows; not when the job is scaled. */
+/**
+ * Returns a hash that changes with the template, the placement constraints or the followed config,
+ * but not when the job is scaled.
+ */
 export function templateHashOf({ spec, status }: HashedJob): string {
   const restart = 'update' in spec ? spec.update?.restart : undefined;
   const hash = templateHashes.get(spec) ?? shortHash(stableJson({ ...formOf(spec), restart }), 10);

@@ -13,7 +13,7 @@ const jobOf = (image: string, status: ServiceJobObject['status'] = {}): ServiceJ
   status,
 });
 
-test('two templates whose hashes are the same by chance are two revisions, for the next operator too', async () => {
+test('records two templates with colliding hashes as two revisions, also after an operator restart', async () => {
   const { kube } = new OperatorWorld(new FakeClock());
   const warnings: string[] = [];
   const log = { ...silentLog, warn: (message: string) => warnings.push(message) };
@@ -34,7 +34,7 @@ test('two templates whose hashes are the same by chance are two revisions, for t
   expect(warnings).toHaveLength(1);
 });
 
-test('what people say of a change is no reason of the next revision', async () => {
+test('does not carry the change cause of one revision over to the next', async () => {
   const all = new OperatorWorld(new FakeClock());
   const book = new RevisionBook(all.kube, silentLog, new ChangeCauses([all.world.serviceJobs]));
   const annotations = { 'kubernetes.io/change-cause': 'fix for #4411' };

@@ -24,23 +24,23 @@ export interface TemplatesOfJob {
   readonly refusal?: string;
 }
 
-/** Templates with the same hash get a number. */
+/** True if `hash` is `plain`, or `plain` with the numeric suffix that a colliding template gets. */
 const isHashOf = (plain: string, hash: string): boolean =>
   hash === plain || hash.startsWith(`${plain}-`);
 
-/** Most templates kept per job, besides those in use. */
-const KEPT = 10;
+/** Maximum number of revisions kept per job, in addition to the revisions in use. */
+const MAX_REVISIONS = 10;
 
 /**
- * The templates of a job, stored as ControllerRevisions that are deleted with it. They are read only when needed: a job that
- * runs what its spec asks for costs no call.
+ * Stores the templates of a job as ControllerRevisions, which are deleted with the job. They are
+ * read only when needed: a job that already runs the template in its spec costs no API call.
  */
 export class RevisionBook {
   readonly #kube: KubeApi;
   readonly #log: Logger;
   readonly #hashOf: typeof templateHashOf;
   readonly #causes: ChangeCauses;
-  /** By job key, while the job needs them. */
+  /** Cached revisions by job key, kept while the job needs them. */
   readonly #known = new Map<string, { readonly uid: string; readonly list: readonly Revision[] }>();
 
   /** The spec for which a job last needed no revisions, by job key. */
@@ -66,8 +66,8 @@ export class RevisionBook {
     const uid = job.metadata.uid ?? '';
     const held = this.#known.get(key);
     let list = held?.uid === uid ? held.list : await this.#read(job);
-    const alike = list.filter((one) => isHashOf(plain, one.hash));
-    let hash = alike.find((one) => isSameTemplate(one.spec, job.spec))?.hash;
+    const alike = list.filter((revision) => isHashOf(plain, revision.hash));
+    let hash = alike.find((revision) => isSameTemplate(revision.spec, job.spec))?.hash;
     if (hash === undefined) {
       hash = alike.length === 0 ? plain : `${plain}-${alike.length}`;
       if (hash !== plain)
@@ -84,14 +84,14 @@ export class RevisionBook {
     return { hash, revisions: list };
   }
 
-  /** True when the job runs what its spec asks for and no other template has the same hash. */
+  /** True if the job runs the template in its spec and no other template has the same hash. */
   #isUpToDate(key: string, { metadata, spec, status }: ServiceJobObject, hash: string): boolean {
     const before = this.#upToDate.get(key);
     const { revisions = [] } = status ?? {};
     const isUpToDate =
       spec.update?.revision === undefined &&
-      revisions.some((one) => one.good === true && one.hash === hash) &&
-      !revisions.some((one) => one.hash !== hash && isHashOf(hash, one.hash)) &&
+      revisions.some((revision) => revision.good === true && revision.hash === hash) &&
+      !revisions.some((revision) => revision.hash !== hash && isHashOf(hash, revision.hash)) &&
       (before === undefined || before.uid !== metadata.uid || isSameTemplate(before.spec, spec));
     if (isUpToDate) this.#upToDate.set(key, { uid: metadata.uid, spec });
     return isUpToDate;
@@ -119,9 +119,11 @@ export class RevisionBook {
     const { metadata } = job;
     const { name, uid = '', namespace } = metadata;
     const { template, podTemplate, tier, constraints } = job.spec;
-    const numbers = [...before, ...(job.status?.revisions ?? [])].map((one) => one.revision);
+    const numbers = [...before, ...(job.status?.revisions ?? [])].map(
+      (earlier) => earlier.revision,
+    );
     // A known template is recorded again when only its config changed.
-    const isConfig = before.some((one) => isSameButConfig(one.hash, hash));
+    const isConfig = before.some((earlier) => isSameButConfig(earlier.hash, hash));
     const cause = isConfig ? lastConfigChange(job.status?.config) : given;
     const object: ControllerRevision = {
       metadata: {
@@ -157,19 +159,25 @@ export class RevisionBook {
     }
   }
 
-  /** Deletes the oldest ones, but none that the job may need, such as the last good one or those of live tasks. */
+  /**
+   * Deletes the oldest revisions, except those the job may still need, such as the last good
+   * revision and revisions of live tasks.
+   */
   async #prune(
     { metadata, spec, status }: ServiceJobObject,
     list: readonly Revision[],
   ): Promise<readonly Revision[]> {
     const needed = new Set([
-      ...(status?.revisions?.filter((one) => one.good).map((one) => one.hash) ?? []),
+      ...(status?.revisions?.filter((revision) => revision.good).map((revision) => revision.hash) ??
+        []),
       status?.templateHash,
       status?.update?.previousHash,
     ]);
-    const gone = byWorth(list)
-      .slice(KEPT)
-      .filter((one) => !needed.has(one.hash) && one.revision !== spec.update?.revision);
+    const gone = inRetentionOrder(list)
+      .slice(MAX_REVISIONS)
+      .filter(
+        (revision) => !needed.has(revision.hash) && revision.revision !== spec.update?.revision,
+      );
     for (const { hash } of gone) {
       const name = revisionName(metadata.name, metadata.uid ?? '', hash);
       const key =
@@ -178,15 +186,18 @@ export class RevisionBook {
         if (!isKubeError(error, 'notFound')) throw error;
       });
     }
-    return list.filter((one) => !gone.includes(one));
+    return list.filter((revision) => !gone.includes(revision));
   }
 }
 
-/** Newest first; at the end those that differ from a newer one only in config, which may change every hour. */
-function byWorth(list: readonly Revision[]): readonly Revision[] {
+/**
+ * Orders revisions newest first. Revisions that differ from a newer revision only in config, which
+ * may change every hour, go last.
+ */
+function inRetentionOrder(list: readonly Revision[]): readonly Revision[] {
   const isAgain = ({ hash }: Revision, index: number): boolean =>
     list.slice(0, index).some((newer) => isSameButConfig(newer.hash, hash));
-  return [...list.filter((one, index) => !isAgain(one, index)), ...list.filter(isAgain)];
+  return [...list.filter((revision, index) => !isAgain(revision, index)), ...list.filter(isAgain)];
 }
 
 const revisionName = (job: string, uid: string, hash: string): string =>

@@ -3,7 +3,7 @@ import { roomBeingMade } from './roomBeingMade.ts';
 
 const victim = { pod: 'apps/batch-0-0', uid: 'u', job: 'AdhocJob/apps/batch', role: 'eng' };
 
-test('tasks that leave are counted, with their agents', () => {
+test('reports the number of tasks being preempted, and their agents', () => {
   expect(roomBeingMade()).toBeUndefined();
   expect(roomBeingMade([{ phase: 'Held', agent: 'node-1', victims: [victim] }])).toBeUndefined();
   expect(roomBeingMade([{ phase: 'Intended', agent: 'node-1', victims: [victim] }])).toBe(

@@ -39,7 +39,7 @@ function harness() {
   return { clock, measured, starts, see };
 }
 
-test('a task counts from when it could start, once', async () => {
+test('measures start times once, from when the task could first start', async () => {
   const { clock, measured, starts, see } = harness();
   starts.want(SHOP, [{ task: TASK, notBeforeMs: clock.nowMs() + 10_000 }]);
   await clock.advance(12_000);
@@ -56,7 +56,7 @@ test('a task counts from when it could start, once', async () => {
 test.each<[string, Pod['status'], string]>([
   ['ends first', ended(1), 'modified'],
   ['is deleted first', PULL_FAILS, 'deleted'],
-])('one that %s never ran', (_what, status, kind) => {
+])('records no running time for a task that %s', (_what, status, kind) => {
   const { clock, measured, starts, see } = harness();
   starts.assign(TASK, clock.nowMs());
   see(status, kind);

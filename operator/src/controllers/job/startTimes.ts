@@ -9,20 +9,23 @@ interface Tools {
   readonly metrics: Pick<Metrics, 'taskAssigned' | 'taskRunning'>;
 }
 
-interface Wanted {
+interface WantedTask {
   readonly task: Pick<PendingTask, 'podName'>;
   readonly notBeforeMs: number | undefined;
 }
 
-/** Most starting Pods that are measured; beyond it the oldest is dropped. */
-const MOST_STARTING = 50_000;
+/** Maximum number of starting Pods that are tracked. When it is reached, the oldest is dropped. */
+const MAX_STARTING = 50_000;
 
 /** Measures how long instances of jobs take to get an agent, and to run. Ignores starts that a former leader began. */
 export class StartTimes {
   readonly #tools: Tools;
   /** When each pending task could have started, by job key and Pod name. */
   readonly #waiting = new Map<string, ReadonlyMap<string, number>>();
-  /** The same for existing Pods that do not run yet, by `namespace/name`. */
+  /**
+   * Time from which each created but not yet running Pod could have started, keyed by
+   * `namespace/name`.
+   */
   readonly #starting = new Map<string, number>();
 
   constructor(tools: Tools) {
@@ -30,7 +33,7 @@ export class StartTimes {
   }
 
   /** Sets the pending tasks of the job. */
-  want(jobKey: string, wanted: readonly Wanted[]): void {
+  want(jobKey: string, wanted: readonly WantedTask[]): void {
     const nowMs = this.#tools.clock.nowMs();
     const before = this.#waiting.get(jobKey);
     if (wanted.length === 0) this.#waiting.delete(jobKey);
@@ -50,12 +53,15 @@ export class StartTimes {
     return this.#waiting.get(group.jobKey)?.get(podName);
   }
 
-  /** The Pod of a task was created. `sinceMs`: when the task could have started. */
+  /**
+   * Records that a task's Pod was created. `sinceMs` is the time from which the task could have
+   * started.
+   */
   assign({ group, podName }: PendingTask, sinceMs: number): void {
     const { clock, metrics } = this.#tools;
     metrics.taskAssigned(group.tier, Math.max(0, clock.nowMs() - sinceMs));
     const [oldest] = this.#starting.keys();
-    if (this.#starting.size >= MOST_STARTING && oldest !== undefined) this.#starting.delete(oldest);
+    if (this.#starting.size >= MAX_STARTING && oldest !== undefined) this.#starting.delete(oldest);
     this.#starting.set(`${group.jobKey.split('/')[1]}/${podName}`, sinceMs);
   }
 

@@ -7,29 +7,33 @@ const WAITS = { since: '2026-01-01T00:00:00Z' };
 const COUNTS = { desired: 2, running: 2 };
 
 test.each<[string, boolean, object]>([
-  ['how many instances run', true, { replicas: 1, counts: { ...COUNTS, running: 1 } }],
-  ['how many instances are wanted', false, { counts: { ...COUNTS, desired: 3 } }],
-  ['what is reported about the job', true, { conditions: [{ type: 'Ready', reason: 'Updating' }] }],
-  ['that it has Services', false, { conditions: [{ type: 'Ready' }, { type: 'Discoverable' }] }],
-  ['how many instances are updated', true, { update: { ...UPDATE, updatedInstances: 2 } }],
-  ['which instances the update stops', false, { update: { ...UPDATE, replaced: '1-2' } }],
-  ['that a stopped instance has its successor', true, { update: { updatedInstances: 2 } }],
-  ['that instances wait', true, { pending: WAITS }],
-  ['which spec was seen', false, { observedGeneration: 4 }],
-])('%s may be written a little later: %s', (_what, isFigure, change) => {
+  ['the running count', true, { replicas: 1, counts: { ...COUNTS, running: 1 } }],
+  ['the desired count', false, { counts: { ...COUNTS, desired: 3 } }],
+  ['the reason of a condition', true, { conditions: [{ type: 'Ready', reason: 'Updating' }] }],
+  [
+    'a new Discoverable condition',
+    false,
+    { conditions: [{ type: 'Ready' }, { type: 'Discoverable' }] },
+  ],
+  ['the updated count', true, { update: { ...UPDATE, updatedInstances: 2 } }],
+  ['instances newly stopped by an update', false, { update: { ...UPDATE, replaced: '1-2' } }],
+  ['a stopped instance getting its successor', true, { update: { updatedInstances: 2 } }],
+  ['newly pending instances', true, { pending: WAITS }],
+  ['observedGeneration', false, { observedGeneration: 4 }],
+])('whether a status write for %s may be delayed: %s', (_what, isFigure, change) => {
   const conditions = [{ type: 'Ready', reason: 'AllInstancesRunning' }];
   const before = { counts: COUNTS, observedGeneration: 3, update: UPDATE, conditions };
   expect(isFiguresOnly(before, { ...before, ...change })).toBe(isFigure);
 });
 
-test('that nobody waits any more is written at once: the next wait begins again', () => {
+test('writes the end of a pending period immediately, so that the next period starts from zero', () => {
   expect(isFiguresOnly({ pending: WAITS }, {})).toBe(false);
   expect(isFiguresOnly({ pending: WAITS }, { pending: { ...WAITS } })).toBe(true);
 });
 
 const QUEUED = { ...WAITS, summary: '3 of 3 agents have room; waiting for an offer' };
 
-test('the end of a wait for an offer is written later, and remembered until then', () => {
+test('delays writing the end of a wait for an offer, and remembers it until then', () => {
   const pace = paceOf(1);
   pace.waitMs('job-0', { pending: QUEUED }, { pending: QUEUED, replicas: 1 });
   expect(pace.isWaitOver('job-0')).toBe(false);
@@ -63,15 +67,18 @@ test.each([
   ['queued', 'without room', 200, 8_000],
   ['starting', 'ready', 200, 8_000],
   ['ready', 'starting', 200, 8_000],
-] as const)('from %s to %s, while %i jobs change, waits %i ms', (from, to, jobs, waitMs) => {
-  expect(paceOf(jobs).waitMs('job-0', STATUSES[from], STATUSES[to])).toBe(waitMs);
-});
+] as const)(
+  'delays a status change from %s to %s, while %i jobs are changing, by %i ms',
+  (from, to, jobs, waitMs) => {
+    expect(paceOf(jobs).waitMs('job-0', STATUSES[from], STATUSES[to])).toBe(waitMs);
+  },
+);
 
 test.each([
   [25, 0],
   [75, 500],
   [1_000, 2_000],
-])('while %i jobs change, each rests for %i ms between decisions', (jobs, restMs) => {
+])('while %i jobs are changing, each job pauses %i ms between reconciles', (jobs, restMs) => {
   expect(paceOf(jobs).restMs()).toBe(restMs);
 });
 
@@ -79,20 +86,23 @@ test.each([
   [20, 1_000],
   [100, 4_000],
   [1_000, 10_000],
-])('while %i jobs change, the figures of each wait for %i ms', async (jobs, waitMs) => {
-  const clock = new FakeClock();
-  const pace = new StatusPace(clock);
-  const keys = Array.from({ length: jobs }, (_, job) => `ServiceJob/apps/job-${job}`);
-  const waits = (): number =>
-    pace.waitMs(keys[0] ?? '', { counts: COUNTS }, { counts: { ...COUNTS, running: 1 } });
-  for (const key of keys) pace.written(key);
-  expect(waits()).toBe(waitMs);
-  await clock.advance(30_000);
-  pace.written(keys[0] ?? '');
-  expect(waits()).toBe(1_000);
-});
+])(
+  'while %i jobs are changing, counter updates of each job are delayed by %i ms',
+  async (jobs, waitMs) => {
+    const clock = new FakeClock();
+    const pace = new StatusPace(clock);
+    const keys = Array.from({ length: jobs }, (_, job) => `ServiceJob/apps/job-${job}`);
+    const waits = (): number =>
+      pace.waitMs(keys[0] ?? '', { counts: COUNTS }, { counts: { ...COUNTS, running: 1 } });
+    for (const key of keys) pace.written(key);
+    expect(waits()).toBe(waitMs);
+    await clock.advance(30_000);
+    pace.written(keys[0] ?? '');
+    expect(waits()).toBe(1_000);
+  },
+);
 
-test('figures wait for a second after a write, and a status that has not changed causes no further pass', () => {
+test('delays counter updates for a second after a write, and schedules no pass for an unchanged status', () => {
   const job = 'ServiceJob/apps/shop';
   const pace = new StatusPace(new FakeClock());
   pace.written(job);
@@ -104,10 +114,13 @@ test.each([
   ['other agents have room', '2 of 3 agents have room; waiting for an offer', 2, 6_000],
   ['an instance has started', '2 of 3 agents have room; waiting for an offer', 3, 1_000],
   ['no room is left', 'none of 3 agents fits', 2, 1_000],
-])('a job that waits for its turn, when %s', (_what, summary, running, waitMs) => {
-  const job = 'ServiceJob/apps/shop';
-  const pace = new StatusPace(new FakeClock());
-  pace.written(job);
-  const next = { counts: { ...COUNTS, running }, pending: { ...WAITS, summary } };
-  expect(pace.waitMs(job, { counts: COUNTS, pending: QUEUED }, next)).toBe(waitMs);
-});
+])(
+  'the status write delay of a job that waits for an offer, when %s',
+  (_what, summary, running, waitMs) => {
+    const job = 'ServiceJob/apps/shop';
+    const pace = new StatusPace(new FakeClock());
+    pace.written(job);
+    const next = { counts: { ...COUNTS, running }, pending: { ...WAITS, summary } };
+    expect(pace.waitMs(job, { counts: COUNTS, pending: QUEUED }, next)).toBe(waitMs);
+  },
+);

@@ -1,9 +1,9 @@
 import { equalJson } from '../../model/hash.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { decodeIndexRanges } from '../../state/indexRanges.ts';
-import { OFFER_COMES } from './decidePendingReport.ts';
+import { WAITING_FOR_OFFER } from './decidePendingReport.ts';
 
-/** What the statuses of ServiceJob and AdhocJob have in common. */
+/** The status fields that ServiceJob and AdhocJob share. */
 interface JobStatus {
   readonly conditions?: readonly { readonly type: string; readonly reason?: string }[] | undefined;
   readonly replicas?: number | undefined;
@@ -22,7 +22,10 @@ interface UpdateFigures {
   readonly replaced?: string | undefined;
 }
 
-/** An interval that grows with the number of jobs that change, so that all of them together keep to a rate. */
+/**
+ * An interval that grows with the number of changing jobs, so that their combined write rate stays
+ * bounded.
+ */
 interface Interval {
   readonly shortestMs: number;
   readonly perJobMs: number;
@@ -30,32 +33,45 @@ interface Interval {
 }
 
 const INTERVALS = {
-  /** Between two writes that change only figures: at most 25 per second over all jobs. */
+  /** Interval between writes that change only counters: at most 25 per second across all jobs. */
   figures: { shortestMs: 1_000, perJobMs: 40, longestMs: 10_000 },
-  /** The same for a job that is starting and has nothing in its way: each write costs as much as a Pod that it waits for. */
+  /**
+   * Interval for a job that is starting normally. Each status write costs as much as creating one
+   * of its pending Pods.
+   */
   starting: { shortestMs: 1_000, perJobMs: 200, longestMs: 60_000 },
-  /** The same for a job that only waits for its turn: all that changes is how many agents have room. */
+  /**
+   * Interval for a job that only waits for an offer, where only the number of agents with room
+   * changes.
+   */
   queued: { shortestMs: 6_000, perJobMs: 1_000, longestMs: 120_000 },
 } as const satisfies Record<string, Interval>;
 
-/** Pause after each decision about a job, for each job that changes beyond a few. The changes of its Pods add up meanwhile. */
+/**
+ * Pause after each reconcile of a job: `perJobMs` for every changing job beyond `fewJobs`. Pod
+ * changes accumulate during the pause.
+ */
 const REST = { fewJobs: 25, perJobMs: 10, longestMs: 2_000 } as const;
 
 /** A job counts as changing for this long, and for at most twice as long. */
 const SPAN_MS = 10_000;
 
 /**
- * Combines status changes that only people read: replacing an instance causes five within a second.
- * Does not: delay fields from which later decisions are made.
+ * Batches status changes that only users read. Replacing one instance causes five such changes
+ * within a second.
+ * Does not: delay fields that later decisions depend on.
  */
 export class StatusPace {
   readonly #clock: Clock;
   /** When each job's status was written last, on the monotonic clock. */
   readonly #writtenMs = new Map<string, number>();
-  /** Jobs written in this span of time; `#changedBefore`: their number in the previous one. */
+  /**
+   * Jobs whose status was written in the current time span. `#changedBefore` is their number in the
+   * previous span.
+   */
   #changing = new Set<string>();
   #changedBefore = 0;
-  /** Jobs whose status still shows a wait that has ended. */
+  /** Jobs whose stored status still shows a pending period that has ended. */
   readonly #waitIsOver = new Set<string>();
   #span = 0;
 
@@ -63,7 +79,9 @@ export class StatusPace {
     this.#clock = clock;
   }
 
-  /** How long writing the new status can wait; 0: write now, or nothing changed. */
+  /**
+   * Returns how long the status write can be delayed. 0 means write now, or that nothing changed.
+   */
   waitMs(jobKey: string, before: JobStatus | undefined, next: JobStatus): number {
     const writtenMs = this.#writtenMs.get(jobKey);
     if (writtenMs === undefined || equalJson(before, next)) return 0;
@@ -74,12 +92,15 @@ export class StatusPace {
     return Math.max(writtenMs + apartMs - this.#clock.monotonicMs(), 0);
   }
 
-  /** True when the wait in the stored status has ended, so that the next one does not count from its beginning. */
+  /**
+   * True if the pending period in the stored status has ended, so that the next period must not
+   * reuse its start time.
+   */
   isWaitOver(jobKey: string): boolean {
     return this.#waitIsOver.has(jobKey);
   }
 
-  /** How long a job waits at least until the next decision about it. */
+  /** Returns the minimum pause before the next reconcile of a job. */
   restMs(): number {
     return Math.min(Math.max(this.#jobs() - REST.fewJobs, 0) * REST.perJobMs, REST.longestMs);
   }
@@ -113,10 +134,11 @@ export class StatusPace {
 
 /** True when two statuses differ only in fields that no decision reads. */
 export function isFiguresOnly(before: JobStatus, next: JobStatus): boolean {
-  // `pending.since` is read back. The end of a wait for an offer is remembered instead (`isWaitOver`).
+  // `pending.since` is read back, so its end must be written. The end of a wait for an offer is
+  // kept in memory instead (`isWaitOver`).
   return (
     (!endsWait(before, next) || isQueued(before)) &&
-    isNobodyNew(before.update, next.update) &&
+    hasNoNewlyStopped(before.update, next.update) &&
     equalJson(withoutFigures(before), withoutFigures(next))
   );
 }
@@ -131,14 +153,20 @@ function intervalFor(before: JobStatus, next: JobStatus): Interval {
 }
 
 const isQueued = ({ pending }: JobStatus): boolean =>
-  pending?.summary?.includes(OFFER_COMES) === true;
+  pending?.summary?.includes(WAITING_FOR_OFFER) === true;
 
 const isStarting = (status: JobStatus): boolean =>
   isQueued(status) ||
   status.conditions?.some(({ reason }) => reason === 'InstancesStarting') === true;
 
-/** Newly stopped instances must be recorded first. That an instance has its successor can wait, since Pods show it too. */
-function isNobodyNew(before: UpdateFigures | undefined, next: UpdateFigures | undefined): boolean {
+/**
+ * True if `replaced` gained no instance. Newly stopped instances must be recorded immediately.
+ * Recording that an instance has its successor can wait, because the Pods show that too.
+ */
+function hasNoNewlyStopped(
+  before: UpdateFigures | undefined,
+  next: UpdateFigures | undefined,
+): boolean {
   if (before?.replaced === next?.replaced) return true;
   const known = decodeIndexRanges(before?.replaced ?? '');
   return [...decodeIndexRanges(next?.replaced ?? '')].every((instance) => known.has(instance));

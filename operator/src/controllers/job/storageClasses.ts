@@ -5,7 +5,10 @@ import { findObject } from '../shared/findObject.ts';
 
 const IS_DEFAULT = 'storageclass.kubernetes.io/is-default-class';
 
-/** The storage class of a claim. `name`: undefined for the default class, empty for none. */
+/**
+ * Returns the storage class of a claim. An undefined `name` means the default class, and an empty
+ * name means no class.
+ */
 export async function findStorageClass(
   kube: Pick<KubeApi, 'get' | 'list'>,
   name: string | undefined,
@@ -16,7 +19,7 @@ export async function findStorageClass(
     : await findObject(kube.get<StorageClass>(STORAGE_CLASSES, { name }));
 }
 
-/** The newest of several, as in Kubernetes. */
+/** Returns the default storage class. If there are several, the newest wins, as in Kubernetes. */
 async function defaultClass(kube: Pick<KubeApi, 'list'>): Promise<StorageClass | undefined> {
   const { items } = await kube.list<StorageClass>(STORAGE_CLASSES, {});
   const bornAt = ({ metadata }: StorageClass): string => metadata.creationTimestamp ?? '';

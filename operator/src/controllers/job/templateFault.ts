@@ -4,7 +4,7 @@ import { parseQuantity } from '../../schema/quantity.ts';
 import { type JobTemplateFields, podTemplateOf } from '../task/podTemplateOf.ts';
 import type { JobFault } from './types.ts';
 
-/** What is wrong with a template although the API server accepted it. */
+/** Returns a fault in a template that the API server's validation did not catch. */
 export function templateFault(fields: JobTemplateFields): JobFault | undefined {
   const { template } = fields;
   if (template === undefined) return podTemplateFault(fields);
@@ -18,14 +18,16 @@ function podTemplateFault(fields: JobTemplateFields): JobFault | undefined {
   const { spec } = podTemplateOf(fields);
   const where = 'spec.podTemplate.spec';
   const faults = [
-    ...spec.containers.map((one) => containerFault(`${where}.containers`, one)),
-    ...(spec.initContainers ?? []).map((one) => containerFault(`${where}.initContainers`, one)),
+    ...spec.containers.map((container) => containerFault(`${where}.containers`, container)),
+    ...(spec.initContainers ?? []).map((container) =>
+      containerFault(`${where}.initContainers`, container),
+    ),
     unreadable(`${where}.resources.requests`, spec.resources?.requests),
     unreadable(`${where}.resources.limits`, spec.resources?.limits),
     unreadable(`${where}.overhead`, spec.overhead),
     hugePages(spec),
   ];
-  return faults.find((one) => one !== undefined);
+  return faults.find((fault) => fault !== undefined);
 }
 
 /** Agents do not offer huge pages. */
@@ -34,8 +36,8 @@ function hugePages({
   initContainers = [],
   resources,
 }: PodTemplateSpec['spec']): JobFault | undefined {
-  const asked = [...containers, ...initContainers, { resources }].flatMap((one) =>
-    Object.entries({ ...one.resources?.limits, ...one.resources?.requests }),
+  const asked = [...containers, ...initContainers, { resources }].flatMap((container) =>
+    Object.entries({ ...container.resources?.limits, ...container.resources?.requests }),
   );
   const found = asked.find(
     ([name, text]) => name.startsWith('hugepages-') && parseQuantity(name, text) !== 0,
@@ -57,8 +59,10 @@ function containerFault(list: string, container: Container): JobFault | undefine
 }
 
 /**
- * The task would never be ready: the kubelet ignores the results of a probe whose port it does not find. A livenessProbe is
- * not checked, since a task works without one. Source: Kubernetes `pkg/probe/util.go`, ResolveContainerPort.
+ * Reports a probe that names an unknown port. The task would never become ready, because the
+ * kubelet ignores the results of such a probe. A livenessProbe is not checked, because a task works
+ * without it.
+ * Source: Kubernetes `pkg/probe/util.go`, ResolveContainerPort.
  */
 function unknownPort(
   where: string,
@@ -68,19 +72,24 @@ function unknownPort(
     const port = probe?.httpGet?.port ?? probe?.tcpSocket?.port;
     const isKnown = typeof port !== 'string' || /^\d+$/.test(port);
     if (isKnown || ports.some(({ name }) => name === port)) continue;
-    const message = `${where}.${field} asks port \`${port}\`, which the container does not have; correct it, or name one of its ports so`;
+    const message = `${where}.${field} uses port \`${port}\`, which the container does not define; correct the probe, or give a container port this name`;
     return { reason: 'UnknownPort', message };
   }
   return undefined;
 }
 
-/** For images that were stored before the API server refused such names. */
+/**
+ * Reports an invalid image name that was stored before the API server began refusing such names.
+ */
 function unpullable(where: string, image: string | undefined): JobFault | undefined {
   if (image !== undefined && PULLABLE.test(image)) return undefined;
   return { reason: 'InvalidImage', message: `${where} \`${image ?? ''}\` ${PULLABLE_MUST}` };
 }
 
-/** An amount that is too large to parse would count as zero. */
+/**
+ * Reports an amount that cannot be parsed, for example because it is too large. It would otherwise
+ * count as zero.
+ */
 function unreadable(
   where: string,
   amounts: { readonly [name: string]: string | number } = {},

@@ -1,9 +1,12 @@
 import { parseQuantity } from '../../schema/quantity.ts';
 
-/** The shortest way to write a field; undefined: it can be left out. */
+/** Returns the shortest form of a field, or undefined if the field can be omitted. */
 type Shorten = (value: unknown, siblings: { readonly [field: string]: unknown }) => unknown;
 
-/** By field: its default, the rules of its subfields or list entries, or a function that shortens it. */
+/**
+ * Maps each field to its default, to the rules of its subfields or list entries, or to a function
+ * that shortens it.
+ */
 export interface Rules {
   readonly [field: string]: Rules | readonly [Rules] | string | number | boolean | Shorten;
 }
@@ -26,7 +29,7 @@ function shortened(value: unknown, rule: Rules[string] | undefined, siblings: ob
   if (typeof rule !== 'object') return value === rule ? undefined : value;
   if (isList(rule))
     return Array.isArray(value) && value.length > 0
-      ? value.map((one) => shortestForm(one, rule[0]))
+      ? value.map((entry) => shortestForm(entry, rule[0]))
       : undefined;
   const form = shortestForm(value, rule);
   return typeof form === 'object' && form !== null && Object.keys(form).length === 0

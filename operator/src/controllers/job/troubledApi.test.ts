@@ -11,37 +11,42 @@ const HOUR_MS = 3_600_000;
 test.each<[string, KubeApiError]>([
   ['an admission webhook is down', new KubeApiError('undecided', 'failed calling webhook "a"')],
   [
-    'the API server answers with faults',
+    'the API server returns errors',
     new KubeApiError('unknownOutcome', 'request timed out', { status: 500 }),
   ],
-])('while %s a task is asked for once a minute and holds nothing', async (_what, fault) => {
-  const clock = new FakeClock();
-  const all = new OperatorWorld(clock);
-  let creates = 0;
-  let isDown = true;
-  const create: KubeApi['create'] = async (ref, object, options) => {
-    if (ref !== PODS) return await all.kube.create(ref, object, options);
-    creates += 1;
-    if (isDown) throw fault;
-    return await all.kube.create(ref, object, options);
-  };
-  const kube = new Proxy(all.kube, {
-    get: (target, name: keyof KubeApi) => (name === 'create' ? create : target[name].bind(target)),
-  });
-  const operator = new ControllersByHand(all, clock, { kube });
-  all.make(ROLES, 'web', { path: 'web' });
-  all.node('node-1', { cpu: '4', memory: '8Gi', pods: '20' });
-  const template = { image: 'app:1', resources: { cpus: '1', mem: '64Mi' } };
-  all.make(SERVICE_JOBS, 'shop', { role: 'web', instances: 1, template });
-  await operator.reconcile('serviceJob', 'apps/shop');
-  await clock.advance(HOUR_MS);
-  expect(creates).toBeLessThanOrEqual(60);
-  expect(creates).toBeGreaterThan(40);
-  await operator.reconcile('serviceJob', 'apps/shop');
-  const job = all.api.get(SERVICE_JOBS, { name: 'shop', namespace: 'apps' }) as ServiceJobObject;
-  expect(job.status?.pending?.summary).toContain(fault.message);
-  isDown = false;
-  // The longest pause, after the 15 s in which the Pod of a failed create may still appear.
-  await clock.advance(66_000 + 15_000 + 1_000);
-  expect([...all.api.all(PODS)]).toHaveLength(1);
-});
+])(
+  'while %s, Pod creation is retried about once a minute and the task holds no resources',
+  async (_what, fault) => {
+    const clock = new FakeClock();
+    const all = new OperatorWorld(clock);
+    let creates = 0;
+    let isDown = true;
+    const create: KubeApi['create'] = async (ref, object, options) => {
+      if (ref !== PODS) return await all.kube.create(ref, object, options);
+      creates += 1;
+      if (isDown) throw fault;
+      return await all.kube.create(ref, object, options);
+    };
+    const kube = new Proxy(all.kube, {
+      get: (target, name: keyof KubeApi) =>
+        name === 'create' ? create : target[name].bind(target),
+    });
+    const operator = new ControllersByHand(all, clock, { kube });
+    all.make(ROLES, 'web', { path: 'web' });
+    all.node('node-1', { cpu: '4', memory: '8Gi', pods: '20' });
+    const template = { image: 'app:1', resources: { cpus: '1', mem: '64Mi' } };
+    all.make(SERVICE_JOBS, 'shop', { role: 'web', instances: 1, template });
+    await operator.reconcile('serviceJob', 'apps/shop');
+    await clock.advance(HOUR_MS);
+    expect(creates).toBeLessThanOrEqual(60);
+    expect(creates).toBeGreaterThan(40);
+    await operator.reconcile('serviceJob', 'apps/shop');
+    const job = all.api.get(SERVICE_JOBS, { name: 'shop', namespace: 'apps' }) as ServiceJobObject;
+    expect(job.status?.pending?.summary).toContain(fault.message);
+    isDown = false;
+    // Wait for the maximum back-off, plus the 15 s during which the Pod of a failed create may still
+    // appear.
+    await clock.advance(66_000 + 15_000 + 1_000);
+    expect([...all.api.all(PODS)]).toHaveLength(1);
+  },
+);

@@ -9,7 +9,7 @@ import {
 import { PodTrials } from './podTrials.ts';
 import { tryTemplate } from './tryTemplate.ts';
 
-test('a podTemplate is tried while instances are missing, or about to leave an agent that is emptied', async () => {
+test('dry-runs a podTemplate while instances are missing or about to leave a draining agent', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const trials = new PodTrials({ kube: all.kube, clock });

@@ -18,9 +18,9 @@ interface TryOptions {
 }
 
 /**
- * The result of a dry run with a podTemplate or a revocable template; undefined for other templates, and while the job
- * starts no instances. A job from whose Pods the cluster drops fields is tried until it ends, so that it never counts as
- * written.
+ * Returns the dry-run result for a podTemplate or a revocable template. Undefined for other
+ * templates, and while the job starts no instances. If the cluster drops fields from a job's Pods,
+ * the job is dry-run until it ends, so that its template is never used as written.
  */
 export async function tryTemplate(
   { kind, world, trials }: TryOptions,
@@ -47,6 +47,6 @@ export async function tryTemplate(
       failures: 0,
     });
   });
-  // A refusal is no fault of a job that needs no new Pod.
+  // A refusal is not a fault if the job needs no new Pod.
   return starts || trial.kind === 'admitted' ? trial : undefined;
 }

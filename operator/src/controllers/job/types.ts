@@ -2,7 +2,7 @@ import type { JobKind, PendingTask, TaskGroup } from '../../model/job.ts';
 import type { Intent } from '../../state/podState.ts';
 import type { ComingPod } from '../../state/slots.ts';
 import type { ConditionValue } from '../shared/conditions.ts';
-import type { Measured } from '../sizing/sizingStatus.ts';
+import type { MeasuredUsage } from '../sizing/sizingStatus.ts';
 import type { TaskView } from '../task/taskView.ts';
 import type { ChosenTemplates } from './chooseTemplate.ts';
 import type { ClaimStarts } from './decideClaims.ts';
@@ -15,13 +15,13 @@ import type { RevisionSpec } from './revision.ts';
 export interface JobFault {
   readonly reason: string;
   readonly message: string;
-  /** When it is retried automatically; absent: only after the job was corrected. */
+  /** Time of the next automatic retry. If unset, the job is retried only after it is corrected. */
   readonly retryAtMs?: number;
   /** The template of the Pod that the API server refused; absent for other faults. */
   readonly templateHash?: string;
 }
 
-/** A template of a job, with what its instances need. */
+/** A template of a job, with the requirements of its instances. */
 export interface JobTemplate extends ClaimStarts {
   readonly hash: string;
   readonly group: TaskGroup;
@@ -30,7 +30,7 @@ export interface JobTemplate extends ClaimStarts {
 
 /** The answer of the webhook that decides on a step of an update. */
 export interface StepAnswer {
-  /** Absent: it has not decided yet. */
+  /** Unset if the webhook has not decided yet. */
   readonly allowed?: boolean;
   readonly detail: string;
 }
@@ -40,7 +40,7 @@ export type ReplaceWish = Pick<
   'candidates' | 'count' | 'leaving' | 'owed'
 >;
 
-/** Everything from which the decision about one job is made. */
+/** All inputs to the decision about one job. */
 export interface JobFacts<Spec, Status> extends ClaimStarts {
   readonly kind: JobKind;
   readonly key: string;
@@ -55,17 +55,17 @@ export interface JobFacts<Spec, Status> extends ClaimStarts {
   readonly group: TaskGroup;
   /** Hash of the template of new instances. */
   readonly templateHash: string;
-  /** All templates of the job; absent for a job without updates, which has only one. */
+  /** All templates of the job. Unset for a job without updates, which has a single template. */
   readonly templates?: ChosenTemplates;
-  /** The condition about its Services; absent without them. */
+  /** The condition that describes the job's Services. Unset if it has none. */
   readonly discoverable?: ConditionValue;
-  /** The config maps and secrets that it follows; absent: none. */
+  /** The config maps and secrets that the job follows, if any. */
   readonly config?: ConfigFacts;
-  /** The answer of the webhook that decides on its update; absent: none was asked. */
+  /** The answer of the webhook that approves the job's update. Unset if no webhook was called. */
   readonly stepAnswer?: StepAnswer;
-  /** Measured usage of its instances; absent: not measured. */
-  readonly measured?: Measured;
-  /** The previous template, while instances get another one. */
+  /** Measured resource usage of the job's instances, if available. */
+  readonly measured?: MeasuredUsage;
+  /** The previous template, while instances are being updated to another template. */
   readonly former?: JobTemplate;
   /** A claim that tasks on two agents cannot mount together: see `ClaimsVerdict`. */
   readonly exclusiveClaim?: string;
@@ -73,11 +73,11 @@ export interface JobFacts<Spec, Status> extends ClaimStarts {
   readonly tasks: readonly TaskView[];
   /** Agents that maintenance windows are draining. */
   readonly emptied: ReadonlySet<string>;
-  /** The job itself is wrong: nothing new starts until it is corrected. */
+  /** An error in the job's spec. No new tasks start until it is corrected. */
   readonly fault: JobFault | undefined;
   /**
-   * Why the requested template cannot start. Its update waits, and these facts have the former
-   * template in its place.
+   * Why the requested template cannot start. The update waits, and these facts describe the former
+   * template instead.
    */
   readonly refusal?: JobFault;
   /**
@@ -88,11 +88,20 @@ export interface JobFacts<Spec, Status> extends ClaimStarts {
   /** Why the API server refused the last Pod. */
   readonly rejection: JobFault | undefined;
   readonly pendingReport: PendingReport | undefined;
-  /** Which working tasks an update may stop, since their successors fit. Evaluates the whole cluster. */
+  /**
+   * Returns the working tasks that an update may stop because their successors fit. Evaluates the
+   * whole cluster.
+   */
   readonly replaceable: (wish: ReplaceWish) => Replaceable<TaskView>;
-  /** Since when a live task has been ready, or not ready, as this process saw it. */
+  /**
+   * Returns the time since which a live task has been ready or not ready, as observed by this
+   * process.
+   */
   readonly standsSinceMs: (task: TaskView) => number;
-  /** Since when instances are pending; now, if none were before. */
+  /**
+   * Time since which instances have been pending. It is the current time if none were pending
+   * before.
+   */
   readonly pendingSinceMs: number;
   readonly nowMs: number;
   readonly isoOf: (ms: number) => string;
@@ -100,17 +109,20 @@ export interface JobFacts<Spec, Status> extends ClaimStarts {
   readonly retentionMs: number;
   /** Pods of this job that are being created. */
   readonly coming: readonly ComingPod[];
-  /** Until then creates of a former leader may arrive; undefined: there was no former leader. */
+  /**
+   * Time until which Pod creations by the previous leader may still arrive. Undefined if there was
+   * no previous leader.
+   */
   readonly strangersUntilMs: number | undefined;
 }
 
 export interface DemandSlot {
   readonly task: PendingTask;
-  /** Its template, if not the current one. */
+  /** The task's template, if it is not the job's current template. */
   readonly former?: JobTemplate;
   readonly flaps: number;
   readonly failures: number;
-  /** THROTTLED until then. */
+  /** The task is THROTTLED until this time. */
   readonly notBeforeMs: number | undefined;
 }
 
@@ -119,7 +131,10 @@ export interface KillOrder {
   readonly intent: Intent;
   readonly why: string;
   readonly keepsLogs?: boolean;
-  /** Removes it from the Services of its job now; `begunKills` stops it when callers have noticed. */
+  /**
+   * Only remove the task from its job's Services for now. `begunKills` stops it once callers have
+   * had time to notice.
+   */
   readonly leavesFirst?: boolean;
   /** Annotations on the killed Pod that its successor reads. */
   readonly annotations?: { readonly [name: string]: string };

@@ -27,14 +27,19 @@ test.each<[string, PersistentVolume, { [label: string]: string }, boolean]>([
   ['of its zone', volume({ [ZONE]: 'east' }), { [ZONE]: 'east' }, true],
   ['of another zone', volume({ [ZONE]: 'west' }), { [ZONE]: 'east' }, false],
   ['of two zones', volume({ [ZONE]: 'west__east' }), { [ZONE]: 'east' }, true],
-  ['of its zone, by the former label', volume({ [OLD_ZONE]: 'east' }), { [ZONE]: 'east' }, true],
-  ['of a zone, where nodes have none', volume({ [ZONE]: 'west' }), {}, true],
+  [
+    'of its zone, with the deprecated label',
+    volume({ [OLD_ZONE]: 'east' }),
+    { [ZONE]: 'east' },
+    true,
+  ],
+  ['of a zone, when nodes have no zone labels', volume({ [ZONE]: 'west' }), {}, true],
   ['of its zone, but of another node', volume({ [ZONE]: 'east' }, 'b'), { [ZONE]: 'east' }, false],
-])('a node can mount a volume %s: %#', (_which, of, labels, isReached) => {
+])('decides whether a node can mount a volume %s: %#', (_which, of, labels, isReached) => {
   expect(isReachedFrom(of, { name: 'a', labels })).toBe(isReached);
   expect(isReachedFromAll(of)).toBe(false);
 });
 
-test('a volume that says nothing of its place is reached from all nodes', () => {
+test('a volume without node affinity or topology labels is reachable from all nodes', () => {
   expect(isReachedFromAll(volume({ app: 'db' }))).toBe(true);
 });

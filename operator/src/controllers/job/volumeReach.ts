@@ -6,7 +6,7 @@ interface Place {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** Labels that say where older volumes are, and the ones that have replaced them. */
+/** Maps each topology label of a volume, including the deprecated labels, to its current name. */
 const TOPOLOGY: { readonly [label: string]: string } = {
   'topology.kubernetes.io/zone': 'topology.kubernetes.io/zone',
   'topology.kubernetes.io/region': 'topology.kubernetes.io/region',
@@ -20,7 +20,7 @@ const topologyOf = ({ metadata: { labels = {} } }: PersistentVolume): readonly [
 
 const termsOf = ({ spec }: PersistentVolume) => spec.nodeAffinity?.required?.nodeSelectorTerms;
 
-/** True for a volume that says nothing of where it can be mounted. */
+/** True for a volume without node affinity or topology labels. */
 export const isReachedFromAll = (volume: PersistentVolume): boolean =>
   termsOf(volume) === undefined && topologyOf(volume).length === 0;
 
@@ -28,7 +28,7 @@ export const isReachedFromAll = (volume: PersistentVolume): boolean =>
 export function isReachedFrom(volume: PersistentVolume, node: Place): boolean {
   const terms = termsOf(volume);
   if (terms !== undefined && !matchesNode(terms, node)) return false;
-  // In a cluster of one zone the nodes may have no such labels.
+  // In a single-zone cluster, the nodes may have no topology labels.
   const hasTopology = Object.keys(TOPOLOGY).some((label) => node.labels[label] !== undefined);
   return (
     !hasTopology ||

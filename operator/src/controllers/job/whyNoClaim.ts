@@ -25,18 +25,21 @@ function whyNoVolume(use: ClaimUse): string | undefined {
   const again = `create claim ${name} again with another spec.storageClassName`;
   if (isBoundLater(use))
     return reachedFrom?.length === 0
-      ? `PersistentVolumeClaim ${name} finds no volume: none of storage class ${className} is free and fits, and the class creates none; add one, or ${again}`
+      ? `PersistentVolumeClaim ${name} finds no volume: storage class ${className} has no free volume that fits and does not provision volumes; add a PersistentVolume, or ${again}`
       : undefined;
   if (claim?.spec.volumeName === undefined && storageClass === undefined) {
     if (className === undefined)
       return `PersistentVolumeClaim ${name} names no storage class, and none is the default; ${again}`;
     if (className !== '')
-      return `PersistentVolumeClaim ${name} wants storage class ${className}, which does not exist; create the class, or ${again}`;
+      return `PersistentVolumeClaim ${name} requests storage class ${className}, which does not exist; create the class, or ${again}`;
   }
-  return `PersistentVolumeClaim ${name} is not bound to a volume yet; kubectl describe pvc ${name} says why`;
+  return `PersistentVolumeClaim ${name} is not bound to a volume yet; see kubectl describe pvc ${name} for the reason`;
 }
 
-/** Without that binding mode its volume may be made where the constraints of the job do not let the Pod go. */
+/**
+ * Returns why an ephemeral volume cannot be used. Without WaitForFirstConsumer, the volume may be
+ * provisioned where the job's constraints do not allow the Pod.
+ */
 export function whyNoEphemeral({ name, storageClass, isTied }: EphemeralClaim): string | undefined {
   const where = `spec.podTemplate.spec.volumes[${name}].ephemeral`;
   if (storageClass === undefined)

@@ -1,9 +1,9 @@
 import type { PendingSlot } from '../../state/jobSlots.ts';
-import { OFFER_COMES } from './decidePendingReport.ts';
+import { WAITING_FOR_OFFER } from './decidePendingReport.ts';
 import type { JobFacts } from './types.ts';
 
-/** Pending instances of a job, by what they wait for. */
-export interface Waiting {
+/** Pending instances of a job, grouped by the reason they wait. */
+export interface WaitingInstances {
   /** Instances that may start now, or after their back-off. */
   readonly slots: readonly PendingSlot[];
   /** Further instances that wait until others end, since spec.parallelism limits how many run. */
@@ -15,17 +15,20 @@ type Facts = Pick<
   'fault' | 'rejection' | 'pendingReport' | 'pendingSinceMs' | 'isoOf'
 >;
 
-/** Why instances are pending and what would help. Also used in the condition, whose repeated events are counted as one. */
-export function whyWaiting(facts: Facts, { slots, queue }: Waiting): string {
+/**
+ * Explains why instances are pending and what would help. The text is also used in the condition,
+ * whose repeated events are merged.
+ */
+export function whyWaiting(facts: Facts, { slots, queue }: WaitingInstances): string {
   const cause = facts.fault ?? facts.rejection;
   if (cause !== undefined) return cause.message;
   const backingOff = slots.filter((slot) => slot.notBeforeMs !== undefined).length;
   const reasons = [
     {
       instances: slots.length - backingOff,
-      why: facts.pendingReport?.summary ?? OFFER_COMES,
+      why: facts.pendingReport?.summary ?? WAITING_FOR_OFFER,
     },
-    { instances: backingOff, why: 'backing off after runs that failed or ended soon' },
+    { instances: backingOff, why: 'backing off after failed or short-lived runs' },
     {
       instances: queue?.instances ?? 0,
       why: `spec.parallelism lets ${queue?.parallelism} run at once`,
@@ -42,7 +45,7 @@ const MAX_SUMMARY = 2048;
 /** `status.pending` of a job with pending instances. */
 export function pendingStatus(
   facts: Facts,
-  waiting: Waiting,
+  waiting: WaitingInstances,
 ): { instances: number; since: string; summary: string; heldBack?: PendingStatusRow[] } {
   const { pendingReport: report } = facts;
   const cause = facts.fault ?? facts.rejection;
@@ -51,7 +54,7 @@ export function pendingStatus(
     .toSorted((left, right) => left - right);
   const nextMs = cause === undefined ? backingOffMs[0] : cause.retryAtMs;
   const next = nextMs === undefined ? '' : `; next try at ${facts.isoOf(nextMs)}`;
-  // Agents exclude only instances that could start now.
+  // The per-agent checks apply only if some instance could start now.
   const isUpToAgents = cause === undefined && backingOffMs.length < waiting.slots.length;
   return {
     instances: waiting.slots.length + (waiting.queue?.instances ?? 0),

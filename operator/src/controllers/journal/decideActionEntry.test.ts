@@ -19,8 +19,8 @@ function callOf(type: string, body: object = {}): ActingCall {
 
 test.each<[ActingCall, string, string]>([
   [callOf('KILL', { kill: { task_id: { value: 't1' } } }), 't1', 'alice killed the task'],
-  [callOf('TEARDOWN'), 'spark', 'alice removed the framework, and its tasks with it'],
-])('a call is reported with its caller: %#', (call, subject, message) => {
+  [callOf('TEARDOWN'), 'spark', 'alice removed the framework and its tasks'],
+])('records a call with its caller: %#', (call, subject, message) => {
   expect(entryOf({ kind: 'call', call })).toMatchObject({
     kind: 'framework',
     namespace: 'tenants',
@@ -31,12 +31,12 @@ test.each<[ActingCall, string, string]>([
   });
 });
 
-test('a call about a task that there cannot be makes no endless entry', () => {
+test('truncates an overlong task id in a call', () => {
   const call = callOf('KILL', { kill: { task_id: { value: 't'.repeat(100_000) } } });
   expect(JSON.stringify(entryOf({ kind: 'call', call })).length).toBeLessThan(1_000);
 });
 
-test('an operation is reported with its amounts and, when it failed, why', () => {
+test('records an operation with its amounts, and the reason if it failed', () => {
   const operation = {
     kind: 'reserve',
     operation: 'offer#0',

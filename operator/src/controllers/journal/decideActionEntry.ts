@@ -6,7 +6,7 @@ import type { ActingCall, ActingFramework, FrameworkAction } from '../framework/
 import type { ReservationOperation } from '../reservation/planOperation.ts';
 import type { VolumeOperation, VolumeRequest } from '../reservation/planVolume.ts';
 
-export interface ActedFramework {
+export interface ActionEntryInput {
   readonly framework: ActingFramework;
   readonly action: FrameworkAction;
   readonly nowMs: number;
@@ -16,7 +16,7 @@ export interface ActedFramework {
 type Operation = ReservationOperation | VolumeOperation;
 
 /** The journal entry for an action of a framework other than launching tasks. */
-export function decideActionEntry(acted: ActedFramework): JournalEntry {
+export function decideActionEntry(acted: ActionEntryInput): JournalEntry {
   const { framework, action, nowMs, scheduler } = acted;
   const { id, namespace, objectName } = framework.place;
   const { principal } = framework.profile;
@@ -36,7 +36,7 @@ export function decideActionEntry(acted: ActedFramework): JournalEntry {
     return {
       ...common,
       id: `call/${id}/${call.kind}/${subject}/${nowMs}`,
-      // Listed with the other entries of that task.
+      // For a KILL the subject is the task, so the entry is listed with that task's other entries.
       subject,
       status: call.kind,
       message: `${principal} ${message}`,
@@ -62,11 +62,11 @@ function aboutCall(call: ActingCall): { readonly subject?: string; readonly mess
     case 'SHUTDOWN':
       return { message: `shut down executor ${idIn(call.body.executor_id)}` };
     case 'TEARDOWN':
-      return { message: 'removed the framework, and its tasks with it' };
+      return { message: 'removed the framework and its tasks' };
   }
 }
 
-/** Limited, since calls may contain ids of any length. */
+/** Truncates an id, because calls may contain ids of any length. */
 const idIn = ({ value }: { readonly value: string }): string => value.slice(0, MAX_ID_LENGTH);
 
 const STATUS = {
@@ -82,11 +82,11 @@ function aboutOperation(operation: Operation): string {
   switch (operation.kind) {
     case 'reserve':
     case 'unreserve':
-      return `${operation.kind} ${shown(operation.resources)}`;
+      return `${operation.kind} ${formatAmounts(operation.resources)}`;
     case 'createVolumes':
-      return `create ${operation.volumes.map(shownVolume).join(', ')}`;
+      return `create ${operation.volumes.map(formatVolume).join(', ')}`;
     case 'destroyVolumes':
-      return `destroy ${operation.volumes.map(shownVolume).join(', ')}`;
+      return `destroy ${operation.volumes.map(formatVolume).join(', ')}`;
     case 'growVolume':
       return resized('grow', operation.volume, operation.additionBytes);
     case 'shrinkVolume':
@@ -94,16 +94,16 @@ function aboutOperation(operation: Operation): string {
   }
 }
 
-const shown = (amounts: Resources): string =>
+const formatAmounts = (amounts: Resources): string =>
   Object.entries(formatResources(amounts))
     .map(([name, amount]) => `${name} ${amount}`)
     .join(', ');
 
-const shownVolume = ({ id, sizeBytes }: VolumeRequest): string =>
-  `volume ${id} (${shown({ disk: sizeBytes })})`;
+const formatVolume = ({ id, sizeBytes }: VolumeRequest): string =>
+  `volume ${id} (${formatAmounts({ disk: sizeBytes })})`;
 
 const resized = (verb: string, volume: VolumeRequest, bytes: number): string =>
-  `${verb} ${shownVolume(volume)} by ${shown({ disk: bytes })}`;
+  `${verb} ${formatVolume(volume)} by ${formatAmounts({ disk: bytes })}`;
 
 function roleOf(operation: Operation): string {
   if ('stack' in operation) return operation.stack.at(-1)?.role ?? '';

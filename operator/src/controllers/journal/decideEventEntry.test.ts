@@ -14,7 +14,7 @@ const eventOf = (kind: string, reason: string, note = 'why'): RecordedEvent['eve
 const entryOf = (event: RecordedEvent['event']) =>
   decideEventEntry({ event, nowMs: 5, scheduler: 'one' });
 
-describe('the entry about an event', () => {
+describe('the journal entry for an event', () => {
   test.each([
     ['ServiceJob', 'TaskKilled', 'job', 'ServiceJob/web/shop'],
     ['ServiceJob', 'TaskPreempted', 'preemption', 'ServiceJob/web/shop'],
@@ -22,7 +22,7 @@ describe('the entry about an event', () => {
     ['CronJob', 'CronMissed', 'cron', 'CronJob/web/shop'],
     ['Agent', 'AgentDraining', 'agent', ''],
     ['Quota', 'Unreadable', 'cluster', ''],
-  ])('%s %s is of kind %s', (object, reason, kind, job) => {
+  ])('for a %s with reason %s has kind %s', (object, reason, kind, job) => {
     expect(entryOf(eventOf(object, reason))).toMatchObject({
       kind,
       job,
@@ -33,7 +33,7 @@ describe('the entry about an event', () => {
     });
   });
 
-  test('differs from another one of the same moment', () => {
+  test('has a different id from another event in the same millisecond', () => {
     const [first, second] = ['instance 1', 'instance 2'].map((note) =>
       entryOf(eventOf('ServiceJob', 'TaskKilled', note)),
     );

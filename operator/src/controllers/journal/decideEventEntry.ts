@@ -17,7 +17,7 @@ export interface RecordedEvent {
   readonly scheduler: string;
 }
 
-/** Reasons of events about preemptions, for both jobs. */
+/** Matches the reasons of preemption events, on both the preempting and the preempted job. */
 const PREEMPTION = /^(Preemption|TaskPreempted)/;
 
 /** The journal entry for an event: what the operator did to an object, and why. */

@@ -28,7 +28,7 @@ const entryOf = (object: SpecObject, previous?: SpecObject, more: Partial<Object
     ...more,
   });
 
-describe('the entry about a spec', () => {
+describe('the journal entry for a spec change', () => {
   test('names who changed what, when, and their message', () => {
     const changed = job({ instances: 9 }, { generation: 2, [WRITTEN_BY]: EDIT });
     const cause = 'more for the sale';
@@ -46,28 +46,28 @@ describe('the entry about a spec', () => {
     });
   });
 
-  test('has the time of its creation when another process finds it later', () => {
+  test('uses the creation time when another process first sees the object later', () => {
     expect(entryOf(job())).toMatchObject({
       status: 'CREATED',
       timestampMs: Date.UTC(2026, 0, 1, 8),
     });
   });
 
-  test('is there when the object is deleted', () => {
+  test('is recorded when the object is deleted', () => {
     expect(entryOf(job(), undefined, { isGone: true })).toMatchObject({
       status: 'DELETED',
       timestampMs: NOW_MS,
     });
   });
 
-  test('is there when somebody deletes what the operator wrote', () => {
+  test('is recorded when a user deletes an object that the operator wrote', () => {
     expect(entryOf(job({}, BY_OPERATOR), undefined, { isGone: true })).toMatchObject({
       status: 'DELETED',
     });
     expect(entryOf(job({}, BY_OPERATOR), undefined, { isGone: true, isOwn: true })).toBe(undefined);
   });
 
-  test('names the operator when that deletes what somebody wrote', () => {
+  test('names the operator when it deletes an object that a user wrote', () => {
     expect(entryOf(job(), undefined, { isGone: true, isOwn: true })?.details).toMatchObject({
       by: 'mezzo',
     });
@@ -77,9 +77,9 @@ describe('the entry about a spec', () => {
   test.each([
     ['only the status changed', job(), job()],
     ['its deletion waits for a finalizer', job({}, leaving), job()],
-    ['a process finds it in its deletion', job({}, leaving), undefined],
+    ['the object is first seen while it is being deleted', job({}, leaving), undefined],
     ['the operator wrote it', job({ instances: 9 }, { generation: 2, ...BY_OPERATOR }), job()],
-  ])('is absent when %s', (_why, object, previous) => {
+  ])('is not recorded when %s', (_why, object, previous) => {
     expect(entryOf(object, previous)).toBe(undefined);
   });
 });

@@ -14,21 +14,21 @@ export interface ObjectChange {
   readonly isGone: boolean;
   /** The cause that the author of the change gave. */
   readonly cause?: string | undefined;
-  /** The operator had it deleted. */
+  /** True if the operator itself requested the deletion. */
   readonly isOwn?: boolean;
   readonly nowMs: number;
   readonly scheduler: string;
 }
 
-/** Most characters of such a cause, which may be as long as an annotation. */
-const LONGEST_CAUSE = 1_024;
+/** Maximum length of a change cause, which could otherwise be as long as an annotation. */
+const MAX_CAUSE_LENGTH = 1_024;
 /** The operator's name as a field manager. Other entries explain its writes. */
 const OPERATOR = 'mezzo';
 
 /**
- * The journal entry for a spec that somebody wrote, or for a deleted object; undefined for other changes, and for what the
- * operator did with its own objects.
- * *Guarantees*: the entry has the same id in every process that sees the same version.
+ * Returns the journal entry for a spec that a user wrote, or for a deleted object. Undefined for
+ * other changes, and for the operator's changes to its own objects.
+ * Guarantees: the entry has the same id in every process that sees the same version.
  */
 export function decideObjectEntry(change: ObjectChange): JournalEntry | undefined {
   const { previous, object, isGone, isOwn = false, nowMs, scheduler } = change;
@@ -54,7 +54,7 @@ export function decideObjectEntry(change: ObjectChange): JournalEntry | undefine
   const isNew = generation === 1;
   const unseen = isNew ? 'was created' : 'was changed';
   const what = changes === undefined ? unseen : `changed ${changes}`;
-  const cause = change.cause?.slice(0, LONGEST_CAUSE);
+  const cause = change.cause?.slice(0, MAX_CAUSE_LENGTH);
   return {
     ...common,
     id: `object/${uid}/${generation}`,
@@ -79,7 +79,7 @@ function roleOf(object: SpecObject): string {
   return typeof name === 'string' ? name : '';
 }
 
-/** Of the spec; empty if only the status or the metadata changed. */
+/** Describes the changes to the spec. Empty if only the status or the metadata changed. */
 const changesOf = (previous: SpecObject, object: SpecObject): string =>
   previous.metadata.generation === object.metadata.generation
     ? ''

@@ -60,7 +60,7 @@ const states = (...change: Parameters<typeof entriesOf>): readonly string[] =>
 const STAGING: TaskRecord = { acknowledged: 'TASK_STAGING' };
 const RUNS: TaskRecord = { acknowledged: 'TASK_RUNNING' };
 
-test('each task of an executor has entries of its own, with its own words and time', () => {
+test('each task of an executor gets its own entries, with its own message and time', () => {
   const before = executorPod({ a: STAGING, b: RUNS });
   expect(states(before)).toEqual(['a ASSIGNED', 'b RUNNING']);
   const updated = { acknowledged: 'TASK_STAGING', waiting: ['TASK_RUNNING', 'TASK_FAILED'] };
@@ -77,18 +77,18 @@ test('each task of an executor has entries of its own, with its own words and ti
   });
 });
 
-test('an acknowledged update is not recorded', () => {
+test('acknowledging an update adds no entry', () => {
   const updated = { acknowledged: 'TASK_STAGING', waiting: ['TASK_RUNNING'] };
   expect(states(executorPod({ a: RUNS }), executorPod({ a: updated }))).toEqual([]);
 });
 
-test('a task whose executor had no last word has failed, whichever of the two goes first', () => {
+test('a task whose executor died without a final update is recorded as failed, whether its record or the Pod is removed first', () => {
   const dead = executorPod({ a: RUNS }, ended(1));
   expect(states(executorPod({}, ended(1)), dead)).toEqual(['a FAILED']);
   expect(states(dead, undefined, true)).toEqual(['a FAILED']);
 });
 
-test('each task of a group has entries of its own, with exit code and last lines', () => {
+test('each task of a group gets its own entries, with exit code and last output lines', () => {
   const group = { [ANNOTATION.taskGroup]: '[{"id":"a","name":"a"},{"id":"b","name":"b"}]' };
   const startedAt = '2026-01-01T00:00:01Z';
   const running = { running: { startedAt } };
@@ -110,6 +110,6 @@ test('each task of a group has entries of its own, with exit code and last lines
   ]);
 });
 
-test('a task that has its Pod to itself has none here', () => {
+test('a task with its own Pod gets no shared-Pod entries', () => {
   expect(entriesOf(taskPod({ status: RUNNING }))).toEqual([]);
 });

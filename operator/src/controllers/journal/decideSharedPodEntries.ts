@@ -13,9 +13,9 @@ import { podTasks } from '../framework/pod/podMetadata.ts';
 import { updatesOf } from '../framework/status/podUpdates.ts';
 import { stateOf } from '../task/containerFacts.ts';
 import { taskViewOf } from '../task/taskView.ts';
-import { LONGEST_OUTPUT } from './decideTaskEntry.ts';
+import { MAX_OUTPUT_LENGTH } from './decideTaskEntry.ts';
 
-/** A version of a Pod, and the one before it. */
+/** A version of a Pod and its previous version. */
 export interface PodChange {
   /** Absent when the Pod is seen for the first time, or removed. */
   readonly previous?: Pod;
@@ -30,12 +30,12 @@ interface Step {
   readonly task: TaskId;
   readonly state: MesosTaskState;
   readonly message: string;
-  /** By the clock of the node or the executor. */
+  /** Time of the step, according to the clock of the node or the executor. */
   readonly atMs: number | undefined;
   readonly details: JournalEntry['details'];
 }
 
-/** True for the Pod of a task group, which is no task itself. */
+/** True for the Pod of a task group, which is not itself a task. */
 export const isGroupPod = ({ metadata }: Pod): boolean =>
   metadata.annotations?.[ANNOTATION.taskGroup] !== undefined;
 
@@ -60,7 +60,7 @@ export function decideSharedPodEntries(change: PodChange): readonly JournalEntry
       const { task, state, message, atMs = nowMs, details } = step;
       return {
         id: `task/${uid}/${keyOf(step)}`,
-        // Executors may send any time.
+        // Executors may send arbitrary timestamps, so implausible values are replaced.
         timestampMs: atMs >= createdAtMs && atMs <= nowMs ? Math.round(atMs) : nowMs,
         kind: 'task',
         namespace,
@@ -68,7 +68,7 @@ export function decideSharedPodEntries(change: PodChange): readonly JournalEntry
         job: '',
         role,
         status: state === 'TASK_STAGING' ? 'ASSIGNED' : state.replace(/^TASK_/, ''),
-        message: message.slice(0, LONGEST_OUTPUT),
+        message: message.slice(0, MAX_OUTPUT_LENGTH),
         scheduler,
         details: { pod: name, framework, agent, ...details },
       };
@@ -105,7 +105,7 @@ function lastOutput(pod: Pod, container: string): JournalEntry['details'] {
   const ended = stateOf(pod, container)?.terminated;
   if (ended === undefined) return {};
   const { exitCode, message } = ended;
-  const lastLines = message?.slice(-LONGEST_OUTPUT);
+  const lastLines = message?.slice(-MAX_OUTPUT_LENGTH);
   return { exitCode, ...(lastLines === undefined ? {} : { lastLines }) };
 }
 
@@ -122,7 +122,8 @@ function executorSteps(view: ExecutorView, { pod, previous, isGone }: PodVersion
     { task, state, message: '', atMs: undefined, details: { executor } },
     ...updates.map((status) => stepOf(task, status)),
   ]);
-  // A task without a final update is removed from the record once its framework knows, or with the Pod.
+  // A task without a final update is removed from the record once its framework has been informed,
+  // or together with the Pod.
   const before = isGone ? view : previous && executorViewOf(previous);
   if (before === undefined) return steps;
   const ended = { agent: view.agent, executor, gone: isGone, pod, view: before };

@@ -13,15 +13,19 @@ const entryOf = (pod: Pod, previous?: Pod, nowMs = NOW_MS) =>
     scheduler: 'operator-1',
   });
 
-describe('the entry about a task', () => {
+describe('the journal entry for a task', () => {
   const running = taskPod({ status: RUNNING });
 
-  test('has how it ended: when, why, exit code and last lines', () => {
+  test('records how the task ended: time, reason, exit code and last output lines', () => {
     const status = ended(3);
-    const containerStatuses = (status.containerStatuses ?? []).map((one) => ({
-      ...one,
+    const containerStatuses = (status.containerStatuses ?? []).map((container) => ({
+      ...container,
       state: {
-        terminated: { exitCode: 3, ...one.state?.terminated, message: 'no such table: users' },
+        terminated: {
+          exitCode: 3,
+          ...container.state?.terminated,
+          message: 'no such table: users',
+        },
       },
     }));
     expect(entryOf(taskPod({ status: { ...status, containerStatuses } }), running)).toMatchObject({
@@ -37,13 +41,13 @@ describe('the entry about a task', () => {
     });
   });
 
-  test('is absent while the task stays in its state', () => {
+  test("is not recorded while the task's state is unchanged", () => {
     expect(entryOf(taskPod({ status: RUNNING, annotations: { other: 'x' } }), running)).toBe(
       undefined,
     );
   });
 
-  test('is absent for a task that had ended, also when the deletion of its Pod seems to be the cause', () => {
+  test("is not recorded for an already ended task, even if its Pod's deletion makes it look killed", () => {
     const metadata = { deletionTimestamp: '2026-01-01T00:10:05Z', deletionGracePeriodSeconds: 0 };
     const status = ended(0);
     expect(entryOf(taskPod({ status, metadata }), taskPod({ status }))).toBe(undefined);
@@ -53,12 +57,12 @@ describe('the entry about a task', () => {
     ['LOST', running],
     ['KILLED', taskPod({ status: RUNNING, annotations: { 'mezzo.dev/intent': 'drain' } })],
     [undefined, taskPod({ status: ended(0) })],
-  ])('whose Pod is gone is %s', (status, pod) => {
+  ])("has status %s when the task's Pod is removed", (status, pod) => {
     const change = { task: taskViewOf(pod), nowMs: NOW_MS, scheduler: 'operator-1' };
     expect(decideRemovalEntry(change)?.status).toBe(status);
   });
 
-  test('has the same id for the next leader, which sees the task for the first time', () => {
+  test('has the same id under a new leader that sees the task for the first time', () => {
     const before = entryOf(running, taskPod());
     expect(before?.status).toBe('RUNNING');
     expect(entryOf(running, undefined, NOW_MS + 60_000)).toEqual(before);

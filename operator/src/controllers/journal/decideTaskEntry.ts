@@ -13,14 +13,14 @@ export interface TaskChange {
   /** Absent when the task is seen for the first time. */
   readonly previous?: TaskView;
   readonly task: TaskView;
-  /** The job of the task was deleted; absent: it was not, or there is none. */
+  /** True if the task's job was deleted. Unset if it was not, or if the task has no job. */
   readonly isJobGone?: boolean;
   readonly nowMs: number;
   readonly scheduler: string;
 }
 
-/** Most characters of a task's last output. */
-export const LONGEST_OUTPUT = 4_096;
+/** Maximum length of a task's last output, in characters. */
+export const MAX_OUTPUT_LENGTH = 4_096;
 
 /**
  * The journal entry for a task that reached another state; undefined while its state is the same.
@@ -36,13 +36,13 @@ export function decideTaskEntry(change: TaskChange): JournalEntry | undefined {
 }
 
 /** States in which a task is being stopped. */
-const LEAVING: ReadonlySet<TaskState> = new Set(Object.values(INTENT_STATES));
+const STOPPING_STATES: ReadonlySet<TaskState> = new Set(Object.values(INTENT_STATES));
 
 /** The entry for a task whose Pod was removed; undefined if its end was seen. */
 export function decideRemovalEntry(change: TaskChange): JournalEntry | undefined {
   const { terminal, state } = change.task;
   if (terminal) return undefined;
-  const wasStopped = LEAVING.has(state.state);
+  const wasStopped = STOPPING_STATES.has(state.state);
   return entryOf(change, {
     state: wasStopped ? 'KILLED' : 'LOST',
     reason: wasStopped ? state.reason : 'PodRemoved',
@@ -74,15 +74,16 @@ function entryOf(change: TaskChange, { state, reason, message }: PodTaskState): 
       ...(task.jobKey === undefined ? {} : { instance: task.instance }),
       ...(task.terminal && exitCode !== undefined ? { exitCode } : {}),
       ...(task.terminal && terminatedMessage !== undefined
-        ? { lastLines: terminatedMessage.slice(-LONGEST_OUTPUT) }
+        ? { lastLines: terminatedMessage.slice(-MAX_OUTPUT_LENGTH) }
         : {}),
     },
   };
 }
 
 /**
- * Why a task was stopped when its Pod does not say so. Mezzo writes the reason on the Pod first. A deletion by others is
- * written there afterwards, perhaps after this entry was made.
+ * Returns why a task was stopped when its Pod has no recorded reason. Mezzo records its own reason
+ * on the Pod before deleting it. A deletion by another client is recorded afterwards, possibly
+ * after this entry is made.
  */
 function whyDeleted({ task, isJobGone = false }: TaskChange): string {
   if (task.jobKey === undefined || !isUnexplainedDeletion(task.pod)) return UNEXPLAINED;

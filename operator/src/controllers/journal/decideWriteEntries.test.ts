@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { FRAMEWORKS, QUOTAS } from '../../schema/mezzoKinds.ts';
 import { decideWriteEntries } from './decideWriteEntries.ts';
 
-test('a call of the operator API is reported for each object, with its caller', () => {
+test('records an operator API call once per changed object, with its caller', () => {
   const entries = decideWriteEntries({
     nowMs: 5,
     scheduler: 'one',

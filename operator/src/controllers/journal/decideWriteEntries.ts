@@ -2,14 +2,14 @@ import type { JournalEntry } from '../../ports/journal.ts';
 import type { PlannedWrite, WrittenCall } from '../operatorCalls/types.ts';
 import { objectSubject } from './objectSubject.ts';
 
-export interface WrittenNow {
+export interface WriteEntriesInput {
   readonly call: WrittenCall;
   readonly nowMs: number;
   readonly scheduler: string;
 }
 
 /** The journal entries for a call of the operator API, one for each changed object. */
-export function decideWriteEntries(written: WrittenNow): readonly JournalEntry[] {
+export function decideWriteEntries(written: WriteEntriesInput): readonly JournalEntry[] {
   const { call, nowMs, scheduler } = written;
   return call.writes.map((write) => {
     const { kind } = write.ref;

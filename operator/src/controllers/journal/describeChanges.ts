@@ -1,19 +1,27 @@
 type Fields = { readonly [name: string]: unknown };
 
-/** The most changes that are listed one by one; the others are counted. */
-const MOST = 5;
-/** The longest part of a value that is shown. */
-const LONGEST = 60;
-/** People put passwords there, and parameters become environment variables: the values of these fields are left out. */
-const SECRETIVE = /(^|\.)(env|parameters|annotations|httpHeaders|volumeAttributes)$/;
+/** Maximum number of changes that are listed individually. The rest are only counted. */
+const MAX_LISTED_CHANGES = 5;
+/** Maximum length of a value that is shown. */
+const MAX_VALUE_LENGTH = 60;
+/**
+ * Fields whose values are left out, because users put passwords in them (parameters become
+ * environment variables).
+ */
+const SENSITIVE_FIELDS = /(^|\.)(env|parameters|annotations|httpHeaders|volumeAttributes)$/;
 
-/** What differs between two specs, for people: `instances from 3 to 9, update.paused to true`; empty if nothing does. */
+/**
+ * Describes the differences between two specs, such as
+ * `instances from 3 to 9, update.paused to true`. Empty if there are none.
+ */
 export function describeChanges(before: Fields, after: Fields): string {
   const changes = namesIn(before, after).flatMap((name) =>
     changesIn(name, before[name], after[name]),
   );
-  const more = changes.length - MOST;
-  return [...changes.slice(0, MOST), ...(more > 0 ? [`${more} more`] : [])].join(', ');
+  const more = changes.length - MAX_LISTED_CHANGES;
+  return [...changes.slice(0, MAX_LISTED_CHANGES), ...(more > 0 ? [`${more} more`] : [])].join(
+    ', ',
+  );
 }
 
 const namesIn = (before: Fields, after: Fields): readonly string[] => [
@@ -22,7 +30,7 @@ const namesIn = (before: Fields, after: Fields): readonly string[] => [
 
 function changesIn(path: string, before: unknown, after: unknown): readonly string[] {
   if (JSON.stringify(before) === JSON.stringify(after)) return [];
-  if (SECRETIVE.test(path)) return [path];
+  if (SENSITIVE_FIELDS.test(path)) return [path];
   const [old, now] = [fieldsOf(before), fieldsOf(after)];
   if (old === undefined || now === undefined) return [`${path}${valuesOf(before, after)}`];
   const inside = namesIn(old, now).flatMap((name) =>
@@ -31,7 +39,10 @@ function changesIn(path: string, before: unknown, after: unknown): readonly stri
   return inside.length === 0 ? [path] : inside;
 }
 
-/** The fields of a map, or the items of a list by their names; undefined for all else. What is absent has no fields. */
+/**
+ * Returns the fields of a map, or the items of a list keyed by name. An absent value has no fields.
+ * Undefined for all other values.
+ */
 function fieldsOf(value: unknown): Fields | undefined {
   if (value === undefined) return {};
   if (typeof value !== 'object' || value === null) return undefined;
@@ -46,14 +57,14 @@ function fieldsOf(value: unknown): Fields | undefined {
 }
 
 function valuesOf(before: unknown, after: unknown): string {
-  const [old, now] = [shown(before), shown(after)];
+  const [old, now] = [formatValue(before), formatValue(after)];
   if (before === undefined) return now === undefined ? '' : ` to ${now}`;
   if (after === undefined) return old === undefined ? '' : ` from ${old} to none`;
   return old === undefined || now === undefined ? '' : ` from ${old} to ${now}`;
 }
 
-/** Undefined for what is no short word or number. */
-function shown(value: unknown): string | undefined {
+/** Formats a number, boolean or short string. Undefined for other values. */
+function formatValue(value: unknown): string | undefined {
   if (typeof value === 'number' || typeof value === 'boolean') return String(value);
-  return typeof value === 'string' && value.length <= LONGEST ? value : undefined;
+  return typeof value === 'string' && value.length <= MAX_VALUE_LENGTH ? value : undefined;
 }

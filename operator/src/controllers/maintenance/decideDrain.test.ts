@@ -24,7 +24,7 @@ const moved = (given: Parameters<typeof decide>[0]): readonly string[] =>
   decide(given).flatMap((step) => step.move);
 
 describe('agents', () => {
-  test('are emptied a few at a time, in order; empty ones take no turn', () => {
+  test('are drained a few at a time, in order, and empty agents do not count towards the limit', () => {
     const agents = [
       { name: 'a', tasks: [] },
       { name: 'b', tasks: [task('b1')] },
@@ -41,26 +41,26 @@ describe('agents', () => {
 
 describe('tasks', () => {
   const three = [{ name: 'a', tasks: [task('a1'), task('a2'), task('a3')] }];
-  test('of a job without a minimum all move', () => {
+  test('evicts all tasks of a job without minAvailable', () => {
     expect(moved({ agents: three })).toEqual(['a1', 'a2', 'a3']);
   });
-  test('of a job with one move as far as it can lose them', () => {
+  test("evicts only as many tasks as a job's minAvailable allows", () => {
     expect(moved({ agents: three, stoppable: 2 })).toEqual(['a1', 'a2']);
     expect(decide({ agents: three, stoppable: 0 })).toMatchObject([
       { state: 'Draining', move: [], waitsFor: ['ServiceJob/apps/shop'], tasksLeft: 3 },
     ]);
   });
-  test('all agents share what a job can lose', () => {
+  test("shares a job's allowed disruptions across all agents", () => {
     const agents = ['a', 'b'].map((name) => ({ name, tasks: [task(`${name}1`)] }));
     expect(moved({ agents, concurrency: 2, stoppable: 1 })).toEqual(['a1']);
   });
-  test('of a job below its minimum do not move', () => {
+  test('evicts no task of a job that is below minAvailable', () => {
     expect(moved({ agents: three, stoppable: -1 })).toEqual([]);
   });
-  test('all move once the deadline has passed', () => {
+  test('evicts all tasks once the deadline has passed', () => {
     expect(moved({ agents: three, stoppable: 0, honoursJobs: false })).toHaveLength(3);
   });
-  test('that do not serve cost nothing; evictions are repeated until the Pod goes', () => {
+  test('evicts unready tasks without using up allowed disruptions, and skips Pods already being deleted', () => {
     const tasks = [
       task('new', { ready: false }),
       task('unready', { ready: false }),
@@ -69,7 +69,7 @@ describe('tasks', () => {
     ];
     expect(moved({ agents: [{ name: 'a', tasks }], stoppable: 0 })).toEqual(['new', 'unready']);
   });
-  test('of frameworks move in any case', () => {
+  test('always evicts tasks of external frameworks', () => {
     const tasks = [task('f1', { jobKey: undefined })];
     expect(moved({ agents: [{ name: 'a', tasks }], stoppable: 0 })).toEqual(['f1']);
   });

@@ -1,6 +1,6 @@
-/** A task on an agent that is being drained, as the decision needs it. */
+/** The facts about a task on a draining agent that the decision needs. */
 export interface DrainTask {
-  /** `namespace/name` of its Pod. */
+  /** `namespace/name` of the task's Pod. */
   readonly key: string;
   /** `kind/namespace/name`; undefined for tasks of external frameworks. */
   readonly jobKey: string | undefined;
@@ -15,13 +15,19 @@ export interface DrainAgent {
 }
 
 export interface DrainInput {
-  /** In the order in which to drain them. */
+  /** The agents, in the order in which to drain them. */
   readonly agents: readonly DrainAgent[];
-  /** Most agents that are drained at the same time. */
+  /** Maximum number of agents that are drained concurrently. */
   readonly concurrency: number;
-  /** False: the deadline has passed, or slaPolicy is Ignore. */
+  /**
+   * Whether jobs' minimum availability is respected. False if the deadline has passed or slaPolicy
+   * is Ignore.
+   */
   readonly honoursJobs: boolean;
-  /** How many more ready instances each job may lose, by job key; absent: any number. */
+  /**
+   * Number of further ready instances that each job may lose, by job key. Jobs without an entry
+   * have no limit.
+   */
   readonly disruptionsAllowed: ReadonlyMap<string, number>;
 }
 
@@ -31,7 +37,7 @@ export interface DrainStep {
   readonly tasksLeft: number;
   /** Keys of the tasks to evict now. */
   readonly move: readonly string[];
-  /** Jobs that cannot lose an instance on it now. */
+  /** Jobs that cannot currently lose an instance on this agent. */
   readonly waitsFor: readonly string[];
 }
 

@@ -18,7 +18,10 @@ export function tasksOn(world: World, agent: string): readonly TaskView[] {
     .filter((task) => !task.terminal);
 }
 
-/** `starting`: Pods that are being created. Until it is known whether they exist, their agent is not empty. */
+/**
+ * Reads the input for a drain decision. `starting` lists Pods that are being created; their agent
+ * does not count as empty until it is known whether they exist.
+ */
 export function gatherDrain(
   world: World,
   window: MaintenanceWindowObject,
@@ -53,13 +56,13 @@ function drainTaskOf(task: TaskView): DrainTask {
   return {
     key,
     jobKey,
-    // A task that leaves its Services first is stopped by its job.
+    // A task that is first removed from its Services is stopped by its job controller.
     deleting: deleting || (jobKey !== undefined && hasLeft(task.pod)),
     ready: task.readySinceMs !== undefined && !leaving,
   };
 }
 
-/** It cannot be moved yet. */
+/** A task whose Pod is still being created, and so cannot be evicted yet. */
 const comingTaskOf = ({ key, jobKey }: TaskView): DrainTask => ({
   key,
   jobKey,
@@ -68,8 +71,9 @@ const comingTaskOf = ({ key, jobKey }: TaskView): DrainTask => ({
 });
 
 /**
- * For service jobs with a minimum: how many ready instances they have above it. Extra instances of an update do not count,
- * since the update uses them: both could stop the same working one.
+ * Returns, for each service job with minAvailable, the number of ready instances above that
+ * minimum. Extra instances of an update do not count, because the update relies on them: the drain
+ * and the update could otherwise both use up the same spare instance.
  */
 function disruptionsAllowedOf(world: World): ReadonlyMap<string, number> {
   const disruptionsAllowed = new Map<string, number>();

@@ -90,7 +90,7 @@ const goingAway = (): string[] =>
     .map((pod) => pod.metadata.name);
 
 describe('a drain', () => {
-  test('takes no ready instance from a job at its minimum, and says what it waits for', async () => {
+  test('evicts no ready instance of a job at minAvailable, and reports what it is waiting for', async () => {
     shop(2);
     open();
     const remains = '1 agent(s) accept no new tasks; 1 task(s) remain; ';
@@ -103,13 +103,13 @@ describe('a drain', () => {
       `${remains}an extra instance of ServiceJob/apps/shop must start first`,
     );
     expect(await message()).toBe(
-      `${remains}ServiceJob/apps/shop cannot lose an instance (spec.sla.minAvailable) and starts no extra one ` +
-        '(spec.update.maxSurge, spec.strictNumbers, or a volume for one agent): add instances, or set ' +
-        'spec.deadlineSeconds or slaPolicy: Ignore here',
+      `${remains}ServiceJob/apps/shop cannot lose an instance (spec.sla.minAvailable) and cannot start an extra instance ` +
+        '(spec.update.maxSurge, spec.strictNumbers, or a single-agent volume): add instances, or set ' +
+        'spec.deadlineSeconds or slaPolicy: Ignore on this window',
     );
     expect(goingAway()).toEqual([]);
   });
-  test('notifies jobs of the agent that it empties, however many others it has', async () => {
+  test('lists the draining agent in the status, even if the window has more than 1000 agents', async () => {
     shop(2);
     const labels = { rack: 'r17' };
     for (let index = 0; index < 1_000; index += 1) {
@@ -122,7 +122,7 @@ describe('a drain', () => {
     expect(status?.agents).toHaveLength(1_000);
     expect(status?.agents?.at(-1)).toEqual({ name: 'node-1', state: 'Draining', tasksLeft: 1 });
   });
-  test('leaves the extra instance of an update to the update', async () => {
+  test('does not count the extra instance of an update as spare', async () => {
     shop(2);
     all.pod(taskPod({ instance: 2, agent: 'node-2', status: READY }));
     const key = { name: 'shop', namespace: 'apps' };
@@ -140,20 +140,20 @@ describe('a drain', () => {
     await reconcile();
     expect(goingAway()).toEqual(['shop-0-0']);
   });
-  test('moves what the job can lose', async () => {
+  test('evicts as many instances as the job can lose', async () => {
     shop(1);
     open();
     await reconcile();
     expect(goingAway()).toEqual(['shop-0-0']);
   });
-  test('of two windows together takes no more than the job can lose', async () => {
+  test('evicts no more instances than the job can lose when two windows run concurrently', async () => {
     shop(1);
     open();
     open({ agents: ['node-2'] }, 'v');
     await Promise.all([reconcile('w'), reconcile('v')]);
     expect(goingAway()).toHaveLength(1);
   });
-  test('goes on with the others when a task is held by two budgets, and says by what', async () => {
+  test('continues with other tasks when two PodDisruptionBudgets block an eviction, and reports the cause', async () => {
     shop(0);
     const selector = { matchLabels: { 'mezzo.dev/instance': '0' } };
     for (const name of ['a', 'b'])
@@ -179,8 +179,8 @@ describe('a drain', () => {
       'after its deadline',
       { start: '2025-12-31T23:00:00Z', durationSeconds: 31_536_000, deadlineSeconds: 60 },
     ],
-    ['that ignores what jobs may lose', { slaPolicy: 'Ignore' }],
-  ])('%s moves everything', async (_when, spec) => {
+    ['with slaPolicy Ignore', { slaPolicy: 'Ignore' }],
+  ])('%s evicts all tasks', async (_when, spec) => {
     shop(2);
     open(spec);
     await reconcile();
@@ -188,15 +188,15 @@ describe('a drain', () => {
   });
 });
 
-describe('Ready', () => {
+describe('the Ready condition', () => {
   const ready = async () => (await reconcile()).status?.conditions?.[0];
 
   test.each([
     ['drains', { mode: 'Drain' }, 'accept no new tasks; 0 task(s) remain'],
     ['freezes', { mode: 'Freeze' }, 'accept no new tasks; 0 task(s) remain'],
-    ['will begin', { start: '2027-01-01T00:00:00Z' }, 'follow at 2027-01-01T00:00:00Z'],
+    ['will begin', { start: '2027-01-01T00:00:00Z' }, 'enter maintenance at 2027-01-01T00:00:00Z'],
   ])(
-    'a window that %s is not while an agent it names does not exist',
+    'is False for a window that %s while it names an agent that does not exist',
     async (_what, spec, rest) => {
       open({ agents: ['node-1', 'node-22'], ...spec });
       expect(await ready()).toMatchObject({
@@ -206,7 +206,7 @@ describe('Ready', () => {
       });
     },
   );
-  test('a drained window reports Pods that are not its own to move, not of daemons', async () => {
+  test('reports non-Mezzo Pods that remain on a drained agent, except DaemonSet Pods', async () => {
     const run = (name: string, kind: string): Pod => {
       const ownerReferences = [{ apiVersion: 'apps/v1', kind, name: 'owner', uid: 'u' }];
       return all.pod({
@@ -223,21 +223,21 @@ describe('Ready', () => {
         'no task is left on 1 agent(s); 1 other Pod(s) still run there; kubectl drain moves them',
     });
   });
-  test('a window is not while a task may still come, whose creation the API server has not answered', async () => {
+  test('is False while the result of a Pod creation on the agent is unknown', async () => {
     starting = [taskPod({ agent: 'node-1' })];
     open();
     expect(await ready()).toMatchObject({ status: 'False', reason: 'Draining' });
     starting = [];
     expect(await ready()).toMatchObject({ status: 'True', reason: 'Drained' });
   });
-  test('a window stays so when a machine it emptied is taken out of the cluster', async () => {
+  test('stays True when a drained node is removed from the cluster', async () => {
     open({ agents: ['node-1', 'node-2'] });
     await reconcile();
     all.api.delete(NODES, { name: 'node-2' });
     for (const _look of [1, 2])
       expect(await ready()).toMatchObject({ status: 'True', reason: 'Drained' });
   });
-  test('a window that ended before its tasks were moved says so, and goes on saying so', async () => {
+  test('reports that the window ended before its tasks were moved, and keeps that report', async () => {
     shop(2);
     open({ agents: ['node-1', 'node-2'], durationSeconds: 60 });
     await reconcile();
@@ -249,7 +249,7 @@ describe('Ready', () => {
     all.api.delete(PODS, { name: 'shop-0-0', namespace: 'apps' });
     expect(await ready()).toMatchObject({ message });
   });
-  test('a window that only froze its agents owes nobody an empty one', async () => {
+  test('reports no undrained tasks when a Freeze window ends', async () => {
     shop(2);
     open({ mode: 'Freeze', durationSeconds: 60 });
     await clock.advance(60_000);
@@ -257,7 +257,7 @@ describe('Ready', () => {
   });
 });
 
-test('status reports what frameworks answered', async () => {
+test("the status reports the frameworks' answers to inverse offers", async () => {
   open({ start: iso(60_000) });
   answers = [
     { framework: frameworkId('f'), agent: agentId('node-1'), answer: 'accepted', atMs: 0 },
@@ -274,7 +274,7 @@ test('status reports what frameworks answered', async () => {
   ]);
 });
 
-test('an agent will be away by the window that starts first and is not over', () => {
+test("an agent's unavailability comes from the earliest window that has not ended", () => {
   open({ start: iso(-7_200_000) }, 'over');
   open({ start: iso(90_000), durationSeconds: 60 }, 'later');
   open({ start: iso(30_000), durationSeconds: 600 }, 'soon');

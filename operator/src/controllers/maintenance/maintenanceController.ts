@@ -48,11 +48,11 @@ interface Progress {
 type AgentProgress = NonNullable<NonNullable<MaintenanceWindowObject['status']>['agents']>[number];
 
 const DRAIN_CHECK_MS = 2_000;
-/** Longest timer, since the wall clock may jump. */
-const LONGEST_SLEEP_MS = 10 * 60_000;
+/** Maximum timer delay, because the wall clock may jump. */
+const MAX_SLEEP_MS = 10 * 60_000;
 const IDLE_STATE = { Scheduled: 'Waiting', Done: 'Released' } as const;
-/** The most agents in one status. */
-const LISTED = 1_000;
+/** Maximum number of agents listed in a status. */
+const MAX_LISTED_AGENTS = 1_000;
 
 /** Freezes the agents of an active window. In mode Drain it also evicts their tasks, from a few agents at a time. */
 export function createMaintenanceController(options: MaintenanceOptions): MaintenanceController {
@@ -104,16 +104,19 @@ export function createMaintenanceController(options: MaintenanceOptions): Mainte
         phase === 'Scheduled'
           ? startOf(window) - nowMs
           : Math.min(endOf(window) - nowMs, DRAIN_CHECK_MS);
-      return { kind: 'requeueAfter', delayMs: Math.min(Math.max(untilMs, 1), LONGEST_SLEEP_MS) };
+      return { kind: 'requeueAfter', delayMs: Math.min(Math.max(untilMs, 1), MAX_SLEEP_MS) };
     },
   };
 }
 
-/** As many as fit in a status, by name. Jobs read there which agents are drained, so that successors go elsewhere. */
+/**
+ * Returns as many agents as fit in a status, in their original order. Draining agents take
+ * precedence, because jobs read them from the status to place successors elsewhere.
+ */
 function listedOf(agents: readonly AgentProgress[]): AgentProgress[] {
   const rankOf = ({ state }: AgentProgress): number => (state === 'Draining' ? 0 : 1);
   const emptiedFirst = agents.toSorted((left, right) => rankOf(left) - rankOf(right));
-  const listed = new Set(emptiedFirst.slice(0, LISTED));
+  const listed = new Set(emptiedFirst.slice(0, MAX_LISTED_AGENTS));
   return agents.filter((agent) => listed.has(agent));
 }
 
@@ -133,7 +136,10 @@ function absentAgents(
   };
 }
 
-/** Its status shows how it ended; later tasks on the agents do not change that. */
+/**
+ * True if the window's status already records how it ended. Later tasks on its agents do not change
+ * that.
+ */
 const isClosed = ({ metadata, status }: MaintenanceWindowObject): boolean =>
   status?.phase === 'Done' && status.observedGeneration === metadata.generation;
 
@@ -155,7 +161,7 @@ async function drainStep(
       const why = await moveAway(options, task, `${window.metadata.name} drains ${name}`);
       if (why !== undefined) blocked.push(`${key} (${why})`);
     }
-    const before = window.status?.agents?.find((one) => one.name === name);
+    const before = window.status?.agents?.find((agent) => agent.name === name);
     if (state === 'Draining' && before?.state !== 'Draining')
       recorder.event(
         window,
@@ -197,7 +203,10 @@ function waitingJobs(
   return [...waits.values()].toSorted((left, right) => (left.key < right.key ? -1 : 1));
 }
 
-/** Why the task cannot be evicted now; undefined if it can. The others are evicted anyway. */
+/**
+ * Evicts a task. Returns the reason if it cannot be evicted now, so that the caller can continue
+ * with other tasks.
+ */
 async function moveAway(
   { world, kube, clock }: MaintenanceOptions,
   task: TaskView,
@@ -210,7 +219,7 @@ async function moveAway(
     const outcome = await killTask(kube, task, { ...order, nowMs: clock.nowMs() });
     return outcome.kind === 'blocked' ? outcome.message : undefined;
   } catch (error) {
-    // It has changed since it was read: the next reconcile retries.
+    // The Pod has changed since it was read. The next reconcile retries.
     if (isKubeError(error, 'conflict')) return undefined;
     if (isKubeError(error)) return error.message;
     throw error;

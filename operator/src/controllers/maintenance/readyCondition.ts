@@ -1,6 +1,6 @@
 import type { MaintenanceWindowObject } from '../../schema/mezzoKinds.ts';
 import type { ConditionValue } from '../shared/conditions.ts';
-import { describeWaiting, listed, type WaitingJob } from './waitingJobs.ts';
+import { describeWaiting, formatNames, type WaitingJob } from './waitingJobs.ts';
 import type { Phase } from './windows.ts';
 
 export interface WindowProgress {
@@ -12,11 +12,14 @@ export interface WindowProgress {
   readonly waitsFor: readonly WaitingJob[];
   /** Tasks that could not be moved, each with the reason. */
   readonly blocked: readonly string[];
-  /** Other Pods on the agents, which Mezzo does not evict. */
+  /** Number of other Pods on the agents, which Mezzo does not evict. */
   readonly others: number;
 }
 
-/** Ready: every agent of the window is frozen or drained, as its mode says. */
+/**
+ * Computes the Ready condition, which is True when every agent of the window is frozen or drained,
+ * according to its mode.
+ */
 export function readyCondition(
   { spec }: MaintenanceWindowObject,
   { phase, agents, unknown, waitsFor, blocked, others }: WindowProgress,
@@ -45,8 +48,8 @@ export function readyCondition(
     return ready(
       'False',
       'AgentNotFound',
-      `spec.agents names unknown agents: ${listed(unknown)}; correct or remove them. ` +
-        `The other ${count} ${phase === 'Scheduled' ? `follow at ${spec.start}` : `accept no new tasks; ${left} task(s) remain`}`,
+      `spec.agents names unknown agents: ${formatNames(unknown)}; correct or remove them. ` +
+        `The other ${count} ${phase === 'Scheduled' ? `enter maintenance at ${spec.start}` : `accept no new tasks; ${left} task(s) remain`}`,
     );
   if (agents.length === 0) return ready('False', 'NoAgents', 'spec.selector matches no agent');
   if (phase === 'Scheduled') return ready('False', 'Scheduled', `starts at ${spec.start}`);
@@ -58,10 +61,14 @@ export function readyCondition(
   }
   const remains = `${count} accept no new tasks; ${left} task(s) remain`;
   if (blocked.length > 0)
-    return ready('False', 'TasksStay', `${remains}; these cannot be moved: ${listed(blocked)}`);
+    return ready(
+      'False',
+      'TasksStay',
+      `${remains}; these cannot be moved: ${formatNames(blocked)}`,
+    );
   if (waitsFor.length === 0) return ready('False', 'Draining', remains);
   return ready('False', 'WaitingForJobs', `${remains}; ${describeWaiting(waitsFor)}`);
 }
 
 const namesOf = (agents: WindowProgress['agents']): string =>
-  listed(agents.map(({ name, tasksLeft }) => `${tasksLeft} on ${name}`));
+  formatNames(agents.map(({ name, tasksLeft }) => `${tasksLeft} on ${name}`));

@@ -11,9 +11,9 @@ const UPDATE = { targetHash: 'hash-2', startedAt: '2026-01-01T00:00:00Z', update
 
 test.each<[string, NonNullable<Status>, Omit<WaitingJob, 'key'>]>([
   ['has no extra instance', { numbers: '0-1' }, { remedy: 'None' }],
-  ['starts one', { numbers: '0-2' }, { remedy: 'Extra' }],
+  ['is starting an extra instance', { numbers: '0-2' }, { remedy: 'Extra' }],
   [
-    'finds no room for one',
+    'has no room for an extra instance',
     { numbers: '0-2', pending: PENDING },
     { remedy: 'Room', why: PENDING.summary },
   ],
@@ -29,21 +29,21 @@ test.each<[string, NonNullable<Status>, Omit<WaitingJob, 'key'>]>([
     { update: { ...UPDATE, state: 'ROLL_FORWARD_PAUSED' } },
     { remedy: 'None' },
   ],
-])('a job at its minimum that %s', (_what, status, remedy) => {
+])('the remedy for a job at minAvailable that %s', (_what, status, remedy) => {
   expect(waitingJobOf(KEY, { spec: SPEC, status }, false)).toEqual({ key: KEY, ...remedy });
 });
 
 test.each<[string, Partial<ServiceJobObject['spec']>, WaitingJob['remedy']]>([
-  ['is about to start one more', {}, 'Extra'],
-  ['may have no more does not', { update: { maxSurge: 0 } }, 'None'],
-  ['needs strict numbers does not', { strictNumbers: true }, 'None'],
-  ['can lose one when all are ready waits for that', { sla: { minAvailable: 1 } }, 'Others'],
-])('a job that has not answered yet and %s', (_what, more, remedy) => {
+  ['is about to start an extra instance', {}, 'Extra'],
+  ['allows no extra instance', { update: { maxSurge: 0 } }, 'None'],
+  ['needs strict instance numbers', { strictNumbers: true }, 'None'],
+  ['can lose an instance once all are ready', { sla: { minAvailable: 1 } }, 'Others'],
+])('the remedy for a job that has not reacted to the drain yet and %s', (_what, more, remedy) => {
   const spec = { ...SPEC, ...more };
   expect(waitingJobOf(KEY, { spec, status: {} }, true).remedy).toBe(remedy);
 });
 
-test('what needs help is reported first', () => {
+test('lists jobs that need user action first', () => {
   const text = describeWaiting([
     { key: 'a', remedy: 'Extra' },
     { key: 'b', remedy: 'Room', why: PENDING.summary },
@@ -52,6 +52,6 @@ test('what needs help is reported first', () => {
     { key: 'e', remedy: 'Others' },
   ]);
   expect(text).toMatch(
-    /^c cannot lose an instance .*; an extra instance of b must start first and is pending: all agents are full; e can lose one once .*; an extra instance of a, d must start first$/,
+    /^c cannot lose an instance .*; an extra instance of b must start first and is pending: all agents are full; e can lose an instance only when .*; an extra instance of a, d must start first$/,
   );
 });

@@ -5,21 +5,30 @@ import { decodeIndexRanges } from '../../state/indexRanges.ts';
 export interface WaitingJob {
   readonly key: string;
   /**
-   * `Update`: an update replaces all its instances now. `Extra`: an extra instance starts first. `Room`: that one has no
-   * room. `Others`: more of its instances must be ready. `None`: a user must act.
+   * `Update`: an update is replacing all of the job's instances.
+   * `Extra`: an extra instance starts first.
+   * `Room`: the extra instance does not fit anywhere.
+   * `Others`: more of the job's instances must become ready.
+   * `None`: a user must act.
    */
   readonly remedy: 'Update' | 'Extra' | 'Room' | 'Others' | 'None';
-  /** Only with `Room`: why there is none. */
+  /** Why the extra instance does not fit. Set only with `Room`. */
   readonly why?: string;
 }
 
 type Job = Pick<ServiceJobObject, 'spec' | 'status'>;
 
-/** An update replaces its instances, so those on the agent leave without an eviction. */
+/**
+ * True while an update replaces the job's instances. Instances on the agent then leave without an
+ * eviction.
+ */
 export const isBeingReplaced = ({ status }: Job): boolean =>
   status?.update?.state === 'ROLLING_FORWARD' || status?.update?.state === 'ROLLING_BACK';
 
-/** `isNew`: the drain has just begun, and the job has not reacted yet. */
+/**
+ * Determines the remedy for a job. `isNew` means that the drain has just begun and the job has not
+ * reacted yet.
+ */
 export function waitingJobOf(key: string, job: Job, isNew: boolean): WaitingJob {
   const { instances = 1, sla, update, strictNumbers } = job.spec;
   const { numbers = '', pending } = job.status ?? {};
@@ -31,22 +40,22 @@ export function waitingJobOf(key: string, job: Job, isNew: boolean): WaitingJob 
   return { key, remedy: hasExtra || willHave ? 'Extra' : 'None' };
 }
 
-/** Describes the jobs for which a window waits, first those that need a user. */
+/** Describes the jobs that a window is waiting for, starting with jobs that need user action. */
 export function describeWaiting(jobs: readonly WaitingJob[]): string {
   const part = (
     remedy: WaitingJob['remedy'],
     text: (names: string) => string,
   ): readonly string[] => {
     const keys = jobs.filter((job) => job.remedy === remedy).map(({ key }) => key);
-    return keys.length === 0 ? [] : [text(listed(keys))];
+    return keys.length === 0 ? [] : [text(formatNames(keys))];
   };
   const why = jobs.find((job) => job.remedy === 'Room')?.why;
   return [
     ...part(
       'None',
       (names) =>
-        `${names} cannot lose an instance (spec.sla.minAvailable) and starts no extra one (spec.update.maxSurge, ` +
-        'spec.strictNumbers, or a volume for one agent): add instances, or set spec.deadlineSeconds or slaPolicy: Ignore here',
+        `${names} cannot lose an instance (spec.sla.minAvailable) and cannot start an extra instance (spec.update.maxSurge, ` +
+        'spec.strictNumbers, or a single-agent volume): add instances, or set spec.deadlineSeconds or slaPolicy: Ignore on this window',
     ),
     ...part(
       'Room',
@@ -54,17 +63,19 @@ export function describeWaiting(jobs: readonly WaitingJob[]): string {
     ),
     ...part(
       'Others',
-      (names) => `${names} can lose one once more instances are ready (spec.sla.minAvailable)`,
+      (names) =>
+        `${names} can lose an instance only when more of its instances are ready (spec.sla.minAvailable)`,
     ),
     ...part('Extra', (names) => `an extra instance of ${names} must start first`),
     ...part('Update', (names) => `an update moves the instances of ${names}`),
   ].join('; ');
 }
 
-/** The most names in one message. */
-const NAMED = 5;
+/** Maximum number of names in one message. */
+const MAX_LISTED_NAMES = 5;
 
-export function listed(names: readonly string[]): string {
-  const more = names.length > NAMED ? ` and ${names.length - NAMED} more` : '';
-  return `${names.slice(0, NAMED).join(', ')}${more}`;
+export function formatNames(names: readonly string[]): string {
+  const more =
+    names.length > MAX_LISTED_NAMES ? ` and ${names.length - MAX_LISTED_NAMES} more` : '';
+  return `${names.slice(0, MAX_LISTED_NAMES).join(', ')}${more}`;
 }

@@ -31,12 +31,14 @@ export function agentsOf(world: World, window: MaintenanceWindowObject): readonl
 
 /** Agents on which an active window blocks new tasks. */
 export function agentsInMaintenance(world: World, nowMs: number): ReadonlySet<string> {
-  const active = world.maintenanceWindows.list().filter((one) => phaseOf(one, nowMs) === 'Active');
+  const active = world.maintenanceWindows
+    .list()
+    .filter((window) => phaseOf(window, nowMs) === 'Active');
   return new Set(active.flatMap((window) => agentsOf(world, window)));
 }
 
 /**
- * When each agent will be unavailable, from windows that are not over; of several the earliest.
+ * Returns when each agent will be unavailable, from the earliest of its windows that has not ended.
  * Source: Mesos `Unavailability` of offers.
  */
 export function unavailableAgents(

@@ -12,11 +12,14 @@ import type { CallPlan, PlannedWrite } from './types.ts';
 
 /** Calls about one agent, and TEARDOWN of one framework. Source: Mesos `src/master/http.cpp`. */
 
-/** Duration of a drain, which lasts until REACTIVATE_AGENT: the longest that an object can store. */
+/**
+ * Duration of a drain, which lasts until REACTIVATE_AGENT. This is the maximum that a
+ * MaintenanceWindow can store.
+ */
 const DRAIN_SECONDS = 31_536_000;
 
 const agentOf = (view: ClusterView, id: string): ViewedAgent | undefined =>
-  view.agents.find((one) => one.id === id);
+  view.agents.find((agent) => agent.id === id);
 
 /** Stops or resumes offers of the agent. */
 function freezing(agent: ViewedAgent, freeze: boolean): PlannedWrite {
@@ -42,9 +45,11 @@ export function decideDrain(
       'notImplemented',
       "'mark_gone' is not supported: send MARK_AGENT_GONE when the agent is drained and its node is off",
     );
-  const drains = view.windows.filter((one) => one.isAgentDrain && one.agents.includes(agent.id));
+  const drains = view.windows.filter(
+    (candidate) => candidate.isAgentDrain && candidate.agents.includes(agent.id),
+  );
   if (drains.length > 0) return ok([]);
-  const window = view.windows.find((one) => one.agents.includes(agent.id));
+  const window = view.windows.find((candidate) => candidate.agents.includes(agent.id));
   if (window !== undefined)
     return refuseAs(
       'badRequest',
@@ -74,9 +79,13 @@ export function decideReactivate(id: string, view: ClusterView): CallPlan {
     return refuseAs('badRequest', 'Agent is not deactivated');
   if (agent.drain === 'DRAINING')
     return refuseAs('badRequest', 'Agent is still in the DRAINING state');
-  const drains = view.windows.filter((one) => one.isAgentDrain && one.agents.includes(id));
+  const drains = view.windows.filter((window) => window.isAgentDrain && window.agents.includes(id));
   const scheduled = view.windows.find(
-    (one) => !one.isAgentDrain && one.active && one.mode === 'Drain' && one.agents.includes(id),
+    (window) =>
+      !window.isAgentDrain &&
+      window.active &&
+      window.mode === 'Drain' &&
+      window.agents.includes(id),
   );
   if (scheduled !== undefined)
     return refuseAs(
@@ -102,7 +111,9 @@ export function decideMarkGone(id: string, view: ClusterView): CallPlan {
 }
 
 export function decideTeardown(id: string, view: ClusterView): CallPlan {
-  const framework = view.frameworks.find((one) => one.id === id && !one.completed);
+  const framework = view.frameworks.find(
+    (candidate) => candidate.id === id && !candidate.completed,
+  );
   if (framework === undefined)
     return refuseAs('badRequest', 'No framework found with specified ID');
   const { namespace, objectName } = framework;

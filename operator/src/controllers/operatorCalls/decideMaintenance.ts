@@ -14,16 +14,16 @@ import type { CallPlan, CallRefusal, PlannedWrite } from './types.ts';
  * Source: Mesos `src/master/maintenance.cpp`, `validation`; `src/master/http.cpp`, `_startMaintenance`.
  */
 
-/** Longest window that an object can store; stands for a window without an end. */
+/** Maximum duration that a MaintenanceWindow can store. It represents a window without an end. */
 const MAX_DURATION_SECONDS = 31_536_000;
 const MAX_AGENTS = 1_000;
 
 const scheduleOf = (view: ClusterView): readonly ViewedWindow[] =>
-  view.windows.filter((one) => !one.isAgentDrain);
+  view.windows.filter((window) => !window.isAgentDrain);
 
 const isDown = (window: ViewedWindow): boolean => window.active && window.mode === 'Drain';
 
-const shown = (machine: Machine): string =>
+const formatMachine = (machine: Machine): string =>
   `'${printable(machine.hostname ?? '')}' (${printable(machine.ip ?? 'any ip')})`;
 
 interface WantedWindow {
@@ -44,23 +44,25 @@ export function decideSchedule(schedule: Schedule, view: ClusterView): CallPlan 
     wanted.push(read.value);
   }
   const present = scheduleOf(view);
-  for (const agent of present.filter(isDown).flatMap((one) => one.agents))
+  for (const agent of present.filter(isDown).flatMap((existing) => existing.agents))
     if (!seen.has(agent))
       return refuseAs(
         'badRequest',
         `Machine '${agent}' is deactivated and cannot be removed from the schedule; send STOP_MAINTENANCE first`,
       );
-  const kept = present.filter((one) => wanted.some((other) => isSame(one, other)) || isDown(one));
+  const kept = present.filter(
+    (existing) => wanted.some((other) => isSame(existing, other)) || isDown(existing),
+  );
   const made = wanted
-    .filter((one) => !present.some((other) => isSame(other, one)))
-    .map((one) => ({
-      ...one,
-      agents: one.agents.filter((id) => !kept.some((w) => isDown(w) && w.agents.includes(id))),
+    .filter((planned) => !present.some((other) => isSame(other, planned)))
+    .map((planned) => ({
+      ...planned,
+      agents: planned.agents.filter((id) => !kept.some((w) => isDown(w) && w.agents.includes(id))),
     }))
-    .filter((one) => one.agents.length > 0);
+    .filter((planned) => planned.agents.length > 0);
   return ok([
-    ...present.filter((one) => !kept.includes(one)).map(deletion),
-    ...made.map((one) => windowCreation('schedule', { ...one, mode: 'Freeze' })),
+    ...present.filter((existing) => !kept.includes(existing)).map(deletion),
+    ...made.map((planned) => windowCreation('schedule', { ...planned, mode: 'Freeze' })),
   ]);
 }
 
@@ -99,16 +101,21 @@ function readMachines(
     if (hostname === '' && ip === '')
       return refuseAs('badRequest', "Both 'hostname' and 'ip' for a machine are empty");
     const agent = view.agents.find(
-      (one) =>
-        (hostname === '' || one.hostname === hostname.toLowerCase() || one.id === hostname) &&
-        (ip === '' || one.ip === ip),
+      (candidate) =>
+        (hostname === '' ||
+          candidate.hostname === hostname.toLowerCase() ||
+          candidate.id === hostname) &&
+        (ip === '' || candidate.ip === ip),
     );
     if (agent === undefined)
-      return refuseAs('badRequest', `Machine ${shown(machine)} is not an agent of this cluster`);
+      return refuseAs(
+        'badRequest',
+        `Machine ${formatMachine(machine)} is not an agent of this cluster`,
+      );
     if (seen.has(agent.id))
       return refuseAs(
         'badRequest',
-        `Machine ${shown(machine)} appears more than once in the schedule`,
+        `Machine ${formatMachine(machine)} appears more than once in the schedule`,
       );
     seen.add(agent.id);
     agents.push(agent.id);
@@ -119,7 +126,7 @@ function readMachines(
 function isSame(window: ViewedWindow, wanted: WantedWindow): boolean {
   return (
     window.agents.length === wanted.agents.length &&
-    window.agents.every((one) => wanted.agents.includes(one)) &&
+    window.agents.every((agent) => wanted.agents.includes(agent)) &&
     Math.floor(window.startMs / 1000) === Math.floor(wanted.startMs / 1000) &&
     window.durationMs === wanted.durationSeconds * 1000
   );
@@ -199,7 +206,7 @@ function splitWindows(
   if (!agents.ok) return agents;
   const chosen = new Map<ViewedWindow, string[]>();
   for (const agent of agents.value) {
-    const windows = scheduleOf(view).filter((one) => one.agents.includes(agent));
+    const windows = scheduleOf(view).filter((candidate) => candidate.agents.includes(agent));
     const window = windows.find(isDown) ?? windows[0];
     if (window === undefined)
       return refuseAs('badRequest', `Machine '${agent}' is not part of a maintenance schedule`);
@@ -209,7 +216,7 @@ function splitWindows(
   }
   const split: SplitWindow[] = [];
   for (const [window, some] of chosen) {
-    const rest = window.agents.filter((one) => !some.includes(one));
+    const rest = window.agents.filter((name) => !some.includes(name));
     if (window.bySelector && rest.length > 0)
       return refuseAs(
         'conflict',

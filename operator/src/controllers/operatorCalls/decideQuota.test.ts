@@ -40,13 +40,13 @@ describe('UPDATE_QUOTA', () => {
   test.each([
     [1, true],
     [0.9, false],
-  ])('a limit of %d CPUs where the roles below hold 1', (cpus, isTaken) => {
+  ])('checks a limit of %d CPUs against child roles that consume 1', (cpus, isTaken) => {
     const plan = update('a', cpus);
     expect(plan.ok).toBe(isTaken);
     if (!plan.ok) expect(plan.refusal.message).toContain("role 'a' consumes 1 of cpus");
   });
 
-  test('what is offered is not consumed, nor what was until a moment ago', async () => {
+  test('does not count offered or just declined resources as consumed', async () => {
     const { id, framework } = await operator.hoard(clock, 'a/x');
     all.make(FRAMEWORKS, framework, { frameworkId: framework, roles: ['a/x'] });
     expect(update('a/x', 1).ok).toBe(true);
@@ -70,9 +70,9 @@ describe('SET_QUOTA', () => {
     );
 
   test.each([
-    ['as much as is consumed', 1, false],
-    ['less than is consumed, which takes force to be in effect', 0.5, true],
-  ])('of %s is taken', async (_what, cpus, force) => {
+    ['exactly the consumed amount', 1, false],
+    ['less than the consumed amount, and sets force so that it takes effect', 0.5, true],
+  ])('accepts a quota of %s', async (_what, cpus, force) => {
     const plan = set(cpus);
     const amount = `${cpus * 1000}m`.replace('1000m', '1');
     const spec = { role: 'a', guarantees: { cpus: amount }, limits: { cpus: amount }, force };
@@ -81,10 +81,12 @@ describe('SET_QUOTA', () => {
     all.make(QUOTAS, 'a', spec);
     await operator.reconcile('role', 'Quota/a');
     const { status } = all.api.get(QUOTAS, { name: 'a' }) as QuotaObject;
-    expect(status?.conditions?.find((one) => one.type === 'Ready')?.status).toBe('True');
+    expect(status?.conditions?.find((condition) => condition.type === 'Ready')?.status).toBe(
+      'True',
+    );
   });
 
-  test('of more than all agents have is a conflict', () => {
+  test('refuses a quota above the total capacity of all agents as a conflict', () => {
     expect(set(5)).toMatchObject({ ok: false, refusal: { kind: 'conflict' } });
   });
 });

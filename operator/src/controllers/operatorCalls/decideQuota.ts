@@ -10,8 +10,11 @@ import type { ClusterView, ViewedRole } from '../clusterView/types.ts';
 import { creation, refuseAs } from './planning.ts';
 import type { CallPlan, CallRefusal, PlannedWrite } from './types.ts';
 
-/** Largest amount; more is probably a wrong unit. Source: Mesos `src/master/quota.cpp`, `validate`. */
-const MOST = 1e12;
+/**
+ * Maximum amount. A larger value probably has the wrong unit.
+ * Source: Mesos `src/master/quota.cpp`, `validate`.
+ */
+const MAX_AMOUNT = 1e12;
 
 interface WantedQuota {
   readonly role: string;
@@ -31,7 +34,7 @@ export function decideQuota(
   for (const config of quota_configs) {
     const read = readConfig(config);
     if (!read.ok) return read;
-    if (wanted.some((one) => one.role === config.role))
+    if (wanted.some((quota) => quota.role === config.role))
       return refuseAs('badRequest', `Invalid QuotaConfig: role '${config.role}' appears twice`);
     wanted.push(read.value);
   }
@@ -39,7 +42,7 @@ export function decideQuota(
     const fault = consumptionFault(wanted, view) ?? overcommitFault(wanted, view);
     if (fault !== undefined) return refuseAs('badRequest', `Invalid QuotaConfig: ${fault}`);
   }
-  return ok(wanted.flatMap((one) => quotaWrite(one, view, force)));
+  return ok(wanted.flatMap((quota) => quotaWrite(quota, view, force)));
 }
 
 function readConfig(config: QuotaConfig): Result<WantedQuota, CallRefusal> {
@@ -69,11 +72,11 @@ function readAmounts(
 ): Result<Resources, CallRefusal> {
   const amounts: { [name: string]: number } = {};
   for (const [name, { value }] of Object.entries(map)) {
-    const amount = value <= MOST ? amountFromScalar(name, value) : undefined;
+    const amount = value <= MAX_AMOUNT ? amountFromScalar(name, value) : undefined;
     if (amount === undefined)
       return refuseAs(
         'badRequest',
-        `Invalid QuotaConfig: role '${role}': ${field}.${printable(name)} is ${value}; expected a number from 0 to ${MOST}`,
+        `Invalid QuotaConfig: role '${role}': ${field}.${printable(name)} is ${value}; expected a number from 0 to ${MAX_AMOUNT}`,
       );
     // A limit of zero forbids the resource; a guarantee of zero has no effect.
     if (amount > 0 || field === 'limits') amounts[name] = amount;
@@ -83,7 +86,7 @@ function readAmounts(
 
 function consumptionFault(wanted: readonly WantedQuota[], view: ClusterView): string | undefined {
   for (const { role, limits } of wanted) {
-    const consumed = view.roles.find((one) => one.role === role)?.consumed ?? {};
+    const consumed = view.roles.find((viewedRole) => viewedRole.role === role)?.consumed ?? {};
     for (const [name, limit] of Object.entries(limits)) {
       const used = amountOf(consumed, name);
       if (used > limit)
@@ -94,8 +97,10 @@ function consumptionFault(wanted: readonly WantedQuota[], view: ClusterView): st
 }
 
 function overcommitFault(wanted: readonly WantedQuota[], view: ClusterView): string | undefined {
-  const capacity = sumOf(view.agents.map((one) => one.total.resources));
-  const all = new Map<string, Resources>(view.roles.map((one) => [one.role, one.guarantees]));
+  const capacity = sumOf(view.agents.map((agent) => agent.total.resources));
+  const all = new Map<string, Resources>(
+    view.roles.map((viewedRole) => [viewedRole.role, viewedRole.guarantees]),
+  );
   const before = guaranteedAtTheTop(all);
   for (const { role, guarantees } of wanted) all.set(role, guarantees);
   const total = guaranteedAtTheTop(all);
@@ -134,7 +139,7 @@ function quotaWrite(
   view: ClusterView,
   force: boolean,
 ): readonly PlannedWrite[] {
-  const known = view.roles.find((one) => one.role === role);
+  const known = view.roles.find((viewedRole) => viewedRole.role === role);
   const name = known?.quotaObject;
   const isEmpty = Object.keys(guarantees).length === 0 && Object.keys(limits).length === 0;
   if (isEmpty) return name === undefined ? [] : [{ verb: 'delete', ref: QUOTAS, name }];
@@ -181,7 +186,11 @@ export function decideSetQuota(
   const { role, guarantee, force } = quota_request;
   if (role === undefined)
     return refuseAs('badRequest', "Expecting 'quota_request.role' to be present");
-  if (view.roles.some((one) => one.role === role && one.quotaObject !== undefined))
+  if (
+    view.roles.some(
+      (viewedRole) => viewedRole.role === role && viewedRole.quotaObject !== undefined,
+    )
+  )
     return refuseAs('badRequest', `Cannot set quota for role '${role}', which already has quota`);
   const amounts: { [name: string]: { value: number } } = {};
   for (const { name, scalar } of guarantee) {
@@ -206,7 +215,7 @@ export function decideRemoveQuota(
   { role }: OperatorCallOf<'REMOVE_QUOTA'>['body'],
   view: ClusterView,
 ): CallPlan {
-  const name = view.roles.find((one) => one.role === role)?.quotaObject;
+  const name = view.roles.find((viewedRole) => viewedRole.role === role)?.quotaObject;
   return name === undefined
     ? refuseAs('badRequest', `Cannot remove quota of role '${printable(role)}': it has none`)
     : ok([{ verb: 'delete', ref: QUOTAS, name }]);

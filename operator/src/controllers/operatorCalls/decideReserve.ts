@@ -35,7 +35,7 @@ export function decideReserve(
   view: ClusterView,
   principal: string,
 ): CallPlan {
-  const agent = view.agents.find((one) => one.id === body.agent_id.value);
+  const agent = view.agents.find((candidate) => candidate.id === body.agent_id.value);
   if (agent === undefined) return refuseAs('badRequest', NO_AGENT);
   if (body.source.length > 0)
     return refuseAs(
@@ -44,27 +44,31 @@ export function decideReserve(
     );
   const read = readAll(body.resources, 'RESERVE');
   if (!read.ok) return read;
-  for (const one of read.value)
-    if (one.principal !== undefined && one.principal !== principal)
+  for (const reservation of read.value)
+    if (reservation.principal !== undefined && reservation.principal !== principal)
       return refuseAs(
         'badRequest',
-        `Invalid RESERVE operation: the principal '${printable(one.principal)}' of the reservation is not the caller, '${principal}'`,
+        `Invalid RESERVE operation: the principal '${printable(reservation.principal)}' of the reservation is not the caller, '${principal}'`,
       );
-  const wanted = sumOf(read.value.map((one) => one.resources));
+  const wanted = sumOf(read.value.map((reservation) => reservation.resources));
   const missing = shortfall(wanted, freeOn(agent, view));
   if (Object.keys(missing).length > 0)
     return refuseAs(
       'conflict',
       `Agent '${agent.id}' lacks unreserved free resources: ${text(missing)} more`,
     );
-  const names = new Set(view.agents.flatMap((one) => reservationsOf(one).map((each) => each.name)));
-  return ok(read.value.map((one) => reservationCreation(one, agent.id, principal, names)));
+  const names = new Set(
+    view.agents.flatMap((viewedAgent) => reservationsOf(viewedAgent).map((each) => each.name)),
+  );
+  return ok(
+    read.value.map((reservation) => reservationCreation(reservation, agent.id, principal, names)),
+  );
 }
 
 const reservationsOf = (agent: ViewedAgent): ViewedAgent['reservations'] => [
   ...agent.reservations,
   ...agent.pendingReservations.filter(
-    (one) => !agent.reservations.some((bound) => bound.name === one.name),
+    (pending) => !agent.reservations.some((bound) => bound.name === pending.name),
   ),
 ];
 
@@ -73,7 +77,7 @@ function freeOn(agent: ViewedAgent, view: ClusterView): Resources {
   const held = view.tasks
     .filter((task) => task.agent === agent.id && BUCKETS[task.state] !== 'completed')
     .map((task) => subtract(task.resources, task.reserved));
-  const reserved = reservationsOf(agent).map((one) => one.resources);
+  const reserved = reservationsOf(agent).map((reservation) => reservation.resources);
   return subtract(agent.total.resources, sumOf([...held, ...reserved]));
 }
 
@@ -101,22 +105,25 @@ export function decideUnreserve(
   body: OperatorCallOf<'UNRESERVE_RESOURCES'>['body'],
   view: ClusterView,
 ): CallPlan {
-  const agent = view.agents.find((one) => one.id === body.agent_id.value);
+  const agent = view.agents.find((candidate) => candidate.id === body.agent_id.value);
   if (agent === undefined) return refuseAs('badRequest', NO_AGENT);
   const read = readAll(body.resources, 'UNRESERVE');
   if (!read.ok) return read;
   const writes: PlannedWrite[] = [];
   for (const { role, resources } of read.value) {
-    const ofRole = reservationsOf(agent).filter((one) => one.role === role);
-    const mine = ofRole.filter((one) => one.volume === undefined);
+    const ofRole = reservationsOf(agent).filter((reservation) => reservation.role === role);
+    const mine = ofRole.filter((reservation) => reservation.volume === undefined);
     const inUse = inUseBy(role, agent, view);
     // Destroyed volumes no longer use disk, even if their folder still exists.
     const inVolumes = sumOf(
       ofRole
-        .filter((one) => one.volume !== undefined && view.reservations?.has(one.name) !== false)
-        .map((one) => one.wanted),
+        .filter(
+          (reservation) =>
+            reservation.volume !== undefined && view.reservations?.has(reservation.name) !== false,
+        )
+        .map((reservation) => reservation.wanted),
     );
-    const total = sumOf(mine.map((one) => one.wanted));
+    const total = sumOf(mine.map((reservation) => reservation.wanted));
     const missing = shortfall(resources, total);
     if (Object.keys(missing).length > 0)
       return refuseAs(
@@ -130,7 +137,10 @@ export function decideUnreserve(
         `Tasks of role '${role}' use part of these reserved resources on agent '${agent.id}': ${text(tooMuch)}; stop them first, or unreserve less`,
       );
     // Volumes use only disk, so they block only the unreservation of disk.
-    const beyondVolumes = asked(resources, shortfall(add(resources, add(inUse, inVolumes)), total));
+    const beyondVolumes = onlyRequested(
+      resources,
+      shortfall(add(resources, add(inUse, inVolumes)), total),
+    );
     if (Object.keys(beyondVolumes).length > 0)
       return refuseAs(
         'conflict',
@@ -143,8 +153,8 @@ export function decideUnreserve(
   return ok(writes);
 }
 
-/** The amounts of the requested resources only. */
-const asked = (names: Resources, amounts: Resources): Resources =>
+/** Filters `amounts` to the resources that appear in `names`. */
+const onlyRequested = (names: Resources, amounts: Resources): Resources =>
   Object.fromEntries(Object.entries(amounts).filter(([name]) => names[name] !== undefined));
 
 /** Reserved resources that tasks of a role use on an agent, without persistent volumes. */
@@ -154,8 +164,8 @@ function inUseBy(role: string, agent: ViewedAgent, view: ClusterView): Resources
   );
   return sumOf(
     tasks.map(({ reserved, volumes }) => {
-      const held = agent.reservations.filter((one) => volumes.includes(one.name));
-      return subtract(reserved, sumOf(held.map((one) => one.wanted)));
+      const held = agent.reservations.filter((reservation) => volumes.includes(reservation.name));
+      return subtract(reserved, sumOf(held.map((reservation) => reservation.wanted)));
     }),
   );
 }
@@ -176,9 +186,9 @@ function release(
     left = subtract(left, taken);
     if (Object.keys(rest).length === 0) writes.push({ verb: 'delete', ref: RESERVATIONS, name });
     else {
-      const gone = Object.keys(resources).filter((one) => amountOf(rest, one) === 0);
+      const gone = Object.keys(resources).filter((resource) => amountOf(rest, resource) === 0);
       const kept = {
-        ...Object.fromEntries(gone.map((one) => [one, null])),
+        ...Object.fromEntries(gone.map((resource) => [resource, null])),
         ...formatResources(rest),
       };
       writes.push({ verb: 'patch', ref: RESERVATIONS, name, patch: { spec: { resources: kept } } });
@@ -194,12 +204,12 @@ function readAll(
   if (list.length === 0)
     return refuseAs('badRequest', `Invalid ${operation} operation: 'resources' is empty`);
   const groups = new Map<string, WantedReservation>();
-  for (const one of list) {
-    const read = readOne(one);
+  for (const resource of list) {
+    const read = readOne(resource);
     if (typeof read === 'string')
       return refuseAs(
         'badRequest',
-        `Invalid ${operation} operation: '${printable(one.name)}' ${read}`,
+        `Invalid ${operation} operation: '${printable(resource.name)}' ${read}`,
       );
     const key = JSON.stringify([read.role, read.principal, read.labels]);
     const before = groups.get(key)?.resources ?? {};
@@ -208,19 +218,22 @@ function readAll(
   return ok([...groups.values()]);
 }
 
-/** Parses a resource with its reservation, in the current format (a stack) or the deprecated one (`role`); a string is an error. */
-function readOne(one: OperatorResource): WantedReservation | string {
-  if (one.revocable !== undefined) return 'is revocable and cannot be reserved';
-  if (one.disk !== undefined)
+/**
+ * Parses a resource with its reservation, in the current format (a stack) or the deprecated format
+ * (`role`). Returns a string on error.
+ */
+function readOne(resource: OperatorResource): WantedReservation | string {
+  if (resource.revocable !== undefined) return 'is revocable and cannot be reserved';
+  if (resource.disk !== undefined)
     return 'has a volume; use CREATE_VOLUMES or DESTROY_VOLUMES for volumes';
-  if (one.scalar === undefined) return 'must be a scalar';
-  const amount = amountFromScalar(one.name, one.scalar.value);
+  if (resource.scalar === undefined) return 'must be a scalar';
+  const amount = amountFromScalar(resource.name, resource.scalar.value);
   if (amount === undefined || amount === 0) return 'must be a number above 0';
-  if (one.reservations.length > 1)
+  if (resource.reservations.length > 1)
     return 'has refined reservations; create a Reservation object with spec.parent instead';
-  const [stacked] = one.reservations;
-  const info = stacked ?? one.reservation;
-  const role = stacked?.role ?? one.role;
+  const [stacked] = resource.reservations;
+  const info = stacked ?? resource.reservation;
+  const role = stacked?.role ?? resource.role;
   if (role === undefined || role === '*') return 'has no role to reserve for';
   const fault = roleFault(role);
   if (fault !== undefined) return `has an invalid role: ${fault}`;
@@ -228,7 +241,7 @@ function readOne(one: OperatorResource): WantedReservation | string {
   const labels = Object.fromEntries(
     (info?.labels?.labels ?? []).map(({ key, value = '' }) => [key, value]),
   );
-  return { role, principal: info?.principal, labels, resources: { [one.name]: amount } };
+  return { role, principal: info?.principal, labels, resources: { [resource.name]: amount } };
 }
 
 const text = (of: Resources): string =>

@@ -23,7 +23,7 @@ const VIEW = {
   ],
 } as unknown as ClusterView;
 
-test('a volume on its way out is not in the way of other resources', () => {
+test('a volume that is being destroyed does not block unreserving other resources', () => {
   const reservations = [{ type: 'DYNAMIC', role: 'eng' }];
   const resources = [{ name: 'cpus', scalar: { value: 1 }, reservations }];
   const plan = decideUnreserve({ agent_id: { value: 'node-1' }, resources }, VIEW);

@@ -16,7 +16,7 @@ function cluster(...volumes: readonly ReservationObject[]): FrameworkHarness {
   const world = new FrameworkHarness(new FakeClock());
   const spec = { role: 'eng', agent: 'node-1', resources: { disk: '32Mi' }, principal: 'alice' };
   world.api.create(RESERVATIONS, objectOf('r', spec));
-  for (const one of volumes) world.api.create(RESERVATIONS, one);
+  for (const object of volumes) world.api.create(RESERVATIONS, object);
   return world;
 }
 
@@ -78,8 +78,8 @@ const writes = (of: CallPlan): readonly PlannedWrite[] => {
   return of.value;
 };
 
-describe('what an operator does to volumes', () => {
-  test('CREATE_VOLUMES makes an object', () => {
+describe('volume calls of the operator API', () => {
+  test('CREATE_VOLUMES creates a Reservation object', () => {
     expect(
       writes(plan(cluster(), 'CREATE_VOLUMES', { volumes: [volume('new', 16)] })),
     ).toMatchObject([
@@ -92,7 +92,7 @@ describe('what an operator does to volumes', () => {
     ]);
   });
 
-  test('DESTROY_VOLUMES marks it, and only the version that was checked', () => {
+  test('DESTROY_VOLUMES marks the volume as destroyed, with a resourceVersion precondition', () => {
     const planned = writes(
       plan(cluster(DATA), 'DESTROY_VOLUMES', { volumes: [volume('data', 16)] }),
     );
@@ -110,7 +110,7 @@ describe('what an operator does to volumes', () => {
   test.each([
     ['GROW_VOLUME', { addition: disk(4) }, '20Mi'],
     ['SHRINK_VOLUME', { subtract: { value: 6 } }, '10Mi'],
-  ])('%s writes its new size and where that is from', (type, more, size) => {
+  ])("%s writes the volume's new size and its source reservations", (type, more, size) => {
     const body = { volume: volume('data', 16), ...more };
     expect(writes(plan(cluster(DATA), type, body))).toMatchObject([
       {
@@ -127,7 +127,7 @@ describe('what an operator does to volumes', () => {
   test.each<[string, string, object, ClusterView['tasks'], string, string]>([
     ['malformed', 'CREATE_VOLUMES', { volumes: [disk(4)] }, [], 'badRequest', 'no persistence id'],
     [
-      'an agent nobody knows',
+      'an unknown agent',
       'CREATE_VOLUMES',
       { ...create, agent_id: { value: 'x' } },
       [],
@@ -167,7 +167,7 @@ describe('what an operator does to volumes', () => {
     });
   });
 
-  test('a growth without an agent is for resource providers', () => {
+  test('refuses GROW_VOLUME without agent_id, which would target a resource provider', () => {
     const body = { volume: volume('data', 16), addition: disk(1), agent_id: undefined };
     expect(plan(cluster(DATA), 'GROW_VOLUME', body)).toMatchObject({
       refusal: { message: expect.stringContaining("'agent_id' must be set") },

@@ -38,7 +38,7 @@ export function decideVolumes(call: VolumeCall, view: ClusterView, caller: Calle
   const id = call.body.agent_id?.value;
   if (id === undefined)
     return refuseAs('badRequest', "'agent_id' must be set: Mezzo has no resource providers");
-  const agent = view.agents.find((one) => one.id === id);
+  const agent = view.agents.find((candidate) => candidate.id === id);
   if (agent === undefined) return refuseAs('badRequest', 'No agent found with specified ID');
   const { type, operation } = operationOf(call);
   const { principal, nowMs } = caller;
@@ -90,11 +90,11 @@ function operationOf(call: VolumeCall): {
 /** The parts of an agent's reservations and volumes that no task uses. */
 function freeParts(agent: ViewedAgent, tasks: readonly ViewedTask[]): readonly ReservedPart[] {
   const id: AgentId = agentId(agent.id);
-  const parts = agent.reservations.map((one) => ({
-    role: one.role as RolePath,
-    resources: one.resources,
-    reservationId: one.name,
-    ...(one.volume === undefined ? {} : { volume: { shared: false } }),
+  const parts = agent.reservations.map((reservation) => ({
+    role: reservation.role as RolePath,
+    resources: reservation.resources,
+    reservationId: reservation.name,
+    ...(reservation.volume === undefined ? {} : { volume: { shared: false } }),
   }));
   const used: ReadonlyMap<string, Resources> = usedByReservation(
     new Map([[id, parts]]),

@@ -28,7 +28,7 @@ export function decideWeights(
         'badRequest',
         `Invalid weight '${weight}' of role '${role}': weights must be from ${MIN_WEIGHT} to ${MAX_WEIGHT}, with at most three decimal places; scale or round the weights of all roles alike`,
       );
-    const name = view.roles.find((one) => one.role === role)?.roleObject;
+    const name = view.roles.find((viewedRole) => viewedRole.role === role)?.roleObject;
     writes.push(
       name === undefined
         ? creation(ROLES, objectNameFor(role), { path: role, weight })

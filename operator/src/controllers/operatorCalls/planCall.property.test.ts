@@ -35,7 +35,10 @@ const VIEW: ClusterView = {
 const isWrite = (call: OperatorCall): call is WriteCall =>
   !call.kind.startsWith('GET_') && call.kind !== 'SUBSCRIBE';
 
-/** A plan or a refusal with a text, and only names that objects may have; never an exception. */
+/**
+ * Asserts that a call gives either a plan with valid object names or a refusal with a message, and
+ * never throws.
+ */
 function judge(call: OperatorCall): void {
   if (!isWrite(call)) return;
   const plan = planCall(call, { view: VIEW, principal: 'alice', nowMs: 1_000 });
@@ -85,7 +88,7 @@ const { value: Value } = fc.letrec((tie) => ({
   ),
 }));
 
-/** Bodies that are nearly right. */
+/** Call bodies that are almost valid. */
 const Scalar = fc.record({ value: Number_ });
 const Resource = fc.record(
   {
@@ -158,12 +161,12 @@ const CALLS: { readonly [type: string]: fc.Arbitrary<object> } = {
 };
 const Call = fc.oneof(
   ...Object.entries(CALLS).map(([type, body]) =>
-    body.map((one) => ({ type, [type.toLowerCase()]: one })),
+    body.map((payload) => ({ type, [type.toLowerCase()]: payload })),
   ),
 );
 
-describe('no call is taken badly', () => {
-  test('whatever the JSON is', () => {
+describe('every call is planned or refused without an exception', () => {
+  test('for arbitrary JSON', () => {
     fc.assert(
       fc.property(fc.constantFrom(...TYPES), Value, (type, value) => {
         const call = parseOperatorCall({ type, [type.toLowerCase()]: value });
@@ -174,7 +177,7 @@ describe('no call is taken badly', () => {
     );
   });
 
-  test('when it is nearly right, in both wire forms alike', () => {
+  test('for almost valid calls, in both JSON and protobuf', () => {
     fc.assert(
       fc.property(Call, (written) => {
         const json = parseOperatorCall(written);
@@ -188,7 +191,7 @@ describe('no call is taken badly', () => {
     );
   });
 
-  test('whatever the bytes are', () => {
+  test('for arbitrary bytes', () => {
     const whole = OPERATOR_CALL_CODEC.toProto({
       type: 'RESERVE_RESOURCES',
       reserve_resources: {

@@ -36,7 +36,10 @@ export interface CallRefusal {
     | 'notImplemented'
     | 'unavailable';
   readonly message: string;
-  /** Nothing was written, because an object had changed since the call was planned: plan it again. */
+  /**
+   * True if nothing was written because an object changed after the call was planned. The call must
+   * be planned again.
+   */
   readonly isStale?: boolean;
 }
 

@@ -18,7 +18,7 @@ function borrowing(
 const chosen = (need: RevocationNeed, tasks: readonly BorrowingTask[]): readonly string[] =>
   decideRevocation(need, tasks)?.victims.map(({ task }) => task.key) ?? [];
 
-test('takes the lowest priority, then what uses most of what is short, then the youngest', () => {
+test('evicts by lowest priority, then highest use of the scarce resource, then newest task', () => {
   const tasks = [
     borrowing('important', { priority: 5 }, { usedMillis: 900, usedBytes: 900 }),
     borrowing('old'),
@@ -30,20 +30,20 @@ test('takes the lowest priority, then what uses most of what is short, then the 
   expect(chosen(MEMORY, tasks)).toEqual(['large', 'young', 'busy', 'old', 'important']);
 });
 
-test('where memory is short, whoever has more than it asked for goes first', () => {
+test('under memory pressure, first evicts a task that uses more memory than it requested', () => {
   const greedy = borrowing('greedy', { priority: 5 }, { usedBytes: 10, isGreedy: true });
   const tasks = [borrowing('large', {}, { usedBytes: 50, usedMillis: 50 }), greedy];
   expect(chosen(MEMORY, tasks)).toEqual(['greedy', 'large']);
   expect(chosen(CPU, tasks)).toEqual(['large', 'greedy']);
 });
 
-test('never takes a task of another tier', () => {
+test('never evicts a task that is not revocable', () => {
   const owners = [borrowing('a', { tier: 'production' }), borrowing('b', { tier: 'preemptible' })];
   expect(chosen(MEMORY, owners)).toEqual([]);
   expect(chosen(MEMORY, [...owners, borrowing('c')])).toEqual(['c']);
 });
 
-test('waits for a task that is ending, unless memory is short', () => {
+test('waits for a terminating task before evicting another, except under memory pressure', () => {
   const tasks = [borrowing('a'), borrowing('b', { deleting: true })];
   expect(chosen(CPU, tasks)).toEqual([]);
   expect(chosen(MEMORY, tasks)).toEqual(['a']);
@@ -53,6 +53,6 @@ test.each([
   [CPU, 'revoked: shop/web-0 lacks 1500m of the CPU it requested'],
   [{ ...CPU, wantedMillis: 0 }, 'revoked: shop/web-0 has needed the borrowed CPU for too long'],
   [MEMORY, 'revoked: the node has only 300 MiB of memory left'],
-])('says why: %j', (need, why) => {
+])('gives the reason for the eviction: %j', (need, why) => {
   expect(decideRevocation(need, [borrowing('a')])?.why).toBe(why);
 });

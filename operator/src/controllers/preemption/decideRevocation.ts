@@ -1,6 +1,6 @@
 import type { TaskView } from '../task/taskView.ts';
 
-/** What a node agent lacks after it has throttled the revocable tasks of its node. */
+/** The resource that a node still lacks after its node agent has throttled the revocable tasks. */
 export type RevocationNeed =
   | { readonly kind: 'cpu'; readonly owner: string | undefined; readonly wantedMillis: number }
   | { readonly kind: 'memory'; readonly availableBytes: number };
@@ -10,26 +10,31 @@ export interface BorrowingTask {
     TaskView,
     'key' | 'tier' | 'priority' | 'deleting' | 'terminal' | 'createdAtMs'
   >;
-  /** Its recent usage; 0 when unknown. */
+  /** The task's recent usage, or 0 if unknown. */
   readonly usedMillis: number;
   readonly usedBytes: number;
-  /** It uses more memory than it requested, which no limit prevents. */
+  /** True if the task uses more memory than it requested, which no limit prevents. */
   readonly isGreedy: boolean;
 }
 
 export interface Revocation<Task extends BorrowingTask> {
-  /** In order of preference; the next one is evicted if a PodDisruptionBudget protects the previous one. */
+  /**
+   * Tasks in order of preference. If a PodDisruptionBudget protects a task, the next task is
+   * evicted instead.
+   */
   readonly victims: readonly Task[];
-  /** For the status of the task and its job. */
+  /** The reason, shown in the status of the task and its job. */
   readonly why: string;
 }
 
 /**
- * Decides which revocable task of a node to evict. If memory is short, first a task that uses more than it requested. Then
- * the lowest priority, then the highest use of the scarce resource, so that few evictions are enough, then the newest.
+ * Decides which revocable task of a node to evict. Under memory pressure, tasks that use more than
+ * they requested go first. The order is then lowest priority, highest use of the scarce resource
+ * (so that few evictions are enough), and newest task.
  *
- * Guarantees: names only tasks of tier `revocable`. For CPU, no further task is evicted while one is ending, since that may
- * be enough; memory does not wait for a long grace period.
+ * Guarantees: only tasks of tier `revocable` are chosen. For CPU, no further task is evicted while
+ * a task is terminating, because that may be enough. For memory, evictions do not wait out a long
+ * grace period.
  */
 export function decideRevocation<Task extends BorrowingTask>(
   need: RevocationNeed,
@@ -39,7 +44,8 @@ export function decideRevocation<Task extends BorrowingTask>(
   const staying = borrowing.filter(({ task }) => !task.deleting);
   const waits = need.kind === 'cpu' && staying.length < borrowing.length;
   if (staying.length === 0 || waits) return undefined;
-  const usedOf = (one: Task): number => (need.kind === 'cpu' ? one.usedMillis : one.usedBytes);
+  const usedOf = (borrower: Task): number =>
+    need.kind === 'cpu' ? borrower.usedMillis : borrower.usedBytes;
   const isFirst = ({ isGreedy }: Task): number => Number(need.kind === 'memory' && isGreedy);
   const victims = staying.toSorted(
     (a, b) =>

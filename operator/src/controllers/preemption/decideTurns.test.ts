@@ -19,7 +19,7 @@ function contender(job: string, more: Partial<TaskGroup> = {}, mayEvict = true):
   return { tasks: [task], queues: queuesOf(group, mayEvict) };
 }
 
-/** The jobs that each pass judges. */
+/** Returns the jobs that each pass evaluates. */
 function passes(contenders: readonly Contender[], count: number, budget: number): string[][] {
   const lastTurns = new Map<string, number>();
   return Array.from({ length: count }, (_item, pass) => {
@@ -49,16 +49,16 @@ test.each<[string, Contender[]]>([
     'that may evict nothing',
     backlog((job) => contender(job, { tier: 'preemptible', role: rolePath(job) }, false)),
   ],
-])('beside 500 more urgent jobs %s, a job is judged in every pass', (_which, stuck) => {
+])('evaluates a job in every pass despite 500 more urgent jobs %s', (_which, stuck) => {
   for (const judged of passes([...stuck, vip], 4, 2)) expect(judged).toContain('vip');
 });
 
-test('every job has a turn before any has its second', () => {
+test('every job gets a turn before any job gets a second turn', () => {
   const stuck = backlog((job, at) => contender(job, { resources: { cpus: at } }));
   expect(new Set(passes(stuck, 10, 50).flat()).size).toBe(500);
 });
 
-test('jobs that had their turn in the same pass are judged by urgency', () => {
+test('jobs whose last turn was in the same pass are evaluated in order of urgency', () => {
   const jobs = [contender('low'), contender('high', { role: rolePath('db'), priority: 1 })];
   expect(passes(jobs, 2, 5)).toEqual([
     ['high', 'low'],
@@ -66,6 +66,6 @@ test('jobs that had their turn in the same pass are judged by urgency', () => {
   ]);
 });
 
-test('a pass makes fewer decisions in a larger cluster, and never none', () => {
+test('a pass makes fewer decisions in a larger cluster, but always at least five', () => {
   expect([0, 250, 1_000, 5_000, 100_000].map(decideBudget)).toEqual([100, 100, 25, 5, 5]);
 });

@@ -2,11 +2,14 @@ import { shortHash } from '../../model/hash.ts';
 import type { PendingTask, TaskGroup } from '../../model/job.ts';
 import { byUrgency } from '../job/decideMatch.ts';
 
-/** Waiting instances of one group. The decision is the same for all, so one failure stands for all. */
+/**
+ * Waiting instances of one group. The decision is the same for all of them, so if one fails, the
+ * others are skipped.
+ */
 export interface Contender {
-  /** Most urgent first. */
+  /** The waiting tasks, most urgent first. */
   readonly tasks: readonly [PendingTask, ...PendingTask[]];
-  /** From `queuesOf`. */
+  /** The group's queues, as returned by `queuesOf`. */
   readonly queues: readonly string[];
 }
 
@@ -14,9 +17,9 @@ export interface Contender {
 export type LastTurns = ReadonlyMap<string, number>;
 
 /**
- * The nested queues in which a group waits, outermost first: tier, role, requirements, job.
- * Groups that may evict no task can only have offers rescinded. They queue apart, since a full
- * cluster has many of them.
+ * Returns the nested queues in which a group waits, outermost first: tier, role, requirements, job.
+ * Groups that may not evict any task can only have offers rescinded. They get separate queues,
+ * because a full cluster has many such groups.
  */
 export function queuesOf(group: TaskGroup, mayEvict: boolean): readonly string[] {
   const { tier, role, priority, resources, constraints, placement, jobKey } = group;
@@ -26,10 +29,10 @@ export function queuesOf(group: TaskGroup, mayEvict: boolean): readonly string[]
 }
 
 /**
- * The order in which a pass judges groups, as far as its budget reaches.
+ * Returns the order in which a pass evaluates groups until its budget is used up.
  *
- * Queues alternate at every level: first those that never had a turn, then those whose last turn
- * is oldest. Urgency decides between equals.
+ * Queues alternate at every level: first the queues that never had a turn, then the queues whose
+ * last turn is oldest. Urgency breaks ties.
  * Guarantees: a backlog in one queue, however long, delays a neighbouring queue no more than a
  * single group would.
  */
@@ -58,7 +61,7 @@ function alternate<T>(lists: readonly (readonly T[])[]): readonly T[] {
   return rounds.flat();
 }
 
-/** Agents and tasks that the decisions of one pass visit together; each decision visits all. */
+/** Budget of agent and task visits for one pass. Each decision visits all agents and tasks. */
 const VISITS_PER_PASS = 25_000;
 const MIN_DECISIONS = 5;
 const MAX_DECISIONS = 100;

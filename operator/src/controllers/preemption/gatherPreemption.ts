@@ -68,9 +68,15 @@ export function gatherPreemption(
     readonly claims: readonly Claim[];
     /** The number of further Pods that agents accept. */
     readonly places: Pick<PodPlaces, 'left'>;
-    /** For what the task's template and other Pods forbid; absent: no rule is judged. */
+    /**
+     * Needed to check the placement rules of the task's template and of other Pods. Omit it to skip
+     * these checks.
+     */
     readonly cluster?: SeenCluster;
-    /** Current tier and priority of a running task's job; its Pod has the original ones. */
+    /**
+     * Returns the current tier and priority of a running task's job. The task's Pod holds the
+     * original values.
+     */
     readonly rankOf: (task: TaskView) => Rank;
   },
 ): PreemptionInput {
@@ -83,12 +89,12 @@ export function gatherPreemption(
   const snapshot = {
     ...gathered.snapshot,
     allocations: [
-      ...gathered.snapshot.allocations.filter((one) => one.kind !== 'hold'),
+      ...gathered.snapshot.allocations.filter((allocation) => allocation.kind !== 'hold'),
       ...open.map(holdAllocation),
     ],
   };
-  const allocationsOf = Map.groupBy(snapshot.allocations, (one) => one.agent);
-  const offersOf = Map.groupBy(offers, (one) => one.agent);
+  const allocationsOf = Map.groupBy(snapshot.allocations, (allocation) => allocation.agent);
+  const offersOf = Map.groupBy(offers, (offer) => offer.agent);
   const eligible = allowedAgents(task.group, gathered, cluster);
   const { jobKey, role, tier, priority, resources } = task.group;
   return {
@@ -108,30 +114,30 @@ export function gatherPreemption(
           allocationsOf.get(agent.id) ?? [],
           offersOf.get(agent.id) ?? [],
         ),
-        Math.min(places.left(agent.id), MOST_PLACES),
+        Math.min(places.left(agent.id), MAX_PLACES),
         open.filter((hold) => hold.agent === agent.id).length,
       ),
     ),
-    tasks: ledger.tasks.map((one) => ({
-      ...runningTask(one, doomed.has(one.key)),
-      ...rankOf(one),
+    tasks: ledger.tasks.map((running) => ({
+      ...runningTask(running, doomed.has(running.key)),
+      ...rankOf(running),
     })),
     quota: consumptionWithoutOffers(snapshot),
     ...roomIn(
       snapshot,
-      ledger.tasks.filter((one) => !one.deleting && !doomed.has(one.key)),
+      ledger.tasks.filter((running) => !running.deleting && !doomed.has(running.key)),
       open,
     ),
   };
 }
 
-/** Agents where the task could run, if only there were room. */
+/** Returns the agents on which the task could run if they had enough free resources. */
 function allowedAgents(
   group: TaskGroup,
   { ledger, snapshot: { agents } }: GatheredSnapshot,
   cluster: SeenCluster | undefined,
 ): readonly AllocatorAgent[] {
-  const live = ledger.tasks.filter((one) => one.jobUid === group.jobUid);
+  const live = ledger.tasks.filter((task) => task.jobUid === group.jobUid);
   const attributes = new Map(agents.map((agent) => [agent.id, agent.attributes]));
   const byValue = new Map(
     group.constraints.map(({ attribute }) => [
@@ -145,7 +151,7 @@ function allowedAgents(
   const isOpen = ({ schedulable, unschedulableReason, taints }: AllocatorAgent): boolean =>
     schedulable ||
     unschedulableReason === 'PodLimitReached' ||
-    // The rules judge which taints the task tolerates.
+    // The placement rules decide which taints the task tolerates.
     (taints !== undefined && rules !== undefined);
   return agents.filter(
     (agent) =>
@@ -155,15 +161,15 @@ function allowedAgents(
   );
 }
 
-/** The number of Pods as an additional resource, since kubelets have a maximum. */
+/** Models the Pod count as an additional resource, because kubelets have a Pod limit. */
 const PLACE = 'pods';
-const MOST_PLACES = 1_000;
+const MAX_PLACES = 1_000;
 const withPlace = (amounts: Resources): Resources => ({ ...amounts, [PLACE]: 1 });
 
 function withPlaces(agent: PreemptionAgent, left: number, held: number): PreemptionAgent {
   return {
     ...agent,
-    total: { ...agent.total, [PLACE]: MOST_PLACES },
+    total: { ...agent.total, [PLACE]: MAX_PLACES },
     free: { ...agent.free, [PLACE]: Math.max(0, left) },
     heldForOthers: { ...agent.heldForOthers, [PLACE]: held },
   };
@@ -188,9 +194,13 @@ function preemptionAgent(
   allocations: readonly Allocation[],
   offers: readonly OutstandingOffer[],
 ): PreemptionAgent {
-  const taken = allocations.filter((one) => one.kind !== 'hold').map((one) => one.resources);
+  const taken = allocations
+    .filter((allocation) => allocation.kind !== 'hold')
+    .map((allocation) => allocation.resources);
   const heldForOthers = sumOf(
-    allocations.filter((one) => one.kind === 'hold').map((one) => one.resources),
+    allocations
+      .filter((allocation) => allocation.kind === 'hold')
+      .map((allocation) => allocation.resources),
   );
   return {
     id: agent.id,

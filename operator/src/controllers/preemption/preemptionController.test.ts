@@ -48,7 +48,7 @@ const podsOf = (name: string): Pod[] =>
     .filter((pod) => pod.metadata.labels?.['mezzo.dev/job'] === name)
     .toSorted((left, right) => (left.metadata.name < right.metadata.name ? -1 : 1));
 
-/** Reconciles a job, lets offers come, and lets every new Pod run. */
+/** Reconciles the jobs, delivers offers, and marks every new Pod as running. */
 async function runAll(...jobs: readonly string[]): Promise<void> {
   for (const name of jobs) await operator.reconcile('serviceJob', `apps/${name}`);
   await clock.advance(100);
@@ -56,7 +56,10 @@ async function runAll(...jobs: readonly string[]): Promise<void> {
     if (pod.status?.phase === 'Pending') all.report(pod.metadata.name, RUNNING);
 }
 
-/** The kubelet's last words about a Pod that is being deleted, and the operator's release. */
+/**
+ * Simulates the kubelet's final status for a Pod that is being deleted, and its release by the
+ * operator.
+ */
 async function die(pod: Pod): Promise<void> {
   const terminated = { exitCode: 143, finishedAt: new Date(clock.nowMs()).toISOString() };
   all.report(pod.metadata.name, {
@@ -76,12 +79,12 @@ async function fullNode(cpus = '1', instances = 1): Promise<void> {
   await clock.advance(2_000);
 }
 
-describe('what a running job is corrected to', () => {
+describe('a changed priority or tier of a running job', () => {
   test.each([
     { was: { priority: 10 }, is: { priority: 1000 }, preempted: 0 },
     { was: { priority: 1000 }, is: { priority: 10 }, preempted: 1 },
     { was: { tier: 'preemptible' }, is: { tier: 'production' }, preempted: 0 },
-  ])('holds for its tasks at once: $was, then $is', async ({ was, is, preempted }) => {
+  ])('applies to its running tasks immediately: $was, then $is', async ({ was, is, preempted }) => {
     all.make(SERVICE_JOBS, 'batch', spec(4, 'preemptible', '1', was));
     await runAll('batch');
     const key = { name: 'batch', namespace: 'apps' };
@@ -94,7 +97,7 @@ describe('what a running job is corrected to', () => {
   });
 });
 
-describe('a role that keeps its jobs from preempting is reported with its setting', () => {
+describe('the pending summary names the role setting that prevents preemption', () => {
   const summaryOf = async (preemption: object): Promise<string> => {
     const role = all.api.get(ROLES, { name: 'web' });
     all.api.update(ROLES, { ...role, spec: { path: 'web', preemption } } as KubeObject);
@@ -104,14 +107,14 @@ describe('a role that keeps its jobs from preempting is reported with its settin
   };
   test.each([
     [{ enabled: false }, 'may not preempt (spec.preemption.enabled of its Role)'],
-    [{ delaySeconds: 600 }, 'may preempt only from 2026-01-01T00:10:00Z (spec.preemption.delay'],
+    [{ delaySeconds: 600 }, 'may not preempt until 2026-01-01T00:10:00Z (spec.preemption.delay'],
   ])('%j', async (preemption, words) => {
     const summary = await summaryOf(preemption);
     expect(summary).toContain(`other tasks could make room, but role web ${words}`);
     await operator.set.preemption.consider();
     expect(records()).toEqual([]);
   });
-  test('not where all room is kept for a guarantee, which no other task could give back', async () => {
+  test('unless all free capacity is held for a guarantee, so that preemption would not help', async () => {
     all.make(ROLES, 'db', { path: 'db' });
     all.make(QUOTAS, 'db', { role: 'db', guarantees: { cpus: '4' } });
     const role = all.api.get(ROLES, { name: 'web' });
@@ -123,12 +126,12 @@ describe('a role that keeps its jobs from preempting is reported with its settin
       'the only agent does not fit; 1 agent has room that is kept for the guarantee of role db',
     );
   });
-  test('not where it has none, nor once its time has come', async () => {
+  test('unless the preemption delay has already passed', async () => {
     expect(await summaryOf({ delaySeconds: 1 })).not.toContain('preempt');
   });
 });
 
-test('nothing is stopped for a place where another Pod keeps the task away', async () => {
+test("evicts no task from an agent where another Pod's anti-affinity excludes the preemptor", async () => {
   const hostname = 'kubernetes.io/hostname';
   all.api.patch(NODES, { name: 'node-1' }, 'merge', { metadata: { labels: { [hostname]: 'x' } } });
   const vip = { matchLabels: { [LABEL.job]: 'vip' } };
@@ -149,7 +152,7 @@ test('nothing is stopped for a place where another Pod keeps the task away', asy
   expect(records()).toEqual([]);
   await operator.reconcile('serviceJob', 'apps/vip');
   expect(job('vip').status?.pending?.summary).toBe(
-    `the only agent does not fit; 1 agent has a Pod whose podAntiAffinity forbids this one in its ${hostname}`,
+    `the only agent does not fit; 1 agent has a Pod whose podAntiAffinity excludes this task from its ${hostname}`,
   );
   all.api.delete(PODS, { name: 'shy', namespace: 'apps' }, { gracePeriodSeconds: 0 });
   await operator.set.preemption.consider();
@@ -157,7 +160,7 @@ test('nothing is stopped for a place where another Pod keeps the task away', asy
 });
 
 describe('a preemption', () => {
-  test('is written down before a Pod is touched', async () => {
+  test('is recorded before any Pod is changed', async () => {
     await fullNode();
     await operator.set.preemption.consider();
     expect(records()).toMatchObject([
@@ -202,7 +205,7 @@ describe('a preemption', () => {
     );
   });
 
-  test('holds what the victims leave, as they leave it, and completes when the task runs there', async () => {
+  test('holds capacity as the victims free it, and completes when the task is placed', async () => {
     await fullNode('2');
     await operator.set.preemption.consider();
     await operator.reconcile('preemption', VIP);
@@ -230,7 +233,7 @@ describe('a preemption', () => {
     expect(phases).toEqual(['Intended', 'Completed']);
   });
 
-  test('makes room where all that is free is kept for a guarantee, and the task gets it', async () => {
+  test('frees capacity for the task when all free capacity is held for a guarantee', async () => {
     all.make(ROLES, 'db', { path: 'db' });
     all.make(QUOTAS, 'db', { role: 'db', guarantees: { cpus: '500m' } });
     all.make(SERVICE_JOBS, 'batch', spec(3, 'preemptible', '1'));
@@ -251,7 +254,7 @@ describe('a preemption', () => {
     expect(podsOf('vip')).toHaveLength(1);
   });
 
-  test('takes the place of a Pod where that is all the agent lacks', async () => {
+  test('evicts a task when the agent is limited only by its Pod count', async () => {
     all.api.delete(NODES, { name: 'node-1' });
     all.node('node-1', { cpu: '4', memory: '8Gi', pods: '2' });
     all.make(SERVICE_JOBS, 'batch', spec(3, 'preemptible', '100m'));
@@ -270,7 +273,7 @@ describe('a preemption', () => {
     expect(podsOf('vip')).toHaveLength(1);
   });
 
-  test('is not begun before the task has waited, nor for a role that forbids it', async () => {
+  test('does not start before the preemption delay has passed, or for a role that forbids it', async () => {
     all.make(SERVICE_JOBS, 'batch', spec(4, 'preemptible', '1'));
     await runAll('batch');
     all.make(SERVICE_JOBS, 'vip', spec(1, 'production', '1'));
@@ -289,16 +292,16 @@ describe('a preemption', () => {
   });
 });
 
-describe('two tasks that wait', () => {
-  test('never take the same victim', async () => {
+describe('several waiting tasks', () => {
+  test('never choose the same victim', async () => {
     await fullNode('1', 2);
     await operator.set.preemption.consider();
-    const victims = records().flatMap((one) => one.victims.map((victim) => victim.pod));
+    const victims = records().flatMap((record) => record.victims.map((victim) => victim.pod));
     expect(victims).toHaveLength(2);
     expect(new Set(victims).size).toBe(2);
-    expect(records().map((one) => one.instance)).toEqual([0, 1]);
+    expect(records().map((record) => record.instance)).toEqual([0, 1]);
   });
-  test('do not take more than there is: the third of three large ones waits', async () => {
+  test('do not claim more capacity than exists, so the third of three large tasks waits', async () => {
     await fullNode('2', 3);
     await operator.set.preemption.consider();
     expect(records()).toHaveLength(2);
@@ -320,7 +323,10 @@ describe('instances that cannot run', () => {
     await runAll('vip');
     await clock.advance(2_000);
   }
-  /** Runs one pass and counts its verdicts on agents: each asks once for the agent's Pod limit. */
+  /**
+   * Runs one pass and counts its agent evaluations. Each evaluation reads the agent's Pod limit
+   * once.
+   */
   async function verdictsOfPass(): Promise<number> {
     const left = jest.spyOn(PodPlaces.prototype, 'left');
     await operator.set.preemption.consider();
@@ -347,7 +353,7 @@ describe('instances that cannot run', () => {
     expect(records()).toHaveLength(1);
   });
 
-  test('of more jobs than one pass judges are judged in turn, within its budget', async () => {
+  test('are evaluated in turns when there are more jobs than the budget of one pass', async () => {
     await backlog(range(120).map((at) => spec(1, 'production', String(100 + at))));
     expect(await verdictsOfPass()).toBe(100);
     expect(records()).toEqual([]);
@@ -355,7 +361,7 @@ describe('instances that cannot run', () => {
     expect(records()).toHaveLength(1);
   });
 
-  test('of a job whose status cannot be written do not stop the others', async () => {
+  test("do not block other jobs when their job's status cannot be written", async () => {
     await backlog([spec(1, 'production', '1')]);
     operator.kill();
     const refusing = new Proxy(all.kube, {
@@ -375,7 +381,7 @@ describe('instances that cannot run', () => {
   });
 });
 
-test('the more urgent of two jobs gets the only room', async () => {
+test('the more urgent of two jobs gets the only capacity that can be freed', async () => {
   await fullNode('4');
   all.make(SERVICE_JOBS, 'urgent', spec(1, 'production', '4', { priority: 9 }));
   await runAll('urgent');
@@ -384,8 +390,8 @@ test('the more urgent of two jobs gets the only room', async () => {
   expect([records('urgent').length, records('vip').length]).toEqual([1, 0]);
 });
 
-describe('a crash', () => {
-  test('after the intent: the next leader evicts', async () => {
+describe('a preemption that is interrupted', () => {
+  test('by a crash after the intent is recorded is carried out by the next leader', async () => {
     await fullNode();
     await operator.set.preemption.consider();
     operator.kill();
@@ -396,7 +402,7 @@ describe('a crash', () => {
     ).toHaveLength(1);
     expect(records()[0]?.phase).toBe('Evicting');
   });
-  test('between the record on the victim and its deletion: it is deleted, and reported once', async () => {
+  test('between annotating and deleting the victim still deletes it, and reports it once', async () => {
     await fullNode();
     await operator.set.preemption.consider();
     operator.kill();
@@ -416,7 +422,7 @@ describe('a crash', () => {
     ).toHaveLength(1);
     expect(job('batch').status?.preempted).toHaveLength(1);
   });
-  test('while a budget protects the victim: it continues, and no preemption is reported', async () => {
+  test('by a PodDisruptionBudget leaves the victim running and reports no preemption', async () => {
     await fullNode();
     const budget = { name: 'batch', namespace: 'apps' };
     const allow = (disruptionsAllowed: number): void => {
@@ -438,7 +444,7 @@ describe('a crash', () => {
     expect(podsOf('batch').flatMap((pod) => pod.metadata.deletionTimestamp ?? [])).toHaveLength(1);
     expect(job('batch').status?.preempted).toHaveLength(1);
   });
-  test('while two budgets select the victim, which the API server answers with 500: it continues', async () => {
+  test('by two PodDisruptionBudgets on the victim (HTTP 500) leaves the victim running', async () => {
     await fullNode();
     const both = { selector: { matchLabels: { [LABEL.job]: 'batch' } } };
     for (const name of ['a', 'b'])
@@ -453,7 +459,7 @@ describe('a crash', () => {
       /vip: Warning PreemptionBlocked: apps\/batch-.*more than one PodDisruptionBudget/,
     );
   });
-  test('while the capacity is held: it stays held for the same instance', async () => {
+  test('by a crash while capacity is held keeps the hold for the same instance', async () => {
     await fullNode();
     await operator.set.preemption.consider();
     await operator.reconcile('preemption', VIP);
@@ -468,7 +474,7 @@ describe('a crash', () => {
   });
 });
 
-describe('a preemption is given up', () => {
+describe('a preemption is abandoned', () => {
   const begun = async (): Promise<void> => {
     await fullNode();
     await operator.set.preemption.consider();
@@ -503,7 +509,7 @@ describe('a preemption is given up', () => {
   });
 });
 
-test('an offer in the way is taken back instead of a task, once, and its room is kept', async () => {
+test('rescinds a blocking offer once instead of evicting a task, and holds its capacity', async () => {
   all.node('node-2', { cpu: '4', memory: '8Gi', pods: '20' });
   const offers: string[] = [];
   const rescinded: string[] = [];
@@ -515,7 +521,7 @@ test('an offer in the way is taken back instead of a task, once, and its room is
       capabilities: { revocable: false, gpu: false },
     },
     {
-      onOffers: (made) => offers.push(...made.map((one) => one.id)),
+      onOffers: (made) => offers.push(...made.map((offer) => offer.id)),
       onRescind: (id) => rescinded.push(id),
       onLaunchFailed: () => undefined,
     },

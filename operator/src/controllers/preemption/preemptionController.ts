@@ -48,7 +48,7 @@ export interface PreemptionOptions {
   readonly scheduling: SchedulingLoop;
   readonly jobs: JobFramework;
   readonly transientHolds: TransientHolds;
-  /** Shortest wait of a task before it may preempt; its role may require more. */
+  /** Minimum time that a task must wait before it may preempt. Its role may require more. */
   readonly delayMs: number;
 }
 
@@ -57,7 +57,10 @@ export interface PreemptionController {
   consider(): Promise<void>;
   /** Continues the open preemptions of one job. */
   reconcile(jobKey: string): Promise<WorkResult>;
-  /** What would make room for a task, had it waited long enough; changes nothing. `besides`: what else would start now. */
+  /**
+   * Returns the preemption that would make room for a task if it had waited long enough, without
+   * changing anything. `besides` lists other allocations that would start now.
+   */
   propose(task: PendingTask, besides: readonly Allocation[]): PreemptionPlan | NoPreemption;
 }
 
@@ -94,13 +97,16 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
   };
 }
 
-/** The memory between passes. It has entries only for groups that wait. */
+/** State kept between passes. It has entries only for waiting groups. */
 interface Turns {
   pass: number;
   readonly last: Map<string, number>;
 }
 
-/** Judges waiting groups in turn, until the pass has used its decisions or its starts. */
+/**
+ * Evaluates waiting groups in turn, until the pass has used up its budget of decisions or of
+ * started preemptions.
+ */
 async function runPass(options: PreemptionOptions, turns: Turns): Promise<void> {
   const held = options.transientHolds.list();
   const waiting = [...Map.groupBy(options.jobs.waiting(), (task) => task.group)].map(
@@ -171,7 +177,10 @@ const placesIn = ({ nodes }: World, { podCount }: Ledger): Pick<PodPlaces, 'left
   },
 });
 
-/** The input for the decisions of a pass, until one of them changes it. */
+/**
+ * Gathers the input for the decisions of a pass. It stays valid until a decision changes the
+ * cluster.
+ */
 function presentState({ scheduling, world }: PreemptionOptions, held: readonly CapacityHold[]) {
   return {
     gathered: scheduling.snapshot(),
@@ -206,8 +215,8 @@ function holdFor(task: PendingTask, plan: PreemptionPlan): CapacityHold {
 }
 
 /**
- * Records the preemption before any Pod is changed. The changed object puts the job into the queue, which continues it;
- * after a crash the next leader does.
+ * Records the preemption before any Pod is changed. The status update puts the job into the work
+ * queue, which continues the preemption. After a crash, the next leader continues it.
  */
 async function beginPreemption(
   options: PreemptionOptions,
@@ -224,7 +233,7 @@ async function beginPreemption(
     id: record.id,
     preemptor: record.preemptor,
     agent: record.agent,
-    victims: record.victims.map((one) => one.pod),
+    victims: record.victims.map((victim) => victim.pod),
   });
 }
 
@@ -234,10 +243,11 @@ function newRecord(
   task: PendingTask,
   plan: PreemptionPlan,
 ): Preemption {
-  // Not the length of the list, from which older attempts may have been dropped.
+  // Attempt numbers come from the ids, not from the list length, because older attempts may have
+  // been dropped.
   const attempts = (job.status?.preemptions ?? [])
-    .filter((one) => one.id.startsWith(`${task.podName}.`))
-    .map((one) => Number(one.id.slice(task.podName.length + 1)) || 0);
+    .filter((record) => record.id.startsWith(`${task.podName}.`))
+    .map((record) => Number(record.id.slice(task.podName.length + 1)) || 0);
   const nowMs = options.clock.nowMs();
   const graceMs = Math.max(0, ...plan.victims.map((victim) => graceOf(options, victim.podKey)));
   return {
@@ -341,7 +351,10 @@ function hasInstance({ spec, status = {} }: JobObject, instance: number): boolea
     : instance < (spec.instances ?? 1);
 }
 
-/** Evicts a victim; records it on the victim's job first, unless a PodDisruptionBudget refuses the eviction. */
+/**
+ * Evicts a victim. The eviction is first recorded on the victim's job, unless a PodDisruptionBudget
+ * refuses it.
+ */
 async function evict(
   options: PreemptionOptions,
   jobKey: string,

@@ -12,16 +12,19 @@ export interface Loss {
   readonly event: { readonly reason: string; readonly why: string };
 }
 
-/** Records on the job of a task, before its eviction, for whom and why it is evicted. */
+/**
+ * Records on a task's job, before the eviction, why the task is evicted and which job or Pod
+ * benefits.
+ */
 export async function recordLoss(
   tools: { readonly world: World; readonly kube: KubeApi; readonly recorder: Recorder },
   { task, record, event }: Loss,
 ): Promise<void> {
   const found = task.jobKey === undefined ? undefined : findJob(tools.world, task.jobKey);
-  const isSaid = found?.job.status?.preempted?.some(
+  const isRecorded = found?.job.status?.preempted?.some(
     ({ id, pod }) => id === record.id && pod === task.key,
   );
-  if (found === undefined || isSaid === true) return;
+  if (found === undefined || isRecorded === true) return;
   const preempted = withPreempted(found.job.status?.preempted, { ...record, pod: task.key });
   await writeStatus<JobObject>(tools.kube, found.ref, found.job, {
     ...found.job.status,

@@ -16,24 +16,24 @@ const record = (id: string, phase: Preemption['phase']): Preemption => ({
 const many = (count: number, phase: Preemption['phase']): Preemption[] =>
   Array.from({ length: count }, (_, index) => record(`r${index}`, phase));
 const idsOf = (records: readonly { readonly id: string }[]): string[] =>
-  records.map((one) => one.id);
+  records.map((entry) => entry.id);
 
-describe('the history in a status', () => {
-  test('takes a record in, or replaces the one of its id', () => {
+describe("the preemption history in a job's status", () => {
+  test('adds a record, or replaces the record with the same id', () => {
     expect(idsOf(withRecord(undefined, record('a', 'Intended')))).toEqual(['a']);
     const changed = withRecord(
       [record('a', 'Intended'), record('b', 'Held')],
       record('a', 'Evicting'),
     );
-    expect(changed.map((one) => `${one.id} ${one.phase}`)).toEqual(['b Held', 'a Evicting']);
+    expect(changed.map((entry) => `${entry.id} ${entry.phase}`)).toEqual(['b Held', 'a Evicting']);
   });
-  test('keeps the ten newest, dropping the oldest that has ended', () => {
+  test('keeps the ten newest records, dropping the oldest finished record', () => {
     expect(idsOf(withRecord(many(10, 'Completed'), record('new', 'Intended')))).toEqual([
       ...idsOf(many(10, 'Completed')).slice(1),
       'new',
     ]);
   });
-  test('drops ended ones before an open one, however old', () => {
+  test('drops finished records before an open record, however old the open record is', () => {
     const full = [record('open', 'Held'), ...many(9, 'Abandoned')];
     expect(idsOf(withRecord(full, record('new', 'Intended')))).toEqual([
       'open',
@@ -47,12 +47,12 @@ describe('the history in a status', () => {
     ['Held', true],
     ['Completed', false],
     ['Abandoned', false],
-  ])('%s is open: %s', (phase, open) => {
+  ])('whether phase %s counts as open: %s', (phase, open) => {
     expect(isOpen(record('r', phase))).toBe(open);
   });
 });
 
-describe('the history of those who lost', () => {
+describe("the history of a job's preempted tasks", () => {
   const lost = (id: string) => ({
     id,
     pod: 'apps/p',

@@ -20,8 +20,8 @@ export type Preemption = z.infer<typeof PreemptionRecord>;
 export type Preempted = z.infer<typeof PreemptedRecord>;
 export type JobObject = ServiceJobObject | AdhocJobObject;
 
-/** Most records in one status (the newest), so that the object stays small. */
-const KEPT = 10;
+/** Maximum number of records in a status (the newest are kept), so that the object stays small. */
+const MAX_RECORDS = 10;
 
 const OPEN: ReadonlySet<Preemption['phase']> = new Set(['Intended', 'Evicting', 'Held']);
 
@@ -95,23 +95,27 @@ export function liveVictims(world: World, record: Preemption): readonly TaskView
   });
 }
 
-/** Adds or replaces `record` by id. Open records are always kept, ended ones only up to the maximum. */
+/**
+ * Adds or replaces `record` by id. Beyond the maximum, finished records are dropped before open
+ * records.
+ */
 export function withRecord(
   records: readonly Preemption[] | undefined,
   record: Preemption,
 ): Preemption[] {
-  const others = (records ?? []).filter((one) => one.id !== record.id);
+  const others = (records ?? []).filter((existing) => existing.id !== record.id);
   const all = [...others, record];
-  const surplus = all.length - KEPT;
+  const surplus = all.length - MAX_RECORDS;
   if (surplus <= 0) return all;
-  const dropped = new Set(all.filter((one) => !isOpen(one)).slice(0, surplus));
-  return all.filter((one) => !dropped.has(one)).slice(-KEPT);
+  const dropped = new Set(all.filter((entry) => !isOpen(entry)).slice(0, surplus));
+  return all.filter((entry) => !dropped.has(entry)).slice(-MAX_RECORDS);
 }
 
 export function withPreempted(
   records: readonly Preempted[] | undefined,
   record: Preempted,
 ): Preempted[] {
-  if (records?.some((one) => one.id === record.id && one.pod === record.pod)) return [...records];
-  return [...(records ?? []), record].slice(-KEPT);
+  if (records?.some((existing) => existing.id === record.id && existing.pod === record.pod))
+    return [...records];
+  return [...(records ?? []), record].slice(-MAX_RECORDS);
 }

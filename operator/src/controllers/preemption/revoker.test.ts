@@ -37,7 +37,7 @@ const lost = () =>
   (all.api.get(ADHOC_JOBS, { name: 'batch', namespace: 'apps' }) as AdhocJobObject).status
     ?.preempted;
 
-/** As the actuator of the node asks. */
+/** Reports a CPU shortage as the node's actuator would. */
 async function lack(ownerUid?: string): Promise<readonly string[]> {
   const need = { kind: 'cpu', wantedMillis: 500, ...(ownerUid && { ownerUid }) } as const;
   const { borrowers } = operator.set.revoker.answer({ node: 'node-1', need });
@@ -45,7 +45,7 @@ async function lack(ownerUid?: string): Promise<readonly string[]> {
   return borrowers.map(({ uid }) => uid);
 }
 
-test('says which Pods of a node borrow', async () => {
+test('lists the Pods on a node that use revocable capacity', async () => {
   owner();
   const names = ['batch-0-0', 'batch-1-0'];
   expect(operator.set.revoker.answer({ node: 'node-1' }).borrowers).toEqual(
@@ -54,7 +54,7 @@ test('says which Pods of a node borrow', async () => {
   expect(operator.set.revoker.answer({ node: 'node-2' }).borrowers).toEqual([]);
 });
 
-test('a task that has no node yet borrows nothing', () => {
+test('does not list a task that is not bound to a node yet', () => {
   const job = { apiVersion: API_VERSION, kind: 'AdhocJob', name: 'batch', uid: 'uid-batch' };
   const pod = taskPod({
     job: 'batch',
@@ -69,7 +69,7 @@ test('a task that has no node yet borrows nothing', () => {
   expect(operator.set.revoker.answer({ node: 'node-2' }).borrowers).toEqual([]);
 });
 
-test('evicts one, and its job says for whom and why', async () => {
+test('evicts one task, and records the beneficiary and the reason on its job', async () => {
   await lack(owner().metadata.uid);
   expect(podNamed('batch-1-0').metadata.deletionTimestamp).toBeDefined();
   expect(podNamed('batch-0-0').metadata.deletionTimestamp).toBeUndefined();
@@ -83,7 +83,7 @@ test('evicts one, and its job says for whom and why', async () => {
   ]);
 });
 
-test('a static Pod that needs its CPU is named too', async () => {
+test('names a static Pod as the owner that needs its CPU back', async () => {
   const hash = '0f1e2d3c4b5a69788796a5b4c3d2e1f0';
   const annotations = { 'kubernetes.io/config.hash': hash };
   all.pod({
@@ -94,7 +94,7 @@ test('a static Pod that needs its CPU is named too', async () => {
   expect(lost()).toMatchObject([{ by: 'Pod/kube-system/etcd' }]);
 });
 
-test('a task whose health check fails while its CPU is limited has not failed', async () => {
+test("does not count a failed health check as a task failure while the task's CPU is throttled", async () => {
   const name = 'batch-2-0';
   const task = { name: 'task', image: 'app:1', livenessProbe: { tcpSocket: { port: 80 } } };
   const jobUid = all.api.get(ADHOC_JOBS, { name: 'batch', namespace: 'apps' }).metadata.uid ?? '';
@@ -106,12 +106,12 @@ test('a task whose health check fails while its CPU is limited has not failed', 
   expect(Object.keys(without)).not.toContain(ANNOTATION.cpuLimited);
   all.report(name, ended(137));
   expect(taskViewOf(podNamed(name)).state).toMatchObject({ state: 'KILLED', reason: 'CpuLimited' });
-  // Without a limit the same end is a failure.
+  // Without the CPU limit, the same exit is a failure.
   const unlimited = { ...pod, spec: { ...pod.spec, containers: [task] }, status: ended(137) };
   expect(taskViewOf(unlimited).state).toMatchObject({ state: 'FAILED' });
 });
 
-test('for memory one goes within two seconds, however long its job would give it', async () => {
+test("under memory pressure, evicts with a two-second grace period regardless of the job's setting", async () => {
   const need = { kind: 'memory', availableBytes: 300 * 2 ** 20 } as const;
   operator.set.revoker.answer({ node: 'node-1', need });
   await clock.settle();
@@ -122,7 +122,7 @@ test('for memory one goes within two seconds, however long its job would give it
   );
 });
 
-test('where a PodDisruptionBudget keeps the first, the next one goes', async () => {
+test('evicts the next task when a PodDisruptionBudget protects the first', async () => {
   const budget = { name: 'keep', namespace: 'apps' };
   const selector = { matchLabels: { [LABEL.instance]: '1' } };
   all.api.create(DISRUPTION_BUDGETS, { metadata: budget, spec: { selector } } as KubeObject);
@@ -135,7 +135,7 @@ test('where a PodDisruptionBudget keeps the first, the next one goes', async () 
   expect(lost()).toHaveLength(1);
 });
 
-test('while the API server is in trouble no second one goes for the same need', async () => {
+test('evicts no second task for the same need when the outcome of an eviction is unknown', async () => {
   const evict: KubeApi['evict'] = async (pod, options) => {
     if (options?.dryRun !== true && pod.name === 'batch-1-0')
       throw new KubeApiError('unknownOutcome', 'connection reset');

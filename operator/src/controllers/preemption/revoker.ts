@@ -35,17 +35,23 @@ interface Cause {
   readonly need: Need;
   readonly why: string;
 }
-interface Borrowing extends BorrowingTask {
+interface Borrower extends BorrowingTask {
   readonly task: TaskView;
 }
 
-/** Short, since the kernel kills processes when memory runs out. */
+/**
+ * Grace period for evictions under memory pressure. It is short, because the kernel kills processes
+ * when memory runs out.
+ */
 const MEMORY_GRACE_SECONDS = 2;
-const MOST_TRIES = 10;
+const MAX_TRIES = 10;
 const STATIC_POD_HASH = 'kubernetes.io/config.hash';
 const RETRY_MS = 200;
 
-/** Reports to the actuators which Pods borrow, and evicts one when throttling did not help the owners. */
+/**
+ * Reports to the actuators which Pods use revocable capacity, and evicts such a Pod when throttling
+ * did not help the owners.
+ */
 export class Revoker {
   readonly #options: RevokerOptions;
   readonly #busy = new Set<string>();
@@ -56,7 +62,8 @@ export class Revoker {
 
   answer({ node, need, isLimiting }: LendingReport): LendingAnswer {
     if (need !== undefined) this.#begin('revocation', node, () => this.#revoke(node, need));
-    if (isLimiting === true) this.#begin('note of CPU limits', node, () => this.#noteLimits(node));
+    if (isLimiting === true)
+      this.#begin('annotating CPU-limited tasks', node, () => this.#noteLimits(node));
     const borrowers = this.#borrowing(node).map(({ task: { pod, deleting } }) => ({
       uid: pod.metadata.uid ?? '',
       terminating: deleting,
@@ -64,7 +71,9 @@ export class Revoker {
     return { borrowers: borrowers.slice(0, MAX_REPORTED_PODS) };
   }
 
-  /** One at a time for each node. */
+  /**
+   * Starts an action in the background, unless the same action is already running for this node.
+   */
   #begin(what: string, node: string, run: () => Promise<void>): void {
     const key = `${what} ${node}`;
     if (this.#busy.has(key)) return;
@@ -74,7 +83,10 @@ export class Revoker {
       .finally(() => this.#busy.delete(key));
   }
 
-  /** Notes on tasks with a health check that it may now fail for want of CPU, which is no failure of the task. */
+  /**
+   * Annotates tasks that have a health check as CPU-limited. Their health check may then fail for
+   * lack of CPU, which does not count as a task failure.
+   */
   async #noteLimits(node: string): Promise<void> {
     const { kube, clock } = this.#options;
     const annotations = { [ANNOTATION.cpuLimited]: isoTime(clock.nowMs()) };
@@ -85,7 +97,8 @@ export class Revoker {
     await tryEach(checked, async ({ task: { pod } }) => {
       const { uid, resourceVersion } = pod.metadata;
       try {
-        // In this version it had not ended. One that has changed is noted after the next report.
+        // The precondition ensures that the task has not ended. A Pod that has changed is annotated
+        // after the next report.
         await kube.patch(PODS, keyOf(pod), 'merge', {
           metadata: { uid, resourceVersion, annotations },
         });
@@ -95,7 +108,7 @@ export class Revoker {
     });
   }
 
-  #borrowing(node: string): readonly Borrowing[] {
+  #borrowing(node: string): readonly Borrower[] {
     return this.#options.world.pods
       .byIndex('node', node)
       .filter((pod) => isTaskPod(pod) && hasNode(pod))
@@ -121,17 +134,20 @@ export class Revoker {
     if (revocation === undefined) return;
     const { victims, why } = revocation;
     for (const { task } of victims) {
-      const refusal = await this.#evictAsItIs(task, { by: owner ?? `Agent/${node}`, need, why });
+      const refusal = await this.#evictWithRetry(task, { by: owner ?? `Agent/${node}`, need, why });
       if (refusal === undefined) {
         log.info('revocable task evicted', { node, pod: task.key, why });
         return;
       }
-      log.info('revocable task stays', { node, pod: task.key, refusal });
+      log.info('eviction of revocable task refused', { node, pod: task.key, refusal });
     }
   }
 
-  /** Retries with the new version if the Pod has changed; its job was notified before. */
-  async #evictAsItIs(task: TaskView, cause: Cause): Promise<string | undefined> {
+  /**
+   * Evicts the task, retrying with the latest Pod version on a conflict. The eviction has already
+   * been recorded on its job by then.
+   */
+  async #evictWithRetry(task: TaskView, cause: Cause): Promise<string | undefined> {
     const { world, clock } = this.#options;
     const { namespace = '', name, uid } = task.pod.metadata;
     for (let tries = 1; ; tries += 1) {
@@ -141,7 +157,7 @@ export class Revoker {
       try {
         return await this.#evict(taskViewOf(pod), cause);
       } catch (error) {
-        if (!isKubeError(error, 'conflict') || tries === MOST_TRIES) throw error;
+        if (!isKubeError(error, 'conflict') || tries === MAX_TRIES) throw error;
         await sleep(clock, RETRY_MS);
       }
     }
@@ -170,14 +186,14 @@ export class Revoker {
     return outcome.kind === 'blocked' ? outcome.message : undefined;
   }
 
-  /** The job, or the foreign Pod, that needs its CPU back. */
+  /** Returns the job, or the non-Mezzo Pod, that needs its CPU back. */
   #ownerOf(node: string, need: Need): string | undefined {
     const uid = need.kind === 'cpu' ? need.ownerUid : undefined;
     if (uid === undefined) return undefined;
-    // The cgroup of a static Pod has the hash of its manifest.
-    const isIt = ({ metadata }: Pod): boolean =>
+    // The cgroup of a static Pod is named after the hash of its manifest.
+    const isOwner = ({ metadata }: Pod): boolean =>
       metadata.uid === uid || metadata.annotations?.[STATIC_POD_HASH] === uid;
-    const pod = this.#options.world.pods.byIndex('node', node).find(isIt);
+    const pod = this.#options.world.pods.byIndex('node', node).find(isOwner);
     if (pod === undefined) return undefined;
     const { namespace = '', name } = pod.metadata;
     return (isTaskPod(pod) ? taskViewOf(pod).jobKey : undefined) ?? `Pod/${namespace}/${name}`;

@@ -12,7 +12,7 @@ test.each([
     '50.0%',
   ],
   [
-    'roles below it, and no neighbours',
+    'includes sub-roles but not sibling roles',
     'eng',
     [
       { role: 'eng/web', resources: { cpus: 1000 } },
@@ -21,7 +21,7 @@ test.each([
     '12.5%',
   ],
   [
-    'names no agent has count for nothing',
+    'ignores resources that no agent has',
     'eng',
     [{ role: 'eng', resources: { 'example.com/gone': 1000 } }],
     '0.0%',

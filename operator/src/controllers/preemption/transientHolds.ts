@@ -1,7 +1,7 @@
 import type { Clock } from '../../ports/clock.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 
-const KEPT_MS = 10_000;
+const HOLD_MS = 10_000;
 
 /**
  * Capacity held for a task after offers were rescinded for it: for seconds, and in memory only. Capacity freed by victims
@@ -16,12 +16,12 @@ export class TransientHolds {
   }
 
   add(hold: CapacityHold): void {
-    this.#kept = [...this.#kept, { hold, untilMs: this.#clock.monotonicMs() + KEPT_MS }];
+    this.#kept = [...this.#kept, { hold, untilMs: this.#clock.monotonicMs() + HOLD_MS }];
   }
 
   list(): readonly CapacityHold[] {
     const nowMs = this.#clock.monotonicMs();
-    this.#kept = this.#kept.filter((one) => one.untilMs > nowMs);
-    return this.#kept.map((one) => one.hold);
+    this.#kept = this.#kept.filter((entry) => entry.untilMs > nowMs);
+    return this.#kept.map((entry) => entry.hold);
   }
 }

@@ -33,7 +33,7 @@ const bind = (
   nowMs = NOW_MS,
 ) => bindReservations({ reservations, agents, nowMs, parseTime: (iso) => Date.parse(iso) });
 
-describe('where a reservation is bound', () => {
+describe('a reservation is bound', () => {
   test('on the agent it names', () => {
     expect(
       bind([reservation('r', { agent: 'b' })], [agent('a', 4000), agent('b', 4000)]).get('r'),
@@ -46,8 +46,8 @@ describe('where a reservation is bound', () => {
       message: 'bound on b',
     });
   });
-  test('on as many of the selected agents as it asks for, in order of name', () => {
-    const one = reservation('r', { selector: { disk: 'ssd' }, count: 2 });
+  test('on the requested number of selected agents, in name order', () => {
+    const selected = reservation('r', { selector: { disk: 'ssd' }, count: 2 });
     const ssd = { disk: 'ssd' };
     const agents = [
       agent('c', 4000, 0, ssd),
@@ -55,19 +55,21 @@ describe('where a reservation is bound', () => {
       agent('d', 4000, 0, ssd),
       agent('b', 4000, 0, ssd),
     ];
-    expect(bind([one], agents).get('r')?.agents).toEqual(['b', 'c']);
+    expect(bind([selected], agents).get('r')?.agents).toEqual(['b', 'c']);
   });
-  test('not where the capacity is in use', () => {
-    const one = reservation('r', { selector: {}, count: 1 });
-    expect(bind([one], [agent('a', 4000, 2500), agent('b', 4000, 2000)]).get('r')?.agents).toEqual([
+  test('only on agents whose capacity is not in use', () => {
+    const selected = reservation('r', { selector: {}, count: 1 });
+    expect(
+      bind([selected], [agent('a', 4000, 2500), agent('b', 4000, 2000)]).get('r')?.agents,
+    ).toEqual(['b']);
+  });
+  test('on its previous agent, even if tasks run there now', () => {
+    const selected = reservation('r', { selector: {}, count: 1 }, { on: ['b'] });
+    expect(bind([selected], [agent('a', 4000), agent('b', 4000, 4000)]).get('r')?.agents).toEqual([
       'b',
     ]);
   });
-  test('where it was before, though tasks run there now', () => {
-    const one = reservation('r', { selector: {}, count: 1 }, { on: ['b'] });
-    expect(bind([one], [agent('a', 4000), agent('b', 4000, 4000)]).get('r')?.agents).toEqual(['b']);
-  });
-  test('the older one first; together they never exceed an agent', () => {
+  test("oldest first, and the total never exceeds an agent's capacity", () => {
     const young = reservation('young', { agent: 'a' }, { made: '2026-01-01T06:00:00Z' });
     const old = reservation('old', { agent: 'a' });
     const bound = bind([young, old], [agent('a', 3000)]);
@@ -76,7 +78,7 @@ describe('where a reservation is bound', () => {
   });
 });
 
-describe('why it is not', () => {
+describe('the reason why a reservation is not bound', () => {
   test.each<[string, Partial<ReservationObject['spec']>, string, string]>([
     [
       'the agent does not exist',
@@ -97,7 +99,7 @@ describe('why it is not', () => {
       'bound on 2 of 4 agents; 2 match; label more agents, or lower spec.count',
     ],
     [
-      'its time is over',
+      'its TTL has expired',
       { agent: 'a', ttlSeconds: 3600 },
       'Expired',
       'it has expired (spec.ttlSeconds)',
@@ -109,7 +111,7 @@ describe('why it is not', () => {
       'bound on 0 of 1 agents; 2 match; the closest match, b, lacks 2500m cpus (has 6500m free and unreserved of 8)',
     ],
     [
-      'nobody has so much free',
+      'no agent has enough free resources',
       { selector: {}, resources: { cpus: '7' } },
       'NotEnoughFree',
       'bound on 0 of 1 agents; 2 match; the closest match, b, lacks 500m cpus (has 6500m free and unreserved of 8)',
@@ -120,23 +122,23 @@ describe('why it is not', () => {
   });
 });
 
-describe('an agent that is gone', () => {
+describe('a missing agent', () => {
   const spec = { selector: {}, count: 1 };
-  test('keeps its place for a while: no other agent is chosen', () => {
-    const one = reservation('r', spec, { on: ['b'] });
-    expect(bind([one], [agent('a', 4000)]).get('r')).toMatchObject({
+  test('keeps the reservation for a while, so no other agent is chosen', () => {
+    const bound = reservation('r', spec, { on: ['b'] });
+    expect(bind([bound], [agent('a', 4000)]).get('r')).toMatchObject({
       agents: ['b'],
       missing: [{ name: 'b', sinceMs: NOW_MS }],
       reason: 'AgentAway',
       message: 'agent b is gone; if it does not return within 10 minutes, another agent is chosen',
     });
   });
-  test('has lost it after ten minutes, counted from when it was first missed', () => {
+  test('loses the reservation ten minutes after it first went missing', () => {
     const missing = [{ name: 'b', since: '2026-01-01T12:00:00Z' }];
-    const one = reservation('r', spec, { on: ['b'], status: { missing } });
+    const bound = reservation('r', spec, { on: ['b'], status: { missing } });
     const agents = [agent('a', 4000)];
-    expect(bind([one], agents, NOW_MS + 599_000).get('r')?.agents).toEqual(['b']);
-    expect(bind([one], agents, NOW_MS + 600_000).get('r')).toMatchObject({
+    expect(bind([bound], agents, NOW_MS + 599_000).get('r')?.agents).toEqual(['b']);
+    expect(bind([bound], agents, NOW_MS + 600_000).get('r')).toMatchObject({
       agents: ['a'],
       missing: [],
       reason: 'Bound',
@@ -144,7 +146,7 @@ describe('an agent that is gone', () => {
   });
 });
 
-describe('amounts that change', () => {
+describe('changed amounts', () => {
   const grown = (on: readonly string[]) =>
     reservation(
       'r',
@@ -157,7 +159,7 @@ describe('amounts that change', () => {
       reason: 'Bound',
     });
   });
-  test('leave the former ones where they are when they do not', () => {
+  test('leave the previous amounts in effect when they do not fit', () => {
     expect(bind([grown(['a'])], [agent('a', 4000, 1500)]).get('r')).toMatchObject({
       agents: ['a'],
       resources: { cpus: 2000 },
@@ -173,11 +175,11 @@ describe('a refinement', () => {
   const base = reservation('base', { agent: 'a', role: 'ops', resources: { cpus: '4' } });
   const finer = (name: string, spec: Partial<ReservationObject['spec']> = {}) =>
     reservation(name, { agent: 'a', role: 'ops/db', parent: 'base', ...spec });
-  test('takes its part out of its parent, not out of the agent', () => {
+  test('takes its resources from its parent, not from the agent', () => {
     const bound = bind([finer('f'), base], [agent('a', 4000)]);
     expect([bound.get('base')?.reason, bound.get('f')?.reason]).toEqual(['Bound', 'Bound']);
   });
-  test('together with others never exceeds its parent', () => {
+  test('never exceeds its parent in total with other refinements', () => {
     const bound = bind(
       [base, finer('f'), finer('g', { resources: { cpus: '3' } })],
       [agent('a', 9000)],
@@ -185,12 +187,12 @@ describe('a refinement', () => {
     expect(bound.get('f')?.reason).toBe('Bound');
     expect(bound.get('g')).toMatchObject({ agents: [], reason: 'NotEnoughFree' });
   });
-  test('does not take what tasks use of its parent', () => {
+  test('does not take resources of its parent that tasks are using', () => {
     const used = [{ role: 'ops', resources: { cpus: 3000 } }];
     const busy = { ...agent('a', 4000), reservedUse: used };
     expect(bind([base, finer('f')], [busy]).get('f')?.reason).toBe('NotEnoughFree');
   });
-  test('lies only where its parent does', () => {
+  test('is bound only on agents where its parent is bound', () => {
     const bound = bind([base, finer('f', { agent: 'b' })], [agent('a', 4000), agent('b', 4000)]);
     expect(bound.get('f')).toMatchObject({
       reason: 'NoAgentMatches',
@@ -198,10 +200,10 @@ describe('a refinement', () => {
     });
   });
   test.each<[string, Partial<ReservationObject['spec']>, string]>([
-    ['of nothing', { parent: 'none' }, 'ParentMissing'],
+    ['of a missing parent', { parent: 'none' }, 'ParentMissing'],
     ['of itself', { parent: 'f' }, 'ParentMissing'],
     ['for the same role', { role: 'ops' }, 'ParentNotAbove'],
-    ['for a role elsewhere', { role: 'opsy' }, 'ParentNotAbove'],
+    ['for an unrelated role', { role: 'opsy' }, 'ParentNotAbove'],
   ])('%s is not bound', (_what, spec, reason) => {
     expect(bind([base, finer('f', spec)], [agent('a', 4000)]).get('f')).toMatchObject({
       agents: [],
@@ -210,13 +212,13 @@ describe('a refinement', () => {
   });
 });
 
-describe('what the allocator gets', () => {
+describe('the reservations passed to the allocator', () => {
   const shown = (reservations: readonly ReservationObject[]) =>
     [...reservedByAgent(reservations)].map(([name, list]) => [
       name,
-      list.map((one) => `${one.role} ${one.reservationId} ${one.resources['cpus']}`),
+      list.map((part) => `${part.role} ${part.reservationId} ${part.resources['cpus']}`),
     ]);
-  test('is what is bound on each agent, with the amounts that were bound', () => {
+  test('are the reservations bound on each agent, with their bound amounts', () => {
     expect(
       shown([
         reservation('r', { selector: {}, count: 2 }, { on: ['a', 'b'] }),
@@ -232,7 +234,7 @@ describe('what the allocator gets', () => {
       ['b', ['ops r 2000']],
     ]);
   });
-  test('of a refined reservation is what its refinements leave', () => {
+  test('exclude from a parent the resources that its refinements take', () => {
     const parts = [
       reservation('base', { selector: {}, resources: { cpus: '4' } }, { on: ['a', 'b'] }),
       reservation('f', { selector: {}, role: 'ops/db', parent: 'base' }, { on: ['a'] }),

@@ -26,7 +26,7 @@ export type BindReason =
   | 'NotEnoughFree'
   | 'AgentAway';
 
-/** The agents of one reservation, and why it has no more of them. */
+/** The agents that a reservation is bound to, and the reason if there are fewer than wanted. */
 export interface Binding {
   readonly agents: readonly string[];
   /** Resources bound on each of these agents. */
@@ -65,7 +65,7 @@ interface Board {
   /** Unreserved capacity by agent. */
   readonly open: Map<string, Resources>;
   readonly bindings: Map<string, Binding>;
-  /** By reservation and agent: the part that no refinement or volume has taken. */
+  /** The resources that no refinement or volume has taken, per reservation and agent. */
   readonly unrefined: Map<string, Map<string, Resources>>;
   readonly byName: ReadonlyMap<string, ReservationObject>;
 }
@@ -83,10 +83,10 @@ export function bindReservations(input: BindInput): ReadonlyMap<string, Binding>
     open: new Map(input.agents.map((agent) => [agent.name, agent.total])),
     bindings: new Map(),
     unrefined: new Map(),
-    byName: new Map(input.reservations.map((one) => [one.metadata.name, one])),
+    byName: new Map(input.reservations.map((object) => [object.metadata.name, object])),
   };
   const depths = new Map(
-    input.reservations.map((one) => [one.metadata.name, depthOf(board.byName, one)]),
+    input.reservations.map((object) => [object.metadata.name, depthOf(board.byName, object)]),
   );
   const ordered = input.reservations.toSorted(
     (left, right) =>
@@ -158,8 +158,8 @@ function tryBind(
       Number(former.present.has(right.name)) - Number(former.present.has(left.name)) ||
       (left.name < right.name ? -1 : 1),
   );
-  const agents = missing.map((one) => one.name);
-  let nearest: Nearest | undefined;
+  const agents = missing.map((absent) => absent.name);
+  let nearest: NearestFit | undefined;
   for (const agent of ordered) {
     if (agents.length === wanted) break;
     const available = availableOn(board, reservation, agent, former.present.has(agent.name));
@@ -171,36 +171,36 @@ function tryBind(
   if (agents.length === wanted)
     return missing.length === 0
       ? { ...base, reason: 'Bound', message: `bound on ${base.agents.join(', ')}` }
-      : { ...base, ...awayMessage(missing) };
-  return { ...base, ...shortMessage(reservation, base, matching, needed, nearest) };
+      : { ...base, ...missingAgentMessage(missing) };
+  return { ...base, ...shortfallMessage(reservation, base, matching, needed, nearest) };
 }
 
-interface Nearest {
+interface NearestFit {
   readonly agent: BindAgent;
   readonly available: Resources;
   readonly lack: Resources;
 }
 
-function nearer(best: Nearest | undefined, next: Nearest, needed: Resources): Nearest {
-  const lacking = ({ lack }: Nearest): number =>
+function nearer(best: NearestFit | undefined, next: NearestFit, needed: Resources): NearestFit {
+  const lacking = ({ lack }: NearestFit): number =>
     Object.keys(lack).reduce((sum, name) => sum + amountOf(lack, name) / amountOf(needed, name), 0);
   return best === undefined || lacking(next) < lacking(best) ? next : best;
 }
 
-function awayMessage(missing: Binding['missing']): { reason: BindReason; message: string } {
-  const names = missing.map((one) => one.name).join(', ');
+function missingAgentMessage(missing: Binding['missing']): { reason: BindReason; message: string } {
+  const names = missing.map((agent) => agent.name).join(', ');
   return {
     reason: 'AgentAway',
     message: `agent ${names} is gone; if it does not return within ${KEEP_MISSING_MS / 60_000} minutes, another agent is chosen`,
   };
 }
 
-function shortMessage(
+function shortfallMessage(
   { spec }: ReservationObject,
   { agents, wanted }: { readonly agents: readonly string[]; readonly wanted: number },
   matching: readonly BindAgent[],
   needed: Resources,
-  nearest: Nearest | undefined,
+  nearest: NearestFit | undefined,
 ): { reason: BindReason; message: string } {
   const within = spec.parent === undefined ? '' : ` on which spec.parent ${spec.parent} is bound`;
   if (matching.length === 0) {
@@ -217,7 +217,7 @@ function shortMessage(
       message: `${soFar}; label more agents, or lower spec.count`,
     };
   const { agent, available, lack } = nearest;
-  const isTooLarge = !matching.some((one) => fits(needed, one.total));
+  const isTooLarge = !matching.some((candidate) => fits(needed, candidate.total));
   const gap = Object.keys(lack)
     .toSorted()
     .map(
@@ -243,7 +243,7 @@ function formerAgents(
       present.add(name);
       continue;
     }
-    const since = status?.missing?.find((one) => one.name === name)?.since;
+    const since = status?.missing?.find((entry) => entry.name === name)?.since;
     const sinceMs = since === undefined ? input.nowMs : input.parseTime(since);
     if (input.nowMs - sinceMs < KEEP_MISSING_MS) missing.push({ name, sinceMs });
   }
@@ -304,13 +304,16 @@ function volumeRoom(
   return { disk };
 }
 
-/** Resources used by tasks that may use the parent. All of them are charged to the parent, which may be too much. */
+/**
+ * Returns the reserved resources used by tasks that may use the parent. All of them are charged to
+ * the parent, which may overestimate its usage.
+ */
 function usedOfParent({ byName }: Board, parent: string, agent: BindAgent): Resources {
   const owner = byName.get(parent)?.spec.role ?? '';
   return sumOf(
     (agent.reservedUse ?? [])
-      .filter((one) => isAllocatableTo(owner, one.role))
-      .map((one) => one.resources),
+      .filter((use) => isAllocatableTo(owner, use.role))
+      .map((use) => use.resources),
   );
 }
 
@@ -334,12 +337,15 @@ function take(board: Board, reservation: ReservationObject, binding: Binding): v
 }
 
 /** Number of ancestors of a reservation; a cycle counts as very deep, so that its members find no bound parent. */
-function depthOf(byName: ReadonlyMap<string, ReservationObject>, one: ReservationObject): number {
-  const { parent, volume } = one.spec;
+function depthOf(
+  byName: ReadonlyMap<string, ReservationObject>,
+  reservation: ReservationObject,
+): number {
+  const { parent, volume } = reservation.spec;
   // A volume outlives its reservation, so it is bound first, before its disk is assigned to others.
   if (volume !== undefined && !byName.has(parent ?? '')) return -1;
   let depth = 0;
-  let at: ReservationObject | undefined = one;
+  let at: ReservationObject | undefined = reservation;
   while (at?.spec.parent !== undefined && depth <= byName.size) {
     depth += 1;
     at = byName.get(at.spec.parent);
@@ -356,7 +362,7 @@ function isExpired(input: BindInput, reservation: ReservationObject): boolean {
 }
 
 function byAge(left: ReservationObject, right: ReservationObject): number {
-  const of = (one: ReservationObject): string =>
-    `${one.metadata.creationTimestamp ?? ''} ${one.metadata.name}`;
+  const of = (reservation: ReservationObject): string =>
+    `${reservation.metadata.creationTimestamp ?? ''} ${reservation.metadata.name}`;
   return of(left) < of(right) ? -1 : 1;
 }

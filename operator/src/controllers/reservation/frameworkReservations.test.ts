@@ -42,7 +42,10 @@ let hands: ControllersByHand;
 let f: Member;
 let faults: KubeApiError[];
 
-/** The API server, but the next writes of reservations fail; a lost reply means that it was written all the same. */
+/**
+ * Wraps the API server so that the next Reservation writes fail. With a lost reply, the write is
+ * still applied.
+ */
 function faulty(kube: KubeApi): KubeApi {
   const failing = async <T>(write: () => Promise<T>): Promise<T> => {
     const fault = faults.shift();
@@ -84,8 +87,8 @@ const perform = (operations: readonly OfferOperation[]) =>
 const offered = () => {
   const offers = hands.set.scheduling.outstanding(F);
   return {
-    cpus: offers.reduce((sum, one) => sum + (one.resources['cpus'] ?? 0), 0),
-    reserved: offers.reduce((sum, one) => sum + (one.reserved['cpus'] ?? 0), 0),
+    cpus: offers.reduce((sum, offer) => sum + (offer.resources['cpus'] ?? 0), 0),
+    reserved: offers.reduce((sum, offer) => sum + (offer.reserved['cpus'] ?? 0), 0),
   };
 };
 
@@ -99,8 +102,8 @@ beforeEach(async () => {
   await clock.advance(20);
 });
 
-describe('a reservation a framework makes', () => {
-  test('is an object, and keeps its resources for the role from that moment on', async () => {
+describe('a reservation made by a framework', () => {
+  test('is stored as an object, and reserves its resources for the role immediately', async () => {
     const other = register('g', ['dev']);
     expect(perform([reserve(3000)])).toMatchObject({
       verdicts: [{ kind: 'reserving', operation: 'op-1' }],
@@ -119,7 +122,7 @@ describe('a reservation a framework makes', () => {
     expect(other.rescinded).toEqual([]);
   });
 
-  test('pays for the task that is launched on it in the same call', async () => {
+  test('provides the resources for a task launched in the same call', async () => {
     const launch = {
       task: taskId('t'),
       resources: { cpus: 2500 },
@@ -137,7 +140,7 @@ describe('a reservation a framework makes', () => {
     ]);
   });
 
-  test('beyond the offered resources is refused, and the next operations continue', () => {
+  test('is refused if it exceeds the offered resources, and later operations continue', () => {
     expect(perform([reserve(9000), reserve(1000, 'op-2')])).toMatchObject({
       verdicts: [
         {
@@ -150,7 +153,7 @@ describe('a reservation a framework makes', () => {
     });
   });
 
-  test('is made once though its first reply was lost', async () => {
+  test('is created once even if the first reply is lost', async () => {
     faults = [new KubeApiError('unknownOutcome', 'lost'), new KubeApiError('unavailable', 'down')];
     perform([reserve(3000)]);
     await clock.advance(5_000);
@@ -158,7 +161,7 @@ describe('a reservation a framework makes', () => {
     expect(objects()).toHaveLength(1);
   });
 
-  test('that the server refuses is reported, and its resources are free again', async () => {
+  test('is reported as failed if the API server refuses it, and its resources are freed', async () => {
     faults = [new KubeApiError('forbidden', 'no')];
     perform([reserve(3000)]);
     await clock.advance(50);
@@ -167,7 +170,7 @@ describe('a reservation a framework makes', () => {
     expect(offered()).toEqual({ cpus: 4000, reserved: 0 });
   });
 
-  test('that is deleted before it is bound is dropped', async () => {
+  test('is dropped if it is deleted before it is bound', async () => {
     perform([reserve(3000)]);
     await clock.advance(50);
     all.api.delete(RESERVATIONS, { name: objects()[0]?.metadata.name ?? '' });
@@ -192,14 +195,14 @@ describe('a reservation that a framework unreserves', () => {
     await clock.advance(50);
     expect(f.last.reserved).toEqual({ cpus: 3000 });
   });
-  test('whole is deleted', async () => {
+  test('is deleted when it is fully unreserved', async () => {
     perform([back(3000)]);
     await clock.advance(50);
     expect(objects()).toEqual([]);
     expect(f.results.at(-1)).toEqual(['op-9', 'finished']);
     expect(offered()).toEqual({ cpus: 4000, reserved: 0 });
   });
-  test('is offered as given back from that moment on, and as it was when that fails', async () => {
+  test('is offered as unreserved immediately, and as reserved again if the write fails', async () => {
     faults = [new KubeApiError('unavailable', 'down'), new KubeApiError('forbidden', 'no')];
     perform([back(3000)]);
     await clock.advance(20);
@@ -209,7 +212,7 @@ describe('a reservation that a framework unreserves', () => {
     expect(f.results.at(-1)).toEqual(['op-9', 'failed']);
     expect(offered()).toEqual({ cpus: 4000, reserved: 3000 });
   });
-  test('in part counts from that moment on', async () => {
+  test('is offered with the reduced amount immediately after a partial unreserve', async () => {
     faults = [new KubeApiError('unavailable', 'down')];
     perform([back(1000)]);
     await clock.advance(20);
@@ -217,14 +220,14 @@ describe('a reservation that a framework unreserves', () => {
     await clock.advance(5_000);
     expect(offered()).toEqual({ cpus: 4000, reserved: 2000 });
   });
-  test('in part is made smaller, once, though a reply was lost and a status came between', async () => {
+  test('is reduced only once by a partial unreserve, despite a lost reply and a concurrent status write', async () => {
     faults = [new KubeApiError('unknownOutcome', 'lost')];
     perform([back(1000)]);
     await clock.advance(5_000);
     expect(objects()[0]?.spec.resources).toEqual({ cpus: '2' });
     expect(f.results.at(-1)).toEqual(['op-9', 'finished']);
   });
-  test('but changed by another writer in the meantime stays', async () => {
+  test('is left alone if another writer changed it in the meantime', async () => {
     perform([back(1000)]);
     const [object] = objects() as [ReservationObject];
     all.api.update(RESERVATIONS, {

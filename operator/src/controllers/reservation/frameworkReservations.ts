@@ -9,11 +9,11 @@ import { formatResources, parseResources } from '../../schema/quantity.ts';
 import type { World } from '../shared/world.ts';
 import {
   annotationsWith,
-  isStanding,
   isUnreserved,
-  type KeptRecord,
   type OperationRecord,
   recordsOn,
+  reservesResources,
+  type StoredRecord,
   UNRESERVED,
 } from './operationRecords.ts';
 import { isUnchanged, type OperationPlan, type ReservationChange } from './planOperation.ts';
@@ -33,7 +33,7 @@ export interface FrameworkReservationsOptions {
   readonly signal: AbortSignal;
 }
 
-type Planned = Extract<OperationPlan, { kind: 'planned' }>;
+type AcceptedPlan = Extract<OperationPlan, { kind: 'planned' }>;
 
 export type OperationResult =
   | { readonly kind: 'finished' }
@@ -47,11 +47,15 @@ export interface FrameworkReservations {
   /** Reservations by name, from the cache and with all pending changes applied. */
   current(): ReadonlyMap<string, ReservationObject>;
   /** Writes a plan; `done` is called once, later. `record`: the operation to report, stored on the last object written. */
-  apply(plan: Planned, done: (result: OperationResult) => void, record?: OperationRecord): void;
+  apply(
+    plan: AcceptedPlan,
+    done: (result: OperationResult) => void,
+    record?: OperationRecord,
+  ): void;
 }
 
-/** Most attempts while the outcome of a write is unknown. */
-const ATTEMPTS = 6;
+/** Maximum number of attempts while a write fails temporarily or its outcome is unknown. */
+const MAX_ATTEMPTS = 6;
 const PAUSE_MS = 1_000;
 
 export function createFrameworkReservations(
@@ -63,8 +67,11 @@ export function createFrameworkReservations(
 class Writer implements FrameworkReservations {
   readonly #options: FrameworkReservationsOptions;
   readonly #making = new Map<string, { readonly object: ReservationObject; written: boolean }>();
-  /** Pending reductions of reservations; applied immediately, or the old amounts would be offered. */
-  readonly #changing = new Map<string, Changing>();
+  /**
+   * Pending reductions of reservations. They take effect immediately, because otherwise the old
+   * amounts would be offered.
+   */
+  readonly #changing = new Map<string, PendingChange>();
   #last: Promise<void> = Promise.resolve();
   #known:
     | {
@@ -87,7 +94,9 @@ class Writer implements FrameworkReservations {
   }
 
   #gather(list: readonly ReservationObject[]): ReadonlyMap<string, ReservationObject> {
-    const all = new Map(list.filter(isStanding).map((one) => [one.metadata.name, one]));
+    const all = new Map(
+      list.filter(reservesResources).map((reservation) => [reservation.metadata.name, reservation]),
+    );
     for (const [name, { object, written }] of this.#making) {
       const seen = all.get(name);
       // The controller has processed the object, or it was deleted: from now on the cache is right.
@@ -96,15 +105,19 @@ class Writer implements FrameworkReservations {
       else all.set(name, seen === undefined ? object : { ...seen, status: object.status });
     }
     for (const [name, changing] of this.#changing) {
-      const one = all.get(name);
-      if (one === undefined || isOver(one, changing)) this.#changing.delete(name);
+      const reservation = all.get(name);
+      if (reservation === undefined || isOver(reservation, changing)) this.#changing.delete(name);
       else if (isEmpty(changing.left)) all.delete(name);
-      else all.set(name, withResources(one, changing));
+      else all.set(name, withResources(reservation, changing));
     }
     return all;
   }
 
-  apply(plan: Planned, done: (result: OperationResult) => void, record?: OperationRecord): void {
+  apply(
+    plan: AcceptedPlan,
+    done: (result: OperationResult) => void,
+    record?: OperationRecord,
+  ): void {
     for (const object of plan.creates)
       this.#making.set(object.metadata.name, { object: asBound(object), written: false });
     for (const { object, left, sources } of plan.changes)
@@ -112,7 +125,7 @@ class Writer implements FrameworkReservations {
     this.#last = this.#after(this.#last, () => this.#carryOut(plan, record), done);
   }
 
-  /** In sequence, since an operation may depend on the previous one. */
+  /** Runs operations in sequence, because an operation may depend on the previous operation. */
   async #after(
     former: Promise<void>,
     carryOut: () => Promise<OperationResult>,
@@ -123,10 +136,13 @@ class Writer implements FrameworkReservations {
     if (!this.#options.signal.aborted) done(result);
   }
 
-  async #carryOut(plan: Planned, record: OperationRecord | undefined): Promise<OperationResult> {
+  async #carryOut(
+    plan: AcceptedPlan,
+    record: OperationRecord | undefined,
+  ): Promise<OperationResult> {
     const writes = [
-      ...plan.creates.map((one) => (kept?: KeptRecord) => this.#create(one, kept)),
-      ...plan.changes.map((one) => (kept?: KeptRecord) => this.#change(one, kept)),
+      ...plan.creates.map((object) => (kept?: StoredRecord) => this.#create(object, kept)),
+      ...plan.changes.map((change) => (kept?: StoredRecord) => this.#change(change, kept)),
     ];
     try {
       for (const [index, write] of writes.entries())
@@ -141,10 +157,10 @@ class Writer implements FrameworkReservations {
     }
   }
 
-  async #create(object: ReservationObject, kept: KeptRecord | undefined): Promise<void> {
+  async #create(object: ReservationObject, kept: StoredRecord | undefined): Promise<void> {
     const annotations = annotationsWith(object, kept);
     const made = { ...object, metadata: { ...object.metadata, annotations } };
-    await this.#insist(['alreadyExists'], () =>
+    await this.#retry(['alreadyExists'], () =>
       this.#options.kube.create(RESERVATIONS, made, { signal: this.#options.signal }),
     );
     const making = this.#making.get(object.metadata.name);
@@ -153,17 +169,17 @@ class Writer implements FrameworkReservations {
 
   async #change(
     { object, from, left, sources }: ReservationChange,
-    kept: KeptRecord | undefined,
+    kept: StoredRecord | undefined,
   ): Promise<void> {
     const { name } = object.metadata;
     if (isEmpty(left)) {
       await (isVolume(object) ? this.#destroy(name, from, kept) : this.#undo(name, from, kept));
       return;
     }
-    await this.#insist([], async () => {
+    await this.#retry([], async () => {
       const now = await this.#read(name);
       if (isUnchanged(now, left)) return;
-      this.#mustBe(now, from);
+      this.#assertUnchanged(now, from);
       await this.#update({
         ...now,
         metadata: { ...now.metadata, annotations: annotationsWith(now, kept) },
@@ -173,23 +189,23 @@ class Writer implements FrameworkReservations {
   }
 
   /** Marks a volume as destroyed: its disk is free, and the volume controller removes its data. */
-  async #destroy(name: string, from: Resources, kept: KeptRecord | undefined): Promise<void> {
-    await this.#insist(['notFound'], async () => {
+  async #destroy(name: string, from: Resources, kept: StoredRecord | undefined): Promise<void> {
+    await this.#retry(['notFound'], async () => {
       const now = await this.#read(name);
       if (isDestroyed(now)) return;
-      this.#mustBe(now, from);
+      this.#assertUnchanged(now, from);
       const annotations = { ...annotationsWith(now, kept), [DESTROYED]: 'true' };
       await this.#update({ ...now, metadata: { ...now.metadata, annotations } });
     });
   }
 
   /** Deletes the reservation, or keeps it without resources until its operation records are acknowledged. */
-  async #undo(name: string, from: Resources, kept: KeptRecord | undefined): Promise<void> {
+  async #undo(name: string, from: Resources, kept: StoredRecord | undefined): Promise<void> {
     const { kube, signal } = this.#options;
-    await this.#insist(['notFound'], async () => {
+    await this.#retry(['notFound'], async () => {
       const now = await this.#read(name);
       if (isUnreserved(now)) return;
-      this.#mustBe(now, from);
+      this.#assertUnchanged(now, from);
       const { uid = '', resourceVersion = '' } = now.metadata;
       if (kept === undefined && recordsOn(now).length === 0) {
         await kube.delete(RESERVATIONS, { name }, { uid, resourceVersion, signal });
@@ -210,7 +226,7 @@ class Writer implements FrameworkReservations {
     return await kube.get<ReservationObject>(RESERVATIONS, { name }, signal);
   }
 
-  #mustBe(now: ReservationObject, from: Resources): void {
+  #assertUnchanged(now: ReservationObject, from: Resources): void {
     if (!isUnchanged(now, from))
       throw new Error(
         `reservation ${now.metadata.name} has changed in the meantime; try again with a new offer`,
@@ -218,7 +234,7 @@ class Writer implements FrameworkReservations {
   }
 
   /** Retries until the write succeeds or is refused permanently. */
-  async #insist(
+  async #retry(
     doneAlready: readonly KubeErrorCode[],
     attempt: () => Promise<unknown>,
   ): Promise<void> {
@@ -228,7 +244,7 @@ class Writer implements FrameworkReservations {
         return;
       } catch (error) {
         if (isKubeError(error, ...doneAlready) && doneAlready.length > 0) return;
-        const passes = isKubeError(
+        const isTransient = isKubeError(
           error,
           'conflict',
           'undecided',
@@ -236,28 +252,31 @@ class Writer implements FrameworkReservations {
           'unknownOutcome',
           'tooManyRequests',
         );
-        if (!passes || tries === ATTEMPTS) throw error;
+        if (!isTransient || tries === MAX_ATTEMPTS) throw error;
         await sleep(this.#options.clock, pauseAfter(error, PAUSE_MS), this.#options.signal);
       }
     }
   }
 }
 
-/** The record on the last object means that the operation is finished; on the first of several, that it has begun. */
-function keptAt(index: number, count: number, record: OperationRecord): KeptRecord | undefined {
+/**
+ * Returns the record to store with the write at `index`. The record on the last object marks the
+ * operation as finished. The record on the first of several objects marks it as begun.
+ */
+function keptAt(index: number, count: number, record: OperationRecord): StoredRecord | undefined {
   if (index === count - 1) return record;
   return index === 0 ? { ...record, begun: true } : undefined;
 }
 
-/** A pending reduction to `left`; `seen` once the cache shows it. */
-interface Changing {
+/** A pending reduction to `left`. `seen` becomes true once the cache shows it. */
+interface PendingChange {
   readonly left: Resources;
   readonly sources: readonly VolumeSource[] | undefined;
   seen: boolean;
 }
 
 /** True when the status, from which resources are counted, has been updated, or the object was changed again. */
-function isOver(now: ReservationObject, changing: Changing): boolean {
+function isOver(now: ReservationObject, changing: PendingChange): boolean {
   const { left } = changing;
   if (isEmpty(left)) return false;
   if (!isUnchanged(now, left)) return changing.seen;
@@ -267,7 +286,7 @@ function isOver(now: ReservationObject, changing: Changing): boolean {
 
 function specWith(
   spec: ReservationObject['spec'],
-  { left, sources }: Pick<Changing, 'left' | 'sources'>,
+  { left, sources }: Pick<PendingChange, 'left' | 'sources'>,
 ): ReservationObject['spec'] {
   const resources = formatResources(left);
   if (spec.volume === undefined || sources === undefined) return { ...spec, resources };
@@ -277,7 +296,7 @@ function specWith(
 /** The object as it will be after the reduction. */
 function withResources(
   object: ReservationObject,
-  changing: Pick<Changing, 'left' | 'sources'>,
+  changing: Pick<PendingChange, 'left' | 'sources'>,
 ): ReservationObject {
   const resources = formatResources(changing.left);
   return {

@@ -9,12 +9,12 @@ export interface OperationRecord {
   readonly object: string;
   /** Unique name of the operation, also used for the objects it creates. */
   readonly operation: string;
-  /** Id from the framework. */
+  /** Operation id chosen by the framework. */
   readonly id: string;
 }
 
 /** A record as stored on an object that the operation wrote. */
-export interface KeptRecord extends OperationRecord {
+export interface StoredRecord extends OperationRecord {
   /** Set on the first of several objects: the operation is finished only if another object has a record without `begun`. */
   readonly begun?: true;
 }
@@ -27,19 +27,22 @@ export const UNACKNOWLEDGED = 'mezzo.dev/unacknowledged-operations';
 /** Marks a Reservation that is unreserved and exists only for its unacknowledged operations. */
 export const UNRESERVED = 'mezzo.dev/unreserved';
 
-/** Most records on one object, since annotations are limited to 256 KiB; beyond it the oldest is dropped. */
-const MOST_ON_ONE_OBJECT = 64;
+/**
+ * Maximum number of records on one object, because annotations are limited to 256 KiB. When it is
+ * exceeded, the oldest record is dropped.
+ */
+const MAX_RECORDS_PER_OBJECT = 64;
 
 /** False for an object that reserves nothing and only waits for acknowledgements. */
-export const isStanding = (one: ReservationObject): boolean =>
-  !isDestroyed(one) && !isUnreserved(one);
+export const reservesResources = (reservation: ReservationObject): boolean =>
+  !isDestroyed(reservation) && !isUnreserved(reservation);
 
 export const isUnreserved = ({ metadata }: ReservationObject): boolean =>
   metadata.annotations?.[UNRESERVED] !== undefined;
 
 type Annotations = NonNullable<KubeObject['metadata']['annotations']>;
 
-export function recordsOn({ metadata }: Pick<KubeObject, 'metadata'>): readonly KeptRecord[] {
+export function recordsOn({ metadata }: Pick<KubeObject, 'metadata'>): readonly StoredRecord[] {
   const text = metadata.annotations?.[UNACKNOWLEDGED];
   if (text === undefined) return [];
   try {
@@ -54,12 +57,12 @@ export function recordsOn({ metadata }: Pick<KubeObject, 'metadata'>): readonly 
 /** The object's annotations with `record` added, if there is one. */
 export function annotationsWith(
   object: Pick<KubeObject, 'metadata'>,
-  record: KeptRecord | undefined,
+  record: StoredRecord | undefined,
 ): Annotations {
   const annotations = object.metadata.annotations ?? {};
   if (record === undefined) return annotations;
-  const others = recordsOn(object).filter((one) => !isSame(one, record));
-  const records = [...others, record].slice(-MOST_ON_ONE_OBJECT);
+  const others = recordsOn(object).filter((existing) => !isSame(existing, record));
+  const records = [...others, record].slice(-MAX_RECORDS_PER_OBJECT);
   return { ...annotations, [UNACKNOWLEDGED]: JSON.stringify(records) };
 }
 
@@ -68,7 +71,7 @@ export const isSame = (left: OperationRecord, right: OperationRecord): boolean =
 
 const FIELDS = ['framework', 'object', 'operation', 'id'] as const;
 
-const isRecord = (value: unknown): value is KeptRecord =>
+const isRecord = (value: unknown): value is StoredRecord =>
   typeof value === 'object' &&
   value !== null &&
   FIELDS.every((field) => typeof (value as { [field: string]: unknown })[field] === 'string');

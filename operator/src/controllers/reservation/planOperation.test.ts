@@ -40,7 +40,7 @@ const plan = (
     {
       framework: frameworkId('f'),
       agent: agentId('a'),
-      reservations: new Map(known.map((one) => [one.metadata.name, one])),
+      reservations: new Map(known.map((reservation) => [reservation.metadata.name, reservation])),
     },
   );
 const planned = (...args: Parameters<typeof plan>) => {
@@ -54,7 +54,7 @@ const refusal = (...args: Parameters<typeof plan>): string => {
 };
 
 describe('RESERVE', () => {
-  test('makes one object, named after the operation, and turns unreserved into reserved', () => {
+  test('creates one object named after the operation, and moves the resources from unreserved to reserved', () => {
     const { creates, pool } = planned({ unreserved: { cpus: 3000, mem: 9 } }, {});
     expect(creates).toMatchObject([
       {
@@ -66,13 +66,13 @@ describe('RESERVE', () => {
     expect(pool.unreserved).toEqual({ cpus: 2000, mem: 9 });
     expect(pool.parts).toEqual([part(creates[0]?.metadata.name ?? '', 1000)]);
   });
-  test('done twice has the same name; another has another', () => {
+  test('gives the same object name for a repeated operation, and a different name for another operation', () => {
     const nameOf = (operation: string): string | undefined =>
       planned({ unreserved: { cpus: 3000 } }, { operation }).creates[0]?.metadata.name;
     expect(nameOf('o-1#0')).toBe(nameOf('o-1#0'));
     expect(nameOf('o-1#1')).not.toBe(nameOf('o-1#0'));
   });
-  test('of a stack refines what the offer holds, one object for each reservation it comes from', () => {
+  test('refines the offered reservations, creating one object per parent reservation', () => {
     const known = [object('r1', FAST), object('r2', FAST), object('other', { principal: 'q' })];
     const parts = [part('other', 9000), part('r2', 1500), part('r1', 1000)];
     const { creates, pool } = planned({ parts }, { stack: DB, cpus: 2000 }, known);
@@ -95,14 +95,14 @@ describe('RESERVE', () => {
       [{ unreserved: { cpus: 500 } }, { stack: DB }],
     ],
     [
-      'a stack whose roles do not go down',
+      'a refinement whose role is not below the role of its parent',
       'a reservation for dev cannot refine one for ops: its role must be below ops',
       [{ unreserved: { cpus: 9000 } }, { stack: [...OPS, { role: 'dev' }] }],
     ],
     ['nothing', 'the operation has no resources', [{}, { resources: {} }]],
-    ['for nobody', 'the operation has no reservation', [{}, { stack: [] }]],
+    ['an operation without a reservation', 'the operation has no reservation', [{}, { stack: [] }]],
     [
-      'on an agent that is full of them',
+      'a reservation on an agent that has reached the maximum',
       'agent a already has 256 reservations, the maximum; unreserve some first',
       [
         { unreserved: { cpus: 9000 } },
@@ -122,7 +122,7 @@ describe('UNRESERVE', () => {
     resources,
     stack,
   });
-  test('deletes what is given back whole and shrinks the last', () => {
+  test('deletes fully unreserved reservations and shrinks the last', () => {
     const parts = [part('r1', 2000), part('r2', 2000)];
     const { changes, pool } = planned({ parts }, back({ cpus: 3000 }), known);
     expect(
@@ -173,7 +173,7 @@ describe('UNRESERVE', () => {
     ],
     [
       'on several agents by selector',
-      'reservation s reserves the same on several agents and cannot be reduced on one of them; lower its spec.count or spec.resources (kubectl edit mres s), or delete it',
+      'reservation s applies to several agents and cannot be reduced on one of them; lower its spec.count or spec.resources (kubectl edit mres s), or delete it',
       [
         { parts: [part('s', 2000)] },
         back({ cpus: 1000 }),
@@ -186,12 +186,12 @@ describe('UNRESERVE', () => {
         ],
       ],
     ],
-  ])('refuses one %s', (_what, message, args) => {
+  ])('refuses a reservation %s', (_what, message, args) => {
     expect(refusal(...args)).toBe(message);
   });
 });
 
-test('a stack starts with the outermost level, and a cycle of parents ends', () => {
+test('stackOf lists the outermost level first, and terminates on a cycle of parents', () => {
   const known = new Map([
     ['base', object('base', {})],
     ['f', object('f', { role: 'ops/db', parent: 'base' })],

@@ -23,7 +23,7 @@ export interface ReservationStep {
   readonly principal?: string | undefined;
   readonly labels?: Readonly<Record<string, string>> | undefined;
 }
-/** A reservation with those it refines, outermost first. */
+/** A reservation together with the reservations it refines, outermost first. */
 export type ReservationStack = readonly ReservationStep[];
 
 /** RESERVE or UNRESERVE on accepted offers of one agent. */
@@ -72,8 +72,10 @@ export interface OperationContext {
   readonly reservations: ReadonlyMap<string, ReservationObject>;
 }
 
-/** Most reservations per agent, since each is an object of the API server. */
-const MOST_PER_AGENT = 256;
+/**
+ * Maximum number of reservations per agent, because each is stored as an object in the API server.
+ */
+const MAX_PER_AGENT = 256;
 
 /** The levels of a reservation, outermost first; empty for an unknown one. */
 export function stackOf(
@@ -114,7 +116,7 @@ function planReserve(
 ): OperationPlan {
   const { stack, resources } = operation;
   const base = stack.slice(0, -1);
-  const fault = stackFault(stack) ?? crowdFault(context);
+  const fault = stackFault(stack) ?? reservationLimitFault(context);
   if (fault !== undefined) return refused(fault);
   if (base.length === 0) {
     if (!fits(resources, pool.unreserved))
@@ -158,7 +160,7 @@ function planUnreserve(
   return { kind: 'planned', creates: [], changes, pool: { unreserved, parts: joined(parts) } };
 }
 
-interface Drawn {
+interface DrawResult {
   readonly kind: 'enough';
   readonly taken: readonly { readonly part: ReservedPart; readonly amount: Resources }[];
   readonly left: readonly ReservedPart[];
@@ -170,13 +172,13 @@ export function draw(
   wanted: Resources,
   stack: ReservationStack,
   { reservations }: OperationContext,
-): Drawn | { readonly kind: 'short'; readonly has: Resources } {
+): DrawResult | { readonly kind: 'short'; readonly has: Resources } {
   let open = wanted;
   let has: Resources = {};
   const taken: { part: ReservedPart; amount: Resources }[] = [];
   const left: ReservedPart[] = [];
-  const ordered = pool.parts.toSorted((one, two) =>
-    one.reservationId < two.reservationId ? -1 : 1,
+  const ordered = pool.parts.toSorted((first, two) =>
+    first.reservationId < two.reservationId ? -1 : 1,
   );
   for (const part of ordered) {
     const isEligible =
@@ -248,10 +250,13 @@ function stackFault(stack: ReservationStack): string | undefined {
   return undefined;
 }
 
-export function crowdFault({ reservations, agent }: OperationContext): string | undefined {
+export function reservationLimitFault({
+  reservations,
+  agent,
+}: OperationContext): string | undefined {
   let here = 0;
-  for (const one of reservations.values()) if (one.spec.agent === agent) here += 1;
-  return here < MOST_PER_AGENT
+  for (const reservation of reservations.values()) if (reservation.spec.agent === agent) here += 1;
+  return here < MAX_PER_AGENT
     ? undefined
     : `agent ${agent} already has ${here} reservations, the maximum; unreserve some first`;
 }
@@ -291,7 +296,7 @@ export const isOnOneAgent = ({ spec, status }: ReservationObject): boolean =>
 
 /** Why a reservation on several agents cannot be reduced, and what to do instead. */
 export const onSeveralAgents = (reservation: string): string =>
-  `reservation ${reservation} reserves the same on several agents and cannot be reduced on one of them; lower its spec.count or spec.resources (kubectl edit mres ${reservation}), or delete it`;
+  `reservation ${reservation} applies to several agents and cannot be reduced on one of them; lower its spec.count or spec.resources (kubectl edit mres ${reservation}), or delete it`;
 
 /** True when the object still has the resources from which a change was planned. */
 export const isUnchanged = (object: ReservationObject, from: Resources): boolean =>

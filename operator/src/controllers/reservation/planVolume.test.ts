@@ -32,7 +32,7 @@ const create = (...volumes: VolumeRequest[]): VolumeOperation => ({
   volumes,
 });
 
-/** All disk of these reservations is in the offers. */
+/** Plans an operation with all disk of these reservations in the offers. */
 function plan(
   objects: readonly ReservationObject[],
   operation: VolumeOperation,
@@ -41,14 +41,14 @@ function plan(
   return planVolume(pool, operation, {
     framework: frameworkId('f'),
     agent: agentId('a'),
-    reservations: new Map(objects.map((one) => [one.metadata.name, one])),
+    reservations: new Map(objects.map((object) => [object.metadata.name, object])),
     isInUse: (name) => inUse.includes(name),
   });
 }
 
 const poolOf = (objects: readonly ReservationObject[]): OfferPool => ({
   unreserved: {},
-  parts: (reservedByAgent(objects).get('a') ?? []).map((one) => ({ ...one })),
+  parts: (reservedByAgent(objects).get('a') ?? []).map((part) => ({ ...part })),
 });
 
 function planned(of: OperationPlan): Extract<OperationPlan, { kind: 'planned' }> {
@@ -56,18 +56,21 @@ function planned(of: OperationPlan): Extract<OperationPlan, { kind: 'planned' }>
   return of;
 }
 
-/** As the objects are once the plan was written and bound. */
+/** Returns the objects as they are after the plan has been written and bound. */
 function written(
   objects: readonly ReservationObject[],
   of: OperationPlan,
 ): readonly ReservationObject[] {
   const { creates, changes } = planned(of);
-  const bound = (one: ReservationObject, resources = one.spec.resources): ReservationObject => ({
-    ...one,
-    spec: { ...one.spec, resources },
+  const bound = (
+    object: ReservationObject,
+    resources = object.spec.resources,
+  ): ReservationObject => ({
+    ...object,
+    spec: { ...object.spec, resources },
     status: { agents: ['a'] },
   });
-  return [...objects, ...creates.map((one) => bound(one))].map((one) => {
+  return [...objects, ...creates.map((created) => bound(created))].map((one) => {
     const change = changes.find((each) => each.object.metadata.name === one.metadata.name);
     if (change === undefined) return one;
     const isGone = Object.keys(change.left).length === 0;
@@ -83,15 +86,15 @@ function written(
 }
 
 const disks = (objects: readonly ReservationObject[]): readonly (number | undefined)[] =>
-  (reservedByAgent(objects).get('a') ?? []).map((one) => (one.resources['disk'] ?? 0) / MI);
+  (reservedByAgent(objects).get('a') ?? []).map((part) => (part.resources['disk'] ?? 0) / MI);
 const disksOf = ({ parts }: OfferPool): readonly number[] =>
-  parts.map((one) => (one.resources['disk'] ?? 0) / MI).toSorted((one, two) => one - two);
+  parts.map((part) => (part.resources['disk'] ?? 0) / MI).toSorted((first, two) => first - two);
 
 const two = [base('r', '10Mi'), base('s', '10Mi')];
 const withVolume = written(two, plan(two, create(volume())));
 
 describe('CREATE', () => {
-  test('makes one object of disk of several reservations, and leaves them the rest', () => {
+  test('creates one volume object from the disk of several reservations, and leaves them the rest', () => {
     const made = planned(plan(two, create(volume())));
     expect(made.changes).toEqual([]);
     expect(made.creates).toMatchObject([
@@ -115,28 +118,28 @@ describe('CREATE', () => {
     expect(disks(withVolume)).toEqual([4, 16]);
   });
 
-  test('is bound where its disk was, whatever is used around it, and reserves nothing beside it', () => {
+  test('binds the volume to the disk it was created from, regardless of other usage, and reserves nothing extra', () => {
     const agents = [{ name: 'a', labels: {}, total: { disk: 20 * MI }, taken: {} }];
-    const unbound = withVolume.map((one) =>
-      one.spec.volume === undefined ? one : { metadata: one.metadata, spec: one.spec },
+    const unbound = withVolume.map((object) =>
+      object.spec.volume === undefined ? object : { metadata: object.metadata, spec: object.spec },
     );
     const bind = (reservations: readonly ReservationObject[]) =>
       [...bindReservations({ reservations, agents, nowMs: 0, parseTime: Date.parse })].map(
-        ([, one]) => one.reason,
+        ([, binding]) => binding.reason,
       );
     expect(bind(unbound)).toEqual(['Bound', 'Bound', 'Bound']);
-    // Its reservations are gone: it keeps its disk before others get theirs.
+    // With its reservations gone, the volume is bound before other reservations and keeps its disk.
     const later = { ...base('t', '5Mi'), status: {} };
     expect(bind([...unbound.slice(2), later])).toEqual(['Bound', 'NotEnoughFree']);
   });
 
-  test('of the same operation has the same name, so that it is made once', () => {
+  test('gives the same object name for a repeated operation, so the volume is created once', () => {
     const names = [1, 2].map(() => planned(plan(two, create(volume()))).creates[0]?.metadata.name);
     expect(names[0]).toBe(names[1]);
   });
 
   test.each<[string, VolumeOperation, string]>([
-    ['too much', create(volume({ sizeBytes: 21 * MI })), '1Mi disk missing'],
+    ['more disk than is offered', create(volume({ sizeBytes: 21 * MI })), '1Mi disk missing'],
     ['another reservation', create(volume({ stack: [{ role: 'eng' }] })), '16Mi disk missing'],
     ['an id that is taken', create(volume({ sizeBytes: MI })), "'data' is in use"],
     ['disk of a volume', create(volume({ id: 'x', sizeBytes: 5 * MI })), '1Mi disk missing'],
@@ -179,15 +182,15 @@ describe('GROW_VOLUME and SHRINK_VOLUME', () => {
   });
 
   test.each<[string, VolumeOperation, string]>([
-    ['more than there is', grow(5 * MI), '1Mi disk missing'],
-    ['to nothing', shrink(16 * MI), 'destroy it instead'],
+    ['growing by more disk than is offered', grow(5 * MI), '1Mi disk missing'],
+    ['shrinking to zero', shrink(16 * MI), 'destroy it instead'],
     [
       'a volume of another size',
       { ...grow(MI), volume: volume({ sizeBytes: 15 * MI }) } as VolumeOperation,
       'a different size: 16Mi',
     ],
     [
-      'by disk of another reservation',
+      'growing with disk of another reservation',
       { ...grow(MI), stack: [{ role: 'eng', principal: 'bob' }] } as VolumeOperation,
       'the same reservation as the volume',
     ],
@@ -200,10 +203,10 @@ describe('GROW_VOLUME and SHRINK_VOLUME', () => {
 });
 
 describe('DESTROY', () => {
-  const destroy = (one = volume()): VolumeOperation => ({
+  const destroy = (request = volume()): VolumeOperation => ({
     kind: 'destroyVolumes',
     operation: 'o#3',
-    volumes: [one],
+    volumes: [request],
   });
 
   test('releases its disk immediately', () => {
@@ -212,11 +215,11 @@ describe('DESTROY', () => {
     expect(disks(written(withVolume, ended))).toEqual([10, 10]);
   });
 
-  test('refuses what a task holds, on offer or not, and what is not there', () => {
+  test('refuses a volume that a task uses, whether offered or not, and a volume that is not found', () => {
     const name = withVolume.at(-1)?.metadata.name ?? '';
     const refusal = (of: OperationPlan): string => (of.kind === 'refused' ? of.message : '');
     expect(refusal(plan(withVolume, destroy(), { inUse: [name] }))).toContain('in use');
-    const parts = two.map((one) => partOf(one));
+    const parts = two.map((object) => partOf(object));
     const pool = { unreserved: {}, parts };
     expect(refusal(plan(withVolume, destroy(), { inUse: [name], pool }))).toContain('in use');
     expect(refusal(plan(withVolume, destroy(), { pool }))).toContain('not found');

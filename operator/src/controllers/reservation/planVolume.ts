@@ -5,7 +5,6 @@ import { formatResources } from '../../schema/quantity.ts';
 import type { ReservedPart } from '../../state/offerBook.ts';
 import type { OperationRecord } from './operationRecords.ts';
 import {
-  crowdFault,
   draw,
   joined,
   lacks,
@@ -18,6 +17,7 @@ import {
   type ReservationStack,
   type ReservationStep,
   refused,
+  reservationLimitFault,
   sameStack,
   stackOf,
 } from './planOperation.ts';
@@ -37,7 +37,7 @@ export interface VolumeRequest {
   readonly containerPath: string;
   readonly shared: boolean;
   readonly sizeBytes: number;
-  /** The reservation that provides its disk. */
+  /** The reservation that provides the volume's disk. */
   readonly stack: ReservationStack;
 }
 
@@ -75,7 +75,7 @@ export interface VolumeContext extends OperationContext {
   readonly isInUse: (reservation: string) => boolean;
 }
 
-type Planned = Extract<OperationPlan, { kind: 'planned' }>;
+type AcceptedPlan = Extract<OperationPlan, { kind: 'planned' }>;
 
 /**
  * Plans the changes of the Reservation objects of volumes, and the remaining offers.
@@ -88,11 +88,11 @@ export function planVolume(
 ): OperationPlan {
   switch (operation.kind) {
     case 'createVolumes':
-      return each(pool, operation.volumes, context, (left, volume, index, around) =>
+      return planEach(pool, operation.volumes, context, (left, volume, index, around) =>
         planCreate(left, volume, { ...around, name: `${operation.operation}\n${index}` }),
       );
     case 'destroyVolumes':
-      return each(pool, operation.volumes, context, planDestroy);
+      return planEach(pool, operation.volumes, context, planDestroy);
     case 'growVolume':
       return planGrow(pool, operation, context);
     case 'shrinkVolume':
@@ -101,21 +101,21 @@ export function planVolume(
 }
 
 /** Plans volumes one after the other, each on the remaining offers of the previous one. */
-function each(
+function planEach(
   pool: OfferPool,
   volumes: readonly VolumeRequest[],
   context: VolumeContext,
-  one: (
+  planSingle: (
     pool: OfferPool,
     volume: VolumeRequest,
     index: number,
     context: VolumeContext,
   ) => OperationPlan,
 ): OperationPlan {
-  let all: Planned = { kind: 'planned', creates: [], changes: [], pool };
+  let all: AcceptedPlan = { kind: 'planned', creates: [], changes: [], pool };
   let { reservations } = context;
   for (const [index, volume] of volumes.entries()) {
-    const next = one(all.pool, volume, index, { ...context, reservations });
+    const next = planSingle(all.pool, volume, index, { ...context, reservations });
     if (next.kind === 'refused') return next;
     all = {
       ...next,
@@ -135,11 +135,11 @@ function planCreate(
 ): OperationPlan {
   const { id, sizeBytes, stack } = volume;
   const role = stack.at(-1)?.role;
-  const crowd = crowdFault(context);
+  const crowd = reservationLimitFault(context);
   if (crowd !== undefined) return refused(crowd);
-  for (const one of context.reservations.values()) {
-    const isSame = one.spec.volume?.id === id && one.spec.role === role;
-    if (isSame && one.spec.agent === context.agent && !isDestroyed(one))
+  for (const existing of context.reservations.values()) {
+    const isSame = existing.spec.volume?.id === id && existing.spec.role === role;
+    if (isSame && existing.spec.agent === context.agent && !isDestroyed(existing))
       return refused(
         `persistence id '${id}' is in use: role ${role} already has this volume on ${context.agent}`,
       );
@@ -187,9 +187,9 @@ function planGrow(
   if (drawn.kind === 'short') return refused(lacks('that reservation', addition, drawn.has));
   const sources = [
     ...sourcesOf(object),
-    ...drawn.taken.map((one) => ({
-      reservation: one.part.reservationId,
-      bytes: amountOf(one.amount, 'disk'),
+    ...drawn.taken.map((drawnPart) => ({
+      reservation: drawnPart.part.reservationId,
+      bytes: amountOf(drawnPart.amount, 'disk'),
     })),
   ];
   const left = { disk: volume.sizeBytes + additionBytes };
@@ -223,7 +223,7 @@ const changed = (pool: OfferPool, change: ReservationChange): OperationPlan => (
   pool,
 });
 
-type Found =
+type VolumeLookup =
   | {
       readonly kind: 'found';
       readonly object: ReservationObject;
@@ -237,18 +237,20 @@ function find(
   { parts }: OfferPool,
   { id, sizeBytes, stack, shared }: VolumeRequest,
   { reservations, isInUse }: VolumeContext,
-): Found {
+): VolumeLookup {
   const role = stack.at(-1)?.role;
-  const isMeant = (object: ReservationObject | undefined): object is ReservationObject =>
+  const isRequested = (object: ReservationObject | undefined): object is ReservationObject =>
     object?.spec.volume?.id === id && object.spec.role === role && !isDestroyed(object);
   for (const part of parts) {
     const object = reservations.get(part.reservationId);
-    if (!isMeant(object)) continue;
+    if (!isRequested(object)) continue;
     const fault = mismatch(object, { sizeBytes, stack, shared }, reservations);
     if (fault !== undefined) return { kind: 'refused', message: `volume '${id}' ${fault}` };
-    return { kind: 'found', object, part, others: parts.filter((one) => one !== part) };
+    return { kind: 'found', object, part, others: parts.filter((other) => other !== part) };
   }
-  const used = [...reservations.values()].some((one) => isMeant(one) && isInUse(one.metadata.name));
+  const used = [...reservations.values()].some(
+    (candidate) => isRequested(candidate) && isInUse(candidate.metadata.name),
+  );
   const message = used
     ? `Persistent volumes in use: a task uses '${id}'`
     : `Persistent volumes not found: the offers contain no volume '${id}' of role ${role}`;
@@ -287,7 +289,10 @@ function giveBack(
   return { unreserved, parts: joined(parts) };
 }
 
-/** The remaining sources after a reduction, which starts with the last one. */
+/**
+ * Removes `bytes` from the sources, starting with the last source. Returns the remaining and the
+ * freed parts.
+ */
 function shrunk(
   sources: readonly VolumeSource[],
   bytes: number,

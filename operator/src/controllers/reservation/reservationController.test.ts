@@ -48,7 +48,7 @@ const reconcile = async (name = 'r') => {
 };
 
 describe('a Reservation', () => {
-  test('reports its agents and its usage, and counts from then on', async () => {
+  test('reports its agents and usage, and takes effect once it is bound', async () => {
     make('r', { resources: { cpus: '2', mem: '1Gi' }, ttlSeconds: 3600 });
     expect(reserved().size).toBe(0);
     const { status } = await reconcile();
@@ -67,7 +67,7 @@ describe('a Reservation', () => {
     expect((await reconcile()).status?.allocated).toEqual({ cpus: '1', mem: '0' });
   });
 
-  test('for a role that does not exist keeps its place and is not Ready', async () => {
+  test('stays bound but is not Ready if its role does not exist', async () => {
     make('r', { role: 'wbe' });
     expect((await reconcile()).status).toMatchObject({
       agents: ['node-1'],
@@ -77,7 +77,7 @@ describe('a Reservation', () => {
     });
   });
 
-  test('is bound by what is used at that moment, not by figures that are shown', async () => {
+  test('is bound using current usage, not cached figures', async () => {
     make('first', { resources: { cpus: '1' } });
     await reconcile('first');
     await reconcile('first');
@@ -89,7 +89,7 @@ describe('a Reservation', () => {
     });
   });
 
-  test('that is bound costs no reading of its own, and no write', async () => {
+  test('needs no extra ledger read and no write once it is bound', async () => {
     for (const name of ['a', 'b']) make(name, { resources: { cpus: '1' } });
     for (const name of ['a', 'b']) await reconcile(name);
     await clock.advance(1_000);
@@ -99,7 +99,7 @@ describe('a Reservation', () => {
     expect(all.api.resourceVersion).toBe(version);
   });
 
-  test('waits for room more eagerly than one that has it, and many take turns', async () => {
+  test('is rechecked sooner while unbound, and less often when there are many reservations', async () => {
     make('r');
     make('large', { resources: { cpus: '9' } });
     expect((await reconcile()).result).toMatchObject({ delayMs: 15_000 });
@@ -108,7 +108,7 @@ describe('a Reservation', () => {
     expect((await reconcile()).result).toMatchObject({ delayMs: 20_000 });
   });
 
-  test('that is gone needs nothing', async () => {
+  test('needs no requeue once it is deleted', async () => {
     expect(await controller.reconcile('none')).toEqual({ kind: 'awaitChange' });
   });
 });

@@ -15,7 +15,7 @@ import { writeStatus } from '../shared/statusWriter.ts';
 import type { World } from '../shared/world.ts';
 import { timeOf } from '../task/taskView.ts';
 import { type BindAgent, type Binding, bindReservations } from './bindReservations.ts';
-import { isStanding } from './operationRecords.ts';
+import { reservesResources } from './operationRecords.ts';
 import { reservedByAgent } from './reservedByAgent.ts';
 import { usedByReservation } from './reservedUse.ts';
 import { isVolume, volumeSize } from './volumeObjects.ts';
@@ -33,13 +33,13 @@ export interface ReservationController {
 
 /** How long one calculation of all bindings is reused. */
 const FIGURES_MS = 500;
-/** Intervals of reconciliation: of a bound reservation, and of one that waits for an agent. */
+/** Reconcile intervals for a bound reservation, and for a reservation that waits for an agent. */
 const REFRESH_MS = 15_000;
 const WAITING_MS = 5_000;
-/** Most reconciliations per second; with many reservations, the intervals grow. */
+/** Maximum number of reconciles per second. With many reservations, the intervals grow. */
 const RECONCILES_PER_SECOND = 20;
-/** Most missing agents in one status. */
-const MOST_MISSING = 1_000;
+/** Maximum number of missing agents listed in a status. */
+const MAX_MISSING = 1_000;
 
 /** Binds Reservation objects to agents and keeps the binding in their status, where it survives a restart. */
 export function createReservationController(options: ReservationOptions): ReservationController {
@@ -65,14 +65,14 @@ export function createReservationController(options: ReservationOptions): Reserv
   };
 }
 
-interface Gathered {
+interface BindingsAndUsage {
   readonly bindings: ReadonlyMap<string, Binding>;
   /** Resources that tasks use of each reservation. */
   readonly used: ReadonlyMap<string, Resources>;
 }
 
 /** Calculates the bindings and the usage of all reservations. */
-function gather(options: ReservationOptions): Gathered {
+function gather(options: ReservationOptions): BindingsAndUsage {
   const ledger = options.ledger();
   const reserved = reservedByAgent(options.world.reservations.list());
   return {
@@ -89,7 +89,7 @@ function isAsBound({ metadata, status }: ReservationObject, binding: Binding | u
     equalJson(status?.agents, binding.agents) &&
     equalJson(status?.resources, formatResources(binding.resources)) &&
     [binding.reason, 'RoleNotFound'].includes(
-      status?.conditions?.find((one) => one.type === 'Ready')?.reason ?? '',
+      status?.conditions?.find((condition) => condition.type === 'Ready')?.reason ?? '',
     )
   );
 }
@@ -98,8 +98,11 @@ function bindingsNow(options: ReservationOptions, ledger: Ledger): ReadonlyMap<s
   return bindReservations({
     reservations: options.world.reservations
       .list()
-      .filter(isStanding)
-      .filter((one) => isVolume(one) || one.metadata.deletionTimestamp === undefined),
+      .filter(reservesResources)
+      .filter(
+        (reservation) =>
+          isVolume(reservation) || reservation.metadata.deletionTimestamp === undefined,
+      ),
     agents: bindAgents(options.world, ledger),
     nowMs: options.clock.nowMs(),
     parseTime: (iso) => Date.parse(iso),
@@ -176,4 +179,4 @@ async function writeBinding(
 }
 
 const missingIn = ({ missing }: Binding): { name: string; since: string }[] =>
-  missing.slice(0, MOST_MISSING).map(({ name, sinceMs }) => ({ name, since: isoTime(sinceMs) }));
+  missing.slice(0, MAX_MISSING).map(({ name, sinceMs }) => ({ name, since: isoTime(sinceMs) }));

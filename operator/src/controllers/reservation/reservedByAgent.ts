@@ -3,21 +3,21 @@ import { rolePath } from '../../model/ids.ts';
 import { add, isEmpty, type Resources, subtract } from '../../model/resources.ts';
 import type { ReservationObject } from '../../schema/mezzoKinds.ts';
 import { parseResources } from '../../schema/quantity.ts';
-import { isStanding } from './operationRecords.ts';
+import { reservesResources } from './operationRecords.ts';
 import { isVolume, sourcesOf, volumeSize } from './volumeObjects.ts';
 
 /** Reservations on each agent, for the allocator. Resources of refinements and volumes are not counted for their parents. */
 export function reservedByAgent(
   reservations: readonly ReservationObject[],
 ): ReadonlyMap<string, readonly AgentReservation[]> {
-  const listed = reservations.filter(isStanding);
+  const listed = reservations.filter(reservesResources);
   const parted = takenOutOf(listed);
   const byAgent = new Map<string, AgentReservation[]>();
-  for (const one of listed) {
-    const { metadata, spec, status } = one;
+  for (const reservation of listed) {
+    const { metadata, spec, status } = reservation;
     for (const agent of status?.agents ?? []) {
       const taken = parted.get(keyOf(metadata.name, agent)) ?? {};
-      const resources = subtract(boundAmounts(one), taken);
+      const resources = subtract(boundAmounts(reservation), taken);
       if (isEmpty(resources)) continue;
       const list = byAgent.get(agent) ?? [];
       list.push({
@@ -53,16 +53,19 @@ function takenOutOf(reservations: readonly ReservationObject[]): ReadonlyMap<str
     const key = keyOf(reservation, agent);
     taken.set(key, add(taken.get(key) ?? {}, amounts));
   };
-  for (const one of reservations) {
-    for (const agent of one.status?.agents ?? []) {
-      if (isVolume(one))
-        for (const { reservation, bytes } of sourcesOf(one))
+  for (const object of reservations) {
+    for (const agent of object.status?.agents ?? []) {
+      if (isVolume(object))
+        for (const { reservation, bytes } of sourcesOf(object))
           take(reservation, agent, { disk: bytes });
-      else if (one.spec.parent !== undefined) take(one.spec.parent, agent, boundAmounts(one));
+      else if (object.spec.parent !== undefined)
+        take(object.spec.parent, agent, boundAmounts(object));
     }
   }
   return taken;
 }
 
-const boundAmounts = (one: ReservationObject): Resources =>
-  isVolume(one) ? volumeSize(one) : parseResources(one.status?.resources ?? one.spec.resources);
+const boundAmounts = (reservation: ReservationObject): Resources =>
+  isVolume(reservation)
+    ? volumeSize(reservation)
+    : parseResources(reservation.status?.resources ?? reservation.spec.resources);

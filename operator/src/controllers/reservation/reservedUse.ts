@@ -16,22 +16,26 @@ export function usedByReservation(
   for (const task of tasks) {
     let open = task.reserved;
     const here = reserved.get(task.agent) ?? [];
-    for (const one of here) {
-      if (one.volume === undefined || !task.volumes.includes(one.reservationId)) continue;
-      if (!one.volume.shared) open = subtract(open, one.resources);
-      used.set(one.reservationId, one.resources);
+    for (const reservation of here) {
+      if (reservation.volume === undefined || !task.volumes.includes(reservation.reservationId))
+        continue;
+      if (!reservation.volume.shared) open = subtract(open, reservation.resources);
+      used.set(reservation.reservationId, reservation.resources);
     }
     if (isEmpty(open)) continue;
     const eligible = here
-      .filter((one) => one.volume === undefined && isAllocatableTo(one.role, task.role))
+      .filter(
+        (reservation) =>
+          reservation.volume === undefined && isAllocatableTo(reservation.role, task.role),
+      )
       .toSorted((left, right) => right.role.length - left.role.length);
-    for (const one of eligible) {
-      const left = free.get(one) ?? one.resources;
+    for (const reservation of eligible) {
+      const left = free.get(reservation) ?? reservation.resources;
       const amount = min(open, left);
       if (isEmpty(amount)) continue;
       open = subtract(open, amount);
-      free.set(one, subtract(left, amount));
-      used.set(one.reservationId, add(used.get(one.reservationId) ?? {}, amount));
+      free.set(reservation, subtract(left, amount));
+      used.set(reservation.reservationId, add(used.get(reservation.reservationId) ?? {}, amount));
     }
   }
   return used;

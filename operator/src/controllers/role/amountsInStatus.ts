@@ -8,7 +8,7 @@ export function formatWithZeros(names: Resources, amounts: Resources): { [name: 
   return { ...Object.fromEntries(zeros), ...formatResources(amounts) };
 }
 
-/** The condition of an object without effect, since an older one has the same path. */
+/** The condition of an object that has no effect because an older object has the same path. */
 export function shadowedBy(
   kind: string,
   field: string,

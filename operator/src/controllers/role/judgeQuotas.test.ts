@@ -8,7 +8,10 @@ interface Shape {
   readonly guarantees?: string;
   readonly limits?: string;
   readonly force?: boolean;
-  /** Amounts that hold already, of an older generation; 'same': the spec itself holds. */
+  /**
+   * Amounts already in effect from an older generation. 'same' means that the current spec is in
+   * effect.
+   */
   readonly holds?: 'same' | { readonly guarantees?: string; readonly limits?: string };
   readonly made?: number;
 }
@@ -42,11 +45,11 @@ interface Situation {
   readonly consumed?: { readonly [role: string]: Resources };
 }
 
-/** By role: what is wrong, or nothing. The agents have 8 CPUs. */
+/** Returns the fault of each role whose quota is refused. The agents have 8 CPUs. */
 function faults({ quotas, consumed }: Situation): { [role: string]: string } {
   const objects = Object.entries(quotas).map(([role, shape]) => quota(role, shape));
   const verdicts = judgeQuotas({
-    table: { quotaOf: new Map(objects.map((one) => [rolePath(one.spec.role), one])) },
+    table: { quotaOf: new Map(objects.map((object) => [rolePath(object.spec.role), object])) },
     consumed: new Map(Object.entries(consumed ?? {})),
     capacity: { cpus: 8000 },
   });
@@ -60,9 +63,9 @@ function faults({ quotas, consumed }: Situation): { [role: string]: string } {
 describe('a limit', () => {
   const consumed = { eng: { cpus: 5000 } };
   test.each<[string, Situation, { [role: string]: string }]>([
-    ['at what is consumed holds', { quotas: { eng: { limits: '5' } }, consumed }, {}],
+    ['equal to the consumption is accepted', { quotas: { eng: { limits: '5' } }, consumed }, {}],
     [
-      'below what is consumed does not',
+      'below the consumption is refused',
       { quotas: { eng: { limits: '3' } }, consumed },
       {
         eng:
@@ -71,18 +74,18 @@ describe('a limit', () => {
       },
     ],
     [
-      'that is raised but still below does: it makes nothing worse',
+      'that is raised is accepted even if it is still below the consumption',
       { quotas: { eng: { limits: '3', holds: { limits: '2' } } }, consumed },
       {},
     ],
-    ['that is forced does', { quotas: { eng: { limits: '3', force: true } }, consumed }, {}],
+    ['that is forced is accepted', { quotas: { eng: { limits: '3', force: true } }, consumed }, {}],
     [
-      'that holds already is not judged again',
+      'that is already in effect is not checked again',
       { quotas: { eng: { limits: '3', holds: 'same' } }, consumed },
       {},
     ],
     [
-      'below what is guaranteed to the roles below it does not',
+      'below the guarantees of its sub-roles is refused',
       { quotas: { 'eng/web': { guarantees: '4', holds: 'same' }, eng: { limits: '3' } } },
       {
         eng:
@@ -97,9 +100,9 @@ describe('a limit', () => {
 
 describe('a guarantee', () => {
   test.each<[string, Situation, { [role: string]: string }]>([
-    ['of all there is holds', { quotas: { eng: { guarantees: '8' } } }, {}],
+    ['equal to the total capacity is accepted', { quotas: { eng: { guarantees: '8' } } }, {}],
     [
-      'above what all agents have, with those that hold already, does not',
+      'is refused if it exceeds the capacity together with the guarantees in effect',
       { quotas: { eng: { guarantees: '6' }, ops: { guarantees: '4', holds: 'same' } } },
       {
         eng:
@@ -108,7 +111,7 @@ describe('a guarantee', () => {
       },
     ],
     [
-      'that is lowered does, whatever the others have',
+      'that is lowered is accepted regardless of other guarantees',
       {
         quotas: {
           eng: { guarantees: '6', holds: { guarantees: '7' } },
@@ -118,12 +121,12 @@ describe('a guarantee', () => {
       {},
     ],
     [
-      'inside that of its parent is not counted twice',
+      'within the guarantee of its parent is not counted twice',
       { quotas: { eng: { guarantees: '8', holds: 'same' }, 'eng/web': { guarantees: '5' } } },
       {},
     ],
     [
-      'above that of its parent, with its siblings, does not',
+      'is refused if it exceeds the parent guarantee together with its siblings',
       {
         quotas: {
           eng: { guarantees: '4', limits: '8', holds: 'same' },
@@ -138,7 +141,7 @@ describe('a guarantee', () => {
       },
     ],
     [
-      'above the limit of an ancestor does not',
+      'above the limit of an ancestor is refused',
       { quotas: { eng: { limits: '2', holds: 'same' }, 'eng/a/b': { guarantees: '3' } } },
       {
         'eng/a/b': expect.stringContaining(
@@ -147,7 +150,7 @@ describe('a guarantee', () => {
       },
     ],
     [
-      'of a parent that is below those of its children does not',
+      'of a parent is refused if it is below the guarantees of its children',
       { quotas: { eng: { guarantees: '3' }, 'eng/a': { guarantees: '4', holds: 'same' } } },
       {
         eng: expect.stringContaining(
@@ -159,7 +162,7 @@ describe('a guarantee', () => {
     expect(faults(given)).toEqual(expected);
   });
 
-  test('of two new ones that do not fit together the older holds', () => {
+  test('is accepted only for the older of two new quotas that do not fit together', () => {
     const [older, newer] = [
       { guarantees: '5', made: 1 },
       { guarantees: '5', made: 2 },
@@ -167,7 +170,7 @@ describe('a guarantee', () => {
     expect(Object.keys(faults({ quotas: { a: newer, b: older } }))).toEqual(['a']);
     expect(Object.keys(faults({ quotas: { a: older, b: newer } }))).toEqual(['b']);
   });
-  test('that was refused does not stand in the way of others', () => {
+  test('that was refused does not block other guarantees', () => {
     const refused = { guarantees: '20', holds: {}, made: 1 };
     expect(
       Object.keys(faults({ quotas: { a: refused, b: { guarantees: '8', made: 2 } } })),
@@ -178,7 +181,7 @@ describe('a guarantee', () => {
 test.each([
   ['old', ['old']],
   ['first', ['old', 'first']],
-])('the verdict on quota %s needs none on a later quota', (name, judged) => {
+])('stops after the verdict on quota %s without judging later quotas', (name, judged) => {
   const quotas = [quota('old', { holds: 'same' }), quota('first', {}), quota('last', { made: 1 })];
   const quotaOf = new Map(quotas.map((each) => [rolePath(each.spec.role), each]));
   const verdicts = judgeQuotas({ table: { quotaOf }, consumed: new Map(), capacity: {} }, name);

@@ -39,7 +39,7 @@ interface Candidate {
   readonly path: string;
   readonly quota: QuotaObject;
   readonly asked: QuotaValues;
-  /** The values that apply until now. */
+  /** The values currently in effect. */
   readonly former: QuotaValues;
   /** All guarantees as they would be with this quota. */
   readonly tree: GuaranteeTree;
@@ -48,9 +48,10 @@ interface Candidate {
 type Check = (candidate: Candidate, input: JudgeInput) => string | undefined;
 
 /**
- * The checks of a new quota; `spec.force` skips them. They refuse only what the new spec makes worse: a raised limit or a
- * lowered guarantee is never refused for what others did.
- * Source: Mesos `UPDATE_QUOTA` (limit below consumption, guarantees above capacity); the checks between levels are Mezzo's.
+ * The checks of a new quota, which `spec.force` skips. They refuse only changes that make things
+ * worse: a raised limit or a lowered guarantee is never refused because of other quotas or usage.
+ * Source: Mesos `UPDATE_QUOTA` (limit below consumption, guarantees above capacity); the checks
+ * between levels are Mezzo's.
  */
 const CHECKS = {
   LimitBelowConsumption: limitBelowConsumption,
@@ -61,9 +62,9 @@ const CHECKS = {
 } as const satisfies Record<QuotaFault, Check>;
 
 /**
- * The verdict on each quota, by name of the object. All are judged together: first those in effect, then new ones, oldest
- * first. So two that do not fit together are never both accepted.
- * `until`: stops at the verdict on the quota with this name; later ones cannot change it.
+ * Returns the verdict on each quota, by object name. Quotas already in effect are counted first,
+ * then new quotas, oldest first, so two quotas that do not fit together are never both accepted.
+ * `until`: stop after the verdict on the quota with this name, which later quotas cannot change.
  */
 export function judgeQuotas(input: JudgeInput, until?: string): ReadonlyMap<string, QuotaVerdict> {
   const verdicts = new Map<string, QuotaVerdict>();
@@ -223,7 +224,10 @@ export class GuaranteeTree {
     return this.ofChildren('');
   }
 
-  /** What limits the guarantees below a role: its own guarantee of the resource, or its limit. */
+  /**
+   * Returns the bound on the guarantees below a role: the role's own guarantee for the resource, or
+   * else its limit.
+   */
   boundOf(
     path: string,
     name: string,

@@ -126,7 +126,10 @@ const IN_EFFECT: ConditionValue = {
   message: 'limits and guarantees hold for the role and its sub-roles',
 };
 
-/** A quota in effect that the cluster cannot meet, since it was forced or agents have left. */
+/**
+ * Computes the OverCommitted condition: True if the cluster cannot meet a quota in effect, because
+ * it was forced or agents have left.
+ */
 function overCommitted(
   { limits, guarantees, tierLimits }: QuotaValues,
   { consumed, tierUse }: { readonly consumed: Resources; readonly tierUse: TierAmounts },

@@ -53,7 +53,7 @@ const roleStatus = (name: string) => (all.api.get(ROLES, { name }) as RoleObject
 const quotaStatus = (name: string) => (all.api.get(QUOTAS, { name }) as QuotaObject).status;
 
 describe('a Role', () => {
-  test('shows its own policy and the amounts of all roles below it', async () => {
+  test('reports its own policy, and amounts that include all roles below it', async () => {
     all.make(ROLES, 'eng', { path: 'eng' });
     views = [
       view('eng', {
@@ -86,7 +86,7 @@ describe('a Role', () => {
       conditions: [{ type: 'Ready', status: 'True', reason: 'InEffect' }],
     });
   });
-  test('says how its children take turns when that is not by share', async () => {
+  test('reports in its condition that it uses the random sorter', async () => {
     all.make(ROLES, 'eng', { path: 'eng', sorter: 'random' });
     await reconcile('Role/eng');
     expect(roleStatus('eng')?.conditions).toMatchObject([
@@ -97,15 +97,15 @@ describe('a Role', () => {
       },
     ]);
     const table = roleTableOf(all.world.roles.list(), all.world.quotas.list());
-    expect(table.specs.find((one) => one.path === 'eng')?.sorter).toBe('random');
+    expect(table.specs.find((spec) => spec.path === 'eng')?.sorter).toBe('random');
   });
-  test('reports no use where nothing was measured', async () => {
+  test('omits usage when nothing was measured', async () => {
     all.make(ROLES, 'eng', { path: 'eng' });
     views = [view('eng', { tasks: 1, used: undefined })];
     await reconcile('Role/eng');
     expect(roleStatus('eng')).not.toHaveProperty('used');
   });
-  test('reports a use of nearly nothing as 0, so that it differs from one that was not measured', async () => {
+  test('reports near-zero usage as 0, to distinguish it from unmeasured usage', async () => {
     all.make(ROLES, 'eng', { path: 'eng' });
     views = [view('eng', { tasks: 1, used: { cpus: 3, mem: 2 ** 20 } })];
     await reconcile('Role/eng');
@@ -120,11 +120,11 @@ const change = (name: string, spec: object): void => {
 };
 const inForce = (path: string) =>
   roleTableOf(all.world.roles.list(), all.world.quotas.list()).specs.find(
-    (one) => one.path === path,
+    (spec) => spec.path === path,
   );
 
 describe('a Quota', () => {
-  test('shows what is left, zero included', async () => {
+  test('reports its headroom, including zeros', async () => {
     all.make(ROLES, 'web', { path: 'web' });
     all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '2', mem: '2Gi' } });
     consumed.set('web', { cpus: 2000 });
@@ -139,7 +139,7 @@ describe('a Quota', () => {
       ],
     });
   });
-  test('that was taken and is exceeded since says by how much', async () => {
+  test('reports by how much it is exceeded when consumption grows after it was accepted', async () => {
     all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '2' } });
     await reconcile('Quota/web');
     consumed.set('web', { cpus: 2500 });
@@ -159,10 +159,11 @@ describe('a Quota', () => {
       },
     ]);
   });
-  test('is Ready once its role exists, or one below it', async () => {
+  test('is Ready once its role or a role below it exists', async () => {
     const ready = async () => {
       await reconcile('Quota/eng');
-      return quotaStatus('eng')?.conditions?.find((one) => one.type === 'Ready')?.status;
+      return quotaStatus('eng')?.conditions?.find((condition) => condition.type === 'Ready')
+        ?.status;
     };
     all.make(ROLES, 'engine', { path: 'engine' });
     all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '2' } });
@@ -170,7 +171,7 @@ describe('a Quota', () => {
     all.make(ROLES, 'web', { path: 'eng/web' });
     expect(await ready()).toBe('True');
   });
-  test('lowered below its use is refused: the former values hold until it fits, or is forced', async () => {
+  test('is refused when lowered below consumption, and the previous values apply until it fits or is forced', async () => {
     all.make(ROLES, 'web', { path: 'web' });
     all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '4' } });
     consumed.set('web', { cpus: 3000 });
@@ -206,7 +207,7 @@ describe('a Quota', () => {
       { type: 'Ready', status: 'True' },
     ]);
   });
-  test('is judged by what is consumed at that moment, not by figures that are shown', async () => {
+  test('is checked against current consumption, not cached figures', async () => {
     all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '2' } });
     consumed.set('web', { cpus: 3000 });
     remembered = new Map();
@@ -232,7 +233,7 @@ describe('a Quota', () => {
     });
     expect(inForce('web')?.guarantees).toEqual({});
   });
-  test('that is forced reports guarantees that nobody can keep', async () => {
+  test("reports guarantees above the cluster's capacity when it is forced", async () => {
     all.make(ROLES, 'web', { path: 'web' });
     all.make(QUOTAS, 'web', { role: 'web', guarantees: { cpus: '10' }, force: true });
     await reconcile('Quota/web');
@@ -246,7 +247,7 @@ describe('a Quota', () => {
     ]);
     expect(inForce('web')?.guarantees).toEqual({ cpus: 10_000 });
   });
-  test('shows what tasks of each limited tier hold, those of the roles below too', async () => {
+  test('reports the usage of each limited tier, including roles below it', async () => {
     const tierLimits = [
       { tier: 'production', limits: { cpus: '3' } },
       { tier: 'revocable', limits: { cpus: '0' } },
@@ -287,7 +288,7 @@ describe('a Quota', () => {
       'cpus: consumed 2 is 1 above the limit 1 of tier production',
     ],
   ])(
-    'with a tier limit below use (forced: %s) is Ready %s',
+    'with a tier limit below usage (forced: %s) has Ready=%s',
     async (force, status, reason, over, message) => {
       all.api.create(PODS, taskPod({ job: 'a', role: 'web', tier: 'production', cpus: '2' }));
       const tierLimits = [{ tier: 'production', limits: { cpus: '1' } }];
@@ -300,7 +301,7 @@ describe('a Quota', () => {
       ]);
     },
   );
-  test('a newer one for the same role says who has it', async () => {
+  test('is marked DuplicatePath if an older Quota has the same role', async () => {
     all.make(QUOTAS, 'a-web', { role: 'web', limits: { cpus: '2' } });
     all.make(QUOTAS, 'b-web', { role: 'web', limits: { cpus: '4' } });
     await reconcile('Quota/b-web');
@@ -320,7 +321,7 @@ test('the refreshes of many Quotas with tier limits share one scan of the Pods',
   expect(scans).toHaveBeenCalledTimes(1);
 });
 
-test('many roles are checked less often', async () => {
+test('reconciles each role less often when there are many roles', async () => {
   const delayOf = async () => {
     const result = await controller().reconcile('Role/eng');
     return result.kind === 'requeueAfter' ? result.delayMs : undefined;
@@ -331,7 +332,7 @@ test('many roles are checked less often', async () => {
   expect(await delayOf()).toBe(10_000);
 });
 
-test('the same figures are not written twice', async () => {
+test('does not write a status whose figures are unchanged', async () => {
   all.make(ROLES, 'eng', { path: 'eng' });
   views = [view('eng', { allocated: { cpus: 1000 }, tasks: 1 })];
   await reconcile('Role/eng');

@@ -22,18 +22,18 @@ export interface RoleControllerOptions {
   readonly roleViews: () => readonly RoleView[];
   /** Usage of tasks and reservations of each role and the roles below it, as quotas count it. */
   readonly consumed: () => ReadonlyMap<string, Resources>;
-  /** The same, computed now: for decisions, not for display. */
+  /** Like `consumed`, but computed on each call. Used for decisions, not for display. */
   readonly consumedNow: () => ReadonlyMap<string, Resources>;
-  /** Total capacity of the agents, to detect guarantees that nobody can meet. */
+  /** Total capacity of the agents, used to detect guarantees that cannot be met. */
   readonly capacity: () => Resources;
 }
 
 /** Interval of status updates, since shares and consumption change with every task. Metrics are current at every scrape. */
 const REFRESH_MS = 5_000;
-/** Most status updates per second; with many roles, the intervals grow. */
+/** Maximum number of status updates per second. With many roles, the intervals grow. */
 const CHECKS_PER_SECOND = 20;
 
-/** Maximum age of the use by tier that the statuses of Quotas share. */
+/** Maximum age of the cached per-tier usage that the statuses of Quotas share. */
 const TIER_USE_MS = 500;
 
 /** Updates the status of Role and Quota objects. Keys: `Role/<name>` and `Quota/<name>`. */

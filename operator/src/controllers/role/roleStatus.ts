@@ -8,8 +8,8 @@ import { formatWithZeros, shadowedBy } from './amountsInStatus.ts';
 
 type RoleStatus = NonNullable<RoleObject['status']>;
 
-/** Always shown, so that columns can be compared. */
-const ALWAYS: Resources = { cpus: 1, mem: 1 };
+/** Resources that are always shown, even when zero, so that columns can be compared. */
+const ALWAYS_SHOWN: Resources = { cpus: 1, mem: 1 };
 
 /** The status of a Role; amounts include all roles below it. */
 export function roleStatus(
@@ -26,13 +26,13 @@ export function roleStatus(
   const generation = role.metadata.generation ?? 0;
   const condition: ConditionValue =
     winner === undefined
-      ? takesPart(role)
+      ? inEffectCondition(role)
       : shadowedBy('Role', 'spec.path', role.spec.path, winner);
   const base = {
     observedGeneration: generation,
     conditions: withCondition(role.status?.conditions, condition, generation, nowIso),
   };
-  const view = views.find((one) => one.role === role.spec.path);
+  const view = views.find((candidate) => candidate.role === role.spec.path);
   if (view === undefined || winner !== undefined) return base;
   const tree = sumsOf(views, role.spec.path);
   const consumed = figures.consumed.get(role.spec.path) ?? {};
@@ -41,19 +41,19 @@ export function roleStatus(
     dominantShare: `${(view.dominantSharePpm / 10_000).toFixed(1)}%`,
     guaranteed: formatResources(view.guaranteed),
     limit: formatWithZeros(view.limit, view.limit),
-    consumed: formatWithZeros({ ...ALWAYS, ...view.limit }, consumed),
+    consumed: formatWithZeros({ ...ALWAYS_SHOWN, ...view.limit }, consumed),
     headroom: formatWithZeros(view.limit, subtract(view.limit, consumed)),
     reserved: formatResources(view.reserved),
-    allocated: formatWithZeros(ALWAYS, tree.allocated),
-    offered: formatWithZeros(ALWAYS, tree.offered),
-    ...(tree.used === undefined ? {} : { used: formatWithZeros(ALWAYS, coarse(tree.used)) }),
+    allocated: formatWithZeros(ALWAYS_SHOWN, tree.allocated),
+    offered: formatWithZeros(ALWAYS_SHOWN, tree.offered),
+    ...(tree.used === undefined ? {} : { used: formatWithZeros(ALWAYS_SHOWN, coarse(tree.used)) }),
     revocable: formatResources(tree.revocable),
     ...(isEmpty(tree.saves) ? {} : { saves: formatResources(tree.saves) }),
     tasks: tree.tasks,
   };
 }
 
-function takesPart({ spec }: RoleObject): ConditionValue {
+function inEffectCondition({ spec }: RoleObject): ConditionValue {
   const ready = { type: 'Ready', status: 'True' } as const;
   const turns =
     spec.sorter === 'random' ? '; its sub-roles and frameworks take turns at random by weight' : '';
@@ -65,22 +65,22 @@ function sumsOf(
   views: readonly RoleView[],
   path: string,
 ): Amounts & Pick<RoleView, 'saves' | 'tasks'> {
-  const tree = views.filter((one) => isWithin(one.role, path));
+  const tree = views.filter((view) => isWithin(view.role, path));
   const used = tree
-    .map((one) => (one.tasks === 0 ? undefined : one.used))
-    .filter((one) => one !== undefined);
-  const tasks = tree.reduce((total, one) => total + one.tasks, 0);
+    .map((view) => (view.tasks === 0 ? undefined : view.used))
+    .filter((amounts) => amounts !== undefined);
+  const tasks = tree.reduce((total, view) => total + view.tasks, 0);
   return {
-    allocated: sumOf(tree.map((one) => one.allocated)),
-    offered: sumOf(tree.map((one) => one.offered)),
+    allocated: sumOf(tree.map((view) => view.allocated)),
+    offered: sumOf(tree.map((view) => view.offered)),
     used: tasks > 0 && used.length === 0 ? undefined : sumOf(used),
-    revocable: sumOf(tree.map((one) => one.revocable)),
-    saves: sumOf(tree.map((one) => one.saves)),
+    revocable: sumOf(tree.map((view) => view.revocable)),
+    saves: sumOf(tree.map((view) => view.saves)),
     tasks,
   };
 }
 
-/** Rounded, so that small changes cause no writes; metrics have exact figures. */
+/** Rounds usage so that small changes cause no status writes. Metrics have the exact figures. */
 function coarse(used: Resources): Resources {
   const rounded: { [name: string]: number } = {};
   const cpus = Math.round(amountOf(used, 'cpus') / 100) * 100;

@@ -10,7 +10,7 @@ const part = (reservationId: string, disk: number) => ({
 
 const KINDS: Readonly<Record<string, PartKind>> = { own: 'volume', common: 'sharedVolume' };
 
-/** 10 disk of nobody, 20 reserved, a volume of 30 and a shared one of 40. */
+/** A pool with 10 unreserved disk, 20 reserved, a volume of 30 and a shared volume of 40. */
 const pool = (): AcceptedPool =>
   new AcceptedPool(
     [
@@ -30,20 +30,20 @@ const pool = (): AcceptedPool =>
     () => (name) => KINDS[name] ?? 'plain',
   );
 
-test('volumes pay for nobody who does not name them', () => {
+test('a launch cannot use the disk of a volume that it does not name', () => {
   expect(pool().holds({ resources: { disk: 31 }, revocable: {} })).toBe(false);
-  const one = pool();
-  expect(one.take({ resources: { disk: 30 }, revocable: {} })).toEqual({ disk: 20 });
-  expect(one.resources).toEqual({ disk: 30 });
+  const accepted = pool();
+  expect(accepted.take({ resources: { disk: 30 }, revocable: {} })).toEqual({ disk: 20 });
+  expect(accepted.resources).toEqual({ disk: 30 });
 });
 
-test('a volume is taken whole, once; a shared one is in no sum and taken again and again', () => {
-  const one = pool();
+test('an exclusive volume is taken whole and only once, while a shared volume is not counted and can be reused', () => {
+  const accepted = pool();
   const wanted = { resources: { disk: 35 }, revocable: {}, volumes: ['own', 'common'] };
-  expect(one.missingVolume(wanted)).toBeUndefined();
-  expect(one.holds(wanted)).toBe(true);
-  expect(one.take(wanted)).toEqual({ disk: 35 });
-  expect(one.resources).toEqual({ disk: 25 });
-  expect(one.missingVolume(wanted)).toBe('own');
-  expect(one.missingVolume({ ...wanted, volumes: ['common'] })).toBeUndefined();
+  expect(accepted.missingVolume(wanted)).toBeUndefined();
+  expect(accepted.holds(wanted)).toBe(true);
+  expect(accepted.take(wanted)).toEqual({ disk: 35 });
+  expect(accepted.resources).toEqual({ disk: 25 });
+  expect(accepted.missingVolume(wanted)).toBe('own');
+  expect(accepted.missingVolume({ ...wanted, volumes: ['common'] })).toBeUndefined();
 });

@@ -6,14 +6,14 @@ import type { OfferPool } from '../reservation/planOperation.ts';
 export type PartKind = 'plain' | 'volume' | 'sharedVolume';
 
 /** The resources of a launch. */
-interface Wanted {
+interface LaunchResources {
   /** Includes volumes that are not shared. */
   readonly resources: Resources;
   readonly revocable: Resources;
   readonly volumes?: readonly string[];
 }
 
-/** The rest of accepted offers while their operations are carried out in order. */
+/** The remaining resources of accepted offers while their operations are applied in order. */
 export class AcceptedPool {
   /** Returns the kind of each reservation; called once for all parts. */
   readonly #kinds: () => (reservation: string) => PartKind;
@@ -25,9 +25,9 @@ export class AcceptedPool {
 
   constructor(offers: readonly OutstandingOffer[], kinds: () => (reservation: string) => PartKind) {
     this.#kinds = kinds;
-    this.#unreserved = sumOf(offers.map((one) => subtract(one.resources, one.reserved)));
-    this.#setParts(offers.flatMap((one) => one.reservedBy ?? withoutName(one)));
-    this.#revocable = sumOf(offers.map((one) => one.revocable));
+    this.#unreserved = sumOf(offers.map((offer) => subtract(offer.resources, offer.reserved)));
+    this.#setParts(offers.flatMap((offer) => offer.reservedBy ?? withoutName(offer)));
+    this.#revocable = sumOf(offers.map((offer) => offer.revocable));
   }
 
   get revocable(): Resources {
@@ -44,26 +44,26 @@ export class AcceptedPool {
     return { unreserved: this.#unreserved, parts };
   }
 
-  /** Replaces the rest after an operation on reservations. */
+  /** Replaces the remaining resources after an operation on reservations. */
   replace(pool: OfferPool): void {
     this.#unreserved = pool.unreserved;
     this.#setParts(pool.parts);
   }
 
   /** The first volume of a launch that is not in the offers. */
-  missingVolume({ volumes = [] }: Wanted): string | undefined {
+  missingVolume({ volumes = [] }: LaunchResources): string | undefined {
     const here = new Set([...this.#volumes, ...this.#shared].map((part) => part.reservationId));
     return volumes.find((name) => !here.has(name));
   }
 
-  holds(wanted: Wanted): boolean {
+  holds(wanted: LaunchResources): boolean {
     const plain = subtract(wanted.resources, amountsIn(this.#ownVolumes(wanted)));
     const open = add(this.#unreserved, amountsIn(this.#plain));
     return fits(plain, open) && fits(wanted.revocable, this.#revocable);
   }
 
   /** Takes the resources of a task; returns those that come from reservations and volumes. */
-  take(wanted: Wanted): Resources {
+  take(wanted: LaunchResources): Resources {
     const own = this.#ownVolumes(wanted);
     const plain = subtract(wanted.resources, amountsIn(own));
     const reserved = min(plain, amountsIn(this.#plain));
@@ -80,7 +80,7 @@ export class AcceptedPool {
     return add(reserved, amountsIn(own));
   }
 
-  #ownVolumes({ volumes = [] }: Wanted): readonly ReservedPart[] {
+  #ownVolumes({ volumes = [] }: LaunchResources): readonly ReservedPart[] {
     return this.#volumes.filter((part) => volumes.includes(part.reservationId));
   }
 

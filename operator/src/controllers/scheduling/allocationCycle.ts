@@ -29,17 +29,19 @@ interface CycleParts {
   readonly snapshot: () => AllocatorSnapshot;
 }
 
-/** Agents, or offers, that a run processes between two yields. */
+/** Number of agents or offers that a run processes between two yields. */
 const RUN_STEPS = 64;
-/** Changed agents processed together. */
-const AGENTS_AT_ONCE = 500;
+/** Number of changed agents that are processed together. */
+const AGENT_BATCH_SIZE = 500;
 
 /**
- * Runs allocation cycles: updates the ledger, rescinds offers that are no longer valid, and offers free resources.
+ * Runs allocation cycles: updates the ledger, rescinds offers that are no longer valid, and offers
+ * free resources.
  *
- * A cycle may pause at every `yield`. Meanwhile answers still end offers at once; every other change waits for the next
- * cycle. An offer is not sent when its framework has left, or suppressed the role. An offer that has become harmful is
- * rescinded by the next cycle.
+ * A cycle may pause at every `yield`. During a pause, an accept or decline still ends its offer
+ * immediately, while every other change waits for the next cycle. An offer is not sent if its
+ * framework has left or suppressed the role. An offer that has become harmful is rescinded by the
+ * next cycle.
  */
 export class AllocationCycle {
   readonly #parts: CycleParts;
@@ -51,12 +53,12 @@ export class AllocationCycle {
     this.#parts = parts;
   }
 
-  /** Cycles since the start of the process. */
+  /** Number of cycles since the process started. */
   get count(): number {
     return this.#number;
   }
 
-  /** Offers made by the last cycle. */
+  /** Number of offers made by the last cycle. */
   get offered(): number {
     return this.#offered;
   }
@@ -100,8 +102,8 @@ export class AllocationCycle {
     if (outstanding.size === 0) return;
     const { mode } = options.allocate;
     const concerned = [...new Set([...changes.agents.keys(), ...rewindowed])];
-    for (let at = 0; at < concerned.length; at += AGENTS_AT_ONCE) {
-      const agents = concerned.slice(at, at + AGENTS_AT_ONCE);
+    for (let at = 0; at < concerned.length; at += AGENT_BATCH_SIZE) {
+      const agents = concerned.slice(at, at + AGENT_BATCH_SIZE);
       const offers = agents.flatMap((agent) => [...outstanding.onAgent(agent)]);
       if (offers.length > 0)
         yield* this.#rescind(
@@ -127,14 +129,17 @@ export class AllocationCycle {
     yield* this.#rescind(offers.map((offer) => ({ offer, reason: 'LimitExceeded' })));
   }
 
-  /** Freed resources are reported at once; other changes that come with them are handled by the next cycle. */
+  /**
+   * Rescinds offers and returns their resources to the ledger immediately. Other changes found on
+   * those agents are handled by the next cycle.
+   */
   *#rescind(rescinds: readonly Rescind[]): Generator<void, void> {
     if (rescinds.length === 0) return;
     const { outstanding, agentCache, updater, options } = this.#parts;
     for (const { reason } of rescinds) options.metrics.rescind(reason);
-    const ids = rescinds.map((one) => one.offer.id);
+    const ids = rescinds.map((rescind) => rescind.offer.id);
     outstanding.rescind({ kind: 'rescind', ids }, 'rescinded');
-    const agents = new Set(rescinds.map((one) => one.offer.agent));
+    const agents = new Set(rescinds.map((rescind) => rescind.offer.agent));
     for (const agent of agents) agentCache.freshRecord(agent);
     yield* updater.updateAgents(agents, { agents: new Map(), formerSpecs: undefined });
   }
@@ -147,15 +152,18 @@ export class AllocationCycle {
     return this.#parts.agentCache.record(agent)?.facts;
   }
 
-  /** A few agents, without policies or frameworks: for rules that check each agent by itself. */
+  /**
+   * Builds a snapshot of a few agents, without policies or frameworks, for rules that check each
+   * agent separately.
+   */
   #snapshotOf(facts: readonly (AgentFacts | undefined)[]): AllocatorSnapshot {
     return {
-      agents: facts.flatMap((one): readonly AllocatorAgent[] =>
-        one?.agent === undefined ? [] : [one.agent],
+      agents: facts.flatMap((agentFacts): readonly AllocatorAgent[] =>
+        agentFacts?.agent === undefined ? [] : [agentFacts.agent],
       ),
       roles: [],
       frameworks: [],
-      allocations: facts.flatMap((one) => one?.allocations ?? []),
+      allocations: facts.flatMap((agentFacts) => agentFacts?.allocations ?? []),
       filters: [],
     };
   }

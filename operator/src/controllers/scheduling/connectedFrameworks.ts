@@ -5,14 +5,17 @@ import type { Toleration } from '../../model/taints.ts';
 import type { OfferReasonsInput } from './decideOfferReasons.ts';
 import type { FrameworkCallbacks, FrameworkRegistration } from './types.ts';
 
-/** Jobs name their tier; the tier of an external framework's task follows from the resources it uses. */
+/**
+ * The tiers that tasks of external frameworks can have. Unlike a job, such a task gets its tier
+ * from the resources it uses.
+ */
 const TIERS_OF_FRAMEWORKS: readonly Tier[] = ['production', 'revocable'];
 
 interface ConnectedFramework {
   registration: FrameworkRegistration;
   readonly callbacks: FrameworkCallbacks;
   suppressed: Set<RolePath>;
-  /** Roles of its registration that it may not use for now. */
+  /** Subscribed roles that the framework may not use at the moment. */
   closed: readonly RolePath[];
   tolerations: readonly Toleration[];
 }
@@ -29,7 +32,7 @@ export class ConnectedFrameworks {
     return touched;
   }
 
-  /** A fact about a framework that the allocator needs has changed elsewhere. */
+  /** Marks a framework as changed when a fact that the allocator needs has changed elsewhere. */
   touch(framework: FrameworkId): void {
     this.#touched.add(framework);
   }
@@ -95,7 +98,10 @@ export class ConnectedFrameworks {
     return found !== undefined && rolesOf(found).includes(role) && !found.suppressed.has(role);
   }
 
-  /** The roles of its registration, and those of them that are closed; undefined when it is not connected. */
+  /**
+   * Returns the framework's subscribed roles and which of them are closed. Undefined if it is not
+   * connected.
+   */
   rolesFor(framework: FrameworkId): Pick<OfferReasonsInput, 'roles' | 'closed'> | undefined {
     const found = this.#connected.get(framework);
     if (found === undefined) return undefined;
@@ -126,7 +132,11 @@ export class ConnectedFrameworks {
     };
   }
 
-  /** A call that names a role the framework does not have is dropped whole. Source: Mesos `Master::suppress`. */
+  /**
+   * Returns the roles that a call applies to. A call that names a role the framework does not have
+   * is ignored entirely.
+   * Source: Mesos `Master::suppress`.
+   */
   #rolesMeant(framework: FrameworkId, roles: readonly RolePath[]): readonly RolePath[] {
     const own = this.#connected.get(framework)?.registration.roles ?? [];
     if (roles.some((role) => !own.includes(role))) return [];

@@ -4,14 +4,14 @@ import type { SchedulingOptions } from './schedulingOptions.ts';
 interface CyclePacerOptions extends Pick<SchedulingOptions, 'clock' | 'batchMs' | 'sliceMs'> {
   /** Returns the steps of a cycle; undefined while none may run. */
   readonly begin: (startedMs: number) => Generator<void, void> | undefined;
-  /** Called after each cycle with the time it worked. */
+  /** Called after each cycle with the time that the cycle spent working. */
   readonly onDone: (busyMs: number) => void;
-  /** The time until a cycle must run although nobody requests one. */
+  /** Returns the time until a cycle must run even if none is requested. */
   readonly untilNextMs: () => number;
 }
 
-/** The shortest delay before a cycle, so that simultaneous changes share one. */
-const SHORTEST_BATCH_MS = 1;
+/** Minimum delay before a cycle, so that simultaneous changes share one cycle. */
+const MIN_BATCH_MS = 1;
 
 /** Decides when cycles run, and runs them in slices, so that other work gets at least half of the time. */
 export class CyclePacer {
@@ -19,10 +19,10 @@ export class CyclePacer {
   /** The cycle under way. */
   #steps: Generator<void, void> | undefined;
   #busyMs = 0;
-  /** A change arrived during the cycle, which may have missed it. */
-  #isAgain = false;
+  /** True if a change arrived during the current cycle, which may have missed it. */
+  #needsRerun = false;
   #batch: CancelTimer | undefined;
-  #net: CancelTimer | undefined;
+  #fallbackTimer: CancelTimer | undefined;
   #running = false;
   #restUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -38,29 +38,29 @@ export class CyclePacer {
   stop(): void {
     this.#running = false;
     this.#batch?.();
-    this.#net?.();
+    this.#fallbackTimer?.();
   }
 
   /** Requests a cycle, which runs within `batchMs`. */
   trigger(): void {
     if (!this.#running) return;
-    if (this.#steps !== undefined) this.#isAgain = true;
+    if (this.#steps !== undefined) this.#needsRerun = true;
     if (this.#batch !== undefined || this.#steps !== undefined) return;
     const { clock } = this.#options;
-    const delayMs = Math.max(SHORTEST_BATCH_MS, this.#restUntilMs - clock.monotonicMs());
+    const delayMs = Math.max(MIN_BATCH_MS, this.#restUntilMs - clock.monotonicMs());
     this.#batch = clock.setTimer(delayMs, () => this.#run());
   }
 
   #run(): void {
     this.#batch = undefined;
     this.#busyMs = 0;
-    this.#isAgain = false;
+    this.#needsRerun = false;
     const startedMs = this.#options.clock.monotonicMs();
     this.#steps = this.#options.begin(startedMs);
     this.#slice(startedMs);
   }
 
-  /** One slice of the cycle; then it yields to the event loop. */
+  /** Runs one slice of the cycle, then yields to the event loop. */
   #slice(startedMs: number): void {
     const { clock, sliceMs, batchMs, onDone, untilNextMs } = this.#options;
     const fromMs = clock.monotonicMs();
@@ -81,8 +81,8 @@ export class CyclePacer {
     this.#steps = undefined;
     // The pause is at least as long as the cycle's work: half of the time stays for everything else.
     this.#restUntilMs = Math.max(startedMs + batchMs, nowMs + this.#busyMs);
-    this.#net?.();
-    this.#net = clock.setTimer(untilNextMs(), () => this.trigger());
-    if (this.#isAgain) this.trigger();
+    this.#fallbackTimer?.();
+    this.#fallbackTimer = clock.setTimer(untilNextMs(), () => this.trigger());
+    if (this.#needsRerun) this.trigger();
   }
 }

@@ -6,25 +6,28 @@ import { agentOfPod, neverRuns } from '../task/agentOfPod.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../task/taskView.ts';
 
 /**
- * The ledger computed a second time, by other code and from the Pods as the server wrote them: what the allocator
- * believes rests on caches, remembered views and indexes, and each of them can be wrong. Only the rule that says on which
- * agent a Pod counts is the same.
+ * Recomputes the ledger with independent code, from the Pods as the API server stores them. The
+ * allocator's view relies on caches, memoized views and indexes, any of which can be wrong. Only
+ * the rule that decides on which agent a Pod counts is shared.
  */
 
-/** One thing the ledger has wrong. */
+/** A single error in the ledger. */
 export type Drift =
-  /** A Pod of the server that the cache does not have, or has in an older version. */
+  /** A Pod on the API server that the cache lacks, or has in an older version. */
   | { readonly kind: 'missing' | 'outdated'; readonly pod: string; readonly version: string }
-  /** A Pod of the cache that the server does not have. */
+  /** A Pod in the cache that does not exist on the API server. */
   | { readonly kind: 'phantom'; readonly pod: string; readonly version: string }
-  /** The ledger counts another amount on an agent than its Pods ask for. */
+  /** The ledger's amount for an agent differs from the requests of its Pods. */
   | { readonly kind: 'amounts'; readonly agent: string; readonly message: string }
-  /** The facts given to the allocator are wrong, or its sums are. */
+  /** The facts given to the allocator, or the allocator's sums, are wrong. */
   | { readonly kind: 'ledger'; readonly message: string };
 
 type Sums = Map<string, Map<string, number>>;
 
-/** The difference between what the ledger counts on each agent and what the same Pods ask for. */
+/**
+ * Returns the differences between the ledger's amounts on each agent and the requests of the same
+ * Pods.
+ */
 export function driftOfAmounts(pods: readonly Pod[], ledger: Ledger): readonly Drift[] {
   const counted: Sums = new Map();
   for (const task of ledger.tasks) {
@@ -40,13 +43,16 @@ export function driftOfAmounts(pods: readonly Pod[], ledger: Ledger): readonly D
   return agents.flatMap((agent) => differenceOn(agent, counted.get(agent), asked.get(agent)));
 }
 
-/** Pods whose versions differ between cache and server. A Pod that changes now differs too, for a moment. */
+/**
+ * Returns the Pods whose versions differ between the cache and the API server. A Pod that is just
+ * changing also differs briefly.
+ */
 export function driftOfPods(listed: readonly Pod[], cached: readonly Pod[]): readonly Drift[] {
   const versions = new Map(cached.map((pod) => [keyOf(pod), versionOf(pod)]));
   const drifts: Drift[] = [];
   const known = new Set<string>();
-  for (const one of listed) {
-    const [pod, version] = [keyOf(one), versionOf(one)];
+  for (const listedPod of listed) {
+    const [pod, version] = [keyOf(listedPod), versionOf(listedPod)];
     known.add(pod);
     const held = versions.get(pod);
     if (held === undefined) drifts.push({ kind: 'missing', pod, version });
@@ -57,7 +63,9 @@ export function driftOfPods(listed: readonly Pod[], cached: readonly Pod[]): rea
   return drifts;
 }
 
-/** Differences found twice in a row: a late watch event does not explain them. */
+/**
+ * Returns the differences found in two consecutive checks, which a late watch event cannot explain.
+ */
 export function confirmedDrifts(former: readonly Drift[], now: readonly Drift[]): readonly Drift[] {
   const seen = new Set(former.map(idOf));
   return now.filter((drift) => seen.has(idOf(drift)));
@@ -88,21 +96,23 @@ function creditPod(sums: Sums, pod: Pod): void {
   const agent = agentOfPod(pod) ?? '';
   const asked = new Map<string, number>();
   const inits = pod.spec.initContainers ?? [];
-  const sidecars = inits.filter((one) => one.restartPolicy === 'Always');
+  const sidecars = inits.filter((container) => container.restartPolicy === 'Always');
   const names = new Set(
-    [...pod.spec.containers, ...inits].flatMap((one) => [
-      ...Object.keys(one.resources?.requests ?? {}),
-      ...Object.keys(one.resources?.limits ?? {}),
+    [...pod.spec.containers, ...inits].flatMap((container) => [
+      ...Object.keys(container.resources?.requests ?? {}),
+      ...Object.keys(container.resources?.limits ?? {}),
     ]),
   );
   for (const name of names) {
     const total = (containers: readonly Container[]): number =>
-      containers.reduce((sum, one) => sum + countedOf(pod, one, name), 0);
+      containers.reduce((sum, container) => sum + countedOf(pod, container, name), 0);
     const running = total([...pod.spec.containers, ...sidecars]);
     let most = running;
     for (const [index, init] of inits.entries()) {
       if (init.restartPolicy === 'Always') continue;
-      const before = inits.slice(0, index).filter((one) => one.restartPolicy === 'Always');
+      const before = inits
+        .slice(0, index)
+        .filter((container) => container.restartPolicy === 'Always');
       most = Math.max(most, total([...before, init]));
     }
     asked.set(name, most);
@@ -117,33 +127,36 @@ function creditPod(sums: Sums, pod: Pod): void {
     credit(sums, agent, name, parseQuantity(name, text) ?? 0);
 }
 
-/** What a container requests or, while it is resized, still has. */
+/** Returns the amount that a container requests or, during a resize, still holds. */
 function countedOf(
   pod: Pod,
-  { name: container, resources, ...one }: Container,
+  { name: container, resources, ...rest }: Container,
   name: string,
 ): number {
   const text = resources?.requests?.[name] ?? resources?.limits?.[name];
   const wanted = text === undefined ? 0 : amountOf(name, text);
   const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
   const isResized =
-    one.restartPolicy === 'Always' || pod.spec.containers.some((each) => each.name === container);
+    rest.restartPolicy === 'Always' || pod.spec.containers.some((each) => each.name === container);
   const status = isResized
     ? [...containerStatuses, ...initContainerStatuses].find((each) => each.name === container)
     : undefined;
   return largest(pod, wanted, heldOf(status, name));
 }
 
-/** Of the whole Pod, whose figures in its status have the overhead in them. */
+/**
+ * Like `countedOf`, for Pod-level resources. The figures in the Pod's status include the overhead,
+ * so it is subtracted.
+ */
 function countedOfWhole(pod: Pod, name: string, wanted: number): number {
   const overhead = amountOf(name, pod.spec.overhead?.[name] ?? '0');
   const held = heldOf(pod.status, name);
   return largest(pod, wanted, held === undefined ? undefined : Math.max(0, held - overhead));
 }
 
-type Held = Pick<ContainerStatus, 'resources' | 'allocatedResources'>;
+type ResourceStatus = Pick<ContainerStatus, 'resources' | 'allocatedResources'>;
 
-const heldOf = (status: Held | undefined, name: string): number | undefined =>
+const heldOf = (status: ResourceStatus | undefined, name: string): number | undefined =>
   status?.resources === undefined
     ? undefined
     : Math.max(
@@ -153,11 +166,14 @@ const heldOf = (status: Held | undefined, name: string): number | undefined =>
 
 function largest({ status }: Pod, wanted: number, held: number | undefined): number {
   if (held === undefined) return wanted;
-  const resize = status?.conditions?.find((one) => one.type === 'PodResizePending');
+  const resize = status?.conditions?.find((condition) => condition.type === 'PodResizePending');
   return resize?.reason === 'Infeasible' ? held : Math.max(wanted, held);
 }
 
-/** What a revocable task holds beside what it borrows; its Pod cannot name it. */
+/**
+ * Returns the non-revocable resources of a revocable task. They come from an annotation, because
+ * its Pod cannot request them.
+ */
 function annotatedAmounts({ metadata }: Pod): readonly (readonly [string, string])[] {
   const text =
     metadata.labels?.['mezzo.dev/framework'] && metadata.annotations?.[ANNOTATION.resources];

@@ -35,7 +35,7 @@ const offer = (framework: string, agent: string) => ({
 test.each<[string, Partial<OfferReasonsInput>, string]>([
   ['suppressed its role', { heldBack: [held('RoleSuppressed', 3)] }, 'it suppressed the role'],
   [
-    'is excluded for several reasons sees the most frequent first',
+    'is excluded for several reasons, most frequent reason first',
     { heldBack: [held('NothingFree', 1), held('LimitReached', 40)] },
     'at its limit, which prevents offers of 40 agents; nothing is free on 1 agent',
   ],
@@ -45,7 +45,7 @@ test.each<[string, Partial<OfferReasonsInput>, string]>([
       heldBack: [held('NothingFree', 3)],
       offers: [offer('g', 'node-1'), offer('g', 'node-1'), offer('h', 'node-2')],
     },
-    'nothing is free on 3 agents; others, ahead by fair share, hold offers of 2 agents',
+    'nothing is free on 3 agents; other frameworks come first by fair share and hold offers for 2 agents',
   ],
   [
     'has offers already',
@@ -58,22 +58,22 @@ test.each<[string, Partial<OfferReasonsInput>, string]>([
     'it gets no offers for 42 s more',
   ],
   [
-    'declined what there is',
+    'declined all free resources',
     { heldBack: [held('RefusedByFilter', 3)] },
     'free on 3 agents: its last filter expires in 5 min,',
   ],
   [
-    'declined it for long',
+    'declined with a long filter',
     { roles: [BATCH], heldBack: [held('RefusedByFilter', 3, BATCH)] },
     'expires in 3 h,',
   ],
   ['may not use the role', { closed: [WEB], heldBack: [held('NothingFree', 1)] }, 'is not open to'],
   ['has a cluster without agents', {}, 'they come as soon as there is an agent'],
-])('a framework that %s', (_what, facts, said) => {
+])('explains the lack of offers for a framework that %s', (_what, facts, said) => {
   expect(reasons(facts)).toMatchObject([{ why: expect.stringContaining(said) }]);
 });
 
-test('each role has reasons of its own', () => {
+test('reports the reasons separately for each role', () => {
   const heldBack = [held('RoleSuppressed', 2), held('RefusedByFilter', 2, BATCH)];
   expect(reasons({ roles: [BATCH, WEB], heldBack })).toMatchObject([
     { role: 'batch', offers: 0, heldBack: [{ check: 'RefusedByFilter', agents: 2 }] },

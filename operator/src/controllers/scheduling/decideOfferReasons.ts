@@ -2,64 +2,70 @@ import type { HeldBack, HoldBackCheck } from '../../allocator/types.ts';
 import type { FrameworkId, RolePath } from '../../model/ids.ts';
 import type { OutstandingOffer } from '../../state/offerBook.ts';
 
-/** Why a framework is offered nothing more in one of its roles. */
+/** Why a framework gets no further offers in one of its roles. */
 export interface RoleReasons {
   readonly role: string;
-  /** Offers that it has not answered. */
+  /** Number of offers that the framework has not answered. */
   readonly offers: number;
-  /** For people, in one sentence. */
+  /** A human-readable explanation in one sentence. */
   readonly why: string;
-  /** Agents that it is not offered, by the first check that keeps them back; most agents first. */
+  /**
+   * Number of agents that are not offered, grouped by the first check that excludes them, largest
+   * group first.
+   */
   readonly heldBack: readonly Pick<HeldBack, 'check' | 'agents'>[];
 }
 
 export interface OfferReasonsInput {
   readonly framework: FrameworkId;
-  /** Those it subscribed with. */
+  /** The roles that the framework subscribed with. */
   readonly roles: readonly RolePath[];
-  /** Those of `roles` that are not open to its namespace. */
+  /** The subset of `roles` that the framework's namespace may not use. */
   readonly closed: readonly RolePath[];
-  /** What the allocator says of the framework. */
+  /** The allocator's report of the checks that withhold agents from the framework. */
   readonly heldBack: readonly HeldBack[];
   /** The unanswered offers of all frameworks. */
   readonly offers: readonly Pick<OutstandingOffer, 'framework' | 'role' | 'agent'>[];
-  /** Time left in which the framework gets no offers, since it let some expire. */
+  /** Remaining back-off during which the framework gets no offers, because it let offers expire. */
   readonly backOffMs: number;
-  /** Time left until the last of its filters in a role expires. */
+  /** Returns the time until the framework's last filter in a role expires. */
   readonly filterMs: (role: RolePath) => number;
 }
 
 const CLOSED =
   'the role is not open to the namespace of the framework (spec.namespaces of the Role)';
-const NOTHING = 'nothing prevents offers: they come as soon as there is an agent';
-const TAKES_TURNS = 'others, ahead by fair share, hold offers of %';
+const NO_OBSTACLE = 'nothing prevents offers: they come as soon as there is an agent';
+const OFFERED_TO_OTHERS = 'other frameworks come first by fair share and hold offers for %';
 
-/** `%` stands for the agents, `#` for the time that is left. */
-const WORDS = {
+/**
+ * Message for each check. `%` is replaced by the number of agents and `#` by the remaining time.
+ */
+const CHECK_MESSAGES = {
   FrameworkInactive:
-    'it gets no offers for # more, since it let several expire in a row: an answer or REVIVE ends that',
-  RoleSuppressed: 'it suppressed the role: REVIVE ends that',
-  AgentUnschedulable: 'no task of it can start on %: not ready, frozen, in maintenance, or tainted',
-  GpuAgentHidden: 'it lacks the capability GPU_RESOURCES for the GPUs of %',
+    'it gets no offers for # more, because it let several offers expire in a row: answer an offer or call REVIVE to end the back-off',
+  RoleSuppressed: 'it suppressed the role: call REVIVE to resume offers',
+  AgentUnschedulable: 'its tasks cannot start on %: not ready, frozen, in maintenance, or tainted',
+  GpuAgentHidden: 'it needs the GPU_RESOURCES capability to be offered % with GPUs',
   ConstraintNotMet: 'its offer constraints exclude %',
   NothingFree: 'nothing is free on %',
-  BelowMinAllocatable: 'less than the smallest offer is free on %',
-  LimitReached: 'the role, or one above it, is at its limit, which prevents offers of %',
-  HeldForGuarantees: 'kept for guarantees of other roles, or for the next offers: %',
+  BelowMinAllocatable: 'free resources are below the minimum offer size on %',
+  LimitReached: 'the role or an ancestor role is at its limit, which prevents offers of %',
+  HeldForGuarantees:
+    'the free resources of % are held for guarantees of other roles or for upcoming offers',
   RefusedByFilter:
     'it declined what is free on %: its last filter expires in #, unless it calls REVIVE before',
 } as const satisfies Record<HoldBackCheck, string>;
 
-/** By role, in the order in which the framework named them. */
+/** Returns the reasons for each role, in the order in which the framework named its roles. */
 export function decideOfferReasons(input: OfferReasonsInput): readonly RoleReasons[] {
   const { framework, roles, closed, offers } = input;
   const own = Map.groupBy(
-    offers.filter((one) => one.framework === framework),
+    offers.filter((offer) => offer.framework === framework),
     ({ role }) => role,
   );
   const heldBackIn = Map.groupBy(input.heldBack, ({ role }) => role);
   const withOthers = new Set(
-    offers.filter((one) => one.framework !== framework).map(({ agent }) => agent),
+    offers.filter((offer) => offer.framework !== framework).map(({ agent }) => agent),
   ).size;
   return roles.map((role) => {
     const unanswered = own.get(role)?.length ?? 0;
@@ -78,7 +84,7 @@ export function decideOfferReasons(input: OfferReasonsInput): readonly RoleReaso
         ),
       ),
     ];
-    const why = parts.length === 0 ? NOTHING : parts.join('; ');
+    const why = parts.length === 0 ? NO_OBSTACLE : parts.join('; ');
     return { role, offers: unanswered, why, heldBack };
   });
 }
@@ -87,16 +93,18 @@ function wordsFor(
   { check, agents }: Pick<HeldBack, 'check' | 'agents'>,
   withOthers: number,
 ): readonly string[] {
-  const words = WORDS[check].replace('%', countOf(agents, 'agent'));
+  const words = CHECK_MESSAGES[check].replace('%', countOf(agents, 'agent'));
   return check === 'NothingFree' && withOthers > 0
-    ? [words, TAKES_TURNS.replace('%', countOf(withOthers, 'agent'))]
+    ? [words, OFFERED_TO_OTHERS.replace('%', countOf(withOthers, 'agent'))]
     : [words];
 }
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
 
-/** `40 s`, `5 min`, `3 h`: rounded up, as less would be a promise. */
+/**
+ * Formats a duration as `40 s`, `5 min` or `3 h`. Rounds up, so that the wait is never understated.
+ */
 function timeText(ms: number): string {
   if (ms < 2 * MINUTE) return `${Math.max(1, Math.ceil(ms / 1_000))} s`;
   return ms < 2 * HOUR ? `${Math.ceil(ms / MINUTE)} min` : `${Math.ceil(ms / HOUR)} h`;

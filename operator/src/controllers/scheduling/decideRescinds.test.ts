@@ -47,7 +47,7 @@ interface Cluster {
   /** CPUs by agent. */
   readonly agents?: { readonly [name: string]: number };
   readonly closed?: readonly string[];
-  /** Closed to all who do not tolerate the taint `team`. */
+  /** Agents that are closed to frameworks that do not tolerate the taint `team`. */
   readonly tainted?: readonly string[];
   readonly tolerant?: boolean;
   readonly revocable?: number;
@@ -56,7 +56,7 @@ interface Cluster {
   readonly limits?: { readonly [path: string]: Resources };
   readonly guarantees?: { readonly [path: string]: Resources };
   readonly weights?: { readonly [path: string]: number };
-  /** Roles a framework waits in. */
+  /** Roles in which a framework is waiting for offers. */
   readonly waiting?: readonly string[];
 }
 
@@ -68,7 +68,7 @@ interface Situation extends Cluster {
 
 function snapshotOf(given: Cluster, offers: readonly OutstandingOffer[]): AllocatorSnapshot {
   const paths = new Set(
-    [given.limits, given.guarantees, given.weights].flatMap((one) => Object.keys(one ?? {})),
+    [given.limits, given.guarantees, given.weights].flatMap((byRole) => Object.keys(byRole ?? {})),
   );
   return {
     agents: Object.entries(given.agents ?? { a: 4000 }).map(([name, cpus]) => ({
@@ -104,7 +104,7 @@ function snapshotOf(given: Cluster, offers: readonly OutstandingOffer[]): Alloca
     })),
     allocations: [
       ...(given.tasks ?? []),
-      ...offers.map((one): Allocation => ({ ...one, kind: 'offer' })),
+      ...offers.map((outstanding): Allocation => ({ ...outstanding, kind: 'offer' })),
     ],
     filters: [],
   };
@@ -126,9 +126,13 @@ const MAY = { startMs: 5_000, durationMs: 60_000 };
 
 describe('an agent', () => {
   test.each<[string, Situation, readonly string[]]>([
-    ['with room for its offers keeps them', { offers: [offer('1-1', 'a', { cpus: 4000 })] }, []],
     [
-      'that is gone or closed loses all',
+      'keeps its offers while it has capacity for them',
+      { offers: [offer('1-1', 'a', { cpus: 4000 })] },
+      [],
+    ],
+    [
+      'that is gone or closed has all its offers rescinded',
       {
         agents: { a: 4000, b: 4000 },
         closed: ['b'],
@@ -141,17 +145,17 @@ describe('an agent', () => {
       ['1-2 AgentClosed', '1-3 AgentClosed'],
     ],
     [
-      'with a taint loses those of frameworks that do not tolerate it',
+      'with a taint has offers rescinded from frameworks that do not tolerate it',
       { tainted: ['a'], offers: [offer('1-1', 'a', { cpus: 1 })] },
       ['1-1 AgentClosed'],
     ],
     [
-      'with a taint keeps those of frameworks that tolerate it',
+      'with a taint keeps its offers to frameworks that tolerate it',
       { tainted: ['a'], tolerant: true, offers: [offer('1-1', 'a', { cpus: 1 })] },
       [],
     ],
     [
-      'that shrank loses the newest, and only as many as it takes',
+      'that shrank has its newest offers rescinded, only as many as needed',
       {
         agents: { a: 2500 },
         offers: [1, 2, 3].map((at) => offer(`1-${at}`, 'a', { cpus: 1000 }, { at })),
@@ -159,12 +163,12 @@ describe('an agent', () => {
       ['1-3 AgentOverdrawn'],
     ],
     [
-      'loses what tasks have grown into',
+      'has offers rescinded when tasks grow into their resources',
       { tasks: [task('a', { cpus: 3500 })], offers: [offer('1-1', 'a', { cpus: 1000 })] },
       ['1-1 AgentOverdrawn'],
     ],
     [
-      'short of CPU keeps an offer without any',
+      'that is short of CPU keeps an offer that contains no CPU',
       {
         agents: { a: 500 },
         tasks: [task('a', { cpus: 1000 })],
@@ -173,12 +177,12 @@ describe('an agent', () => {
       [],
     ],
     [
-      'loses what was lent and is needed again',
+      'has revocable offers rescinded when the capacity is needed again',
       { revocable: 100, offers: [offer('1-1', 'a', {}, { revocable: { cpus: 500 } })] },
       ['1-1 AgentOverdrawn'],
     ],
     [
-      'that will be away takes back what was offered before that was known',
+      'with newly scheduled maintenance has its earlier offers rescinded',
       {
         away: { a: MAY },
         offers: [
@@ -189,7 +193,7 @@ describe('an agent', () => {
       ['1-1 UnavailabilityChanged'],
     ],
     [
-      'that is not away after all does too',
+      'whose maintenance is cancelled has its earlier offers rescinded',
       { offers: [offer('1-1', 'a', { cpus: 1 }, { unavailability: MAY })] },
       ['1-1 UnavailabilityChanged'],
     ],
@@ -204,15 +208,15 @@ describe('a revocable estimate', () => {
     offer('1-2', 'a', {}, { revocable: { cpus: 500 }, at: 2 }),
     offer('1-3', 'a', { cpus: 100 }, { at: 3 }),
   ];
-  test('that grew takes nothing back', () => {
+  test('rescinds no offer when it grows', () => {
     expect(rescinded({ before: { revocable: 1000 }, revocable: 1500, offers })).toEqual([]);
   });
-  test('that shrank takes back no more than it lacks', () => {
+  test('rescinds only as many offers as needed when it shrinks', () => {
     expect(rescinded({ before: { revocable: 1000 }, revocable: 600, offers })).toEqual([
       '1-2 AgentOverdrawn',
     ]);
   });
-  test('that changed at all takes back every revocable offer of the agent, as in Mesos', () => {
+  test('rescinds every revocable offer of the agent on any change in mesos mode', () => {
     const changed = { before: { revocable: 1000 }, revocable: 1500, offers };
     expect(rescinded(changed, 'mesos')).toEqual(['1-1 RevocableChanged', '1-2 RevocableChanged']);
     expect(rescinded({ ...changed, revocable: 1000 }, 'mesos')).toEqual([]);
@@ -223,12 +227,12 @@ describe('a reservation', () => {
   const held = reservation('r', 'ops', { cpus: 2000 });
   test.each<[string, Situation, readonly string[]]>([
     [
-      'made of what is free disturbs nobody',
+      'of free resources rescinds no offer',
       { reservations: [held], offers: [offer('1-1', 'a', { cpus: 2000 })] },
       [],
     ],
     [
-      'made of what is offered takes back the newest offers, no more than it needs',
+      'of offered resources rescinds the newest offers, only as many as needed',
       {
         reservations: [held],
         offers: [
@@ -239,7 +243,7 @@ describe('a reservation', () => {
       ['1-2 ReservationsChanged'],
     ],
     [
-      'counts what tasks have beside it',
+      'counts the unreserved resources that tasks use',
       {
         reservations: [held],
         tasks: [task('a', { cpus: 1500 })],
@@ -248,7 +252,7 @@ describe('a reservation', () => {
       ['1-1 ReservationsChanged'],
     ],
     [
-      'that is gone takes back what was offered of it',
+      'that is deleted has its offers rescinded',
       {
         offers: [
           offer(
@@ -283,7 +287,7 @@ describe('a reservation', () => {
 });
 
 describe('a quota', () => {
-  test('lowered below its use takes back the newest offers of the role and of those below it', () => {
+  test('lowered below usage rescinds the newest offers of the role and its sub-roles', () => {
     expect(
       rescinded({
         limits: { eng: { cpus: 1000 } },
@@ -295,7 +299,7 @@ describe('a quota', () => {
       }),
     ).toEqual(['1-2 LimitExceeded']);
   });
-  test('an offer that went for the limit of a child counts for its parent too', () => {
+  test("counts an offer rescinded for a child's limit towards the parent's limit too", () => {
     expect(
       rescinded({
         limits: { eng: { cpus: 1000 }, 'eng/web': { cpus: 1000 } },
@@ -303,7 +307,7 @@ describe('a quota', () => {
       }),
     ).toEqual(['1-2 LimitExceeded']);
   });
-  test('reserved parts of an offer are consumed with or without it', () => {
+  test('does not rescind an offer of reserved resources, which count as consumed either way', () => {
     const mine = reservation('r', 'eng/web', { cpus: 3000 });
     expect(
       rescinded({
@@ -319,16 +323,16 @@ describe('a quota', () => {
     offer('1-1', 'a', { cpus: 2000 }, { at: 1 }),
     offer('1-2', 'a', { cpus: 1000 }, { at: 2 }),
   ];
-  test('that guarantees more than is free takes offers of others back, as many as it takes', () => {
+  test('that guarantees more than is free rescinds as many offers of other roles as needed', () => {
     expect(rescinded({ before: {}, guarantees: { ops: { cpus: 1500 } }, offers: others })).toEqual([
       '1-2 GuaranteeRaised',
     ]);
   });
-  test('a guarantee that was there before takes nothing back', () => {
+  test('with an unchanged guarantee rescinds no offer', () => {
     const guarantees = { ops: { cpus: 1500 } };
     expect(rescinded({ before: { guarantees }, guarantees, offers: others })).toEqual([]);
   });
-  test('a guarantee that is met by what its role has takes nothing back', () => {
+  test("with a guarantee that the role's tasks already meet rescinds no offer", () => {
     expect(
       rescinded({
         before: {},
@@ -338,7 +342,7 @@ describe('a quota', () => {
       }),
     ).toEqual([]);
   });
-  test('a guarantee does not take back what serves another guarantee', () => {
+  test("does not rescind offers that serve another role's guarantee", () => {
     const guarantees = { ops: { cpus: 1500 }, eng: { cpus: 3000 } };
     expect(rescinded({ before: {}, guarantees, offers: others })).toEqual([]);
   });
@@ -348,10 +352,10 @@ describe('weights', () => {
   const offers = [offer('1-1', 'a', { cpus: 1 }), offer('1-2', 'a', { cpus: 1 }, { role: OPS })];
   const before = { weights: { eng: 1, ops: 1 } };
   const waiting = ['eng/web', 'ops'];
-  test('that did not change take nothing back', () => {
+  test('rescind no offer when unchanged', () => {
     expect(rescinded({ before, weights: { eng: 1 }, waiting, offers })).toEqual([]);
   });
-  test('take back from those who are due less now', () => {
+  test('rescind offers of roles whose share has shrunk', () => {
     expect(rescinded({ before, weights: { eng: 3 }, waiting, offers })).toEqual([
       '1-2 WeightsChanged',
     ]);
@@ -359,13 +363,13 @@ describe('weights', () => {
       '1-1 WeightsChanged',
     ]);
   });
-  test('take nothing back when nobody is there who is due more', () => {
+  test('rescind no offer when no framework is waiting in a role whose share has grown', () => {
     expect(rescinded({ before, weights: { eng: 3 }, waiting: ['ops'], offers })).toEqual([]);
   });
-  test('of a level below change nothing above it', () => {
+  test('changed on a sub-role do not affect offers at the levels above it', () => {
     expect(rescinded({ before, weights: { 'eng/web': 3 }, waiting, offers })).toEqual([]);
   });
-  test('of a role somebody waits in take everything back, as in Mesos', () => {
+  test('changed on a role with a waiting framework rescind all offers in mesos mode', () => {
     expect(rescinded({ before, weights: { eng: 3 }, waiting, offers }, 'mesos')).toEqual([
       '1-1 WeightsChanged',
       '1-2 WeightsChanged',

@@ -39,7 +39,10 @@ export interface Rescind {
   readonly reason: RescindReason;
 }
 
-/** Returns the offers that a rule rescinds. Input: newest first, without those an earlier rule rescinded. */
+/**
+ * Returns the offers that a rule rescinds. `offers` is sorted newest first and excludes offers that
+ * an earlier rule rescinded.
+ */
 type Rule = (
   input: RescindInput,
   offers: readonly OutstandingOffer[],
@@ -55,7 +58,8 @@ const RESCIND_RULES = {
   AgentClosed: { mesos: onClosedAgents, mezzo: onClosedAgents },
   UnavailabilityChanged: { mesos: withChangedUnavailability, mezzo: withChangedUnavailability },
   RevocableChanged: { mesos: withChangedEstimate, mezzo: none },
-  // In `mezzo` mode also what the revocable estimate no longer covers, and no more than that.
+  // In `mezzo` mode, this also rescinds exactly the offers that the revocable estimate no longer
+  // covers.
   AgentOverdrawn: { mesos: exceedingAgents, mezzo: exceedingAgents },
   ReservationsChanged: { mesos: exceedingReservations, mezzo: exceedingReservations },
   LimitExceeded: { mesos: exceedingLimits, mezzo: exceedingLimits },
@@ -116,7 +120,10 @@ function withChangedEstimate(
   );
 }
 
-/** Only a change of guarantees rescinds offers: in all other cases the allocator has held enough back. */
+/**
+ * Rescinds offers only after a guarantee was raised. In all other cases the allocator has already
+ * held back enough resources.
+ */
 function blockingRaisedGuarantees(
   input: RescindInput,
   offers: readonly OutstandingOffer[],
@@ -141,8 +148,8 @@ function allAfterWeightChange(
 }
 
 /**
- * Offers of roles whose share of the weights among their siblings shrank, or whose ancestor's did, if a role whose share
- * grew can use the freed resources.
+ * Returns the offers of roles whose weight share among their siblings has shrunk, directly or
+ * through an ancestor. Applies only if a role whose share has grown can use the freed resources.
  */
 function ofRolesWithLessWeight(
   input: RescindInput,
@@ -174,7 +181,7 @@ const partOf = (
   weights: ReadonlyMap<string, number>,
 ): number => {
   let all = 0;
-  for (const one of siblings) all += weights.get(one) ?? 1000;
+  for (const sibling of siblings) all += weights.get(sibling) ?? 1000;
   return (weights.get(path) ?? 1000) / all;
 };
 
@@ -185,7 +192,7 @@ function siblingsIn(snapshot: AllocatorSnapshot, group: string): ReadonlySet<str
     for (const path of pathAndAncestors(role)) if (groupOf(path) === group) paths.add(path);
   };
   for (const framework of snapshot.frameworks) framework.roles.forEach(note);
-  for (const one of snapshot.allocations) note(one.role);
+  for (const allocation of snapshot.allocations) note(allocation.role);
   return paths;
 }
 

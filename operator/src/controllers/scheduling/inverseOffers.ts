@@ -30,7 +30,10 @@ export class InverseOffers {
     this.#options = options;
   }
 
-  /** `holders`: frameworks with a task or an offer on these agents; called only when needed. */
+  /**
+   * Issues and rescinds inverse offers. `holders` returns the frameworks with a task or an offer on
+   * these agents, and is called only when needed.
+   */
   refresh(
     unavailable: InverseRefresh['unavailable'],
     holders: () => InverseRefresh['holders'],
@@ -45,7 +48,7 @@ export class InverseOffers {
       unavailable,
       // A framework that does not take inverse offers gets none.
       holders: holders().filter(
-        (one) => connected.callbacks(one.framework)?.onInverseOffers !== undefined,
+        (holder) => connected.callbacks(holder.framework)?.onInverseOffers !== undefined,
       ),
     });
     this.#book = step.book;
@@ -70,7 +73,7 @@ export class InverseOffers {
     if (this.#book !== undefined) this.#book = forgetInverseOffersOf(this.#book, framework);
   }
 
-  /** Times are those of the wall clock. */
+  /** Returns the frameworks' answers, with wall-clock times. */
   answers(): readonly InverseAnswerRow[] {
     if (this.#book === undefined) return [];
     const { clock } = this.#options;

@@ -10,7 +10,7 @@ import { AcceptedPool, type PartKind } from './acceptedPool.ts';
 import type { LaunchRequest, RefusedLaunch } from './types.ts';
 
 interface LaunchRoomOptions {
-  /** At least one, all of one agent and role. */
+  /** The accepted offers: at least one, all for the same agent and role. */
   readonly offers: readonly OutstandingOffer[];
   readonly tiers: TierGate;
   readonly places: PodPlaces;
@@ -18,9 +18,11 @@ interface LaunchRoomOptions {
   readonly reservations: () => ReadonlyMap<string, ReservationObject>;
 }
 
-/** What the tasks of one accepted call may use together: each takes its part of it, or is refused. */
+/**
+ * The resources that the tasks of one ACCEPT call share. Each task takes its part or is refused.
+ */
 export class LaunchRoom {
-  /** What is left of the offers. */
+  /** The remaining resources of the offers. */
   readonly pool: AcceptedPool;
   readonly #agent: AgentId;
   readonly #tiers: TierGate;
@@ -44,7 +46,7 @@ export class LaunchRoom {
       const message = `task ${task} asks for more than is left of the accepted offers on ${agent}`;
       return refuse({ kind: 'refused', task, reason: 'NotEnoughOffered', message });
     }
-    // A task that joins an existing Pod needs no place for another.
+    // A task that joins an existing Pod does not count against the agent's Pod limit.
     const takesPlace = launch.instead === undefined;
     if (takesPlace && places.left(agent) <= 0) {
       const message = `${agent} has reached its maximum number of Pods`;

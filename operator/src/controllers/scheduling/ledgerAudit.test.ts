@@ -21,17 +21,14 @@ const container = (cpu: string, more: object = {}) => ({
   ...more,
 });
 
-describe('both sums are the same', () => {
+describe('the ledger and the independent recount agree', () => {
   test.each<[string, Pod]>([
-    ['of a task', taskPod({ cpus: '1500m', mem: '1Gi' })],
-    ['of a task that ended', taskPod({ status: ended(0) })],
-    ['of a Pod without a node', { ...taskPod(), spec: { containers: [container('1')] } }],
+    ['for a task', taskPod({ cpus: '1500m', mem: '1Gi' })],
+    ['for a task that has ended', taskPod({ status: ended(0) })],
+    ['for a Pod without a node', { ...taskPod(), spec: { containers: [container('1')] } }],
+    ['for a non-Mezzo Pod', foreign('a', { containers: [container('100m'), container('2')] })],
     [
-      'of a Pod of somebody else',
-      foreign('a', { containers: [container('100m'), container('2')] }),
-    ],
-    [
-      'of one with sidecars, init containers and overhead',
+      'for a Pod with sidecars, init containers and overhead',
       foreign('b', {
         containers: [container('100m')],
         initContainers: [
@@ -43,7 +40,7 @@ describe('both sums are the same', () => {
       }),
     ],
     [
-      'of one that asks for itself as a whole',
+      'for a Pod with Pod-level requests',
       foreign('d', {
         containers: [container('100m')],
         overhead: { cpu: '10m' },
@@ -51,7 +48,7 @@ describe('both sums are the same', () => {
       }),
     ],
     [
-      'of one that has not shrunk yet',
+      'for a Pod with a pending downsize',
       {
         ...foreign('e', { containers: [container('100m')] }),
         status: {
@@ -66,7 +63,7 @@ describe('both sums are the same', () => {
       },
     ],
     [
-      'of one that names limits only, and devices',
+      'for a Pod with only limits, and with devices',
       foreign('c', {
         containers: [
           { name: 'c', image: 'x', resources: { limits: { cpu: '1', 'nvidia.com/gpu': '2' } } },
@@ -74,7 +71,7 @@ describe('both sums are the same', () => {
       }),
     ],
     [
-      'of a revocable task',
+      'for a revocable task',
       {
         ...taskPod({ annotations: { [ANNOTATION.resources]: '{"mem":"128Mi"}' } }),
         spec: {
@@ -114,7 +111,7 @@ test('a ledger that forgot a task, or counts one twice, is reported with both fi
   ]);
 });
 
-describe('the audit', () => {
+describe('the ledger audit', () => {
   let clock: FakeClock;
   let all: OperatorWorld;
   let cached: () => readonly Pod[];
@@ -151,18 +148,18 @@ describe('the audit', () => {
     return await running;
   };
 
-  test('finds nothing while the cache is right', async () => {
+  test('finds no drift while the cache is correct', async () => {
     expect(await run()).toEqual([]);
     expect([drifts, relists]).toEqual([0, 0]);
   });
-  test("counts what the allocator's ledger has wrong", async () => {
+  test("counts errors in the allocator's ledger", async () => {
     missed = ['agent a: what is taken, cpus: 3, not 5'];
     expect(audit.found()).toEqual({ count: 0 });
     expect(await run()).toEqual([{ kind: 'ledger', message: missed[0] }]);
     expect([drifts, relists]).toEqual([1, 0]);
     expect(audit.found()).toEqual({ count: 1, lastAtMs: expect.any(Number) });
   });
-  test('counts and mends what the cache lacks, holds too long, or has in an old version', async () => {
+  test('counts and repairs Pods that are missing, phantom or outdated in the cache', async () => {
     const held = cached();
     const renewed = all.pod(taskPod({ instance: 7 }));
     all.api.update(PODS, { ...renewed, metadata: { ...renewed.metadata, labels: { a: 'b' } } });
@@ -175,11 +172,11 @@ describe('the audit', () => {
     });
     cached = () => held;
     const found = await run();
-    expect(found.map((one) => one.kind).toSorted()).toEqual(['missing', 'outdated', 'phantom']);
+    expect(found.map((drift) => drift.kind).toSorted()).toEqual(['missing', 'outdated', 'phantom']);
     expect([drifts, relists]).toEqual([3, 1]);
     expect(await run()).toEqual([]);
   });
-  test('does not take late watch events for a fault', async () => {
+  test('does not report late watch events as drift', async () => {
     const late = cached();
     all.pod(taskPod({ instance: 8 }));
     cached = () => late;
@@ -193,7 +190,7 @@ describe('the audit', () => {
     expect(await running).toEqual([]);
     expect(relists).toBe(0);
   });
-  test('runs again and again, also when a list fails, until it is stopped', async () => {
+  test('repeats until it is stopped, even when a list call fails', async () => {
     const held = cached();
     cached = () => held.slice(1);
     audit.start();

@@ -12,9 +12,9 @@ export interface LedgerAuditOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly metrics: Pick<Metrics, 'ledgerDrift'>;
-  /** What the caches hold. */
+  /** Returns the cached Pods. */
   readonly pods: () => readonly Pod[];
-  /** What the allocator would count of the same Pods. */
+  /** Computes the ledger that the allocator would have for these Pods. */
   readonly ledgerOf: (pods: readonly Pod[]) => Ledger;
   /** Checks the allocator's ledger, which receives only changes. Resolves with the errors it found and repaired. */
   readonly allocator: () => Promise<readonly string[]>;
@@ -37,12 +37,12 @@ export interface LedgerAudit {
 }
 
 const EVERY_MS = 60_000;
-/** A large cluster is listed less often: about this many Pods a second. */
+/** Limits the audit to about this many Pods per second, so large clusters are listed less often. */
 const PODS_PER_SECOND = 100;
 /** Watch events arrive within this time; a difference that lasts longer is an error. */
 const CONFIRM_MS = 10_000;
 const PAGE = 500;
-/** Differences written to the log one by one. */
+/** Maximum number of differences that are logged individually. */
 const LOGGED = 20;
 
 /** Compares the ledger with the Pods periodically: a difference is a bug that is counted, logged and repaired. */

@@ -10,7 +10,7 @@ import { LedgerUpdater } from './ledgerUpdater.ts';
 const ID = frameworkId('f');
 const WEB = rolePath('web');
 
-test('a ledger that is not as it was changes is found, and replaced before the next run', () => {
+test('detects a ledger that differs from the offers sent, and replaces it before the next run', () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   for (const name of ['a', 'b']) all.node(name, { cpu: '4', pods: '10' });
@@ -58,7 +58,7 @@ test('a ledger that is not as it was changes is found, and replaced before the n
   updater.refuse({ framework: ID, role: WEB, agent: agentId('b'), refused, ...always });
   const [planned] = run();
   expect([planned?.agent, planned?.resources]).toEqual(['a', { cpus: 4000 }]);
-  // What is sent is not what the ledger has: a bug that was planted.
+  // Deliberate bug: the offer that is sent differs from the ledger's.
   const less = { ...(planned as PlannedOffer), resources: { cpus: 1000 } };
   sent.push({ ...less, id: offerId('1-1'), issuedAtMs: 0 });
   updater.confirmOffers([planned as PlannedOffer], sent);
@@ -67,7 +67,7 @@ test('a ledger that is not as it was changes is found, and replaced before the n
     'f in web, cpus: 4000, not 1000',
   ]);
   const again = run();
-  expect(again.map((one) => [one.agent, one.resources])).toEqual([['a', { cpus: 3000 }]]);
+  expect(again.map((offer) => [offer.agent, offer.resources])).toEqual([['a', { cpus: 3000 }]]);
   updater.confirmOffers(again, []);
-  expect(run().map((one) => one.agent)).toEqual(['a']);
+  expect(run().map((offer) => offer.agent)).toEqual(['a']);
 });

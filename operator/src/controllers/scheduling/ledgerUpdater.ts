@@ -24,9 +24,9 @@ interface LedgerUpdaterOptions {
   readonly agentCache: AgentCache;
   readonly allocate: Omit<AllocateOptions, 'nowMs' | 'seed'>;
   readonly specs: () => readonly RoleSpec[];
-  /** As the allocator is to see it; undefined when it is not connected. */
+  /** Returns the allocator's view of a framework; undefined when it is not connected. */
   readonly framework: (id: FrameworkId) => AllocatorFramework | undefined;
-  /** Frameworks that changed since this was called last. */
+  /** Returns the frameworks that changed since the last call. */
   readonly takeFrameworks: () => Iterable<FrameworkId>;
   readonly allFrameworks: () => Iterable<FrameworkId>;
 }
@@ -39,11 +39,11 @@ type RefusalStep =
       readonly roles?: ReadonlySet<RolePath>;
     };
 
-/** What changed before one run. */
+/** Changes applied to the ledger before one run. */
 export interface LedgerChanges {
-  /** The former facts of each changed agent. */
+  /** The previous facts of each changed agent. */
   readonly agents: Map<AgentId, AgentFacts | undefined>;
-  /** The former policies; undefined when they are the same, or were not known. */
+  /** The previous role specs; undefined when they are unchanged or were not known. */
   formerSpecs: readonly RoleSpec[] | undefined;
 }
 
@@ -94,8 +94,9 @@ export class LedgerUpdater {
   }
 
   /**
-   * Compares the agent cache with the objects, and the ledger with the facts it was given. Returns a sentence per
-   * difference, which is a bug. A wrong record is read again; a wrong ledger is replaced before the next run.
+   * Compares the agent cache with the objects, and the ledger with the facts it was given. Returns
+   * one message per difference; any difference is a bug. A wrong record is read again; a wrong
+   * ledger is replaced before the next run.
    */
   *audit(): Generator<void, readonly string[]> {
     const { agentCache } = this.#options;
@@ -110,7 +111,7 @@ export class LedgerUpdater {
     }
     const { revision } = allocator;
     for (const agent of Array.from(allocator.agentIds())) {
-      // A run is ahead of the facts; the next audit checks again.
+      // During a run the ledger is ahead of the facts; the next audit checks again.
       if (allocator.isRunning) return faults;
       const fault = this.#stale.has(agent) ? undefined : allocator.faultOn(agent);
       if (fault !== undefined) this.#isWrong = true;
@@ -170,7 +171,7 @@ export class LedgerUpdater {
       const isPlain =
         here.length === offers.length &&
         here.every((offer) => isEmpty(offer.reserved) && (offer.reservedBy ?? []).length === 0) &&
-        facts?.allocations.every((one) => one.kind !== 'hold') === true;
+        facts?.allocations.every((allocation) => allocation.kind !== 'hold') === true;
       if (!isPlain || record?.facts !== facts || facts === undefined) {
         this.#stale.add(agent);
         this.#options.agentCache.invalidate(agent);
@@ -189,7 +190,7 @@ export class LedgerUpdater {
     return this.#allocator.plan();
   }
 
-  /** What keeps agents from a framework; visits each of them. */
+  /** Returns the reasons why agents are not offered to a framework. Visits every agent. */
   whyNot(framework: FrameworkId): readonly HeldBack[] {
     return this.#allocator.whyNot(framework);
   }

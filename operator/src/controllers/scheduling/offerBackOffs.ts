@@ -1,15 +1,18 @@
 import { backOffMs } from '../../model/backOff.ts';
 import type { FrameworkId } from '../../model/ids.ts';
 
-/** How a framework answers offers; times are monotonic milliseconds. */
+/** A framework's history of answering offers; times are monotonic milliseconds. */
 interface Record {
-  /** Time-outs in a row without an answer to any offer between them. */
+  /** Number of consecutive offer timeouts with no answer to any offer in between. */
   readonly silences: number;
   readonly answeredAtMs: number;
-  /** When the last silence was counted; it covers all offers that were outstanding then. */
+  /** When the last timeout was counted; it covers all offers that were outstanding then. */
   readonly countedAtMs: number;
   readonly untilMs: number;
-  /** A late answer ended its back-off once, and it has not answered in time since. */
+  /**
+   * True if a late answer has already ended a back-off, and the framework has not answered in time
+   * since.
+   */
   readonly wasLate: boolean;
 }
 
@@ -19,10 +22,10 @@ export interface BackOff {
   readonly forMs: number;
 }
 
-/** The longest back-off, whatever the offer time-out is. */
-const LONGEST_MS = 15 * 60_000;
+/** Maximum back-off, regardless of the offer timeout. */
+const MAX_BACK_OFF_MS = 15 * 60_000;
 /** The first time-out in a row has no consequence: the framework may just have paused. */
-const TOLERATED = 1;
+const TOLERATED_TIMEOUTS = 1;
 
 const FRESH: Record = {
   silences: 0,
@@ -33,8 +36,9 @@ const FRESH: Record = {
 };
 
 /**
- * Stops offers to frameworks that repeatedly let them time out. Each further time-out doubles the back-off. Any answer,
- * a decline too, ends it; so does REVIVE. A late answer, to an offer that has timed out, ends it once.
+ * Stops offers to frameworks that repeatedly let them time out. Each further timeout doubles the
+ * back-off. Any answer (including a decline) or a REVIVE call ends the back-off. A late answer, to
+ * an offer that has already timed out, ends it only once.
  */
 export class OfferBackOffs {
   readonly #records = new Map<FrameworkId, Record>();
@@ -61,13 +65,13 @@ export class OfferBackOffs {
     if (record !== undefined) this.#records.set(framework, { ...record, untilMs: FRESH.untilMs });
   }
 
-  /** Offers of a framework timed out, the oldest of them issued at `issuedAtMs`. */
+  /** Records that offers to a framework timed out; `issuedAtMs` is when the oldest was issued. */
   timedOut(framework: FrameworkId, issuedAtMs: number, nowMs: number): BackOff | undefined {
     const record = this.#records.get(framework) ?? FRESH;
     if (record.answeredAtMs >= issuedAtMs || record.countedAtMs > issuedAtMs) return undefined;
     const silences = record.silences + 1;
-    const excess = silences - TOLERATED;
-    const forMs = backOffMs({ firstMs: this.#timeoutMs, longestMs: LONGEST_MS }, excess);
+    const excess = silences - TOLERATED_TIMEOUTS;
+    const forMs = backOffMs({ firstMs: this.#timeoutMs, longestMs: MAX_BACK_OFF_MS }, excess);
     this.#records.set(framework, {
       ...record,
       silences,
@@ -77,7 +81,7 @@ export class OfferBackOffs {
     return forMs === 0 ? undefined : { framework, silences, forMs };
   }
 
-  /** Time left until the back-off of a framework ends; negative without one. */
+  /** Time left until a framework's back-off ends; negative if it has no back-off. */
   leftMs(framework: FrameworkId, nowMs: number): number {
     return (this.#records.get(framework) ?? FRESH).untilMs - nowMs;
   }
@@ -86,7 +90,7 @@ export class OfferBackOffs {
     return this.leftMs(framework, nowMs) > 0;
   }
 
-  /** When the next back-off ends; infinite without any. */
+  /** When the next back-off ends; infinite if there is none. */
   firstEndMs(nowMs: number): number {
     let firstMs = Number.POSITIVE_INFINITY;
     for (const { untilMs } of this.#records.values())

@@ -36,14 +36,17 @@ interface OperationsOptions
   readonly onDone: () => void;
 }
 
-interface Performed {
+interface OperationResults {
   /** One per operation, in the same order. */
   readonly verdicts: readonly OperationVerdict[];
-  /** What no operation took. */
+  /** Resources that no operation used. */
   readonly left: { readonly resources: Resources; readonly revocable: Resources };
 }
 
-/** Carries out operations on accepted offers in order; each uses what the earlier ones left. */
+/**
+ * Runs operations on accepted offers in order; each uses the resources that the earlier operations
+ * left.
+ */
 export class Operations {
   readonly #options: OperationsOptions;
 
@@ -51,26 +54,28 @@ export class Operations {
     this.#options = options;
   }
 
-  /** `offers`: at least one, all of one agent. */
+  /** `offers` must not be empty, and all must be for the same agent. */
   carryOut(
     framework: FrameworkId,
     offers: readonly OutstandingOffer[],
     operations: readonly OfferOperation[],
-  ): Performed {
+  ): OperationResults {
     const { agent } = offers[0] as OutstandingOffer;
     const { tiers, frameworkReservations } = this.#options;
     const reservations = () => frameworkReservations.current();
     const room = new LaunchRoom({ offers, tiers, places: this.places(), reservations });
     const { pool } = room;
-    const verdicts = operations.map((one) =>
-      one.kind === 'launch'
-        ? this.#launch(framework, agent, room, one.launch)
-        : this.#reserve(framework, agent, pool, one),
+    const verdicts = operations.map((operation) =>
+      operation.kind === 'launch'
+        ? this.#launch(framework, agent, room, operation.launch)
+        : this.#reserve(framework, agent, pool, operation),
     );
     return { verdicts, left: { resources: pool.resources, revocable: pool.revocable } };
   }
 
-  /** The current state; callers count the tasks they place in it. */
+  /**
+   * Returns the current free Pod capacity of the agents; callers record the tasks they place in it.
+   */
   places(): PodPlaces {
     const { world, launcher } = this.#options;
     return new PodPlaces(world, (agent) => launcher.assumed(agent));
@@ -85,7 +90,7 @@ export class Operations {
     const taken = room.take(launch);
     if (!taken.ok) return taken.refusal;
     const isOnlyHere =
-      launch.isOnlyHere === true || (isGated(launch.pod) && this.#isAnyClosedToMezzoAlone());
+      launch.isOnlyHere === true || (isGated(launch.pod) && this.#hasMezzoOnlyRestrictions());
     const { priorityClasses } = this.#options;
     const pod = placedPod({ ...launch, isOnlyHere }, agent, taken.value, priorityClasses);
     const { task, added, impersonate, instead } = launch;
@@ -99,8 +104,11 @@ export class Operations {
     return { kind: 'launching', task: launch.task, agent };
   }
 
-  /** kube-scheduler sees taints, and nothing of freezes, maintenance windows, silent agents and reservations. */
-  #isAnyClosedToMezzoAlone(): boolean {
+  /**
+   * True if an agent is unavailable for a reason that kube-scheduler cannot see: a freeze, a
+   * maintenance window, an unresponsive node or a reservation. kube-scheduler sees only taints.
+   */
+  #hasMezzoOnlyRestrictions(): boolean {
     const { world, inMaintenance, suspects, reservations } = this.#options;
     return (
       inMaintenance().size > 0 ||
@@ -118,7 +126,7 @@ export class Operations {
   ): OperationVerdict {
     const { operation, record } = request;
     const { frameworkReservations, connected, onDone } = this.#options;
-    // Only now, since the framework may have reconnected meanwhile.
+    // Capture the callbacks here, because the framework may reconnect before the operation ends.
     const callbacks = connected.callbacks(framework);
     const reservations = frameworkReservations.current();
     const isInUse = (name: string): boolean => this.#isInUse(agent, name);
@@ -133,7 +141,7 @@ export class Operations {
       onDone();
     };
     frameworkReservations.apply(plan, done, record);
-    // Only now a volume that was just created is known as one.
+    // This must follow `apply`: only then is a newly created volume recognised as a volume.
     pool.replace(plan.pool);
     return { kind: 'reserving', operation };
   }

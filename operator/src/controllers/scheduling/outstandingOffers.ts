@@ -22,7 +22,7 @@ interface OutstandingOffersOptions {
   readonly onEnd: (agent: AgentId) => void;
 }
 
-/** Issues and ends offers, and knows those that are outstanding. */
+/** Issues and ends offers, and tracks the outstanding offers. */
 export class OutstandingOffers {
   readonly #options: OutstandingOffersOptions;
   /** Created at first use: the epoch is not known earlier. */
@@ -48,7 +48,7 @@ export class OutstandingOffers {
     return this.#book?.byFramework.get(framework) ?? NO_OFFERS;
   }
 
-  /** When the oldest offer was issued; infinite without any. */
+  /** When the oldest offer was issued; infinite if there is none. */
   oldestAtMs(): number {
     const [oldest] = this.#book?.offers.values() ?? [];
     return oldest?.issuedAtMs ?? Number.POSITIVE_INFINITY;
@@ -69,7 +69,7 @@ export class OutstandingOffers {
     event: Extract<OfferEvent, { kind: 'accept' | 'decline' }>,
     how: 'accepted' | 'declined',
   ): readonly OutstandingOffer[] {
-    const ended = this.#step(event).ended.map((one) => one.offer);
+    const ended = this.#step(event).ended.map((entry) => entry.offer);
     if (ended.length > 0) this.#options.metrics.offer(how, event.framework, ended.length);
     return ended;
   }
@@ -79,7 +79,7 @@ export class OutstandingOffers {
     event: OfferEvent,
     how: OfferEnd & ('rescinded' | 'expired'),
   ): readonly OutstandingOffer[] {
-    const ended = this.#step(event).ended.map((one) => one.offer);
+    const ended = this.#step(event).ended.map((entry) => entry.offer);
     for (const offer of ended) {
       this.#options.metrics.offer(how, offer.framework, 1);
       this.#options.notifyRescind(offer);

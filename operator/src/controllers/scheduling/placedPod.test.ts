@@ -21,7 +21,7 @@ const classOf = (tier: string, spec: Partial<Pod['spec']> = {}): string | undefi
 };
 const gated = { schedulingGates: [{ name: AGENT_GATE }] };
 
-test('a Pod has its node, or the chosen agent as an annotation', () => {
+test('sets nodeName, or records the chosen agent in an annotation if the Pod is gated', () => {
   expect(place({}).spec.nodeName).toBe('node-1');
   const later = place(gated);
   expect(later.spec).toEqual({ containers: [], ...gated });
@@ -35,7 +35,7 @@ test('a Pod has the priority class of its tier, unless its template names one', 
   expect(classOf('preemptible')).toBeUndefined();
 });
 
-test('constraints of the job hold such a Pod to its agent, beside what its template selects', () => {
+test("pins a gated Pod to its agent when job constraints require it, and keeps the template's node affinity", () => {
   const disk = (value: string) => ({
     matchExpressions: [{ key: 'disk', operator: 'In' as const, values: [value] }],
   });

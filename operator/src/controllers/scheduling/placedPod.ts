@@ -8,8 +8,9 @@ import { isGated } from '../task/agentOfPod.ts';
 import type { LaunchRequest } from './types.ts';
 
 /**
- * The Pod of a launch with its node, or with the chosen agent as an annotation for kube-scheduler to bind it later, with the
- * priority class of its tier unless it names one, and with annotations for the resources that come from reservations and volumes.
+ * Returns the Pod to create for a launch. It has `nodeName` set, or the chosen agent in an
+ * annotation if kube-scheduler binds it later. It gets its tier's priority class unless it
+ * specifies one, and annotations for the resources that come from reservations and volumes.
  */
 export function placedPod(
   launch: LaunchRequest,
@@ -38,13 +39,16 @@ export function placedPod(
   };
 }
 
-/** kube-scheduler may choose another agent, unless rules that it does not know allow only this one. */
+/**
+ * Pins the Pod to the agent if rules unknown to kube-scheduler require it; otherwise kube-scheduler
+ * may choose another agent.
+ */
 function specToBind({ pod: { spec }, isOnlyHere }: LaunchRequest, agent: AgentId): Pod['spec'] {
   if (isOnlyHere !== true) return spec;
   const { nodeAffinity } = spec.affinity ?? {};
   const required = nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
   const here = { key: 'metadata.name', operator: 'In' as const, values: [agent] };
-  // Any of the terms is enough, so each is held to the agent.
+  // Terms are ORed, so each term must be restricted to the agent.
   const nodeSelectorTerms = (required?.nodeSelectorTerms ?? [{}]).map((term) => ({
     ...term,
     matchFields: [...(term.matchFields ?? []), here],

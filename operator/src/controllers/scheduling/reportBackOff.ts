@@ -16,12 +16,14 @@ export function reportBackOff(
 ): void {
   const seconds = Math.round(forMs / 1000);
   log.warn('framework lets its offers expire', { framework, silences, backOffMs: forMs });
-  const object = world.frameworks.list().find((one) => one.spec.frameworkId === framework);
+  const object = world.frameworks
+    .list()
+    .find((candidate) => candidate.spec.frameworkId === framework);
   if (object === undefined) return;
   recorder.event(
     object,
     'Warning',
     'OffersHoarded',
-    `it let its offers expire unanswered ${silences} times in a row and gets none for ${seconds} s. Decline offers that are not needed, or call SUPPRESS; REVIVE resumes offers at once.`,
+    `the framework let its offers expire unanswered ${silences} times in a row and gets no offers for ${seconds} s. Decline offers that are not needed, or call SUPPRESS; REVIVE resumes offers immediately.`,
   );
 }

@@ -16,9 +16,10 @@ import { tolerates } from '../../model/taints.ts';
 import type { OutstandingOffer } from '../../state/offerBook.ts';
 
 /**
- * Rules that find offers of more than there is. Each rule gets the offers newest first, without those that an earlier
- * rule rescinded, and returns as few as possible.
- * Source: Mesos rescinds on agent loss, quota change, operator reservations and new revocable estimates.
+ * Rules that find offers for resources that are no longer available. Each rule gets the offers
+ * newest first, excluding offers that an earlier rule rescinded, and returns as few as possible.
+ * Source: Mesos rescinds on agent loss, quota change, operator reservations and new revocable
+ * estimates.
  */
 interface RuleInput {
   readonly snapshot: AllocatorSnapshot;
@@ -32,13 +33,17 @@ export function onClosedAgents(
   const isOpen = ({ agent, framework }: OutstandingOffer): boolean => {
     const { schedulable = false, taints } = agents.get(agent) ?? {};
     if (schedulable || taints === undefined) return schedulable;
-    const { tolerations = [] } = snapshot.frameworks.find((one) => one.id === framework) ?? {};
+    const { tolerations = [] } =
+      snapshot.frameworks.find((candidate) => candidate.id === framework) ?? {};
     return tolerates(tolerations, taints);
   };
   return offers.filter((offer) => !isOpen(offer));
 }
 
-/** The agent shrank, tasks grew into offered resources, or revocable resources are needed again. */
+/**
+ * Finds offers that no longer fit their agent: it shrank, tasks grew into offered resources, or
+ * revocable resources are needed again.
+ */
 export function exceedingAgents(
   { snapshot }: RuleInput,
   offers: readonly OutstandingOffer[],
@@ -55,8 +60,8 @@ export function exceedingAgents(
       exceeds(used.resources, here, 'resources', agent.total) ||
       exceeds(used.revocable, here, 'revocable', agent.revocable);
     if (!isOver) continue;
-    const taken = sumOf([used.resources, ...here.map((one) => one.resources)]);
-    const lent = sumOf([used.revocable, ...here.map((one) => one.revocable)]);
+    const taken = sumOf([used.resources, ...here.map((offer) => offer.resources)]);
+    const lent = sumOf([used.revocable, ...here.map((offer) => offer.revocable)]);
     let over = subtract(taken, agent.total);
     let overRevocable = subtract(lent, agent.revocable);
     for (const offer of here) {
@@ -71,8 +76,9 @@ export function exceedingAgents(
 }
 
 /**
- * Offers of a reservation that is gone or became smaller, and offers of unreserved resources that were reserved since.
- * The latter also when the offer's own role got the reservation: accepted, it would count beside the reservation.
+ * Finds offers from a reservation that was deleted or shrank, and offers of unreserved resources
+ * that have since been reserved. The latter applies even if the offer's own role got the
+ * reservation: once accepted, the offer would count in addition to it.
  */
 export function exceedingReservations(
   { snapshot }: RuleInput,
@@ -86,7 +92,10 @@ export function exceedingReservations(
     for (const offer of here) if (!isCovered(offer, agent.reservations)) gone.add(offer);
     if (agent.reservations.length === 0) continue;
     const left = here.filter((offer) => !gone.has(offer));
-    const open = subtract(agent.total, sumOf(agent.reservations.map((one) => one.resources)));
+    const open = subtract(
+      agent.total,
+      sumOf(agent.reservations.map((reservation) => reservation.resources)),
+    );
     const used = (tasksByAgent(snapshot).get(agent.id) ?? NO_TASKS).unreserved;
     let over = subtract(sumOf([used, ...left.map(unreservedPart)]), open);
     for (const offer of left) {
@@ -105,12 +114,14 @@ function isCovered(
   reservations: readonly { readonly reservationId: string; readonly resources: Resources }[],
 ): boolean {
   return (offer.reservedBy ?? []).every((part) => {
-    const now = reservations.find((one) => one.reservationId === part.reservationId);
+    const now = reservations.find(
+      (reservation) => reservation.reservationId === part.reservationId,
+    );
     return now !== undefined && fits(part.resources, now.resources);
   });
 }
 
-/** A limit was lowered below what its role consumes. */
+/** Finds offers to rescind because a limit was lowered below its role's consumption. */
 export function exceedingLimits(
   { snapshot }: RuleInput,
   offers: readonly OutstandingOffer[],
@@ -123,7 +134,10 @@ export function exceedingLimits(
   return offersToMeetLimits(over, offers);
 }
 
-/** Offers, newest first, that bring roles back below their limits as far as offers can. */
+/**
+ * Picks offers to rescind, newest first, to bring roles back within their limits as far as
+ * possible.
+ */
 export function offersToMeetLimits(
   limited: readonly OverLimit[],
   offers: readonly OutstandingOffer[],
@@ -144,7 +158,10 @@ export function offersToMeetLimits(
   return [...gone];
 }
 
-/** Offers of other roles that take what unmet guarantees need, as far as the rest of the cluster cannot meet them. */
+/**
+ * Finds offers to other roles that hold resources needed for unmet guarantees, where the rest of
+ * the cluster cannot meet them.
+ */
 export function blockingGuarantees(
   { snapshot }: RuleInput,
   offers: readonly OutstandingOffer[],
@@ -166,7 +183,7 @@ export function blockingGuarantees(
   return gone;
 }
 
-/** The offer itself serves a guarantee that would be unmet without it. */
+/** True if the offer itself serves a guarantee that would be unmet without it. */
 function isOwed(
   offer: OutstandingOffer,
   missing: Resources,
@@ -185,7 +202,7 @@ function freeUnreserved(
   snapshot: AllocatorSnapshot,
   offers: readonly OutstandingOffer[],
 ): Resources {
-  const taken = Map.groupBy([...takenBeside(snapshot), ...offers], (one) => one.agent);
+  const taken = Map.groupBy([...nonOfferAllocations(snapshot), ...offers], (entry) => entry.agent);
   return sumOf(
     snapshot.agents
       .filter((agent) => agent.schedulable)
@@ -193,7 +210,7 @@ function freeUnreserved(
         subtract(
           agent.total,
           sumOf([
-            ...agent.reservations.map((one) => one.resources),
+            ...agent.reservations.map((reservation) => reservation.resources),
             ...(taken.get(agent.id) ?? []).map(beyondHold),
           ]),
         ),
@@ -202,8 +219,9 @@ function freeUnreserved(
 }
 
 /**
- * What counts against limits: reservations, used or not, and allocations outside of them. A reserved part larger than its
- * reservation, which occurs only after a reservation shrank, is not counted: that keeps it one pass.
+ * Sums the resources that count against limits: reservations, used or not, and allocations outside
+ * them. If a reservation shrank, the reserved part of an allocation that exceeds it is not counted;
+ * this allows a single pass.
  */
 function consumedWith(
   snapshot: AllocatorSnapshot,
@@ -219,10 +237,12 @@ function consumedWith(
     }
   };
   for (const agent of snapshot.agents)
-    for (const one of agent.reservations) charge(one.role, one.resources, {}, {});
-  for (const one of snapshot.allocations)
-    if (one.kind !== 'offer') charge(one.role, one.resources, one.reserved ?? {}, {});
-  for (const one of offers) charge(one.role, one.resources, one.reserved, one.fromHold);
+    for (const reservation of agent.reservations)
+      charge(reservation.role, reservation.resources, {}, {});
+  for (const allocation of snapshot.allocations)
+    if (allocation.kind !== 'offer')
+      charge(allocation.role, allocation.resources, allocation.reserved ?? {}, {});
+  for (const offer of offers) charge(offer.role, offer.resources, offer.reserved, offer.fromHold);
   const consumed = new Map<string, Resources>();
   for (const [role, amounts] of own)
     for (const path of pathAndAncestors(role))
@@ -230,11 +250,11 @@ function consumedWith(
   return consumed;
 }
 
-/** Everything taken but by offers: tasks, and capacity held for a preemptor. */
-const takenBeside = (snapshot: AllocatorSnapshot): readonly Allocation[] =>
-  snapshot.allocations.filter((one) => one.kind !== 'offer');
+/** Returns all allocations except offers: tasks, and capacity held for a preemptor. */
+const nonOfferAllocations = (snapshot: AllocatorSnapshot): readonly Allocation[] =>
+  snapshot.allocations.filter((allocation) => allocation.kind !== 'offer');
 
-/** True when something that is offered is more than there is, tasks counted first. */
+/** True if tasks plus offers exceed the total for any offered resource. */
 function exceeds(
   used: Resources,
   offers: readonly OutstandingOffer[],
@@ -255,7 +275,10 @@ const groups = new WeakMap<
   ReadonlyMap<string, readonly OutstandingOffer[]>
 >();
 
-/** Cached, since rules that find nothing pass the same list on. */
+/**
+ * Groups offers by agent. The result is cached, because a rule that finds nothing passes the same
+ * list to the next rule.
+ */
 function offersByAgent(
   offers: readonly OutstandingOffer[],
 ): ReadonlyMap<string, readonly OutstandingOffer[]> {
@@ -273,40 +296,41 @@ const NO_TASKS: TaskSums = { resources: {}, revocable: {}, unreserved: {} };
 const sumsOf = new WeakMap<AllocatorSnapshot, ReadonlyMap<string, TaskSums>>();
 
 /**
- * The resources of tasks on each agent. Holds take nothing by themselves: the victims' Pods, or offers made of them, do.
+ * Sums the resources of tasks on each agent. Holds are not counted: their capacity is used by the
+ * victims' Pods or by offers made from the hold.
  */
 function tasksByAgent(snapshot: AllocatorSnapshot): ReadonlyMap<string, TaskSums> {
   const known = sumsOf.get(snapshot);
   if (known !== undefined) return known;
   const sums = new Map<string, TaskSums>();
-  for (const one of snapshot.allocations) {
-    if (one.kind !== 'task') continue;
-    let sum = sums.get(one.agent);
+  for (const allocation of snapshot.allocations) {
+    if (allocation.kind !== 'task') continue;
+    let sum = sums.get(allocation.agent);
     if (sum === undefined)
-      sums.set(one.agent, (sum = { resources: {}, revocable: {}, unreserved: {} }));
-    for (const name in one.resources) {
-      const amount = amountOf(one.resources, name);
+      sums.set(allocation.agent, (sum = { resources: {}, revocable: {}, unreserved: {} }));
+    for (const name in allocation.resources) {
+      const amount = amountOf(allocation.resources, name);
       sum.resources[name] = (sum.resources[name] ?? 0) + amount;
-      const unreserved = Math.max(0, amount - amountOf(one.reserved ?? {}, name));
+      const unreserved = Math.max(0, amount - amountOf(allocation.reserved ?? {}, name));
       sum.unreserved[name] = (sum.unreserved[name] ?? 0) + unreserved;
     }
-    for (const name in one.revocable)
-      sum.revocable[name] = (sum.revocable[name] ?? 0) + amountOf(one.revocable, name);
+    for (const name in allocation.revocable)
+      sum.revocable[name] = (sum.revocable[name] ?? 0) + amountOf(allocation.revocable, name);
   }
   sumsOf.set(snapshot, sums);
   return sums;
 }
 
-function unreservedPart(one: {
+function unreservedPart(allocation: {
   readonly resources: Resources;
   readonly reserved?: Resources;
 }): Resources {
-  return subtract(one.resources, min(one.reserved ?? {}, one.resources));
+  return subtract(allocation.resources, min(allocation.reserved ?? {}, allocation.resources));
 }
 
 /** The part of an offer that is not from a hold, since holds are counted already. */
-const beyondHold = (one: Allocation | OutstandingOffer): Resources =>
-  subtract(unreservedPart(one), one.fromHold ?? {});
+const beyondHold = (allocation: Allocation | OutstandingOffer): Resources =>
+  subtract(unreservedPart(allocation), allocation.fromHold ?? {});
 
 function excess(consumed: Resources, limits: Resources): Resources {
   const over: { [name: string]: number } = {};

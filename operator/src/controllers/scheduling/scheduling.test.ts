@@ -65,14 +65,14 @@ class Member implements FrameworkCallbacks {
   }
 }
 
-/** A launcher whose launches end when the test says so. */
+/** A launcher whose launches the test completes manually. */
 class HandLauncher implements Launcher {
   readonly open: { readonly launch: Launch; readonly done: (result: LaunchResult) => void }[] = [];
   launch(launch: Launch, done: (result: LaunchResult) => void): void {
     this.open.push({ launch, done });
   }
   assumed(): readonly Pod[] {
-    return this.open.map((one) => one.launch.pod);
+    return this.open.map((pending) => pending.launch.pod);
   }
   end(result: LaunchResult): void {
     this.open.shift()?.done(result);
@@ -174,11 +174,11 @@ const accept = (
     launches.map((launch) => ({ kind: 'launch', launch })),
     refuseMs,
   );
-const idsOf = (member: Member): OfferId[] => member.offers.map((one) => one.id);
+const idsOf = (member: Member): OfferId[] => member.offers.map((offer) => offer.id);
 const all4 = { cpus: 4000, mem: 4 * GIB };
 
 describe('offers', () => {
-  test('are made at once when no cycle ran lately, with ids of the epoch', async () => {
+  test('are made immediately when no cycle ran recently, and their ids contain the epoch', async () => {
     const f = join('f');
     expect(f.offers).toEqual([]);
     await clock.advance(1);
@@ -187,7 +187,7 @@ describe('offers', () => {
     expect(f.offers).toHaveLength(1);
   });
 
-  test('wait for their batch when a cycle ran just before', async () => {
+  test('are delayed by the batch interval when a cycle has just run', async () => {
     const f = join('f');
     await clock.advance(1);
     loop.decline(F, idsOf(f), 0);
@@ -207,7 +207,7 @@ describe('offers', () => {
     expect(f.offers).toHaveLength(1);
   });
 
-  test('are not made of an agent that maintenance keeps free, and end when it begins', async () => {
+  test('are rescinded when an agent enters maintenance, and resume when it leaves', async () => {
     const f = join('f');
     await clock.advance(10);
     maintained.add('node-1');
@@ -220,7 +220,7 @@ describe('offers', () => {
     expect(idsOf(f)).toEqual(['3-1', '3-2']);
   });
 
-  test('nobody answers in time are taken back and made again', async () => {
+  test('are rescinded and made again when they are not answered in time', async () => {
     const f = join('f');
     await clock.advance(60_000);
     expect(f.rescinded).toEqual([]);
@@ -232,7 +232,7 @@ describe('offers', () => {
     expect(oldestMs).toBe(0);
   });
 
-  test('are kept from a framework that never answers, twice as long each time, until it does', async () => {
+  test('are withheld from a framework that never answers, with a doubling back-off, until it answers', async () => {
     const f = join('f');
     const g = join('g', [BATCH]);
     await clock.advance(10);
@@ -255,7 +255,7 @@ describe('offers', () => {
     expect(mute.offers.length).toBeGreaterThan(4);
   });
 
-  test('come back at once for a framework that stood still, however many it let run out', async () => {
+  test("resume immediately after a framework's pause, however many offers expired", async () => {
     const f = join('f');
     await clock.advance(10);
     for (const name of ['node-2', 'node-3', 'node-4']) {
@@ -265,7 +265,7 @@ describe('offers', () => {
     const missed = f.offers.length;
     expect(missed).toBe(4);
     await clock.advance(125_000);
-    // One silence each time, not one for each agent.
+    // Each round of expired offers counts as one timeout, not one per agent.
     expect(backOffs).toEqual([{ framework: 'f', silences: 2, forMs: 60_000 }]);
     const before = f.offers.length;
     loop.decline(F, [f.offers[0]?.id as OfferId], 0);
@@ -273,7 +273,7 @@ describe('offers', () => {
     expect(f.offers.length).toBeGreaterThan(before);
   });
 
-  test('come back at once for a framework that revives, and not for one that is late again and again', async () => {
+  test('resume immediately on revive, but not when a framework repeatedly answers late', async () => {
     const f = join('f');
     await clock.advance(120_100);
     const offersAfter = async (call: () => void): Promise<number> => {
@@ -289,14 +289,16 @@ describe('offers', () => {
     expect(await offersAfter(() => loop.revive(F, []))).toBe(1);
   });
 
-  test('are not kept from a framework that lets one run out but answers others', async () => {
+  test('are not withheld from a framework that lets one offer expire but answers others', async () => {
     all.node('node-2', { cpu: '4', memory: '4Gi', pods: '10' });
     const f = join('f');
     await clock.advance(10);
     const [kept] = idsOf(f);
     for (let round = 0; round < 4; round++) {
       await clock.advance(50_000);
-      const answered = f.offers.filter((one) => one.id !== kept && !f.rescinded.includes(one.id));
+      const answered = f.offers.filter(
+        (offer) => offer.id !== kept && !f.rescinded.includes(offer.id),
+      );
       loop.decline(F, [answered.at(-1)?.id as OfferId], 0);
       await clock.advance(11_000);
     }
@@ -304,7 +306,7 @@ describe('offers', () => {
     expect(backOffs).toEqual([]);
   });
 
-  test('are taken back when they were reserved for others since', async () => {
+  test('are rescinded when their resources become reserved for another role', async () => {
     const f = join('f');
     await clock.advance(10);
     const mine = { role: BATCH, resources: { cpus: 3000 }, reservationId: 'r' };
@@ -320,7 +322,7 @@ describe('offers', () => {
     expect(f.offers[2]?.resources).toEqual({ cpus: 3000 });
   });
 
-  test('of a reservation that is gone are taken back', async () => {
+  test('are rescinded when their reservation is deleted', async () => {
     const mine = { role: WEB, resources: { cpus: 3000 }, reservationId: 'r' };
     reservations.set('node-1', [mine]);
     const f = join('f');
@@ -333,7 +335,7 @@ describe('offers', () => {
     expect(f.offers[1]).toMatchObject({ resources: all4, reserved: {} });
   });
 
-  test('end in a role that is closed, and come again once it is open', async () => {
+  test('are rescinded when their role is closed, and resume when it reopens', async () => {
     const f = join('f', [WEB]);
     await clock.advance(10);
     loop.closeRoles(F, [WEB]);
@@ -347,7 +349,7 @@ describe('offers', () => {
     expect(idsOf(f)).toEqual(['3-1', '3-2']);
   });
 
-  test('of an agent that goes away are taken back', async () => {
+  test('are rescinded when their agent is deleted', async () => {
     const f = join('f');
     await clock.advance(10);
     all.api.delete(NODES, { name: 'node-1' });
@@ -357,7 +359,7 @@ describe('offers', () => {
     expect(loop.offers()).toEqual([]);
   });
 
-  test('above a limit that was lowered are taken back', async () => {
+  test('are rescinded when they exceed a lowered limit', async () => {
     const quota = all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '4' } }) as QuotaObject;
     const f = join('f');
     await clock.advance(10);
@@ -372,7 +374,7 @@ describe('offers', () => {
     expect(f.offers[1]?.resources['cpus']).toBe(1000);
   });
 
-  test('that stand in the way of a new guarantee are taken back, and not made again', async () => {
+  test('are rescinded and not repeated when they block a new guarantee', async () => {
     const f = join('f');
     await clock.advance(10);
     expect(f.offers).toHaveLength(1);
@@ -384,7 +386,7 @@ describe('offers', () => {
     expect(loop.outstanding(F)).toEqual([]);
   });
 
-  test('of a silent framework go when it leaves, without a word to it', async () => {
+  test('go to other frameworks when their framework unregisters, without a rescind notification', async () => {
     const f = join('f');
     const g = join('g');
     await clock.advance(10);
@@ -397,9 +399,9 @@ describe('offers', () => {
   });
 });
 
-describe('planned absence', () => {
+describe('planned unavailability', () => {
   const MAY = { startMs: 5_000_000, durationMs: 60_000 };
-  test('is in the offers, and asked of whoever holds something there', async () => {
+  test('appears in offers, and sends inverse offers to frameworks with resources on the agent', async () => {
     all.pod(taskPod({ job: 'old', cpus: '1' }));
     const f = join('f');
     await clock.advance(10);
@@ -419,7 +421,7 @@ describe('planned absence', () => {
     await clock.advance(1_100);
     expect(f.asked).toHaveLength(2);
   });
-  test('that is called off takes the question back', async () => {
+  test('rescinds the inverse offer when it is cancelled', async () => {
     const f = join('f');
     away.set('node-1', MAY);
     await clock.advance(10);
@@ -428,9 +430,9 @@ describe('planned absence', () => {
     loop.trigger();
     await clock.advance(10);
     expect(f.unasked).toEqual(['3-I1']);
-    expect(f.offers.map((one) => one.unavailability)).toEqual([MAY, undefined]);
+    expect(f.offers.map((offer) => offer.unavailability)).toEqual([MAY, undefined]);
   });
-  test('does not concern a framework that has left', async () => {
+  test('drops the inverse offers of a framework that unregisters', async () => {
     join('f');
     away.set('node-1', MAY);
     await clock.advance(10);
@@ -440,17 +442,18 @@ describe('planned absence', () => {
 });
 
 describe('decline', () => {
-  test('keeps the same from coming again until the filter runs out', async () => {
+  test('withholds the same resources until the filter expires', async () => {
     const f = join('f');
     await clock.advance(10);
-    // Not a multiple of the safety net, so the filter causes the cycle.
+    // Not a multiple of the periodic cycle's interval, so it is the filter's expiry that triggers
+    // the cycle.
     loop.decline(F, ['3-1' as OfferId], 12_345);
     await clock.advance(12_300);
     expect(f.offers).toHaveLength(1);
     await clock.advance(100);
     expect(idsOf(f)).toEqual(['3-1', '3-2']);
   });
-  test('offers it to others at once', async () => {
+  test('offers the resources to other frameworks immediately', async () => {
     const f = join('f');
     await clock.advance(10);
     const g = join('g', [BATCH]);
@@ -458,14 +461,14 @@ describe('decline', () => {
     await clock.advance(10);
     expect(g.offers).toHaveLength(1);
   });
-  test('without time sets no filter', async () => {
+  test('sets no filter when the duration is zero', async () => {
     const f = join('f');
     await clock.advance(10);
     loop.decline(F, idsOf(f), 0);
     await clock.advance(10);
     expect(f.offers).toHaveLength(2);
   });
-  test('does not hide more than was declined', async () => {
+  test('does not filter an offer that is larger than the declined offer', async () => {
     const f = join('f');
     await clock.advance(10);
     loop.decline(F, idsOf(f), 600_000);
@@ -479,7 +482,7 @@ describe('decline', () => {
     await clock.advance(10);
     expect(f.offers.at(-1)?.resources['cpus']).toBe(8000);
   });
-  test('of an offer that does not exist is ignored', () => {
+  test('ignores an unknown offer', () => {
     join('f');
     expect(() => loop.decline(F, [offerId('1-9')], 5_000)).not.toThrow();
   });
@@ -500,13 +503,13 @@ describe('suppress and revive', () => {
     await clock.advance(10);
     expect(f.offers).toHaveLength(2);
   });
-  test('a call that names a role the framework does not have is dropped whole', async () => {
+  test('ignores the whole call if it names a role that the framework does not have', async () => {
     const f = join('f', [WEB], [WEB]);
     loop.revive(F, [WEB, BATCH]);
     await clock.advance(6_000);
     expect(f.offers).toEqual([]);
   });
-  test('a role that an update no longer suppresses loses its filters', async () => {
+  test('an update that unsuppresses a role clears its filters', async () => {
     const f = join('f');
     await clock.advance(10);
     loop.decline(F, idsOf(f), 600_000);
@@ -519,12 +522,12 @@ describe('suppress and revive', () => {
     await clock.advance(6_000);
     expect(f.offers).toHaveLength(2);
   });
-  test('a framework without offers gets the reasons, while it is connected', async () => {
+  test('reports why a connected framework gets no offers', async () => {
     const f = join('f');
     await clock.advance(10);
     loop.decline(F, idsOf(f), 600_000);
     await clock.advance(20);
-    const heldBack = () => loop.whyNoOffers(F)?.map((one) => one.heldBack);
+    const heldBack = () => loop.whyNoOffers(F)?.map((reasons) => reasons.heldBack);
     expect(heldBack()).toEqual([[{ check: 'RefusedByFilter', agents: 1 }]]);
     expect(loop.whyNoOffers(F)?.[0]?.why).toContain('its last filter expires in 10 min');
     loop.suppress(F, []);
@@ -536,19 +539,19 @@ describe('suppress and revive', () => {
     loop.unregister(F);
     expect(loop.whyNoOffers(F)).toBeUndefined();
   });
-  test('a role that is taken from a framework takes its offers along', async () => {
+  test('removing a role from a framework rescinds its offers in that role', async () => {
     const f = join('f');
     await clock.advance(10);
     const capabilities = { revocable: true, gpu: true };
     loop.update({ id: F, roles: [BATCH], suppressedRoles: [], capabilities });
     await clock.advance(10);
     expect(f.rescinded).toEqual(['3-1']);
-    expect(f.offers.map((one) => one.role)).toEqual(['web', 'batch']);
+    expect(f.offers.map((offer) => offer.role)).toEqual(['web', 'batch']);
   });
 });
 
 describe('accept', () => {
-  test('launches what fits, placed on the agent, and offers the rest again', async () => {
+  test('launches tasks that fit on the agent, and offers the remaining resources again', async () => {
     const f = join('f');
     await clock.advance(10);
     const outcome = accept(F, idsOf(f), [request('a', { cpus: 1000, mem: GIB })], 0);
@@ -563,7 +566,7 @@ describe('accept', () => {
     expect(f.offers[1]?.resources).toEqual({ cpus: 3000, mem: 3 * GIB });
   });
 
-  test('refuses what is more than is left, each task for itself', async () => {
+  test('refuses only the tasks that exceed the remaining resources', async () => {
     const f = join('f');
     await clock.advance(10);
     const tasks = [3000, 2000, 1000].map((cpus) => request(`t${cpus}`, { cpus }));
@@ -582,14 +585,16 @@ describe('accept', () => {
     });
   });
 
-  test('refuses more tasks than the kubelet takes Pods, launches under way counted', async () => {
+  test("refuses tasks beyond the kubelet's Pod limit, counting launches in progress", async () => {
     const f = join('f');
     await clock.advance(10);
     const tasks = (from: number, count: number): LaunchRequest[] =>
       Array.from({ length: count }, (_, at) => request(`t${from + at}`, { cpus: 10 }));
     const verdicts = (launches: readonly LaunchRequest[]): unknown => {
       const outcome = accept(F, idsOf(f).slice(-1), launches, 0);
-      return outcome.kind === 'accepted' ? outcome.verdicts.map((one) => one.kind) : outcome;
+      return outcome.kind === 'accepted'
+        ? outcome.verdicts.map((verdict) => verdict.kind)
+        : outcome;
     };
     all.pod(taskPod({ agent: 'node-1', cpus: '10m' }));
     expect(verdicts(tasks(0, 7))).toEqual(Array(7).fill('launching'));
@@ -603,7 +608,7 @@ describe('accept', () => {
     ]);
   });
 
-  test('refuses tasks of a tier above its limit, in every role, launches under way counted', async () => {
+  test("refuses tasks above a tier's limit in every role, counting launches in progress", async () => {
     all.make(QUOTAS, 'web-tiers', {
       role: 'web',
       tierLimits: [{ tier: 'preemptible', limits: { cpus: '2' } }],
@@ -642,7 +647,7 @@ describe('accept', () => {
           { role: BATCH, resources: { cpus: 1000 }, reservationId: 'r' },
         ]),
     ],
-  ])('kube-scheduler may bind no task to an agent that is %s', async (_how, close) => {
+  ])('prevents kube-scheduler from binding a task to an agent that is %s', async (_how, close) => {
     close();
     const f = join('f');
     await clock.advance(10);
@@ -657,7 +662,7 @@ describe('accept', () => {
     expect(matchesNode(terms, { name: 'node-2', labels: {} })).toBe(false);
   });
 
-  test('filters what it did not use, for as long as it says', async () => {
+  test('filters the unused resources for the requested duration', async () => {
     const f = join('f');
     await clock.advance(10);
     accept(F, idsOf(f), [request('a', { cpus: 1000, mem: GIB })], 30_000);
@@ -672,7 +677,7 @@ describe('accept', () => {
     ['an offer of a former leader', () => [offerId('2-1')], 'offer 2-1 is no longer valid'],
     ['an offer named twice', (own) => [own, own], 'offer 3-1 is named twice'],
     ['no offer at all', () => [], 'the call names no offer'],
-  ])('of %s is void as a whole', async (_what, ids, message) => {
+  ])('rejects the whole call when given %s', async (_what, ids, message) => {
     const f = join('f');
     await clock.advance(10);
     const [own] = idsOf(f);
@@ -681,7 +686,7 @@ describe('accept', () => {
     expect(launcher.open).toEqual([]);
   });
 
-  test('valid offers of a void call come back at once, unfiltered', async () => {
+  test('offers the valid offers of a rejected call again immediately, without a filter', async () => {
     const f = join('f');
     await clock.advance(10);
     accept(F, [...idsOf(f), offerId('3-99')], [], 600_000);
@@ -690,7 +695,7 @@ describe('accept', () => {
     expect(idsOf(f)).toEqual(['3-1', '3-2']);
   });
 
-  test("of somebody else's offer is void, and the offer stays his", async () => {
+  test("rejects another framework's offer, which stays outstanding", async () => {
     const f = join('f');
     await clock.advance(10);
     join('g');
@@ -701,7 +706,7 @@ describe('accept', () => {
     expect(loop.outstanding(F)).toHaveLength(1);
   });
 
-  test('reports how each launch ended, and frees what failed', async () => {
+  test('reports the result of each launch, and frees the resources of failed launches', async () => {
     const f = join('f');
     await clock.advance(10);
     const tasks = [request('a', { cpus: 2000 }), request('b', { cpus: 2000 })];
@@ -719,7 +724,7 @@ describe('accept', () => {
 });
 
 describe('the snapshot', () => {
-  test('a hold is for its role alone, until its instance runs', async () => {
+  test('a hold is offered only to its role, and ends when its instance runs', async () => {
     const vip = 'ServiceJob/apps/vip';
     holds = [
       { agent: 'node-1' as never, role: WEB, jobKey: vip, instance: 0, resources: { cpus: 3000 } },
@@ -728,16 +733,20 @@ describe('the snapshot', () => {
     await clock.advance(10);
     expect(g.offers[0]?.resources['cpus']).toBe(1000);
     all.pod(taskPod({ job: 'vip', cpus: '3' }));
-    expect(loop.snapshot().snapshot.allocations.filter((one) => one.kind === 'hold')).toEqual([]);
+    expect(
+      loop.snapshot().snapshot.allocations.filter((allocation) => allocation.kind === 'hold'),
+    ).toEqual([]);
   });
-  test('counts Pods, Pods on their way, and offers', async () => {
+  test('counts Pods, Pods being created, and offers', async () => {
     all.pod(taskPod({ job: 'old', cpus: '1' }));
     const f = join('f');
     await clock.advance(10);
     accept(F, idsOf(f), [request('a', { cpus: 500, mem: GIB })], 0);
     await clock.advance(10);
     const { allocations } = loop.snapshot().snapshot;
-    expect(allocations.map((one) => [one.kind, one.resources['cpus']])).toEqual([
+    expect(
+      allocations.map((allocation) => [allocation.kind, allocation.resources['cpus']]),
+    ).toEqual([
       ['task', 1000],
       ['task', 500],
       ['offer', 2500],
@@ -746,7 +755,7 @@ describe('the snapshot', () => {
   });
 });
 
-test('an agent whose change was missed is found by the audit, and read again', async () => {
+test('the audit finds an agent whose change was missed, and reloads it', async () => {
   const f = join('f');
   await clock.advance(10);
   expect(await loop.audit()).toEqual([]);
@@ -761,7 +770,7 @@ test('an agent whose change was missed is found by the audit, and read again', a
   expect(await loop.audit()).toEqual([]);
 });
 
-test('after stop nothing is offered any more', async () => {
+test('makes no offers after stop', async () => {
   const f = join('f');
   loop.stop();
   loop.trigger();

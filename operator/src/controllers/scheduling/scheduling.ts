@@ -41,7 +41,10 @@ import type {
   Scheduling,
 } from './types.ts';
 
-/** `Scheduling` for frameworks, and what the rest of the operator needs of the allocation cycle. */
+/**
+ * The `Scheduling` interface for frameworks, plus the methods that the rest of the operator uses on
+ * the allocation cycle.
+ */
 export interface SchedulingLoop extends Scheduling {
   start(): void;
   stop(): void;
@@ -54,16 +57,18 @@ export interface SchedulingLoop extends Scheduling {
   cluster(): CachedCluster;
   /** The current state as the allocator sees it. */
   snapshot(): GatheredSnapshot;
-  /** The figures of one node; cheaper than `snapshot`. */
+  /** Returns the resource figures of one node; cheaper than `snapshot`. */
   agent(node: Node): AgentFigures;
-  /** The figures of one agent as last read, which costs nothing; undefined without a node. */
+  /**
+   * Returns the cached figures of one agent without recomputing them; undefined if it has no node.
+   */
   lastFigures(agent: AgentId): AgentFigures | undefined;
   /**
-   * Calls the follower for each agent now, and after each change of its last figures; returns a function that stops it.
-   * The follower may only note the agent.
+   * Calls `follower` for each agent immediately, and again whenever its cached figures change.
+   * Returns a function that unsubscribes. The callback must do no more than record the agent.
    */
   followAgents(follower: (agent: AgentId) => void): () => void;
-  /** The holds whose instance does not run yet. */
+  /** Returns the holds whose instance is not running yet. */
   unspent(holds: readonly CapacityHold[]): readonly CapacityHold[];
   /** Compares the allocator's state with the objects; resolves with the differences, which it repairs. */
   audit(): Promise<readonly string[]>;
@@ -77,7 +82,7 @@ export interface SchedulingLoop extends Scheduling {
   inverseAnswers(): readonly InverseAnswerRow[];
 }
 
-/** The longest filter: one year. Source: Mesos `Filters.refuse_seconds`. */
+/** Maximum filter duration: one year. Source: Mesos `Filters.refuse_seconds`. */
 const MAX_REFUSE_MS = 31_536_000_000;
 
 export function createScheduling(options: SchedulingOptions): SchedulingLoop {
@@ -170,9 +175,9 @@ class AllocationLoop implements SchedulingLoop {
     if (unsuppressed === undefined) return;
     this.#updater.clearRefusals(registration.id, unsuppressed);
     const dropped = this.outstanding(registration.id).filter(
-      (one) => !registration.roles.includes(one.role),
+      (offer) => !registration.roles.includes(offer.role),
     );
-    this.rescind(dropped.map((one) => one.id));
+    this.rescind(dropped.map((offer) => offer.id));
     this.trigger();
   }
 
@@ -183,8 +188,8 @@ class AllocationLoop implements SchedulingLoop {
 
   closeRoles(framework: FrameworkId, roles: readonly RolePath[]): void {
     this.#connected.closeRoles(framework, roles);
-    const dropped = this.outstanding(framework).filter((one) => roles.includes(one.role));
-    this.rescind(dropped.map((one) => one.id));
+    const dropped = this.outstanding(framework).filter((offer) => roles.includes(offer.role));
+    this.rescind(dropped.map((offer) => offer.id));
     this.trigger();
   }
 
@@ -230,8 +235,9 @@ class AllocationLoop implements SchedulingLoop {
     const first = offers[0] as OutstandingOffer;
     const { agent, role } = first;
     const { verdicts, left } = this.#operations.carryOut(framework, offers, operations);
-    // A filter knows only amounts, so it would hold back what this call has just reserved. Mesos sets none there.
-    const hasReserved = verdicts.some((one) => one.kind === 'reserving');
+    // A filter matches only amounts, so it would withhold the resources that this call has just
+    // reserved. Mesos does not filter those either.
+    const hasReserved = verdicts.some((verdict) => verdict.kind === 'reserving');
     this.#refuse(first, left.resources, left.revocable, hasReserved ? 0 : refuseMs);
     return { kind: 'accepted', agent, role, verdicts };
   }
@@ -369,7 +375,7 @@ class AllocationLoop implements SchedulingLoop {
     });
   }
 
-  /** Time until the first filter, back-off or offer runs out, and never longer than the safety net. */
+  /** Time until the next filter, back-off or offer expires, capped at `safetyNetMs`. */
   #untilNextExpiry(): number {
     const { clock, safetyNetMs, offerTimeoutMs } = this.#options;
     const monotonicMs = this.#nowMs();
@@ -383,7 +389,7 @@ class AllocationLoop implements SchedulingLoop {
     return Math.max(untilMs, 1);
   }
 
-  /** Ends offers that a framework accepted or declined, and notes that it answers. */
+  /** Ends offers that a framework accepted or declined, and records the answer for its back-off. */
   #answer(
     event: Parameters<OutstandingOffers['answer']>[0],
     how: 'accepted' | 'declined',

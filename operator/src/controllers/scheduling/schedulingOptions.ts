@@ -10,7 +10,7 @@ import type { World } from '../shared/world.ts';
 import type { Launcher } from '../task/launcher.ts';
 import type { BackOff } from './offerBackOffs.ts';
 
-/** What the allocation cycle needs of the rest of the operator. */
+/** Dependencies and settings of the allocation cycle. */
 export interface SchedulingOptions {
   readonly world: World;
   readonly launcher: Launcher;
@@ -25,18 +25,20 @@ export interface SchedulingOptions {
   /** Carries out operations of frameworks on reservations. */
   readonly frameworkReservations: FrameworkReservations;
   readonly inMaintenance: () => ReadonlySet<string>;
-  /** Agents whose nodes may be down; absent: none. */
+  /** Agents whose nodes may be down. Defaults to none. */
   readonly suspects?: () => ReadonlySet<string>;
   /** Agents that a maintenance window makes unavailable, now or later. */
   readonly unavailable: () => ReadonlyMap<string, Unavailability>;
-  /** Called when a framework repeatedly let its offers time out and gets none for a while. */
+  /** Called when a framework enters a back-off because it repeatedly let its offers time out. */
   readonly onBackOff: (backOff: BackOff) => void;
   readonly batchMs: number;
   /** A cycle yields to the event loop after about this long; 0: at every step. */
   readonly sliceMs: number;
   readonly safetyNetMs: number;
   readonly offerTimeoutMs: number;
-  /** Absent: tasks have that of their template, or none. */
+  /**
+   * Priority class for each tier. If omitted, tasks use their template's priority class, if any.
+   */
   readonly priorityClasses?: PriorityClasses;
   readonly allocate: Omit<AllocateOptions, 'nowMs' | 'seed'>;
 }

@@ -30,48 +30,72 @@ export interface FrameworkRegistration {
   readonly capabilities: {
     readonly revocable: boolean;
     readonly gpu: boolean;
-    /** May see shared volumes; absent: no. */
+    /** Whether the framework is offered shared volumes. Defaults to false. */
     readonly shared?: boolean;
   };
-  /** Per role, the smallest offers worth making; an empty list takes any. Absent: the cycle's own. */
+  /**
+   * Minimum offer sizes per role; an empty list accepts any size. Defaults to the allocation
+   * cycle's minimum.
+   */
   readonly minAllocatableByRole?: Readonly<Record<string, readonly Resources[]>>;
-  /** Per role, which agents may be offered at all. */
+  /** Constraints per role on which agents may be offered. */
   readonly constraints?: Readonly<Record<string, RoleConstraints>>;
 }
 
-/** Called by the allocation cycle; none may throw, block or call back synchronously into `Scheduling`. */
+/**
+ * Callbacks invoked by the allocation cycle. They must not throw, block or call back synchronously
+ * into `Scheduling`.
+ */
 export interface FrameworkCallbacks {
   onOffers(offers: readonly Offer[]): void;
   /** The offer has ended: rescinded (quota, agent lost, preemption) or timed out. */
   onRescind(offer: OfferId): void;
-  /** An agent on which the framework holds something will be away; the answer is recorded and has no other effect. */
+  /**
+   * An agent on which the framework has resources will become unavailable. The answer is recorded
+   * and has no other effect.
+   */
   onInverseOffers?(offers: readonly InverseOffer[]): void;
   onRescindInverseOffer?(offer: OfferId): void;
-  /** How an operation on reservations or volumes ended; when it is finished it is durable. */
+  /** Reports the result of a reservation or volume operation. A finished operation is durable. */
   onOperation?(operation: string, result: OperationResult): void;
-  /** The Pod of an accepted launch exists; it is in the cache unless it is gone again. */
+  /**
+   * The Pod of an accepted launch was created. It is in the cache unless it has already been
+   * deleted.
+   */
   onLaunched?(task: TaskId): void;
   /** The Pod of an accepted launch could not be created; nothing runs and its resources are free again. */
   onLaunchFailed(task: TaskId, failure: LaunchFailure): void;
 }
 
-/** One task to start on accepted resources. The Pod is complete but for `spec.nodeName` and the epoch annotation. */
+/**
+ * One task to start on accepted resources. The Pod is complete except for `spec.nodeName` and the
+ * epoch annotation.
+ */
 export interface LaunchRequest {
   readonly task: TaskId;
   readonly resources: Resources;
   readonly revocable: Resources;
   readonly pod: Pod;
-  /** The part of `resources` that the Pod does not ask for, since defaults and webhooks will add it. */
+  /**
+   * The part of `resources` that the Pod does not request, because defaults and webhooks will add
+   * it.
+   */
   readonly added?: Resources;
-  /** Names of the persistent volumes it holds; `resources` includes those that are not shared. */
+  /**
+   * Names of the task's persistent volumes; `resources` includes the volumes that are not shared.
+   */
   readonly volumes?: readonly string[];
-  /** Where kube-scheduler binds the Pod: it may choose no other agent. */
+  /** If kube-scheduler binds the Pod, restricts it to the chosen agent. */
   readonly isOnlyHere?: boolean;
-  /** User the Pod is created as; absent: the operator itself (Mezzo's own jobs). */
+  /**
+   * User to impersonate when creating the Pod. Defaults to the operator itself, as for Mezzo's own
+   * jobs.
+   */
   readonly impersonate?: string;
   /**
-   * Runs instead of creating the Pod, for a task that joins an existing one. Resolves with the failure, if any. Input:
-   * the Pod that would have been created; the ledger counts it until then.
+   * Called instead of creating the Pod, for a task that joins an existing Pod. Resolves with the
+   * failure, if any. It receives the Pod that would have been created, which the ledger counts
+   * until the call resolves.
    */
   readonly instead?: (placed: Pod) => Promise<LaunchFailure | undefined>;
 }
@@ -87,7 +111,7 @@ export type LaunchVerdict =
   | { readonly kind: 'launching'; readonly task: TaskId; readonly agent: AgentId }
   | RefusedLaunch;
 
-/** What a framework does with accepted offers; carried out in its order. */
+/** An operation of a framework on accepted offers. Operations run in the order given. */
 export type OfferOperation =
   | { readonly kind: 'launch'; readonly launch: LaunchRequest }
   | ReservationOperation
@@ -113,28 +137,35 @@ export type PerformOutcome =
     }
   | { readonly kind: 'invalidOffers'; readonly message: string };
 
-/** The allocation cycle as frameworks use it. All methods return at once; effects follow asynchronously. */
+/**
+ * The allocation cycle as frameworks use it. All methods return immediately; effects follow
+ * asynchronously.
+ */
 export interface Scheduling {
   register(framework: FrameworkRegistration, callbacks: FrameworkCallbacks): void;
   /** Replaces roles and capabilities; offers of roles no longer listed are rescinded. */
   update(framework: FrameworkRegistration): void;
-  /** Taints of nodes that the framework's tasks accept from now on; none when it registers. */
+  /**
+   * Sets the node taints that the framework's tasks tolerate. A newly registered framework
+   * tolerates none.
+   */
   tolerate(framework: FrameworkId, tolerations: readonly Toleration[]): void;
   /**
-   * Roles in which the framework is offered nothing from now on; what it has been offered there is rescinded. None when
-   * it registers.
+   * Sets the roles in which the framework gets no offers, and rescinds its outstanding offers in
+   * them. A newly registered framework has no closed roles.
    */
   closeRoles(framework: FrameworkId, roles: readonly RolePath[]): void;
   /** Ends every outstanding offer without RESCIND (the stream is gone) and stops offering until `register` again. */
   unregister(framework: FrameworkId): void;
   /** Empty `roles` means all. */
   suppress(framework: FrameworkId, roles: readonly RolePath[]): void;
-  /** Clears filters, lifts suppression, allocates at once. */
+  /** Clears filters, lifts suppression and triggers an allocation immediately. */
   revive(framework: FrameworkId, roles: readonly RolePath[]): void;
   /** Unknown ids are ignored. `refuseMs` 0 sets no filter. */
   decline(framework: FrameworkId, offers: readonly OfferId[], refuseMs: number): void;
   /**
-   * Uses accepted offers; fails as a whole when one of them is no longer valid, or they are of several agents or roles.
+   * Runs operations on accepted offers. The whole call fails if any offer is no longer valid, or if
+   * the offers span several agents or roles.
    */
   perform(
     framework: FrameworkId,
@@ -143,13 +174,13 @@ export interface Scheduling {
     refuseMs: number,
   ): PerformOutcome;
   outstanding(framework: FrameworkId): readonly Offer[];
-  /** One of `outstanding`. */
+  /** Looks up one of the framework's outstanding offers. */
   offered(framework: FrameworkId, id: OfferId): Offer | undefined;
   /** The resources that tasks of each tier use now; undefined while no tier is limited. */
   tierMeter(): TierMeter | undefined;
-  /** How many more Pods each agent takes. */
+  /** Tracks how many more Pods fit on each agent. */
   podPlaces(): Pick<PodPlaces, 'left' | 'take'>;
-  /** Nodes and Pods as the rules of placement see them, with the Pods on their way. */
+  /** Nodes and Pods as the placement rules see them, including Pods being created. */
   cluster(): SeenCluster;
   /** Reservations by name, including those being written: offers may already contain them. */
   reservations(): ReadonlyMap<string, ReservationObject>;

@@ -7,7 +7,10 @@ import type { ConfigSnapshot } from './decideFollowed.ts';
 /** Type of the condition about the config that a job follows. */
 export const CONFIG_FOLLOWED = 'ConfigFollowed';
 
-/** Whether the job follows its config, and why its instances were replaced last. */
+/**
+ * Returns the condition that reports whether the job follows its config, and which change last
+ * replaced its instances.
+ */
 export function configCondition(
   { metadata: { namespace = '' }, spec }: Pick<ServiceJobObject, 'metadata' | 'spec'>,
   snapshots: readonly ConfigSnapshot[],
@@ -19,11 +22,11 @@ export function configCondition(
     reason,
     message,
   });
-  const closed = snapshots.filter((one) => one.forbidden !== undefined);
-  if (closed.length > 0)
+  const unreadable = snapshots.filter((snapshot) => snapshot.forbidden !== undefined);
+  if (unreadable.length > 0)
     return condition(
       'Forbidden',
-      `Mezzo may not read ${namesOf(closed)}, so a change replaces no instance; ${howToAllow(closed, namespace)}`,
+      `Mezzo may not read ${namesOf(unreadable)}, so changes do not replace instances; ${howToAllow(unreadable, namespace)}`,
     );
   const change = lastConfigChange(followed);
   if (change !== undefined) {
@@ -44,12 +47,12 @@ const namesOf = (snapshots: readonly ConfigSnapshot[]): string =>
 const CALLER = /User "(?:system:serviceaccount:(?<account>[^"]+)|(?<user>[^"]+))"/;
 
 /** The commands that let Mezzo read only these objects; secrets and config maps need one command each. */
-function howToAllow(closed: readonly ConfigSnapshot[], namespace: string): string {
-  const [first] = closed;
+function howToAllow(unreadable: readonly ConfigSnapshot[], namespace: string): string {
+  const [first] = unreadable;
   const refusal = first?.forbidden ?? '';
   const { account, user } = CALLER.exec(refusal)?.groups ?? {};
   if (first === undefined || (account === undefined && user === undefined)) return refusal;
-  const names = closed.filter(({ kind }) => kind === first.kind).map(({ name }) => name);
+  const names = unreadable.filter(({ kind }) => kind === first.kind).map(({ name }) => name);
   const role = `mezzo-reads-${names.join('-')}`;
   const what = `--resource=${first.kind.toLowerCase()}s --resource-name=${names.join(' --resource-name=')}`;
   const subject = account === undefined ? `--user=${user}` : `--serviceaccount=${account}`;

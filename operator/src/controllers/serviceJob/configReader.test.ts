@@ -5,7 +5,7 @@ import { SECRETS } from '../../schema/kubeKinds.ts';
 import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
 import { ConfigReader } from './configReader.ts';
 
-test('whoever knows what two secrets may hold learns nothing from their hashes', async () => {
+test('two Secrets with the same content have different hashes, so a hash does not reveal the content', async () => {
   const clock = new FakeClock();
   const { api, kube, world } = new OperatorWorld(clock);
   const volumes = ['one', 'two'].map((name) => {

@@ -39,10 +39,13 @@ const REFS = {
 } as const satisfies Record<NamedConfig['kind'], ResourceRef>;
 
 const CHECK_MS = 5_000;
-/** The shortest interval between two jobs, so that each job waits longer when there are hundreds. */
-const APART_MS = 50;
+/**
+ * Minimum interval between the checks of two jobs. With hundreds of jobs, each is checked less
+ * often.
+ */
+const MIN_CHECK_SPACING_MS = 50;
 const COUNT_MS = 60_000;
-const MOST_KNOWN = 10_000;
+const MAX_CACHE_ENTRIES = 10_000;
 
 const isFollower = ({ metadata, spec }: ServiceJobObject): boolean =>
   spec.update?.followConfig === true && metadata.deletionTimestamp === undefined;
@@ -59,7 +62,9 @@ function isAborted({ spec, status }: ServiceJobObject): boolean {
   );
 }
 
-/** Reads the config maps and secrets that jobs follow, each by name, and keeps only hashes of them. */
+/**
+ * Reads the ConfigMaps and Secrets that jobs follow, each by name, and caches only their hashes.
+ */
 export class ConfigReader {
   readonly #kube: Pick<KubeApi, 'get'>;
   readonly #clock: Clock;
@@ -69,20 +74,20 @@ export class ConfigReader {
   constructor({ kube, clock, jobs }: ConfigReaderOptions) {
     this.#kube = kube;
     this.#clock = clock;
-    this.#known = new ExpiringCache(clock, MOST_KNOWN);
+    this.#known = new ExpiringCache(clock, MAX_CACHE_ENTRIES);
     this.#checkMs = rememberFor(clock, COUNT_MS, () =>
-      Math.max(CHECK_MS, jobs.list().filter(isFollower).length * APART_MS),
+      Math.max(CHECK_MS, jobs.list().filter(isFollower).length * MIN_CHECK_SPACING_MS),
     );
   }
 
-  /** Undefined for a job that does not follow its config. */
+  /** Reads the job's current config. Returns undefined if the job does not follow its config. */
   async follow(job: ServiceJobObject): Promise<ConfigFacts | undefined> {
     if (!isFollower(job)) return undefined;
     const { metadata, spec, status } = job;
     const snapshots = await Promise.all(
-      namedConfig(podTemplateOf(spec)).map(async (one) => ({
-        ...one,
-        ...(await this.#contentOf(metadata.namespace ?? '', one)),
+      namedConfig(podTemplateOf(spec)).map(async (config) => ({
+        ...config,
+        ...(await this.#contentOf(metadata.namespace ?? '', config)),
       })),
     );
     const nowMs = this.#clock.nowMs();
@@ -114,8 +119,9 @@ export class ConfigReader {
 }
 
 /**
- * Users who may see the job see this hash, but perhaps not the secret. It includes the secret's uid, which they do not know,
- * so that they cannot test passwords against it.
+ * Hashes the content together with the object's uid. Users who can read the job see this hash but
+ * may not be allowed to read the Secret. They do not know the uid, so they cannot test password
+ * guesses against the hash.
  */
 const hashOf = ({ metadata: { uid }, data, binaryData }: ConfigObject): string =>
   createHash('sha256')

@@ -1,6 +1,9 @@
 import type { ServiceJobFacts, UpdateStatus } from './types.ts';
 
-/** Hash of the template that the spec asks for; while a failed update rolls back, instances start from another one. */
+/**
+ * Hash of the template that the spec requests. While a failed update rolls back, instances start
+ * from a different template.
+ */
 export const askedHashOf = ({ templates, templateHash }: ServiceJobFacts): string =>
   templates?.asked.hash ?? templateHash;
 
@@ -10,7 +13,7 @@ export function ownUpdate(facts: ServiceJobFacts): UpdateStatus | undefined {
   return update?.targetHash === askedHashOf(facts) ? update : undefined;
 }
 
-/** The update to the requested template has failed and is rolled back. */
+/** True if the update to the requested template has failed and is being rolled back. */
 export const isReturning = (facts: ServiceJobFacts): boolean =>
   askedHashOf(facts) !== facts.templateHash;
 
@@ -20,7 +23,7 @@ export function isPinned({ spec, templates }: ServiceJobFacts): boolean {
   return (
     revision !== undefined &&
     templates?.asked.revision === revision &&
-    templates.revisions?.some((one) => one.revision > revision) === true
+    templates.revisions?.some((entry) => entry.revision > revision) === true
   );
 }
 

@@ -29,6 +29,6 @@ test.each<[string, FollowedConfig, Partial<ConfigSnapshot>, FollowedConfig]>([
     [{ ...web, first: 'none', hash: 'none' }],
   ],
   ['need not be there and may not be read waits', [], { isOptional: true, forbidden: 'no' }, []],
-])('config that %s', (_what, known, read, after) => {
+])('records config that %s', (_what, known, read, after) => {
   expect(decideFollowed(known, [{ ...web, isOptional: false, ...read }], 'now')).toEqual(after);
 });

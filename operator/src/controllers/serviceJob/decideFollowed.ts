@@ -1,20 +1,23 @@
 import type { FollowedConfig } from '../job/followedConfig.ts';
 import type { NamedConfig } from '../job/namedConfig.ts';
 
-/** A config map or secret as it was read now. */
+/** The current state of a ConfigMap or Secret. */
 export interface ConfigSnapshot extends NamedConfig {
-  /** Hash of its content; absent: it does not exist, or may not be read. */
+  /**
+   * Hash of the content; absent if the object does not exist or Mezzo lacks permission to read it.
+   */
   readonly hash?: string;
-  /** The refusal of the API server when it may not be read. */
+  /** The API server's error message if Mezzo lacks permission to read the object. */
   readonly forbidden?: string;
 }
 
-/** Stands for the hash of an optional object that does not exist. */
+/** Placeholder hash for an optional object that does not exist. */
 const NONE = 'none';
 
 /**
- * The config that a job records in its status. On first sight, its instances are assumed to have read the same content. A
- * deleted object keeps its last hash, since an instance that is replaced could not start without it.
+ * Returns the config that a job records in its status. When an object is first seen, running
+ * instances are assumed to have read the same content. A deleted object keeps its last hash,
+ * because a replacement instance could not start without the object.
  */
 export const decideFollowed = (
   before: FollowedConfig,
@@ -22,7 +25,7 @@ export const decideFollowed = (
   nowIso: string,
 ): FollowedConfig =>
   snapshots.flatMap(({ kind, name, isOptional, hash, forbidden }) => {
-    const known = before.find((one) => one.kind === kind && one.name === name);
+    const known = before.find((entry) => entry.kind === kind && entry.name === name);
     if (known !== undefined)
       return hash === undefined || hash === known.hash
         ? [known]

@@ -14,15 +14,18 @@ export interface RollingPlan {
   readonly restart: readonly TaskView[];
   readonly status: UpdateStatus | undefined;
   readonly nextWakeMs: number | undefined;
-  /** Why no more instances are stopped although their turn has come. */
+  /** Reason why instances that are next in line are not being stopped. */
   readonly held?: string;
-  /** Instances without a task that change to the target template; they start after that was recorded. */
+  /**
+   * Instances without a task that switch to the target template. They start only after the switch
+   * is recorded in the status.
+   */
   readonly catchUp: ReadonlySet<number>;
   /** Every instance runs the target template and has been ready for long enough. */
   readonly isProven: boolean;
 }
 
-/** Interval of checks for room, which may appear anywhere in the cluster. */
+/** How often to check for free capacity, which may appear anywhere in the cluster. */
 const ROOM_CHECK_MS = 10_000;
 const NONE: ReadonlySet<number> = new Set();
 
@@ -80,7 +83,7 @@ function roll(facts: ServiceJobFacts, job: JobInstances): RollingPlan {
   return advance(facts, job, { own, progress, status });
 }
 
-interface UnderWay {
+interface ActiveUpdate {
   /** The status recorded last. */
   readonly own: UpdateStatus | undefined;
   readonly progress: UpdateProgress;
@@ -88,7 +91,7 @@ interface UnderWay {
 }
 
 /** The next step of an update in progress. */
-function advance(facts: ServiceJobFacts, job: JobInstances, underWay: UnderWay): RollingPlan {
+function advance(facts: ServiceJobFacts, job: JobInstances, underWay: ActiveUpdate): RollingPlan {
   const { own, progress, status } = underWay;
   const { decision } = progress;
   // Nothing shows whether the template works. The update continues when the job is scaled up again.
@@ -119,11 +122,14 @@ function advance(facts: ServiceJobFacts, job: JobInstances, underWay: UnderWay):
   return { ...plan, nextWakeMs: earliest([plan.nextWakeMs, verdict.nextWakeMs, stall.dueMs]) };
 }
 
-/** What a forward update waits for that is no person's decision. */
+/**
+ * Returns the external condition (capacity or a webhook) that a forward update is waiting for.
+ * Waiting for a user's decision is not a stall.
+ */
 function stallOf(
   facts: ServiceJobFacts,
   { live }: JobInstances,
-  { progress, status }: UnderWay,
+  { progress, status }: ActiveUpdate,
   end: StepEnd | undefined,
 ): Stall | undefined {
   if (status.state !== 'ROLLING_FORWARD' || missedPulse(facts, status) !== undefined)
@@ -132,7 +138,7 @@ function stallOf(
   return end.kind === 'Waits' ? end.stall : undefined;
 }
 
-interface Judged {
+interface UpdateAssessment {
   readonly progress: UpdateProgress;
   readonly end: StepEnd | undefined;
   /** The status of an update that has not failed. */
@@ -143,7 +149,7 @@ interface Judged {
 function proceed(
   facts: ServiceJobFacts,
   { live, behind }: JobInstances,
-  { progress: { decision, held }, end, judged }: Judged,
+  { progress: { decision, held }, end, judged }: UpdateAssessment,
 ): RollingPlan {
   const stop = missedPulse(facts, judged) ?? (end?.kind === 'Waits' ? end.status : undefined);
   if (stop !== undefined) return idle({ ...judged, ...stop });
@@ -159,7 +165,7 @@ function earliest(times: readonly (number | undefined)[]): number | undefined {
   return known.length === 0 ? undefined : Math.min(...known);
 }
 
-/** Replaces the instances whose turn has come. */
+/** Replaces the instances that are next in line. */
 function replaceNext(
   facts: ServiceJobFacts,
   live: readonly TaskView[],
@@ -208,4 +214,5 @@ const isProvenBy = ({ kind, arrived, failed }: UpdateDecision): boolean =>
   kind === 'RolledForward' && arrived > 0 && failed === 0;
 
 const isKnownGood = ({ status, templateHash }: ServiceJobFacts): boolean =>
-  status.revisions?.some((one) => one.good === true && one.hash === templateHash) === true;
+  status.revisions?.some((revision) => revision.good === true && revision.hash === templateHash) ===
+  true;

@@ -103,7 +103,7 @@ const CONDITIONS: readonly Row[] = [
     facts: facts([running(0), { instance: 1, status: ended(0, secondsAgo(1), secondsAgo(3)) }]),
     status: 'False',
     reason: 'InstancesThrottled',
-    message: '1 of 2 instances run, 1 wait: backing off after runs that failed or ended soon',
+    message: '1 of 2 instances run, 1 wait: backing off after failed or short-lived runs',
   },
   {
     sentence: 'an instance that somebody deleted is no update',
@@ -221,17 +221,17 @@ describe('status', () => {
         since: '2026-01-01T00:28:30Z',
         summary:
           '1 of them: waiting for an offer; ' +
-          '1 of them: backing off after runs that failed or ended soon; next try at 2026-01-01T00:30:29Z',
+          '1 of them: backing off after failed or short-lived runs; next try at 2026-01-01T00:30:29Z',
       },
     });
   });
-  test('reports nothing about waiting once nobody waits', () => {
+  test('clears status.pending when no instance is pending', () => {
     const before: Status = { pending: { instances: 1, summary: 'full' } };
     expect(
       decideServiceJob(facts([running(0), running(1)], { status: before })).status.pending,
     ).toBeUndefined();
   });
-  test('keeps what others wrote into it', () => {
+  test('preserves status fields written by other controllers', () => {
     const record = { id: 'r', pod: 'apps/p', by: 'x', rule: 'y', at: secondsAgo(9) };
     const { status } = decideServiceJob(
       facts([running(0), running(1)], { status: { preempted: [record] } }),
@@ -241,24 +241,24 @@ describe('status', () => {
 });
 
 describe('instances', () => {
-  test('what is missing is asked for under the name of its slot', () => {
+  test('requests a task for a missing instance, named after its slot', () => {
     const { demand } = decideServiceJob(facts([running(0), { instance: 1, status: ended(1) }]));
     expect(demand.map(({ task, notBeforeMs }) => [task.podName, notBeforeMs])).toEqual([
       ['shop-abcde-1-1', undefined],
     ]);
   });
-  test('a job that is wrong starts nothing and keeps what runs', () => {
+  test('an invalid job starts no tasks and keeps its running tasks', () => {
     const fault = { reason: 'RoleNotFound', message: '' };
     const plan = decideServiceJob(facts([running(0)], { fault }));
     expect(plan).toMatchObject({ demand: [], kills: [] });
   });
-  test('scaling down kills the highest instance, saying why', () => {
+  test('scaling down kills the highest-numbered instance and records the reason', () => {
     const plan = decideServiceJob(facts([running(0), running(1), running(2)]));
     expect(plan.kills.map(({ task, intent, why }) => [task.instance, intent, why])).toEqual([
       [2, 'kill', 'the job was scaled down'],
     ]);
   });
-  test('scaling down stops what does not work first, and remembers which numbers are left', () => {
+  test('scaling down stops unready instances first, and records the remaining instance numbers', () => {
     const change = { instances: 1 };
     const starts: TaskShape = { instance: 0, status: { phase: 'Pending' } };
     const first = decideServiceJob(facts([starts, running(1)], { change }));
@@ -267,7 +267,7 @@ describe('instances', () => {
     const gone = decideServiceJob(facts([], { change, status: first.status }));
     expect(gone.demand.map(({ task }) => task.instance)).toEqual([1]);
   });
-  test('scaling down keeps the lowest numbers where spec.strictNumbers asks for it', () => {
+  test('scaling down keeps the lowest numbers if spec.strictNumbers is set', () => {
     const change = { instances: 1, strictNumbers: true };
     const plan = decideServiceJob(facts([{ instance: 0 }, running(1)], { change }));
     expect(plan.kills.map(({ task }) => task.instance)).toEqual([1]);
@@ -296,7 +296,7 @@ describe('back-off', () => {
   const startsAt = (more: Parameters<typeof facts>[1]): number | undefined =>
     decideServiceJob(facts([crashed], { change, ...more })).demand[0]?.notBeforeMs;
 
-  test('holds back a program that cannot be started as one that ends at once', () => {
+  test('applies to a program that cannot start, as to a program that exits immediately', () => {
     const terminated = {
       exitCode: 128,
       reason: 'StartError',
@@ -342,7 +342,7 @@ describe('a changed template', () => {
       events: [{ at: isoTime(NOW_MS), state: 'ROLLING_FORWARD' }],
     });
   });
-  test('reaches the next batch when the whole last one works, if spec.update.waitForBatch says so', () => {
+  test('waits until the whole batch is ready before starting the next if spec.update.waitForBatch is set', () => {
     const stopped = (waitForBatch: boolean) =>
       decideServiceJob(
         facts([running(0), { instance: 1 }, old(2), old(3)], {
@@ -351,7 +351,7 @@ describe('a changed template', () => {
       ).kills.map(({ task }) => task.instance);
     expect([stopped(false), stopped(true)]).toEqual([[2], []]);
   });
-  test('remembers which instances it stopped until their successors are there', () => {
+  test('records the instances it stopped until their replacements exist', () => {
     const first = decideServiceJob(facts([old(0), old(1)]));
     const second = decideServiceJob(facts([old(1)], { status: first.status }));
     expect(second.kills).toEqual([]);
@@ -359,12 +359,12 @@ describe('a changed template', () => {
     const third = decideServiceJob(facts([running(0), old(1)], { status: second.status }));
     expect(third.kills.map(({ task }) => task.instance)).toEqual([1]);
   });
-  test('reaches those that run while another waits for room', () => {
+  test('is rolled out to running instances while another instance waits for capacity', () => {
     const plan = decideServiceJob(facts([old(0)]));
     expect(plan.kills.map(({ task }) => task.instance)).toEqual([0]);
     expect(plan.status.update).toMatchObject({ replaced: '0', waiting: '1' });
   });
-  test('does not wait for instances that the previous update stopped and that find no room', () => {
+  test('does not wait for unschedulable instances that the previous update stopped', () => {
     const first = decideServiceJob(facts([old(0), old(1)]));
     const next = (waitedMs: number) =>
       decideServiceJob(
@@ -377,7 +377,7 @@ describe('a changed template', () => {
     expect(next(1_000).kills).toEqual([]);
     expect(next(30_000).kills.map(({ task }) => task.instance)).toEqual([1]);
   });
-  test('stops no instance whose replacement would find no room, and says so', () => {
+  test('stops no instance whose replacement would not fit, and reports why', () => {
     const held = 'no agent has 3 cpus even when empty; the largest has 2';
     const replaceable = () => ({ tasks: [], held });
     const plan = decideServiceJob(facts([old(0), old(1)], { replaceable }));
@@ -393,24 +393,24 @@ describe('a changed template', () => {
     [
       'spec.update.maxSurge forbids extra instances',
       { sla: { minAvailable: 2 }, update: { maxSurge: 0 } },
-      'spec.update.maxSurge 0 allows too few extra ones; set it to 1, or lower minAvailable',
+      'spec.update.maxSurge 0 allows too few extra instances; set it to 1, or lower minAvailable',
     ],
     [
       'the minimum is above the instances',
       { sla: { minAvailable: 4 } },
-      'spec.update.maxSurge 1 allows too few extra ones; set it to 3, or lower minAvailable',
+      'spec.update.maxSurge 1 allows too few extra instances; set it to 3, or lower minAvailable',
     ],
     [
       'numbers are strict',
       { sla: { minAvailable: 2 }, strictNumbers: true },
-      'spec.strictNumbers allows no extra one; lower minAvailable, or remove strictNumbers',
+      'spec.strictNumbers allows no extra instance; lower minAvailable, or remove strictNumbers',
     ],
     [
       'one of them has no room',
       { sla: { minAvailable: 2 }, instances: 3 },
-      'the others have found no room; lower minAvailable, or make room',
+      'the other instances have found no room; lower minAvailable, or make room',
     ],
-  ])('that may stop no instance names the setting at fault: %s', (_what, change, why) => {
+  ])('names the setting that prevents stopping any instance: %s', (_what, change, why) => {
     const extra = running(2);
     const tasks = change.sla?.minAvailable === 4 ? [old(0), old(1), extra] : [old(0), old(1)];
     const plan = decideServiceJob(facts(tasks, { change, status: { numbers: '0-2' } }));
@@ -433,13 +433,13 @@ describe('a changed template', () => {
     expect(early).toMatchObject({ kills: [], wakeAtMs: NOW_MS + 6_000 });
     expect(decideServiceJob(facts([ready(10), old(1)])).kills).toHaveLength(1);
   });
-  test('takes as many at once as spec.update.batchSize says', () => {
+  test('replaces spec.update.batchSize instances at a time', () => {
     const plan = decideServiceJob(
       facts([old(0), old(1)], { change: { update: { batchSize: 2 } } }),
     );
     expect(plan.kills.map(({ task }) => task.instance)).toEqual([0, 1]);
   });
-  test('replaces nothing more while it is paused, and says how to continue', () => {
+  test('replaces no more instances while paused, and reports how to continue', () => {
     const plan = decideServiceJob(
       facts([running(0), old(1)], { change: { update: { paused: true } } }),
     );
@@ -457,7 +457,7 @@ describe('a changed template', () => {
     updatedInstances: 1,
     startedAt: secondsAgo(60),
   };
-  test('is done when every instance has it and has been watched', () => {
+  test('is rolled out when every instance runs it and has passed the watch period', () => {
     const plan = decideServiceJob(facts([running(0), running(1)], { status: { update } }));
     expect(plan.status.update).toMatchObject({
       state: 'ROLLED_FORWARD',
@@ -467,7 +467,7 @@ describe('a changed template', () => {
       finishedAt: isoTime(NOW_MS),
     });
   });
-  test('fails with its first instance although that seems older, since the operator is ahead of the API server', () => {
+  test('fails when its first instance fails, even if clock skew makes that Pod seem older than the update', () => {
     const began = { ...update, startedAt: '2026-01-01T00:00:02Z' };
     const extra: TaskShape = { instance: 2, status: PULL_FAILS };
     const plan = decideServiceJob(
@@ -479,7 +479,7 @@ describe('a changed template', () => {
     );
     expect(plan.status.update).toMatchObject({ state: 'FAILED', failed: '2' });
   });
-  test('that was changed back before any instance had it aborts the update', () => {
+  test('aborts the update if it is reverted before any instance runs it', () => {
     const status = { update: { ...update, targetHash: 'hash-2' } };
     expect(
       decideServiceJob(facts([running(0), running(1)], { status })).status.update,
@@ -489,14 +489,14 @@ describe('a changed template', () => {
       message: 'the template was changed back',
     });
   });
-  test('that has ended is left as it was recorded', () => {
+  test('leaves the status of a finished update unchanged', () => {
     const finished = { ...update, state: 'ROLLED_FORWARD' as const, finishedAt: secondsAgo(5) };
     const plan = decideServiceJob(
       facts([running(0), running(1)], { status: { update: finished } }),
     );
     expect(plan.status.update).toBe(finished);
   });
-  test('is not rolled out while the job is wrong', () => {
+  test('is not rolled out while the job is invalid', () => {
     const fault = { reason: 'RoleNotFound', message: '' };
     expect(decideServiceJob(facts([old(0), old(1)], { fault })).kills).toEqual([]);
   });

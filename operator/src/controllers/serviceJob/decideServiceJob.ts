@@ -1,9 +1,9 @@
 import { decodeIndexRanges } from '../../state/indexRanges.ts';
 import { decideInstanceNumbers, firstNumbers } from '../../state/instanceNumbers.ts';
-import { countStates, decideCommon, faultCondition, trouble } from '../job/decideCommon.ts';
+import { countStates, decideCommon, faultCondition, findProblemTask } from '../job/decideCommon.ts';
 import { describeUnready } from '../job/describeTask.ts';
 import type { JobPlan, KillOrder } from '../job/types.ts';
-import { type Waiting, whyWaiting } from '../job/whyWaiting.ts';
+import { type WaitingInstances, whyWaiting } from '../job/whyWaiting.ts';
 import type { ConditionValue } from '../shared/conditions.ts';
 import { mustLeaveFirst } from '../task/discovery.ts';
 import type { TaskView } from '../task/taskView.ts';
@@ -19,10 +19,10 @@ import { behindOf, surgeOf } from './updateInstances.ts';
 import {
   configCause,
   pinText,
-  refusalTrouble,
-  type UpdateHeld,
-  type UpdateTrouble,
-  updateTrouble,
+  refusalProblem,
+  type UpdateBlocker,
+  type UpdateProblem,
+  updateProblem,
   whyHeld,
 } from './updateMessages.ts';
 
@@ -53,7 +53,7 @@ export function decideServiceJob(facts: ServiceJobFacts): JobPlan<Status> {
     intent: 'restart',
     why: cause ?? 'its template changed',
   }));
-  const waiting: Waiting = { slots: common.slots.pending };
+  const waiting: WaitingInstances = { slots: common.slots.pending };
   const throttled = waiting.slots.filter((slot) => slot.notBeforeMs !== undefined).length;
   const updatedHash = facts.refusal === undefined ? facts.templateHash : askedHashOf(facts);
   const counts = {
@@ -68,7 +68,7 @@ export function decideServiceJob(facts: ServiceJobFacts): JobPlan<Status> {
     live: common.live,
     waiting,
     updateHeld: whyHeld(rolling.held, rolling.status),
-    update: updateTrouble(facts, rolling.status),
+    update: updateProblem(facts, rolling.status),
     cause,
     forDrain,
   });
@@ -93,7 +93,7 @@ export function decideServiceJob(facts: ServiceJobFacts): JobPlan<Status> {
   ].filter((ms) => ms !== undefined);
   return {
     status,
-    kills: [...common.kills, ...restarts].map((kill) => gently(facts, kill)),
+    kills: [...common.kills, ...restarts].map((kill) => withServiceRemoval(facts, kill)),
     releases: common.releases,
     // The template of these instances is recorded before they start.
     demand: common.demand.filter(({ task }) => !rolling.catchUp.has(task.instance)),
@@ -102,8 +102,8 @@ export function decideServiceJob(facts: ServiceJobFacts): JobPlan<Status> {
   };
 }
 
-/** Removes an instance from its Services before it is stopped, so that callers notice in time. */
-const gently = (facts: ServiceJobFacts, kill: KillOrder): KillOrder =>
+/** Removes an instance from its Services before it is stopped, so that clients notice in time. */
+const withServiceRemoval = (facts: ServiceJobFacts, kill: KillOrder): KillOrder =>
   facts.spec.discovery?.enabled === true && !facts.stopping && mustLeaveFirst(kill.task.pod)
     ? { ...kill, leavesFirst: true }
     : kill;
@@ -134,7 +134,7 @@ function restedAtOf(
   return isNew ? isoOf(nowMs) : status.restedAt;
 }
 
-interface Standing {
+interface ReadinessInput {
   readonly counts: {
     readonly desired: number;
     readonly running: number;
@@ -142,11 +142,11 @@ interface Standing {
     readonly updated: number;
   };
   readonly live: readonly TaskView[];
-  readonly waiting: Waiting;
-  readonly updateHeld: UpdateHeld | undefined;
+  readonly waiting: WaitingInstances;
+  readonly updateHeld: UpdateBlocker | undefined;
   /** Why an update failed, and what to do. */
-  readonly update: UpdateTrouble | undefined;
-  /** Why it replaces instances although the template is the same. */
+  readonly update: UpdateProblem | undefined;
+  /** Reason why instances are replaced although the template is unchanged. */
   readonly cause: string | undefined;
   /** Extra instances during a drain. */
   readonly forDrain: number;
@@ -155,10 +155,10 @@ interface Standing {
 /** The condition shown by `kubectl get`: the first case that applies. */
 function readyCondition(
   facts: ServiceJobFacts,
-  { counts, live, waiting, updateHeld, update, cause, forDrain }: Standing,
+  { counts, live, waiting, updateHeld, update, cause, forDrain }: ReadinessInput,
 ): ConditionValue {
   const fault = faultCondition('Ready', facts);
-  const refusal = refusalTrouble(facts);
+  const refusal = refusalProblem(facts);
   if (fault !== undefined && refusal === undefined) return fault;
   const figures = `${counts.running} of ${counts.desired} instances run`;
   const not = (reason: string, standing: string): ConditionValue => ({
@@ -171,7 +171,7 @@ function readyCondition(
   const waits = missing === 0 ? '' : `, ${missing} wait: ${whyWaiting(facts, waiting)}`;
   if (refusal !== undefined) return not(refusal.reason, `${waits}; ${refusal.message}`);
   if (update !== undefined) return not(update.reason, `; ${update.message}`);
-  const stuck = trouble(facts.tasks);
+  const stuck = findProblemTask(facts.tasks);
   if (counts.running < counts.desired && stuck !== undefined)
     return not(
       stuck.terminal ? 'InstancesFailing' : stuck.state.reason,
@@ -180,7 +180,7 @@ function readyCondition(
   // A pending extra instance of an update does not count as missing.
   if (missing > 0 && counts.running < counts.desired)
     return not(counts.pending > 0 ? 'InstancesPending' : 'InstancesThrottled', waits);
-  // A deleted instance is missing too, but that is no update.
+  // A deleted instance is also missing, but that does not count as an update.
   if (updateHeld !== undefined || live.some((task) => task.templateHash !== facts.templateHash)) {
     const updated = live.filter(
       (task) => task.state.state === 'RUNNING' && task.templateHash === facts.templateHash,

@@ -34,15 +34,20 @@ const facts = (
     ...more,
   });
 
-describe('while an agent is emptied', () => {
+describe('while an agent is drained', () => {
   test.each<[string, Partial<Spec>, readonly TaskShape[], number]>([
-    ['a job at its minimum gets one more', {}, [LEFT, RIGHT], 1],
-    ['a job that can lose one gets none', { sla: { minAvailable: 1 } }, [LEFT, RIGHT], 0],
-    ['a job with nothing there gets none', {}, [on('node-2', 0), RIGHT], 0],
-    ['a task that is not ready asks for none', {}, [{ agent: 'node-1' }, RIGHT], 0],
-    ['a task that is being stopped asks for none', {}, [on('node-1', 0, LEAVING), RIGHT], 0],
+    ['a job at its minimum gets an extra instance', {}, [LEFT, RIGHT], 1],
     [
-      'a task that was only asked to leave still does',
+      'a job above its minimum gets no extra instance',
+      { sla: { minAvailable: 1 } },
+      [LEFT, RIGHT],
+      0,
+    ],
+    ['a job with no task on the agent gets no extra instance', {}, [on('node-2', 0), RIGHT], 0],
+    ['an unready task needs no extra instance', {}, [{ agent: 'node-1' }, RIGHT], 0],
+    ['a stopping task needs no extra instance', {}, [on('node-1', 0, LEAVING), RIGHT], 0],
+    [
+      'a task that is only marked for draining still needs an extra instance',
       {},
       [on('node-1', 0, { annotations: { [ANNOTATION.intent]: 'drain' } }), RIGHT],
       1,
@@ -66,11 +71,11 @@ describe('while an agent is emptied', () => {
     expect(extraForDrain(facts(spec, tasks))).toBe(extra);
   });
 
-  test('none comes where a volume holds the instances to their agent', () => {
+  test('no extra instance starts if a volume ties the instances to their agent', () => {
     expect(extraForDrain(facts({}, [LEFT, RIGHT], { exclusiveClaim: 'data' }))).toBe(0);
   });
 
-  test('the extra one takes the next number, and stays in place of the one that has left', () => {
+  test('the extra instance takes the next number, and replaces the drained instance', () => {
     const before = decideServiceJob(facts({}, [LEFT, RIGHT]));
     expect(before.demand.map(({ task }) => task.instance)).toEqual([2]);
     expect(before.condition).toMatchObject({
@@ -82,7 +87,7 @@ describe('while an agent is emptied', () => {
     expect(after).toMatchObject({ status: { numbers: '1-2' }, kills: [], demand: [] });
   });
 
-  test('it is stopped when nobody has to leave any more', () => {
+  test('the extra instance is stopped when no task needs to move any more', () => {
     const tasks = [LEFT, RIGHT, on('node-2', 2)];
     const status = { numbers: '0-2' };
     const { kills } = decideServiceJob(facts({}, tasks, { status, emptied: new Set() }));

@@ -1,11 +1,12 @@
 import type { ServiceJobFacts } from './types.ts';
 
 /**
- * How many extra instances a job may have for a while, so that new ones are ready before old ones stop. The default is one
- * for a podTemplate, as in a Deployment, and where `sla.minAvailable` allows no instance to be stopped; else none. Always
- * none while a volume ties instances to an agent: the new one would wait for the old.
+ * Maximum number of temporary extra instances, which let new instances become ready before old
+ * instances stop. The default is 1 for a podTemplate (as in a Deployment) or if `sla.minAvailable`
+ * allows no instance to be stopped; otherwise 0. Always 0 while a volume ties instances to an
+ * agent, because the new instance would wait for the old.
  */
-export function mostExtra(facts: ServiceJobFacts): number {
+export function maxExtraInstances(facts: ServiceJobFacts): number {
   const { instances = 1, strictNumbers, update, sla, podTemplate } = facts.spec;
   const isHeld =
     facts.stopping ||
@@ -18,14 +19,15 @@ export function mostExtra(facts: ServiceJobFacts): number {
 }
 
 /**
- * Extra instances during a drain: where `sla.minAvailable` allows no instance to be stopped, the drain can stop one once
- * another is ready elsewhere. A task counts until its Pod is being deleted, so the extra ones go with the last task.
+ * Number of extra instances during a drain. If `sla.minAvailable` allows no instance to be stopped,
+ * the drain can stop an instance once an extra instance is ready elsewhere. A task counts until its
+ * Pod is being deleted, so the extra instances end with the last task to move.
  */
 export function extraForDrain(facts: ServiceJobFacts): number {
   const { instances = 1, sla } = facts.spec;
   const short = (sla?.minAvailable ?? 0) - instances;
-  const most = mostExtra(facts);
-  // With fewer than this, still no instance could be stopped.
+  const most = maxExtraInstances(facts);
+  // Extra instances help only if there can be enough of them to let an instance stop.
   if (short < 0 || most <= short) return 0;
   const toMove = facts.tasks.filter(
     ({ agent, terminal, deleting, readySinceMs }) =>

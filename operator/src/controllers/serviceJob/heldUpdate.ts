@@ -5,14 +5,17 @@ import type { ServiceJobFacts, UpdateStatus } from './types.ts';
 
 export type PausedUpdate = Pick<UpdateStatus, 'state' | 'message' | 'asks'>;
 
-const LONGEST_MESSAGE = 1024;
+const MAX_MESSAGE_LENGTH = 1024;
 
 export const pausedUpdate = (message: string): PausedUpdate => ({
   state: 'ROLL_FORWARD_PAUSED',
-  message: message.slice(0, LONGEST_MESSAGE),
+  message: message.slice(0, MAX_MESSAGE_LENGTH),
 });
 
-/** The status of a paused or aborted update; undefined for others. A rollback is never held. */
+/**
+ * Returns the status of a paused or aborted update; otherwise undefined. A rollback is never paused
+ * or aborted.
+ */
 export function heldUpdate(
   facts: ServiceJobFacts,
   { state, updatedInstances }: UpdateStatus,
@@ -35,7 +38,7 @@ export function heldUpdate(
   );
 }
 
-/** The pause of an update whose spec.update.pulse did not change in time. */
+/** Returns a paused status if spec.update.pulse did not change in time. */
 export function missedPulse(
   facts: ServiceJobFacts,
   { state, pulsedAt }: UpdateStatus,
@@ -44,11 +47,11 @@ export function missedPulse(
   if (dueMs === undefined || dueMs > facts.nowMs) return undefined;
   const { pulseSeconds } = facts.spec.update ?? {};
   return pausedUpdate(
-    `no new spec.update.pulse since ${pulsedAt}, and one is due every ${pulseSeconds} s; the next one resumes the update`,
+    `no new spec.update.pulse since ${pulsedAt}, and a pulse is required every ${pulseSeconds} s; the next pulse resumes the update`,
   );
 }
 
-/** When the next pulse is due; undefined: none is required. */
+/** When the next pulse is due; undefined if no pulse is required. */
 export function pulseDueMs(
   { spec, parseTime }: ServiceJobFacts,
   pulsedAt: string | undefined,

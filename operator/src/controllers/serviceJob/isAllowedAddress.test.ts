@@ -23,7 +23,7 @@ test.each([
   expect(isAllowedAddress(ALLOWED, address)).toBe(isAllowed);
 });
 
-test('nothing is allowed by an empty list, nor by an entry that is no address', () => {
+test('an empty list or an entry that is not a URL allows no address', () => {
   expect(isAllowedAddress([], 'https://gate.example.com/web')).toBe(false);
   expect(isAllowedAddress(['*', ''], 'https://gate.example.com/web')).toBe(false);
 });

@@ -12,7 +12,7 @@ import { newestTasks } from './updateInstances.ts';
 import { configChange } from './updateMessages.ts';
 
 export interface Judgement {
-  /** The new state of an update that has just failed; absent: it continues. */
+  /** The new state of an update that has just failed; absent if the update continues. */
   readonly next?: Partial<UpdateStatus>;
   /** Instances that have failed, as ranges. */
   readonly failed: string;
@@ -21,10 +21,11 @@ export interface Judgement {
 
 const DEFAULT_DEADLINE_SECONDS = 600;
 /**
- * The start of an update is a time of the operator, the creation of a Pod one of the API server. Where the operator's clock is
- * ahead, the first new instances would seem older than the update, and never fail it.
+ * Tolerated clock skew. An update's start time comes from the operator's clock, a Pod's creation
+ * time from the API server's. If the operator's clock is ahead, the first new instances would seem
+ * older than the update, and their failures would not count.
  */
-const CLOCKS_DIFFER_MS = 60_000;
+const CLOCK_SKEW_MS = 60_000;
 
 /** Decides whether the update has exceeded its budget of failures, and its state after that. */
 export function judgeUpdate(facts: ServiceJobFacts, own: UpdateStatus | undefined): Judgement {
@@ -36,7 +37,7 @@ export function judgeUpdate(facts: ServiceJobFacts, own: UpdateStatus | undefine
   const isBack = isReturning(facts);
   const sinceMs = isBack
     ? facts.parseTime(own.failedAt ?? own.startedAt)
-    : facts.parseTime(own.startedAt) - CLOCKS_DIFFER_MS;
+    : facts.parseTime(own.startedAt) - CLOCK_SKEW_MS;
   const tasks = [...newestTasks(facts.tasks).values()].filter(
     (task) => task.templateHash === facts.templateHash && task.createdAtMs >= sinceMs,
   );
@@ -69,8 +70,8 @@ const failureBudget = ({ spec: { update, instances = 1 } }: ServiceJobFacts) => 
 });
 
 /**
- * Instances whose failure does not stop the update, since `spec.update.maxFailedInstances` allows so many. Empty during an
- * automatic rollback, which retries them.
+ * Returns the failed instances that do not stop the update because they are within
+ * `spec.update.maxFailedInstances`. Empty during an automatic rollback, which retries them.
  */
 export function toleratedFailures(facts: ServiceJobFacts): ReadonlySet<number> {
   const own = ownUpdate(facts);
@@ -93,12 +94,13 @@ export function failedUpdate(
   const why =
     change === undefined
       ? cause
-      : `${change}; correct its content, which revisions do not include: ${cause}`;
+      : `${change}; fix the config, which a rollback cannot restore: ${cause}`;
   const message = (isBack ? `${own?.message}; the rollback failed too: ${cause}` : why).slice(
     0,
     1024,
   );
-  // A rollback has no further target, and other config cannot be rolled back.
+  // A failed rollback has no further revision to return to, and a config change cannot be rolled
+  // back.
   const isOver =
     isBack || good === undefined || good.hash === facts.templateHash || change !== undefined;
   return isOver || facts.spec.update?.rollbackOnFailure === false
@@ -124,7 +126,7 @@ function attemptOf(facts: ServiceJobFacts, task: TaskView, deadlineMs: number): 
   };
 }
 
-/** It ended by itself before it had been ready for long enough. */
+/** True if the task exited on its own before it had been ready for long enough. */
 function hasFailedWatch(facts: ServiceJobFacts, task: TaskView, deadlineMs: number): boolean {
   const { state } = task.state;
   if (state !== 'FAILED' && state !== 'FINISHED') return false;

@@ -6,7 +6,10 @@ import type { ServiceJobFacts } from './types.ts';
 
 const NOT_PULLED: ReadonlySet<string> = new Set(['ErrImagePull', 'ImagePullBackOff']);
 
-/** What is wrong with a task, and what to do. During a rollback its image may differ from that of the template. */
+/**
+ * Describes a task's problem and its remedy. During a rollback the task's image may differ from the
+ * template's.
+ */
 export const troubleOf = (facts: ServiceJobFacts, task: TaskView): string =>
   lostImage(facts, [task]) ?? describeTrouble(task);
 
@@ -20,7 +23,7 @@ export function lostImage(
   for (const { pod, agent, instance, templateHash: hash } of tasks) {
     const found = hash === templateHash ? unpulled(pod) : undefined;
     if (found === undefined) continue;
-    const revision = templates?.revisions?.find((one) => one.hash === templateHash)?.revision;
+    const revision = templates?.revisions?.find((entry) => entry.hash === templateHash)?.revision;
     const which = templates?.good?.hash === templateHash ? ', the last good one,' : '';
     const other = isPinned(facts)
       ? 'name another revision in spec.update.revision'
@@ -48,6 +51,6 @@ function unpulled({
   );
   if (waits === undefined || container === undefined) return undefined;
   const { reason, message } = waits.state?.waiting ?? {};
-  const why = [reason, message].filter((one) => one !== undefined).join(': ');
+  const why = [reason, message].filter((part) => part !== undefined).join(': ');
   return { image: container.image, why };
 }

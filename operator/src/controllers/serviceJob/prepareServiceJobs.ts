@@ -24,7 +24,7 @@ export interface PreparationOptions {
   readonly causes: ChangeCauses;
   readonly sizing: SizingBook;
   readonly webhook: Webhook;
-  /** Addresses that may decide whether updates continue. */
+  /** URLs of the webhooks that are allowed to gate updates. */
   readonly updateWebhooks: readonly string[];
   /** Called with the key of a job that must be reconciled. */
   readonly onChange: (key: string) => void;
@@ -81,7 +81,10 @@ export function prepareServiceJobs(options: PreparationOptions): Preparation {
 
 const RECORD_RETRY_MS = 15_000;
 
-/** An update without a revision could not be approved, aborted or returned to, so it waits. */
+/**
+ * Returns the error for a template whose revision could not be recorded. Without a revision an
+ * update could not be approved, aborted or rolled back to, so it waits.
+ */
 const unrecorded = (why: string, nowMs: number): JobFault => ({
   reason: 'RevisionRefused',
   message: `the namespace must allow a ControllerRevision for it: ${missingRight(why)}`,

@@ -7,7 +7,7 @@ import { DISCOVERABLE } from './servicesOf.ts';
 
 /** The result of applying the Services of a job. */
 interface Outcome {
-  /** Names that Services of others have taken. */
+  /** Service names already taken by Services that the job does not own. */
   readonly foreign: readonly string[];
   readonly refusals: readonly string[];
   readonly hasPorts: boolean;
@@ -26,7 +26,7 @@ const REMEDIES: { readonly [code in KubeErrorCode]?: string } = {
 export const describeRefusal = ({ code, message }: KubeApiError): string =>
   `${missingRight(message).slice(0, MAX_ERROR_LENGTH)}; ${REMEDIES[code] ?? 'correct the ports or the name of the job, or ask an administrator if a policy refuses it'}`;
 
-/** The condition after an error that leaves the state of the Services open. */
+/** The condition after an error that leaves the state of the Services unknown. */
 export const notUpdated = (action: string, { message }: KubeApiError): ConditionValue => ({
   type: DISCOVERABLE,
   status: 'Unknown',

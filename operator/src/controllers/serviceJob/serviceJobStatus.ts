@@ -1,7 +1,7 @@
 import type { Resources } from '../../model/resources.ts';
 import { encodeIndexRanges } from '../../state/indexRanges.ts';
 import { recentFailures } from '../job/recentFailures.ts';
-import { pendingStatus, type Waiting } from '../job/whyWaiting.ts';
+import { pendingStatus, type WaitingInstances } from '../job/whyWaiting.ts';
 import { type ConditionValue, type StoredCondition, withCondition } from '../shared/conditions.ts';
 import { withSizing } from '../sizing/sizingStatus.ts';
 import { CONFIG_FOLLOWED } from './configCondition.ts';
@@ -12,19 +12,19 @@ import { revisionsStatus } from './updateMessages.ts';
 type Status = ServiceJobFacts['status'];
 
 /** The decisions that the status records. */
-interface Decided {
+interface StatusDecisions {
   readonly condition: ConditionValue;
   readonly counts: NonNullable<Status['counts']>;
-  /** Numbers of its instances. */
+  /** The job's instance numbers. */
   readonly instances: readonly number[];
   readonly restedAt: string | undefined;
-  readonly waiting: Waiting;
+  readonly waiting: WaitingInstances;
   readonly replicas: number;
   readonly update: UpdateStatus | undefined;
   readonly isProven: boolean;
 }
 
-export function statusOf(facts: ServiceJobFacts, decided: Decided): Status {
+export function statusOf(facts: ServiceJobFacts, decided: StatusDecisions): Status {
   const {
     pending: _pending,
     update: _update,
@@ -66,20 +66,20 @@ const requestedNow = ({ tasks, templateHash, group }: ServiceJobFacts): Resource
   tasks.find((task) => !task.terminal && task.templateHash === templateHash)?.resources ??
   group.resources;
 
-/** Conditions that only some jobs have, and that are removed again. */
-const ASKED_FOR: ReadonlySet<string> = new Set([DISCOVERABLE, CONFIG_FOLLOWED]);
+/** Optional condition types, which are removed when they no longer apply. */
+const OPTIONAL_CONDITIONS: ReadonlySet<string> = new Set([DISCOVERABLE, CONFIG_FOLLOWED]);
 
 function conditionsOf(
   { status, discoverable, config, generation, isoOf, nowMs }: ServiceJobFacts,
   ready: ConditionValue,
 ): StoredCondition[] {
   const nowIso = isoOf(nowMs);
-  const others = [discoverable, config?.condition].filter((one) => one !== undefined);
+  const others = [discoverable, config?.condition].filter((condition) => condition !== undefined);
   const kept = status.conditions?.filter(
-    ({ type }) => !ASKED_FOR.has(type) || others.some((one) => one.type === type),
+    ({ type }) => !OPTIONAL_CONDITIONS.has(type) || others.some((other) => other.type === type),
   );
   return others.reduce(
-    (conditions, one) => withCondition(conditions, one, generation, nowIso),
+    (conditions, condition) => withCondition(conditions, condition, generation, nowIso),
     withCondition(kept, ready, generation, nowIso),
   );
 }

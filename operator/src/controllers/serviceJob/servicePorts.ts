@@ -25,8 +25,8 @@ export function portsOfTemplate({ containers, initContainers = [] }: PodSpec): O
 }
 
 /**
- * Each number and protocol once. Two containers may use one name, which then resolves to the first
- * of their ports.
+ * Deduplicates ports by number and protocol. If two containers use the same port name, the name
+ * goes to the first of their ports.
  */
 function distinct(offered: readonly OfferedPort[]): readonly OfferedPort[] {
   const ports = new Map<string, OfferedPort>();
@@ -39,7 +39,8 @@ function distinct(offered: readonly OfferedPort[]): readonly OfferedPort[] {
 }
 
 /**
- * Mezzo sets this variable in the containers of a template; those that a webhook injects lack it.
+ * True for a container from the job's template. Mezzo sets MEZZO_INSTANCE in those; containers
+ * injected by a webhook lack it.
  */
 const isOfTemplate = ({ env = [] }: Container): boolean =>
   env.some(({ name }) => name === 'MEZZO_INSTANCE');
@@ -68,10 +69,10 @@ export function selectPorts(
 }
 
 /**
- * The ports of a Service for several revisions, oldest first: one for each number and protocol,
- * with its oldest name. The target is the name of the container port, so that a call reaches only
- * instances that have the port, under whichever number. Where revisions name one number
- * differently, the target is that number.
+ * Merges the ports of several revisions (oldest first) into Service ports: one per number and
+ * protocol, with its oldest name. The target is the container port's name, so a request reaches
+ * only instances that have the port, whatever its number. If revisions give the same number
+ * different names, the target is the number.
  * Source: Kubernetes `pkg/api/v1/pod/util.go`, FindPort.
  */
 export function servicePorts(revisions: readonly (readonly OfferedPort[])[]): ServicePort[] {

@@ -20,7 +20,7 @@ function jobOf(all: OperatorWorld, containers: readonly object[]): ServiceJobObj
   return all.api.get(SERVICE_JOBS, { name: '3d', namespace: 'apps' }) as ServiceJobObject;
 }
 
-test('a Service that Kubernetes refuses does not stop its job, which says why there is none', async () => {
+test('a job keeps running if Kubernetes rejects its Service, and reports the reason', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const create: KubeApi['create'] = async (ref, object, options) => {
@@ -65,7 +65,7 @@ test('two containers may give their ports the same name', async () => {
   ]);
 });
 
-test('a change of only the protocol reaches the Service', async () => {
+test('updates the Service when only the protocol changes', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const job = jobOf(all, [container('dns', { name: 'dns', containerPort: 53, protocol: 'UDP' })]);

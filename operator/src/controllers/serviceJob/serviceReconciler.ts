@@ -17,19 +17,19 @@ import {
   servicesOf,
 } from './servicesOf.ts';
 
-interface Applied {
-  /** What the Services were made from. */
+interface CachedResult {
+  /** The input from which the Services were built. */
   readonly input: object;
   readonly untilMs: number;
   readonly condition: ConditionValue;
 }
 
-/** Creates and updates the Services of jobs; never changes those of others. */
+/** Creates and updates the Services of jobs. Never changes a Service that the job does not own. */
 export class ServiceReconciler {
   readonly #kube: KubeApi;
   readonly #clock: Clock;
-  /** By job key: the last result, and until when it needs no new check. */
-  readonly #applied = new Map<string, Applied>();
+  /** The last result and its expiry time, by job key. */
+  readonly #applied = new Map<string, CachedResult>();
 
   constructor(kube: KubeApi, clock: Clock) {
     this.#kube = kube;
@@ -37,9 +37,9 @@ export class ServiceReconciler {
   }
 
   /**
-   * Returns the condition about the job's Services; undefined without any.
-   * Guarantees: an error of the API server is reported in the condition and not thrown, so the job
-   * runs without its Services.
+   * Returns the condition about the job's Services; undefined if it has none.
+   * Guarantees: an API server error is reported in the condition and not thrown, so the job runs
+   * without its Services.
    */
   async reconcile(
     key: string,
@@ -48,7 +48,7 @@ export class ServiceReconciler {
   ): Promise<ConditionValue | undefined> {
     const { discovery } = job.spec;
     const before = this.#applied.get(key);
-    const hadSome = job.status?.conditions?.some((one) => one.type === DISCOVERABLE) === true;
+    const hadSome = job.status?.conditions?.some((entry) => entry.type === DISCOVERABLE) === true;
     const isEnabled = discovery?.enabled === true;
     if (!isEnabled && !hadSome && before === undefined) return undefined;
     const revisions = isEnabled ? portsInUse(backends) : [];
@@ -103,7 +103,7 @@ export class ServiceReconciler {
         const outcome =
           existing === undefined
             ? 'was refused'
-            : 'keeps its former ports, which new instances may lack; its change was refused';
+            : 'keeps its former ports, which new instances may lack; the update was refused';
         refusals.push(`Service ${name} ${outcome}: ${describeRefusal(error)}`);
       }
     }
@@ -117,9 +117,9 @@ export class ServiceReconciler {
       await this.#kube.create(SERVICES, wanted);
       return;
     }
-    const isHeadless = (one: Service): boolean => one.spec.clusterIP === 'None';
+    const isHeadless = (service: Service): boolean => service.spec.clusterIP === 'None';
     if (isHeadless(found) !== isHeadless(wanted)) {
-      // A Service cannot get or lose its address later.
+      // A Service cannot switch to or from headless, so it is recreated.
       await this.#kube.delete(SERVICES, key, uidOf(found));
       await this.#kube.create(SERVICES, wanted);
       return;
@@ -158,7 +158,9 @@ const uidOf = ({ metadata: { uid } }: Service): { readonly uid?: string } =>
 const isOwnedBy = (service: Service | undefined, { metadata }: ServiceJobObject): boolean =>
   service?.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid) === true;
 
-/** Without fields that the API server adds, such as the node port. */
+/**
+ * Returns the port's comparable fields, without those the API server adds (such as the node port).
+ */
 const portFields = ({ name, port, targetPort, protocol = 'TCP' }: ServicePort) => ({
   name,
   port,

@@ -28,7 +28,7 @@ export const servicesCheckMs = ({ status }: ConditionValue): number =>
 /** The instances behind the Services of a job. */
 export interface Backends {
   readonly live: readonly TaskView[];
-  /** Stands in for them while the job has no task. */
+  /** Template whose ports are used while the job has no task. */
   readonly template: RevisionSpec;
 }
 
@@ -75,7 +75,7 @@ export function servicesOf(
     spec: { selector, ...(ports.length === 0 ? {} : { ports }), ...more },
   });
   const headless = { clusterIP: 'None' };
-  // Without ports an address has no use, but the DNS names still give the instances.
+  // Without ports a cluster IP is useless, but the DNS names still resolve to the instances.
   return [
     service(name, ports.length === 0 ? headless : {}),
     service(instancesServiceOf(name), headless),

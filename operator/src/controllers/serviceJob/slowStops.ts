@@ -2,18 +2,19 @@ import { ANNOTATION } from '../../model/labels.ts';
 import { podViewOf, type TaskView } from '../task/taskView.ts';
 import type { ServiceJobFacts } from './types.ts';
 
-/** Most tasks that never worked are gone after this time. */
+/** Most tasks that were never ready finish stopping within this time. */
 const STOP_WAIT_MS = 5_000;
 
 interface SlowStop {
   readonly task: TaskView;
-  /** When another instance number replaces it. */
+  /** When the task is replaced by an instance with a different number. */
   readonly dueMs: number;
 }
 
 /**
- * Tasks that never worked and are being stopped. That may take long: a kubelet that pulls an image stops the Pod only after
- * the pull has failed. Source: Kubernetes `Kubelet.SyncPod`, which cannot be cancelled.
+ * Returns the tasks that were never ready and are being stopped. Stopping may take long: a kubelet
+ * that is pulling an image stops the Pod only after the pull has failed. Source: Kubernetes
+ * `Kubelet.SyncPod`, which cannot be cancelled.
  */
 function slowStopsOf({ spec, tasks, exclusiveClaim, parseTime }: ServiceJobFacts): SlowStop[] {
   if (spec.strictNumbers === true || exclusiveClaim !== undefined) return [];
@@ -27,7 +28,10 @@ function slowStopsOf({ spec, tasks, exclusiveClaim, parseTime }: ServiceJobFacts
 const hasWorked = ({ pod, readySinceMs }: TaskView): boolean =>
   readySinceMs !== undefined || podViewOf(pod).wasReady === true;
 
-/** Instance numbers that others replace. */
+/**
+ * Instance numbers that are abandoned and replaced by other numbers, because their tasks stop too
+ * slowly.
+ */
 export const givenUp = (facts: ServiceJobFacts): ReadonlySet<number> =>
   new Set(
     slowStopsOf(facts)
@@ -35,7 +39,7 @@ export const givenUp = (facts: ServiceJobFacts): ReadonlySet<number> =>
       .map(({ task }) => task.instance),
   );
 
-/** When the next number is replaced. */
+/** When the next slowly stopping instance is abandoned. */
 export const nextGivenUpMs = (facts: ServiceJobFacts): number | undefined =>
   slowStopsOf(facts)
     .map(({ dueMs }) => dueMs)

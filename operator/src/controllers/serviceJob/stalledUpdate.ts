@@ -9,7 +9,10 @@ export type StallVerdict =
 
 const DEFAULT_MAX_WAIT_SECONDS = 3600;
 
-/** Decides whether an update has waited too long. The time starts again whenever the update has moved or was paused. */
+/**
+ * Decides whether an update has waited too long. The timer restarts whenever the update makes
+ * progress or is paused.
+ */
 export function judgeStall(facts: ServiceJobFacts, stall: Stall | undefined): StallVerdict {
   if (stall?.maxWaitSeconds === undefined) return { kind: 'Waits' };
   const { maxWaitSeconds, lack, detail } = stall;
@@ -21,8 +24,9 @@ export function judgeStall(facts: ServiceJobFacts, stall: Stall | undefined): St
 }
 
 /**
- * The stall of an update that only room would move; undefined while an instance stops, starts or is watched.
- * Instances that wait after all others have arrived are no stall: a rollback would give them no room either.
+ * Returns the stall of an update that is waiting only for capacity; undefined while an instance is
+ * stopping, starting or being watched. Instances still pending after all others are updated are not
+ * a stall, because a rollback would not give them capacity either.
  */
 export function roomStall(
   facts: ServiceJobFacts,
@@ -40,7 +44,7 @@ export function roomStall(
     return undefined;
   const { maxWaitSeconds = DEFAULT_MAX_WAIT_SECONDS } = facts.spec.update ?? {};
   const detail = held ?? facts.rejection?.message ?? facts.pendingReport?.summary;
-  // Every replaced instance waits a moment for its offer, which is not worth a write of the status.
+  // Every replaced instance waits briefly for its offer, which is not worth a status write.
   if (detail === undefined) return undefined;
   return {
     maxWaitSeconds: maxWaitSeconds === 0 ? undefined : maxWaitSeconds,

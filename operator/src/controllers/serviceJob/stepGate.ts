@@ -16,13 +16,13 @@ export interface StepGateOptions {
   readonly onAnswer: (key: string) => void;
 }
 
-const ANSWER_WITHIN_MS = 10_000;
+const CALL_TIMEOUT_MS = 10_000;
 const RETRY = { firstMs: 10_000, longestMs: 60_000 };
-/** Most calls at the same time; further jobs retry later. */
-const MOST_CALLS = 50;
-const LONGEST_TEXT = 200;
+/** Maximum number of concurrent webhook calls; further jobs retry later. */
+const MAX_CONCURRENT_CALLS = 50;
+const MAX_TEXT_LENGTH = 200;
 
-/** The question whether the update of one job continues after one step. */
+/** State of the webhook request that asks whether one job's update may continue after a step. */
 interface Exchange {
   readonly about: string;
   readonly sinceMs: number;
@@ -32,12 +32,12 @@ interface Exchange {
 }
 
 /**
- * Calls the webhooks that decide whether updates continue, without delaying the reconciles of jobs. The question follows
- * from `status.update`, so a new leader asks again.
+ * Calls the webhooks that decide whether updates continue, without delaying job reconciles. The
+ * request is derived from `status.update`, so a new leader sends it again.
  */
 export class StepGate {
   readonly #options: StepGateOptions;
-  /** By job key. */
+  /** Webhook requests by job key. */
   readonly #exchanges = new Map<string, Exchange>();
   #calls = 0;
 
@@ -45,7 +45,10 @@ export class StepGate {
     this.#options = options;
   }
 
-  /** The latest answer to the question in the job's status; undefined without a question or an answer. */
+  /**
+   * Returns the latest answer of the webhook named in the job's status; undefined if none is named
+   * or it has not answered yet.
+   */
   answerFor(key: string, job: ServiceJobObject): StepAnswer | undefined {
     const { asks, targetHash = '', step = 0 } = job.status?.update ?? {};
     if (asks === undefined || job.metadata.deletionTimestamp !== undefined) {
@@ -80,7 +83,7 @@ export class StepGate {
 
   async #ask(key: string, exchange: Exchange, url: string, question: object): Promise<void> {
     const { clock, onAnswer } = this.#options;
-    const isFull = this.#calls >= MOST_CALLS;
+    const isFull = this.#calls >= MAX_CONCURRENT_CALLS;
     if (!isFull) exchange.tries += 1;
     const { allowed, text } = isFull
       ? { allowed: undefined, text: 'too many other requests are open' }
@@ -103,8 +106,8 @@ export class StepGate {
     const { clock, webhook } = this.#options;
     const abort = new AbortController();
     const late = Promise.withResolvers<never>();
-    const cancel = clock.setTimer(ANSWER_WITHIN_MS, () => {
-      const reason = new Error(`none within ${ANSWER_WITHIN_MS / 1000} s`);
+    const cancel = clock.setTimer(CALL_TIMEOUT_MS, () => {
+      const reason = new Error(`none within ${CALL_TIMEOUT_MS / 1000} s`);
       late.reject(reason);
       abort.abort(reason);
     });
@@ -143,12 +146,12 @@ function verdictOf({ status, body }: WebhookAnswer): {
     return { text: 'not valid JSON' };
   }
   const { allowed, message } = (answer ?? {}) as { allowed?: unknown; message?: unknown };
-  const text = typeof message === 'string' ? message.slice(0, LONGEST_TEXT) : undefined;
+  const text = typeof message === 'string' ? message.slice(0, MAX_TEXT_LENGTH) : undefined;
   if (typeof allowed !== 'boolean') return { text: text ?? 'not decided yet' };
   return { allowed, text: text ?? (allowed ? 'yes' : 'no') };
 }
 
 function textOf(error: unknown): string {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-  return (cause instanceof Error ? cause.message : String(cause)).slice(0, LONGEST_TEXT);
+  return (cause instanceof Error ? cause.message : String(cause)).slice(0, MAX_TEXT_LENGTH);
 }

@@ -10,9 +10,9 @@ export type UpdateStatus = NonNullable<ServiceJobFacts['status']['update']>;
 
 /** Something outside the job that an update waits for. */
 export interface Stall {
-  /** Undefined: it waits without a limit. */
+  /** Maximum wait; undefined means no limit. */
   readonly maxWaitSeconds: number | undefined;
-  /** What the update lacks, such as `no capacity`. */
+  /** The thing that is missing, such as `no capacity`. */
   readonly lack: string;
   readonly detail: string;
 }

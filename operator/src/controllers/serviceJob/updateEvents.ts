@@ -2,10 +2,10 @@ import type { ServiceJobFacts, UpdateStatus } from './types.ts';
 
 type UpdateEvent = NonNullable<UpdateStatus['events']>[number];
 
-const KEPT = 10;
-const LONGEST = 512;
+const MAX_EVENTS = 10;
+const MAX_MESSAGE_LENGTH = 512;
 
-/** The update with an entry for what has just changed; `former`: as recorded last. */
+/** Adds events to the update for any change since `former`, the last recorded status. */
 export function withEvents(
   { isoOf, nowMs }: Pick<ServiceJobFacts, 'isoOf' | 'nowMs'>,
   former: UpdateStatus | undefined,
@@ -24,7 +24,7 @@ export function withEvents(
       : []),
     ...(former?.events ?? []),
   ];
-  return events.length === 0 ? update : { ...update, events: events.slice(0, KEPT) };
+  return events.length === 0 ? update : { ...update, events: events.slice(0, MAX_EVENTS) };
 }
 
 function eventOf({ revision, state, message, cause, step }: UpdateStatus, at: string): UpdateEvent {
@@ -33,6 +33,6 @@ function eventOf({ revision, state, message, cause, step }: UpdateStatus, at: st
     at,
     ...(revision === undefined ? {} : { revision }),
     state,
-    ...(text === undefined ? {} : { message: text.slice(0, LONGEST) }),
+    ...(text === undefined ? {} : { message: text.slice(0, MAX_MESSAGE_LENGTH) }),
   };
 }

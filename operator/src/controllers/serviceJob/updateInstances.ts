@@ -1,14 +1,17 @@
 import { decodeIndexRanges } from '../../state/indexRanges.ts';
 import type { TaskView } from '../task/taskView.ts';
 import { isStopped, ownUpdate } from './currentUpdate.ts';
-import { mostExtra } from './extraInstances.ts';
+import { maxExtraInstances } from './extraInstances.ts';
 import { givenUp } from './slowStops.ts';
 import type { ServiceJobFacts } from './types.ts';
 import { stepLimit } from './updateSteps.ts';
 
-/** Extra instances during an update, so that new ones are ready before old ones stop. */
+/**
+ * Number of extra instances during an update, which let new instances become ready before old
+ * instances stop.
+ */
 export function surgeOf(facts: ServiceJobFacts): number {
-  const surge = facts.refusal === undefined ? mostExtra(facts) : 0;
+  const surge = facts.refusal === undefined ? maxExtraInstances(facts) : 0;
   if (surge === 0 || ownUpdate(facts)?.state === 'FAILED' || isStopped(facts)) return 0;
   const replaced = givenUp(facts);
   const outdated = facts.tasks.filter(
@@ -19,8 +22,9 @@ export function surgeOf(facts: ServiceJobFacts): number {
 }
 
 /**
- * Instances without a task that restart with their old template, since their turn has not come yet. Those that had the new
- * template, or were stopped by the update, start with the new one.
+ * Returns the instances without a task that restart with their old template because the update has
+ * not reached them yet. Instances that already had the new template, or were stopped by the update,
+ * start with the new template.
  */
 export function behindOf(
   facts: ServiceJobFacts,
@@ -36,7 +40,8 @@ export function behindOf(
     replaced.has(instance) ||
     newest.get(instance)?.templateHash === facts.templateHash ||
     (waiting.has(instance) && !behind.has(instance));
-  // Extra instances get the new template, and so do replacements of old ones that never worked.
+  // Extra instances get the new template, and so do replacements of old instances that were never
+  // ready.
   const known = decodeIndexRanges(facts.status.numbers ?? '');
   const room = (stepLimit(facts) ?? instances.length) - instances.filter(isNew).length;
   const extra = new Set(

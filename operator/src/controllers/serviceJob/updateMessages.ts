@@ -15,7 +15,7 @@ type Revisions = NonNullable<ServiceJobFacts['status']['revisions']>;
 export function revisionsStatus(facts: ServiceJobFacts, isProven: boolean): Revisions | undefined {
   const { status, templates, templateHash } = facts;
   const before = status.revisions;
-  const goodHash = isProven ? templateHash : before?.find((one) => one.good === true)?.hash;
+  const goodHash = isProven ? templateHash : before?.find((entry) => entry.good === true)?.hash;
   const list =
     templates?.revisions?.map(({ revision, hash, spec, cause }) => ({
       revision,
@@ -23,20 +23,20 @@ export function revisionsStatus(facts: ServiceJobFacts, isProven: boolean): Revi
       image: imagesOf(spec),
       ...(cause === undefined ? {} : { cause }),
     })) ?? before;
-  return list?.map(({ good: _good, ...one }: Revisions[number]) => {
-    const isGood = one.hash === goodHash;
-    const known = before?.find(({ hash }) => hash === one.hash)?.ran;
-    const ran = known ?? (isGood && one.hash === templateHash ? imagesNow(facts) : undefined);
-    return { ...one, ...(ran === undefined ? {} : { ran }), ...(isGood ? { good: true } : {}) };
+  return list?.map(({ good: _good, ...entry }: Revisions[number]) => {
+    const isGood = entry.hash === goodHash;
+    const known = before?.find(({ hash }) => hash === entry.hash)?.ran;
+    const ran = known ?? (isGood && entry.hash === templateHash ? imagesNow(facts) : undefined);
+    return { ...entry, ...(ran === undefined ? {} : { ran }), ...(isGood ? { good: true } : {}) };
   });
 }
 
-/** The images of a running instance, which stand for all. */
+/** Returns the images of one running instance, taken as representative of all instances. */
 function imagesNow({ tasks, spec, templateHash }: ServiceJobFacts): string[] | undefined {
-  const one = tasks.find(
+  const running = tasks.find(
     (task) => task.templateHash === templateHash && task.state.state === 'RUNNING',
   );
-  const images = one === undefined ? [] : ranImages(spec, one.pod);
+  const images = running === undefined ? [] : ranImages(spec, running.pod);
   return images.length === 0 ? undefined : [...images];
 }
 
@@ -46,25 +46,28 @@ const MAX_IMAGE = 512;
 /** The images of all containers, since a template may have sidecars. */
 export const imagesOf = (spec: RevisionSpec): string =>
   podTemplateOf(spec)
-    .spec.containers.map((one) => one.image)
+    .spec.containers.map((container) => container.image)
     .join(', ')
     .slice(0, MAX_IMAGE);
 
-export interface UpdateTrouble {
+export interface UpdateProblem {
   readonly reason: 'RevisionNotFound' | 'RollingBack' | 'RolledBack' | 'UpdateFailed';
   readonly message: string;
 }
 
-export interface UpdateHeld {
+export interface UpdateBlocker {
   readonly reason: 'UpdateHeld' | 'UpdatePaused' | 'UpdateAborted';
   readonly message: string;
 }
 
-/** Why an update does not continue although it has not failed. `noRoom`: why its next instances have no room. */
+/**
+ * Explains why an update that has not failed is not progressing. `noRoom` is the reason why its
+ * next instances do not fit.
+ */
 export function whyHeld(
   noRoom: string | undefined,
   update: UpdateStatus | undefined,
-): UpdateHeld | undefined {
+): UpdateBlocker | undefined {
   if (noRoom !== undefined) return { reason: 'UpdateHeld', message: noRoom };
   const { state, finishedAt, message = '' } = update ?? {};
   if (state === 'ROLL_FORWARD_PAUSED') return { reason: 'UpdatePaused', message };
@@ -84,8 +87,8 @@ export const configCause = (
 ): string | undefined =>
   isRollback(facts) || !isSameButConfig(previousHash, targetHash) ? undefined : configChange(facts);
 
-/** The parts of a rollback that may differ from what ran before. */
-export function looseEnd(facts: ServiceJobFacts): readonly string[] {
+/** Describes how the rolled-back instances may differ from the instances that ran before. */
+export function rollbackCaveats(facts: ServiceJobFacts): readonly string[] {
   if (!isRollback(facts)) return [];
   const { templates, templateHash } = facts;
   const newest = templates?.revisions?.[0]?.hash ?? templateHash;
@@ -106,15 +109,15 @@ export const pinText = (facts: ServiceJobFacts): string =>
     : '';
 
 function templateName({ templates, status }: ServiceJobFacts, hash: string | undefined): string {
-  const known = (templates?.revisions ?? status.revisions)?.find((one) => one.hash === hash);
+  const known = (templates?.revisions ?? status.revisions)?.find((entry) => entry.hash === hash);
   return known === undefined ? `template ${hash}` : `revision ${known.revision}`;
 }
 
 /**
- * Why the requested template is not rolled out; undefined also when the former one cannot start
- * either.
+ * Explains why the requested template is not rolled out. Returns undefined if it is not refused, or
+ * if the previous template cannot start either.
  */
-export function refusalTrouble(facts: ServiceJobFacts): JobFault | undefined {
+export function refusalProblem(facts: ServiceJobFacts): JobFault | undefined {
   const { refusal, fault, templateHash } = facts;
   if (refusal === undefined || fault !== undefined) return undefined;
   const [asked, former] = [askedHashOf(facts), templateHash].map((hash) =>
@@ -124,22 +127,22 @@ export function refusalTrouble(facts: ServiceJobFacts): JobFault | undefined {
   return { reason: refusal.reason, message };
 }
 
-const AGAIN = 'change the template, or give spec.update.restart a new value to try it again';
+const RETRY_ADVICE = 'change the template, or give spec.update.restart a new value to try it again';
 
 /** Why an update failed, and what to do about it. */
-export function updateTrouble(
+export function updateProblem(
   facts: ServiceJobFacts,
   update: UpdateStatus | undefined,
-): UpdateTrouble | undefined {
+): UpdateProblem | undefined {
   const { templates } = facts;
   if (templates?.unknown !== undefined) {
-    const kept = templates.revisions?.map((one) => one.revision).join(', ');
+    const kept = templates.revisions?.map((entry) => entry.revision).join(', ');
     return {
       reason: 'RevisionNotFound',
       message: `spec.update.revision ${templates.unknown} is not kept; choose one of ${kept}, or remove the field`,
     };
   }
-  // A requested rollback is no failure.
+  // A requested rollback is not a failure.
   if (update?.failedAt === undefined || update.targetHash !== askedHashOf(facts)) return undefined;
   const nameOf = (hash: string | undefined): string => templateName(facts, hash);
   const failed = `${nameOf(update.targetHash)} failed (${update.message})`;
@@ -150,18 +153,20 @@ export function updateTrouble(
       const lost = lostImage(facts);
       return {
         reason: 'RollingBack',
-        message: [returning, ...looseEnd(facts), ...(lost === undefined ? [] : [lost])].join('; '),
+        message: [returning, ...rollbackCaveats(facts), ...(lost === undefined ? [] : [lost])].join(
+          '; ',
+        ),
       };
     }
     case 'ROLLED_BACK':
       return {
         reason: 'RolledBack',
-        message: `${nameOf(update.backTo)} runs, since ${failed}; ${AGAIN}`,
+        message: `${nameOf(update.backTo)} runs, since ${failed}; ${RETRY_ADVICE}`,
       };
     case 'FAILED':
       return {
         reason: 'UpdateFailed',
-        message: `${failed}${nowhere}; working instances are not changed; ${AGAIN}`,
+        message: `${failed}${nowhere}; working instances are not changed; ${RETRY_ADVICE}`,
       };
     default:
       return undefined;

@@ -9,22 +9,22 @@ import { surgeOf } from './updateInstances.ts';
 import { stepLimit } from './updateSteps.ts';
 
 export interface JobInstances {
-  /** Their numbers, ascending. */
+  /** Instance numbers, ascending. */
   readonly instances: readonly number[];
   readonly live: readonly TaskView[];
-  /** Those without a Pod. */
+  /** Instances without a Pod. */
   readonly pending: readonly PendingSlot[];
-  /** Those of them that restart with their old template (`behindOf`). */
+  /** Pending instances that restart with their old template (`behindOf`). */
   readonly behind: ReadonlySet<number>;
 }
 
 export interface UpdateProgress {
   readonly decision: UpdateDecision;
-  /** Why no more instances are replaced although their turn has come. */
+  /** Reason why instances that are next in line are not being replaced. */
   readonly held: string | undefined;
 }
 
-/** Which instances to replace next, and why not more. */
+/** Decides which instances to replace next, and why no more can be replaced. */
 export function updateProgressOf(
   facts: ServiceJobFacts,
   { instances, live, pending, behind }: JobInstances,
@@ -87,8 +87,9 @@ export function updateProgressOf(
 }
 
 /**
- * How many instances must keep working. While there may still be room elsewhere: all of them if extra ones start first, else
- * all but a batch. `lost`: instances that do not work, as is tolerated.
+ * Returns how many instances must stay ready. While capacity may still be found elsewhere, that is
+ * all of them if extra instances start first, otherwise all but one batch. `lost` is the number of
+ * tolerated failed instances.
  */
 function neededOf(facts: ServiceJobFacts, pending: readonly PendingSlot[], lost: number): number {
   const { sla, instances = 1, update } = facts.spec;
@@ -98,21 +99,21 @@ function neededOf(facts: ServiceJobFacts, pending: readonly PendingSlot[], lost:
   return Math.max(staying - lost, least);
 }
 
-/** Why there are not more working instances than `spec.sla.minAvailable`, and what to do. */
+/** Explains why no more than `spec.sla.minAvailable` instances are ready, and how to fix it. */
 function whyNoMore(facts: ServiceJobFacts, least: number): string {
   const { spec, exclusiveClaim } = facts;
   const { instances = 1, strictNumbers, update } = spec;
   if (least < instances && surgeOf(facts) === 0)
-    return 'the others have found no room; lower minAvailable, or make room';
+    return 'the other instances have found no room; lower minAvailable, or make room';
   if (exclusiveClaim !== undefined)
-    return `an extra one could not mount PersistentVolumeClaim ${exclusiveClaim}; lower minAvailable`;
+    return `an extra instance could not mount PersistentVolumeClaim ${exclusiveClaim}; lower minAvailable`;
   if (strictNumbers === true)
-    return 'spec.strictNumbers allows no extra one; lower minAvailable, or remove strictNumbers';
+    return 'spec.strictNumbers allows no extra instance; lower minAvailable, or remove strictNumbers';
   const { maxSurge = 1 } = update ?? {};
   const needed = least - instances + 1;
   return needed > maxSurge
-    ? `spec.update.maxSurge ${maxSurge} allows too few extra ones; set it to ${needed}, or lower minAvailable`
-    : 'an extra one has found no room; lower minAvailable, or make room';
+    ? `spec.update.maxSurge ${maxSurge} allows too few extra instances; set it to ${needed}, or lower minAvailable`
+    : 'an extra instance has found no room; lower minAvailable, or make room';
 }
 
 /** Why no working instance may be stopped although the update makes no progress. */
@@ -123,16 +124,19 @@ function whyBound(facts: ServiceJobFacts, working: number): string | undefined {
   const why = facts.rejection?.message ?? facts.pendingReport?.summary;
   return surgeOf(facts) === 0 || why === undefined
     ? undefined
-    : `an old instance is stopped once an extra one has waited ${LONG_WAIT_MS / 1000} s for room: ${why}`;
+    : `an old instance is stopped once an extra instance has waited ${LONG_WAIT_MS / 1000} s for room: ${why}`;
 }
 
 /**
- * After this time without room, a replaced instance counts as pending like any other when a new update begins, and the
- * update no longer waits for an extra instance.
+ * How long to wait for capacity. After this time a replaced instance counts as an ordinary pending
+ * instance when a new update begins, and the update stops waiting for an extra instance.
  */
 const LONG_WAIT_MS = 30_000;
 
-/** The absences that the last reconcile recorded, for this update or the one that it supersedes. */
+/**
+ * Returns the missing instances that the last reconcile recorded, for this update or the update it
+ * supersedes.
+ */
 function absencesBefore(facts: ServiceJobFacts, live: readonly TaskView[]): Absences {
   const former = facts.status.update;
   const replaced = decodeIndexRanges(former?.replaced ?? '');

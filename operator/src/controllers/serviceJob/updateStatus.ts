@@ -5,7 +5,7 @@ import { encodeIndexRanges } from '../../state/indexRanges.ts';
 import type { TaskView } from '../task/taskView.ts';
 import { askedHashOf, isPinned, isRollback, ownUpdate } from './currentUpdate.ts';
 import type { ServiceJobFacts, UpdateStatus } from './types.ts';
-import { configCause, looseEnd } from './updateMessages.ts';
+import { configCause, rollbackCaveats } from './updateMessages.ts';
 
 const ABSENCES = ['replaced', 'waiting', 'behind'] as const;
 
@@ -31,8 +31,8 @@ export function ended(
 }
 
 /**
- * Every instance has the template and has been ready for long enough. `failed`: the number of those that do not work, as is
- * tolerated.
+ * Returns the final status of an update whose instances all have the template and have been ready
+ * for long enough. `failed` is the number of tolerated failed instances.
  */
 export function finished(
   facts: ServiceJobFacts,
@@ -71,14 +71,14 @@ export function begun(
       : own.previousHash;
   const { revision } = facts.templates?.asked ?? {};
   const asked = isPinned(facts) ? [`spec.update.revision asks for revision ${revision}`] : [];
-  const made = facts.templates?.revisions?.find((one) => one.revision === revision)?.cause;
+  const made = facts.templates?.revisions?.find((entry) => entry.revision === revision)?.cause;
   const targetHash = askedHashOf(facts);
   const cause = own?.cause ?? configCause(facts, { previousHash, targetHash }) ?? made;
   return {
     state: isPinned(facts) ? 'ROLLING_BACK' : 'ROLLING_FORWARD',
     ...(asked.length === 0
       ? {}
-      : { message: [...asked, ...looseEnd(facts)].join('; ').slice(0, 1024) }),
+      : { message: [...asked, ...rollbackCaveats(facts)].join('; ').slice(0, 1024) }),
     ...(own !== undefined && own.failedAt !== undefined
       ? {
           state: own.state === 'ROLLED_BACK' ? 'ROLLING_BACK' : own.state,
@@ -96,13 +96,16 @@ export function begun(
     targetHash,
     ...(previousHash === undefined ? {} : { previousHash }),
     updatedInstances: updated,
-    // An update that had finished and has work again, because of a late task of another template, restarts.
+    // A finished update restarts if a task with another template appears late.
     startedAt:
       own === undefined || own.finishedAt !== undefined ? facts.isoOf(facts.nowMs) : own.startedAt,
   };
 }
 
-/** The resources that the job held before the update. The larger amount if updates follow each other; less after scaling down. */
+/**
+ * Returns the resources that the job held before the update. Consecutive updates keep the larger
+ * amount; scaling down reduces it.
+ */
 function heldStatus(
   { tasks, status, spec }: ServiceJobFacts,
   own: UpdateStatus | undefined,
@@ -124,7 +127,7 @@ const scaled = (of: Resources, factor: number): Resources =>
     ),
   );
 
-/** The last pulse, and when it was seen; the start of an update counts as one. */
+/** The last pulse, and when it was seen. The start of an update counts as a pulse. */
 function pulseStatus(
   { spec, isoOf, nowMs }: ServiceJobFacts,
   own: UpdateStatus | undefined,

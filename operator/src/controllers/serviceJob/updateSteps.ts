@@ -4,7 +4,7 @@ import { type PausedUpdate, pausedUpdate } from './heldUpdate.ts';
 import { patchLine } from './patchLine.ts';
 import type { ServiceJobFacts, Stall } from './types.ts';
 
-/** What happens after a step whose instances have all been ready for long enough. */
+/** The outcome of a step whose instances have all been ready for long enough. */
 export type StepEnd =
   | { readonly kind: 'GoesOn' }
   | { readonly kind: 'Waits'; readonly status: PausedUpdate; readonly stall?: Stall }
@@ -20,7 +20,7 @@ export function stepOf(facts: ServiceJobFacts): Step | undefined {
   return facts.spec.update?.steps?.[own?.step ?? 0];
 }
 
-/** How many instances may have the new template in this step; undefined: all. */
+/** Maximum number of instances with the new template in this step; undefined means all. */
 export function stepLimit(facts: ServiceJobFacts): number | undefined {
   const step = stepOf(facts);
   if (step === undefined) return undefined;
@@ -33,8 +33,8 @@ export function stepLimit(facts: ServiceJobFacts): number | undefined {
 }
 
 /**
- * The end of the current step; undefined while it continues, or without steps. An instance whose failure is tolerated does
- * not delay it.
+ * Returns the outcome of the current step; undefined while it is in progress or if there are no
+ * steps. An instance whose failure is tolerated does not delay the step.
  */
 export function stepEnd(
   facts: ServiceJobFacts,

@@ -7,7 +7,7 @@ import { ChangeCauses } from './changeCauses.ts';
 const TEN = '2026-01-01T10:00:00Z';
 const NINE = '2026-01-01T09:00:00Z';
 
-/** The spec was last written at ten. */
+/** Metadata of an object whose spec was last written at 10:00. */
 const meta = (generation: number, cause?: string, uid = 'u-1', at = ''): ObjectMeta => ({
   name: 'web',
   uid,
@@ -28,11 +28,11 @@ test.each<[string, readonly ObjectMeta[], string | undefined]>([
   ['of nobody knows which change', [meta(2, 'sale')], undefined],
   ['then, as its time shows', [meta(2, 'sale', 'u-1', TEN)], 'sale'],
   ['before then, as its time shows', [meta(2, 'sale', 'u-1', NINE)], undefined],
-])('what was said %s', (_when, seen, cause) => {
+])('decides whether to attribute a change cause given %s', (_when, seen, cause) => {
   const cache = new Cache({ log: silentLog });
   const causes = new ChangeCauses([cache]);
-  for (const [at, one] of seen.entries()) {
-    const object = { metadata: { ...one, resourceVersion: `${at + 1}` } };
+  for (const [at, metadata] of seen.entries()) {
+    const object = { metadata: { ...metadata, resourceVersion: `${at + 1}` } };
     cache.applyWatch({ kind: at === 0 ? 'added' : 'modified', object });
   }
   expect(causes.of(seen.at(-1) ?? meta(1))).toBe(cause);

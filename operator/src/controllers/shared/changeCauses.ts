@@ -4,17 +4,20 @@ import type { CacheReader } from '../../runtime/cache.ts';
 
 interface LastChange {
   readonly generation: number;
-  /** The annotations about it at that time. */
+  /** The change-cause annotations at the time of the change. */
   readonly given: string;
   readonly cause: string | undefined;
 }
 
-/** Clocks differ, and kubectl takes a while. */
+/**
+ * Two timestamps this close count as the same write. Allows for clock skew and kubectl's latency.
+ */
 const SAME_WRITE_MS = 60_000;
 
 /**
- * Why objects were changed, as written in their annotation. The annotation stays on the object, so it explains only the
- * change with which it appeared. Standbys follow the objects too: whoever leads next knows when each cause was given.
+ * Tracks why objects were changed, from their change-cause annotation. The annotation stays on the
+ * object, so it explains only the change with which it appeared. Standby replicas track the objects
+ * too, so the next leader knows when each cause was given.
  * Bound: one entry per object in the caches.
  */
 export class ChangeCauses {
@@ -29,7 +32,10 @@ export class ChangeCauses {
       });
   }
 
-  /** The cause given with the last change of the spec, or since the one before; undefined: none that is known to be of it. */
+  /**
+   * Returns the cause given with the last spec change, or since the change before it; undefined if
+   * no cause is known to belong to that change.
+   */
   of(metadata: ObjectMeta): string | undefined {
     return this.#changeOf(metadata).cause;
   }
@@ -44,7 +50,8 @@ export class ChangeCauses {
     if (last?.generation === generation) return last;
     const { [CHANGE_CAUSE]: annotation, [CHANGE_CAUSE_AT]: at = '' } = annotations;
     const given = `${at} ${annotation ?? ''}`;
-    // Where nobody saw the change before, the annotation may be of that one.
+    // If this process did not see the previous change, the annotation may belong to that earlier
+    // change.
     const isNew =
       last === undefined
         ? generation === 1 || isSameWrite(at, writer?.time ?? '')

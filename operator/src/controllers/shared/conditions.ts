@@ -12,7 +12,8 @@ export interface StoredCondition extends ConditionValue {
 }
 
 /**
- * The conditions after `next` has been set: others stay, and `lastTransitionTime` moves only when the status does.
+ * Returns the conditions with `next` set. Other conditions are kept, and `lastTransitionTime`
+ * changes only when the status changes.
  * Source: Kubernetes API conventions, "Typical status properties".
  */
 export function withCondition(
@@ -21,12 +22,12 @@ export function withCondition(
   observedGeneration: number,
   nowIso: string,
 ): StoredCondition[] {
-  const previous = conditions?.find((one) => one.type === next.type);
+  const previous = conditions?.find((condition) => condition.type === next.type);
   const lastTransitionTime =
     previous !== undefined && previous.status === next.status
       ? previous.lastTransitionTime
       : nowIso;
-  const others = (conditions ?? []).filter((one) => one.type !== next.type);
+  const others = (conditions ?? []).filter((condition) => condition.type !== next.type);
   return [...others, { ...next, observedGeneration, lastTransitionTime }].toSorted((left, right) =>
     left.type < right.type ? -1 : 1,
   );

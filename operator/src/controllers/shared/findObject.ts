@@ -1,6 +1,6 @@
 import { isKubeError, type KubeObject } from '../../ports/kubeApi.ts';
 
-/** The object that a `get` reads; undefined when there is none. */
+/** Awaits a `get` request; returns undefined if the object does not exist. */
 export async function findObject<T extends KubeObject>(
   reading: Promise<T>,
 ): Promise<T | undefined> {

@@ -6,11 +6,11 @@ const USER = 'system:serviceaccount:mezzo-system:mezzo-operator';
 test.each([
   [
     `pods "web-1-0-0" is forbidden: User "${USER}" cannot create resource "pods" in API group "" in the namespace "web"`,
-    `Mezzo may not create pods in namespace web: the chart value operator.watchNamespaces leaves it out, or ${USER} has lost the right`,
+    `Mezzo may not create pods in namespace web: the chart value operator.watchNamespaces leaves it out, or ${USER} has lost the permission`,
   ],
   [
     `roles.mezzo.dev "web" is forbidden: User "${USER}" cannot patch resource "roles" in API group "mezzo.dev" at the cluster scope: RBAC: not found`,
-    `Mezzo may not patch roles in this cluster: the chart value operator.watchNamespaces leaves it out, or ${USER} has lost the right`,
+    `Mezzo may not patch roles in this cluster: the chart value operator.watchNamespaces leaves it out, or ${USER} has lost the permission`,
   ],
   [
     `pods "web-1-0-0" is forbidden: ValidatingAdmissionPolicy 'mezzo-task-pods' with binding 'mezzo-task-pods' denied request: tasks may not run in kube-* namespaces`,

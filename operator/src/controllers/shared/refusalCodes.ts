@@ -1,8 +1,8 @@
 import type { KubeErrorCode } from '../../ports/kubeApi.ts';
 
 /**
- * Errors with which validation, authorization or admission stops a write. The API server itself
- * works.
+ * Error codes for a write that validation, authorization or admission rejected. The API server
+ * itself is healthy.
  */
 export const REFUSALS = [
   'badRequest',

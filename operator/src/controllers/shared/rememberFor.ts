@@ -1,6 +1,9 @@
 import type { Clock } from '../../ports/clock.ts';
 
-/** Computes a value at most once in `ms`. For figures that people read, where a delay does not matter. */
+/**
+ * Caches a computed value for `ms`. Intended for displayed figures, where staleness does not
+ * matter.
+ */
 export function rememberFor<Value>(clock: Clock, ms: number, compute: () => Value): () => Value {
   let known: { readonly value: Value; readonly untilMs: number } | undefined;
   return () => {

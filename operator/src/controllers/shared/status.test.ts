@@ -17,12 +17,12 @@ const set = (before: readonly StoredCondition[] | undefined, status: 'True' | 'F
   withCondition(before, { type: 'Ready', status, reason: 'New', message: 'new' }, 2, 'now');
 
 describe('setting a condition', () => {
-  test('the time moves when the status does', () => {
+  test('updates lastTransitionTime when the status changes', () => {
     expect(set([condition('Ready', 'False', 'then')], 'True')).toMatchObject([
       { lastTransitionTime: 'now' },
     ]);
   });
-  test('and stays when only reason and message do', () => {
+  test('keeps lastTransitionTime when only the reason and message change', () => {
     expect(set([condition('Ready', 'True', 'then')], 'True')).toEqual([
       {
         type: 'Ready',
@@ -34,11 +34,11 @@ describe('setting a condition', () => {
       },
     ]);
   });
-  test('others are kept, in order of type, so that the same set is the same text', () => {
+  test('keeps other conditions, sorted by type so that the output is stable', () => {
     const before = [condition('Zoned', 'True', 'then'), condition('Active', 'True', 'then')];
-    expect(set(before, 'True').map((one) => one.type)).toEqual(['Active', 'Ready', 'Zoned']);
+    expect(set(before, 'True').map((entry) => entry.type)).toEqual(['Active', 'Ready', 'Zoned']);
   });
-  test('the first one needs no list', () => {
+  test('works when there are no conditions yet', () => {
     expect(set(undefined, 'True')).toHaveLength(1);
   });
   test('times are whole seconds, as Kubernetes writes them', () => {
@@ -52,13 +52,13 @@ describe('writing a status', () => {
     const role = all.make(ROLES, 'web', { path: 'web' }) as RoleObject;
     return { all, role };
   };
-  test('that differs is sent and comes back as stored', async () => {
+  test('sends a changed status and returns the stored object', async () => {
     const { all, role } = world();
     const written = await writeStatus<RoleObject>(all.kube, ROLES, role, { tasks: 3 });
     expect(written.status?.tasks).toBe(3);
     expect(written.metadata.resourceVersion).not.toBe(role.metadata.resourceVersion);
   });
-  test('that is the same in another order, or undefined where it was absent, is not sent', async () => {
+  test('skips the write if only key order or undefined fields differ', async () => {
     const { all, role } = world();
     const stored = await writeStatus<RoleObject>(all.kube, ROLES, role, {
       tasks: 3,
@@ -69,7 +69,7 @@ describe('writing a status', () => {
     expect(await writeStatus<RoleObject>(all.kube, ROLES, stored, same as never)).toBe(stored);
     expect(all.api.resourceVersion).toBe(before);
   });
-  test('decided from an old version is refused', async () => {
+  test('fails with a conflict if the object is stale', async () => {
     const { all, role } = world();
     await writeStatus<RoleObject>(all.kube, ROLES, role, { tasks: 3 });
     await expect(

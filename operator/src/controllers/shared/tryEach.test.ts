@@ -5,7 +5,7 @@ import { tryEach } from './tryEach.ts';
 const refusal = new KubeApiError('tooManyRequests', 'slow down', { retryAfterMs: 1_000 });
 const conflict = new KubeApiError('conflict', 'stale');
 
-test('a failure of one leaves the others their turn; an API server that is overrun ends it', async () => {
+test('continues with other items after a failure, but stops when the API server is overloaded', async () => {
   const begun: number[] = [];
   const work = async (item: number): Promise<void> => {
     begun.push(item);

@@ -2,14 +2,15 @@ import { isKubeError } from '../../ports/kubeApi.ts';
 import { toOperatorError } from '../../runtime/errors.ts';
 
 /**
- * Does the work for each item, `atOnce` of them in parallel, and continues when it fails for some: a Pod that a webhook
- * protects must not block the others. When the API server is overloaded, the remaining items are left to the next reconcile.
- * Errors: that overload, else the first retryable error, else the first one.
+ * Runs `work` for each item, `concurrency` at a time, and continues if some fail: a Pod that a
+ * webhook protects must not block the others. When the API server is overloaded, the remaining
+ * items are left to the next reconcile.
+ * Errors: throws the overload error, else the first retryable error, else the first error.
  */
 export async function tryEach<T>(
   items: Iterable<T>,
   work: (item: T) => Promise<void>,
-  atOnce = 1,
+  concurrency = 1,
 ): Promise<void> {
   const errors: unknown[] = [];
   let refusal: unknown;
@@ -23,7 +24,7 @@ export async function tryEach<T>(
       });
     }
   };
-  await Promise.all(Array.from({ length: atOnce }, worker));
+  await Promise.all(Array.from({ length: concurrency }, worker));
   if (errors.length === 0) return;
   throw refusal ?? errors.find((error) => toOperatorError(error).retryable) ?? errors[0];
 }

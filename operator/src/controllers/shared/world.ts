@@ -16,7 +16,7 @@ import type {
 /** Caches of everything that the operator watches. Reads never block; writes go to the API server. */
 export interface World {
   readonly nodes: CacheReader<Node>;
-  /** Empty while the operator may not read them. */
+  /** Empty if the operator lacks permission to read namespaces. */
   readonly namespaces: CacheReader<KubeObject>;
   /** Indexed by `node` (`agentOfPod`) and `jobUid`. */
   readonly pods: CacheReader<Pod>;

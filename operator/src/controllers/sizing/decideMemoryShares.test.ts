@@ -63,7 +63,7 @@ test.each<[string, Pod, number | undefined, number]>([
   });
 });
 
-test('who borrows owns nothing, and what has ended holds nothing', () => {
+test('a borrower is not counted as an owner, and an ended Pod holds no memory', () => {
   const borrowed = { cpu: '0', memory: '0', [REVOCABLE_CPU]: '500', [REVOCABLE_MEMORY]: `${GIB}` };
   const borrower = withRequests(task(2, { job: 'batch', tier: 'revocable' }), borrowed);
   const dead = taskPod({ job: 'dead', mem: '4Gi', status: ended(0) });
@@ -74,7 +74,7 @@ test('who borrows owns nothing, and what has ended holds nothing', () => {
   });
 });
 
-test('more than the node has leaves nothing free', () => {
+test("free memory is zero when requests exceed the node's capacity", () => {
   const pods = [0, 1, 2, 3, 4].map((instance) => task(2, { instance }));
   expect(sharesOf(pods).freeBytes).toBe(0);
 });

@@ -20,9 +20,11 @@ export interface MemorySharesInput {
 const HOURS = 24;
 
 /**
- * Divides the memory of a node between owners and borrowers. Its node agent lends what owners will not need.
+ * Divides a node's memory between owners and borrowers. The node agent lends memory that the owners
+ * will not need.
  *
- * Guarantees: a Pod keeps all that it requested during its first hour, and until it or its job was measured for a whole day.
+ * Guarantees: a Pod keeps its full request during its first hour, and until it or its job has been
+ * measured for a whole day.
  */
 export function decideMemoryShares(input: MemorySharesInput): MemoryShares {
   const owners: MemoryShares['owners'] = [];
@@ -34,7 +36,7 @@ export function decideMemoryShares(input: MemorySharesInput): MemoryShares {
     const task = isTaskPod(pod) ? taskViewOf(pod) : undefined;
     const borrowsBytes = amountOf(task?.revocable ?? NO_RESOURCES, 'mem');
     const ownsBytes = amountOf(task?.resources ?? podRequests(pod), 'mem');
-    // Memory that a borrower owns stays free for it.
+    // Memory that a borrower requests normally is not subtracted: it stays free for that borrower.
     if (borrowsBytes > 0) borrowers.push({ uid, borrowsBytes });
     else if (ownsBytes > 0) {
       owners.push({ uid, ownsBytes, keepsBytes: keptBy(pod, task, ownsBytes, input) });

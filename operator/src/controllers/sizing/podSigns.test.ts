@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Container, ContainerStatus, Pod } from '../../schema/kubeObjects.ts';
-import { isHeldBack, killedAtBytes } from './podSigns.ts';
+import { killedAtBytes, mayBeThrottled } from './podSigns.ts';
 
 const MIB = 2 ** 20;
 const SINCE_MS = Date.parse('2026-01-02T00:00:00Z');
@@ -39,19 +39,19 @@ const PROXY = container('proxy', { ...withMemory('30Mi'), restartPolicy: 'Always
 
 const ROWS: readonly Row[] = [
   {
-    name: 'a container had its limit',
+    name: 'a killed container counts with its limit',
     spec: { containers: [APP] },
     status: { containerStatuses: [killed('app')] },
     mib: 100,
   },
   {
-    name: 'those beside it may have used all they request',
+    name: 'other containers count with their full requests',
     spec: { containers: [APP, container('cache', withMemory('900Mi'))], initContainers: [PROXY] },
     status: { containerStatuses: [killed('app')] },
     mib: 1030,
   },
   {
-    name: 'a sidecar counts as one of them',
+    name: 'a sidecar counts as a regular container',
     spec: { containers: [APP], initContainers: [PROXY] },
     status: { initContainerStatuses: [killed('proxy')] },
     mib: 130,
@@ -63,32 +63,32 @@ const ROWS: readonly Row[] = [
     mib: 50,
   },
   {
-    name: 'without a limit of its own it had that of the Pod',
+    name: 'a container without a limit counts with the Pod limit',
     spec: { containers: [container('app')], resources: { limits: { memory: '70Mi' } } },
     status: { containerStatuses: [killed('app')] },
     mib: 70,
   },
   {
-    name: 'without any limit its node ran short, and it had what it requests',
+    name: 'a Pod without any limit counts with its requests',
     spec: { containers: [container('app', { resources: { requests: { memory: '60Mi' } } })] },
     status: { containerStatuses: [killed('app')] },
     mib: 60,
   },
   {
-    name: 'what was killed long ago does not count',
+    name: 'an old kill is ignored',
     spec: { containers: [APP] },
     status: { containerStatuses: [end('app', '2026-01-01T23:00:00Z', 'OOMKilled')] },
     mib: undefined,
   },
   {
-    name: 'nor does what ended for another reason',
+    name: 'a container that ended for another reason is ignored',
     spec: { containers: [APP] },
     status: { containerStatuses: [end('app', '2026-01-02T00:00:01Z', 'Error')] },
     mib: undefined,
   },
 ];
 
-test.each(ROWS)('killed for want of memory: $name', ({ spec, status, mib }) => {
+test.each(ROWS)('memory at an OOM kill: $name', ({ spec, status, mib }) => {
   const bytes = killedAtBytes(pod(spec, status), SINCE_MS);
   expect(bytes === undefined ? undefined : bytes / MIB).toBe(mib);
 });
@@ -100,6 +100,6 @@ test.each<[string, Pod['spec'], boolean]>([
   ['a Pod at its limit', { containers: [container('a')], ...cpus('200m') }, true],
   ['a Pod far below its limit', { containers: [container('a')], ...cpus('1') }, false],
   ['a Pod without limits', { containers: [container('a')] }, false],
-])('%s may have been slowed down, or not', (_name, spec, isSo) => {
-  expect(isHeldBack(pod(spec), 195)).toBe(isSo);
+])('detects whether %s may have been throttled', (_name, spec, isSo) => {
+  expect(mayBeThrottled(pod(spec), 195)).toBe(isSo);
 });

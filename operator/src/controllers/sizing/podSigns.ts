@@ -4,8 +4,9 @@ import { podRequests } from '../task/podRequests.ts';
 import { timeOf } from '../task/taskView.ts';
 
 /**
- * The most memory that the Pod had when the kernel killed one of its containers since `sinceMs`; undefined: it killed
- * none. Containers that ran beside the killed one count with all they request.
+ * Returns the Pod's highest memory use at an OOM kill of one of its containers since `sinceMs`;
+ * undefined if there was none. Containers that ran alongside the killed container count with their
+ * full requests.
  */
 export function killedAtBytes(pod: Pod, sinceMs: number): number | undefined {
   const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
@@ -20,19 +21,20 @@ export function killedAtBytes(pod: Pod, sinceMs: number): number | undefined {
   return highest;
 }
 
-/** The memory of the Pod while this container used all that it may. */
+/** The Pod's memory use when the named container reached its limit. */
 function memoryWith(pod: Pod, name: string): number {
   const { containers, initContainers = [], resources } = pod.spec;
   const limit = bytesOf(
-    [...containers, ...initContainers].find((one) => one.name === name)?.resources?.limits,
+    [...containers, ...initContainers].find((container) => container.name === name)?.resources
+      ?.limits,
   );
-  // Killed at the limit of the whole Pod, or because its node ran short.
+  // Killed at the Pod-level limit, or because the node ran out of memory.
   if (limit === undefined) return bytesOf(resources?.limits) ?? podRequests(pod)['mem'] ?? 0;
   const together = [...containers, ...initContainers.filter(isSidecar)];
-  const others = together.filter((one) => one.name !== name);
+  const others = together.filter((container) => container.name !== name);
   // Other init containers run alone.
   if (others.length === together.length) return limit;
-  return others.reduce((sum, one) => sum + requestedBy(one), limit);
+  return others.reduce((sum, container) => sum + requestedBy(container), limit);
 }
 
 const isSidecar = ({ restartPolicy }: Container): boolean => restartPolicy === 'Always';
@@ -44,12 +46,12 @@ const bytesOf = (amounts: Parameters<typeof resourcesFromKube>[0]): number | und
   resourcesFromKube(amounts)['mem'];
 
 /** Above this share of its limit, a container counts as throttled. */
-const CUT_OFF = 0.95;
+const THROTTLE_THRESHOLD = 0.95;
 
 /** True when a CPU limit of the Pod or of a container may have throttled it. */
-export function isHeldBack({ spec }: Pod, usedMillis: number): boolean {
+export function mayBeThrottled({ spec }: Pod, usedMillis: number): boolean {
   const limits = [spec, ...spec.containers]
     .map(({ resources }) => resourcesFromKube(resources?.limits)['cpus'])
     .filter((cpus) => cpus !== undefined);
-  return limits.length > 0 && usedMillis >= CUT_OFF * Math.min(...limits);
+  return limits.length > 0 && usedMillis >= THROTTLE_THRESHOLD * Math.min(...limits);
 }

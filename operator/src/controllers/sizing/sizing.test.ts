@@ -28,7 +28,7 @@ import { type SizingStatus, withSizing } from './sizingStatus.ts';
 
 const MINUTE = 60_000;
 const HOUR = 60 * MINUTE;
-/** A setting makes weeks of these tests from days of an hour. */
+/** The measuring window is shortened for these tests: one hour represents a day. */
 const WINDOW = 7 * HOUR;
 const MIB = 2 ** 20;
 
@@ -98,7 +98,7 @@ async function uses(pod: Pod, { cpus, mib = 800 }: Use, forMs: number): Promise<
   }
 }
 
-/** What the status of the job would say now, and does from now on. */
+/** Computes the job's current sizing status and stores it. */
 function statusNow(instances = 1): {
   readonly sizing: SizingStatus | undefined;
   readonly oversized: string | undefined;
@@ -122,8 +122,8 @@ function statusNow(instances = 1): {
   };
 }
 
-describe('a job that asks for ten times what it uses', () => {
-  test('reports what is enough, and what that saves', async () => {
+describe('a job that requests ten times its usage', () => {
+  test('reports a sufficient request and the savings', async () => {
     await uses(service(), { cpus: 100 }, 9 * HOUR);
     const { sizing, oversized, message } = statusNow(20);
     expect(sizing).toMatchObject({ suggested: { cpus: '120m', mem: '1Gi' } });
@@ -133,13 +133,13 @@ describe('a job that asks for ten times what it uses', () => {
       'an instance asks for cpus 1 and used 100m at most in 7 hours; 120m is enough; memory is checked once the CPU request fits',
     );
   });
-  test('is advised only after it was measured for a whole week', async () => {
+  test('gets a suggestion only after a whole week of measurements', async () => {
     await uses(service(), { cpus: 100 }, 7 * HOUR - MINUTE);
     expect(statusNow()).toMatchObject({ oversized: undefined });
     expect(statusNow().sizing).not.toHaveProperty('suggested');
     expect(statusNow().sizing?.measuredSeconds).toBeGreaterThan(6 * 3_600);
   });
-  test('is advised about one resource at a time: about memory once the CPU fits', async () => {
+  test('gets a suggestion for one resource at a time: memory only after the CPU request fits', async () => {
     const pod = service();
     await uses(pod, { cpus: 100, mib: 100 }, 9 * HOUR);
     expect(statusNow().sizing?.suggested).toEqual({ cpus: '120m', mem: '1Gi' });
@@ -150,36 +150,36 @@ describe('a job that asks for ten times what it uses', () => {
       sizing: { suggested: { cpus: '120m', mem: '120Mi' } },
     });
   });
-  test('is no longer advised once it has a reason to use more', async () => {
+  test('is no longer reported as oversized once its usage rises', async () => {
     const pod = service();
     await uses(pod, { cpus: 100 }, 9 * HOUR);
     expect(statusNow().oversized).toBe('True CpuUnused');
     changed = [];
     await uses(pod, { cpus: 700, mib: 700 }, MINUTE);
-    // At once, and not with the next figures: the suggestion is below what was used.
+    // Reported immediately, not at the next regular update, because usage exceeded the suggestion.
     expect(changed).toEqual(['ServiceJob apps/shop']);
     expect(statusNow()).toMatchObject({ oversized: 'False Fits' });
   });
 });
 
-describe('is not advised to request less than it needs', () => {
-  test('a heap that fills what it is given', async () => {
+describe('suggests no request below the needs of', () => {
+  test('a job whose heap fills its memory', async () => {
     await uses(service({ cpus: '100m' }), { cpus: 80, mib: 980 }, 9 * HOUR);
     const { sizing, oversized } = statusNow();
     expect(oversized).toBeUndefined();
     expect(sizing?.suggested).toEqual({ cpus: '100m', mem: '1200Mi' });
   });
-  test('what needs most of it to start', async () => {
+  test('a job that needs most of its CPU at startup', async () => {
     const pod = service({ cpus: '2' });
     await uses(pod, { cpus: 1_900 }, MINUTE);
     await uses(pod, { cpus: 50 }, 9 * HOUR);
     const { sizing, oversized } = statusNow();
     expect(oversized).toBeUndefined();
     expect(sizing?.suggested).toMatchObject({ cpus: '2300m' });
-    // The start is no usual use.
+    // Startup does not count as typical usage.
     expect(sizing?.usual?.['cpus']).toBe('51m');
   });
-  test('what the kernel kills for want of memory, though nobody measured it', async () => {
+  test('a job that is OOM-killed at a usage that was never measured', async () => {
     const pod = service({ cpus: '100m', mem: '2Gi' });
     await uses(pod, { cpus: 90, mib: 100 }, 9 * HOUR);
     expect(statusNow().oversized).toBe('True MemoryUnused');
@@ -205,11 +205,11 @@ describe('is not advised to request less than it needs', () => {
     expect(oversized).toBe('False Fits');
     expect(sizing?.suggested).toMatchObject({ mem: '2500Mi' });
     expect(sizing?.peaks[0]).toEqual({ used: { cpus: '90m', mem: '100Mi' }, killedAt: '2Gi' });
-    // Killed again at the same limit: that says nothing new.
+    // Another kill at the same limit does not change the suggestion.
     await uses(pod, { cpus: 90, mib: 100 }, HOUR);
     expect(statusNow().sizing?.suggested).toMatchObject({ mem: '2500Mi' });
   });
-  test('what is killed at once is never measured, and advised at once', () => {
+  test('a job that is OOM-killed before any measurement, which gets a suggestion immediately', () => {
     const terminated = { exitCode: 137, reason: 'OOMKilled', finishedAt: isoTime(clock.nowMs()) };
     const dead = service({ cpus: '1', mem: '256Mi' });
     const ends = { phase: 'Failed', containerStatuses: [{ name: 'task', state: { terminated } }] };
@@ -219,15 +219,15 @@ describe('is not advised to request less than it needs', () => {
     const { sizing, oversized } = statusNow();
     expect(sizing).toMatchObject({ suggested: { cpus: '1', mem: '310Mi' }, saves: {} });
     expect(oversized).toBeUndefined();
-    // Once is enough.
+    // The change is reported only once.
     book.observe('node-1', []);
     expect(changed).toHaveLength(1);
-    // With more memory the next weeks decide.
+    // Once the job has more memory, the following weeks' measurements decide.
     all.api.delete(PODS, { name: dead.metadata.name, namespace: 'apps' });
     instance({ cpus: '1', mem: '310Mi', generation: 1 });
     expect(statusNow().sizing).not.toHaveProperty('suggested');
   });
-  test('what its own limit holds back', async () => {
+  test('a job throttled by its own CPU limit', async () => {
     const pod = service({ cpus: '1' });
     const containers = [
       {
@@ -243,7 +243,7 @@ describe('is not advised to request less than it needs', () => {
     await uses(held, { cpus: 100 }, 9 * HOUR);
     expect(statusNow().oversized).toBeUndefined();
   });
-  test('what a full agent holds back', async () => {
+  test('a job throttled by a fully loaded agent', async () => {
     const pod = service();
     const neighbour = { uid: 'other', cpuMillis: 63_000, memoryBytes: 0 };
     await uses(pod, { cpus: 100 }, 9 * HOUR);
@@ -252,7 +252,7 @@ describe('is not advised to request less than it needs', () => {
     book.observe('node-1', [own, neighbour]);
     expect(statusNow().oversized).toBe('False Fits');
   });
-  test('what programs outside Pods hold back on a full agent', async () => {
+  test('a job on an agent that is fully loaded by processes outside Pods', async () => {
     const pod = service();
     await uses(pod, { cpus: 100 }, 9 * HOUR);
     expect(statusNow().oversized).toBe('True CpuUnused');
@@ -260,14 +260,14 @@ describe('is not advised to request less than it needs', () => {
     book.observe('node-1', [own], 63_000);
     expect(statusNow().oversized).toBe('False Fits');
   });
-  test('what runs on lent capacity', async () => {
+  test('a job that runs on revocable capacity', async () => {
     await uses(service({}, { tier: 'revocable' }), { cpus: 10 }, 9 * HOUR);
     expect(statusNow().sizing).toBeUndefined();
   });
 });
 
-describe('what nobody measured is unknown, not low', () => {
-  test('a week without agents is no quiet week', async () => {
+describe('unmeasured usage counts as unknown, not as low', () => {
+  test('a week without node agent reports does not count as a week of low usage', async () => {
     const pod = service();
     await uses(pod, { cpus: 900 }, HOUR);
     await uses(pod, { cpus: 100 }, 2 * HOUR);
@@ -275,7 +275,7 @@ describe('what nobody measured is unknown, not low', () => {
     await uses(pod, { cpus: 100 }, 2 * HOUR);
     expect(statusNow().sizing).not.toHaveProperty('suggested');
   });
-  test('the peak of an old version counts until the new one has been seen as long', async () => {
+  test("an old version's peak counts until the new version has been measured for a full window", async () => {
     const old = service();
     await clock.advance(MINUTE);
     await uses(old, { cpus: 800 }, 8 * HOUR);
@@ -298,7 +298,7 @@ describe('what nobody measured is unknown, not low', () => {
     expect(sizing?.suggested).toMatchObject({ cpus: '690m' });
     expect(oversized).toBeUndefined();
   });
-  test('whoever asks for more than before may have a reason that shows once a week', async () => {
+  test('a job that raises its request is not reported as oversized for another week', async () => {
     const pod = service({ cpus: '200m', mem: '128Mi' });
     await uses(pod, { cpus: 150, mib: 100 }, 9 * HOUR);
     all.api.delete(PODS, { name: pod.metadata.name, namespace: 'apps' });
@@ -311,7 +311,7 @@ describe('what nobody measured is unknown, not low', () => {
   });
 });
 
-describe('of a CronJob', () => {
+describe('sizing of a CronJob', () => {
   const template = { image: 'app:1', resources: { cpus: '1', mem: '128Mi' } };
   const jobTemplate = { spec: { role: 'web', template } };
   const now = () => all.api.get(CRON_JOBS, { name: 'tick', namespace: 'apps' }) as CronJobObject;
@@ -339,7 +339,7 @@ describe('of a CronJob', () => {
   }
 
   test.each(['the same process measures all', 'another process measures each'])(
-    'the runs count, however short, and not the time between them: %s',
+    'measures the runs, however short, and not the time between them: %s',
     async (which) => {
       all.make(CRON_JOBS, 'tick', { schedule: '@hourly', jobTemplate });
       for (let run = 0; run < 9; run += 1) {
@@ -374,7 +374,7 @@ describe('of a CronJob', () => {
 });
 
 describe('memory that may be lent', () => {
-  test('the highest use of a job is known once a whole day was measured', async () => {
+  test("a job's peak usage is known once a whole day has been measured", async () => {
     const pod = service();
     await uses(pod, { cpus: 100, mib: 900 }, HOUR - MINUTE);
     expect(book.memoryPeakOf('ServiceJob/apps/shop')).toBeUndefined();
@@ -385,14 +385,14 @@ describe('memory that may be lent', () => {
     [{ revocableMemory: true }, true],
     [{}, false],
     [{ enabled: false, revocableMemory: true }, false],
-  ])('a node agent hears whose the memory is under the policy %j: %s', (overcommit, hears) => {
+  ])('whether a node agent is sent memory shares under the policy %j: %s', (overcommit, hears) => {
     all.make(AGENTS, 'node-1', { overcommit });
     const operator = new ControllersByHand(all, clock);
     expect(operator.set.memoryOn('node-1') !== undefined).toBe(hears);
   });
 });
 
-test('the status of a job follows no more than four times a day', async () => {
+test("a job's sizing status is updated at most four times a day", async () => {
   const pods = Array.from({ length: 20 }, (_, index) => {
     all.make(SERVICE_JOBS, `j${index}`, {
       role: 'web',
@@ -408,11 +408,11 @@ test('the status of a job follows no more than four times a day', async () => {
     );
     await clock.advance(MINUTE);
   }
-  // 24 of its days, four times each.
+  // 24 simulated days, with four updates each.
   expect(changed.length).toBeLessThanOrEqual(20 * 24 * 4);
 });
 
-test('the controller writes it into the status of the job, and its Role adds it up', async () => {
+test("the controller writes sizing to the job's status, and the Role sums it", async () => {
   const operator = new ControllersByHand(all, clock, { config: { sizingWindowMs: 7 * MINUTE } });
   all.make(ROLES, 'web', { path: 'web' });
   const template = { image: 'app:1', resources: { cpus: '1', mem: '64Mi' } };
@@ -440,12 +440,12 @@ test('the controller writes it into the status of the job, and its Role adds it 
   expect(role.status?.saves).toEqual({ cpus: '1760m' });
 });
 
-test('what the defaults of a namespace ask for in the place of a job counts as well', async () => {
+test("requests added by namespace defaults count in a job's sizing", async () => {
   const resources = { requests: { cpu: '1', memory: '64Mi' } };
   const create: KubeApi['create'] = async (ref, object, options) => {
     if (ref !== PODS) return await all.kube.create(ref, object, options);
     const { spec, ...pod } = object as unknown as Pod;
-    const containers = spec.containers.map((one) => ({ ...one, resources }));
+    const containers = spec.containers.map((container) => ({ ...container, resources }));
     const given: unknown = { ...pod, spec: { ...spec, containers } };
     return await all.kube.create(ref, given as typeof object, options);
   };
@@ -472,7 +472,7 @@ test('what the defaults of a namespace ask for in the place of a job counts as w
   expect(job.status?.conditions?.map(({ type }) => type)).toContain('Oversized');
 });
 
-test('of a CronJob they count too, while none of its runs is there', async () => {
+test('requests added by namespace defaults count for a CronJob, even between runs', async () => {
   const operator = new ControllersByHand(all, clock);
   all.make(ROLES, 'web', { path: 'web' });
   const podTemplate = { spec: { containers: [{ name: 'task', image: 'app:1' }] } };

@@ -20,8 +20,8 @@ import { nodeCapacity } from '../capacity/agents.ts';
 import type { PodUsage } from '../capacity/usage.ts';
 import type { World } from '../shared/world.ts';
 import { isTaskPod, type TaskView, taskViewOf, timeOf } from '../task/taskView.ts';
-import { isHeldBack, killedAtBytes } from './podSigns.ts';
-import { historyOf, type Measured, measuredOf } from './sizingStatus.ts';
+import { killedAtBytes, mayBeThrottled } from './podSigns.ts';
+import { historyOf, type MeasuredUsage, measuredOf } from './sizingStatus.ts';
 
 export interface SizingBookOptions {
   readonly world: Pick<World, 'pods' | 'nodes' | 'serviceJobs' | 'adhocJobs' | 'cronJobs'>;
@@ -53,10 +53,10 @@ interface Subject {
 interface Entry {
   readonly uid: string | undefined;
   history: UseHistory;
-  /** Time since this process began to measure it. */
+  /** How long this process has measured the job. */
   measuredMs: number;
   seenMs: number | undefined;
-  reported: Measured | undefined;
+  reported: MeasuredUsage | undefined;
   reportedPeak: Peak | undefined;
   dueMs: number;
   /** Cached by its inputs, since roles need it twice a second. */
@@ -66,33 +66,41 @@ interface Entry {
   };
 }
 
-/** A longer gap between reports does not count as measured time. */
-const LONGEST_GAP_MS = 60_000;
-/** Most status updates per period, unless the suggestion became too low. */
+/** Maximum part of a gap between reports that counts as measured time. */
+const MAX_GAP_MS = 60_000;
+/** Maximum number of status updates per period, unless the suggestion has become too low. */
 const REPORTS_PER_PERIOD = 4;
-/** Length of a start, whose usage is not typical: five minutes if periods are days. */
+/**
+ * A period divided by this number is the startup phase, whose usage is not typical: five minutes if
+ * a period is a day.
+ */
 const STARTS_PER_PERIOD = 288;
-/** However short the periods are, Pods need some time to start. */
-const SHORTEST_START_MS = 10_000;
+/** Minimum length of the startup phase, however short the periods are. */
+const MIN_START_MS = 10_000;
 /** An update is due early when usage exceeds the reported peak by this factor. */
-const ROOM = 1.1;
+const EARLY_REPORT_FACTOR = 1.1;
 
-/** Collects the usage of jobs from the reports of node agents. What must survive a restart is in their status. */
+/**
+ * Collects the usage of jobs from node agent reports. Data that must survive a restart is stored in
+ * each job's status.
+ */
 export class SizingBook {
   readonly #options: SizingBookOptions;
   readonly #periodMs: number;
   readonly #startMs: number;
   readonly #entries = new Map<string, Entry>();
-  /** Time of the first report: what started earlier, another process may have measured. */
+  /**
+   * Time of the first report. Tasks that started earlier may have been measured by another process.
+   */
   #sinceMs: number | undefined;
 
   constructor(options: SizingBookOptions) {
     this.#options = options;
     this.#periodMs = options.windowMs / PERIODS;
-    this.#startMs = Math.max(SHORTEST_START_MS, this.#periodMs / STARTS_PER_PERIOD);
+    this.#startMs = Math.max(MIN_START_MS, this.#periodMs / STARTS_PER_PERIOD);
   }
 
-  /** Adds a report of a node agent. `nodeMillis`: CPU that the node uses in all. */
+  /** Adds a node agent's report. `nodeMillis` is the node's total CPU usage. */
   observe(node: string, pods: readonly PodUsage[], nodeMillis = 0): void {
     const { world, clock } = this.#options;
     this.#sinceMs ??= clock.nowMs();
@@ -102,7 +110,7 @@ export class SizingBook {
     for (const pod of world.pods.byIndex('node', node)) {
       if (!isTaskPod(pod)) continue;
       const task = taskViewOf(pod);
-      // Revocable tasks request nothing that others could have.
+      // Revocable tasks request no resources that could be freed for other tasks.
       if (task.jobKey === undefined || task.tier === 'revocable') continue;
       const subject = this.#subjectOf(task.jobKey);
       if (subject === undefined) continue;
@@ -117,14 +125,14 @@ export class SizingBook {
   }
 
   /**
-   * The usage for the status of the job; undefined while nothing was measured. While it is idle nothing more is measured, so
-   * the status gets all there is: the next run may be that of another process.
+   * Returns the usage for the job's status; undefined until something has been measured. An idle
+   * job reports all its data immediately, because another process may measure its next run.
    */
   reported(
     kind: SizedKind,
     object: ServiceJobObject | CronJobObject,
     isIdle = false,
-  ): Measured | undefined {
+  ): MeasuredUsage | undefined {
     const { namespace = '', name, uid } = object.metadata;
     const entry = this.#entries.get(`${kind}/${namespace}/${name}`);
     if (entry === undefined || entry.uid !== uid) return object.status?.sizing;
@@ -132,7 +140,7 @@ export class SizingBook {
     return entry.reported;
   }
 
-  /** `jobKey`: the key of the job; a run of a CronJob returns the data of all its runs. */
+  /** Returns a job's sizing data. For a run of a CronJob, returns the data of all its runs. */
   of(jobKey: string): JobSizing | undefined {
     const entry = this.#known(jobKey);
     if (entry === undefined) return undefined;
@@ -154,7 +162,7 @@ export class SizingBook {
     return Math.max(used['mem'] ?? 0, killed);
   }
 
-  /** What one instance of the job could give back. */
+  /** Resources that one instance would free by following the suggestion. */
   savesOf(jobKey: string): Resources {
     const entry = this.#known(jobKey);
     return (entry && suggestionOf(entry))?.saves ?? NO_RESOURCES;
@@ -195,25 +203,28 @@ export class SizingBook {
       seenMs: undefined,
       reported,
       reportedPeak: reported && highestOf(history),
-      // Spread over time, so that not all jobs update their status at once.
+      // Staggered, so that jobs do not all update their status at the same time.
       dueMs: this.#options.clock.monotonicMs() + paceMs * fractionOf(key),
     };
     this.#entries.set(key, entry);
     return entry;
   }
 
-  /** For a CronJob, the time between runs counts too: its periods are those with runs. */
+  /**
+   * Advances the job's measured time. For a CronJob the time between runs counts too, but only
+   * periods with runs are recorded.
+   */
   #passTime(entry: Entry, subject: Subject, task: TaskView): void {
     const nowMs = this.#options.clock.monotonicMs();
     const gapMs =
       entry.seenMs === undefined ? this.#gapBefore(entry, subject, task) : nowMs - entry.seenMs;
-    const passedMs = subject.kind === 'CronJob' ? gapMs : Math.min(gapMs, LONGEST_GAP_MS);
+    const passedMs = subject.kind === 'CronJob' ? gapMs : Math.min(gapMs, MAX_GAP_MS);
     entry.seenMs = nowMs;
     entry.measuredMs += passedMs;
     entry.history = withTime(entry.history, passedMs, this.#periodMs);
   }
 
-  /** The time since the last run of a CronJob, if another process measured that one. */
+  /** Time since the last run of a CronJob, if another process measured that run. */
   #gapBefore(
     { reported }: Entry,
     { kind, object }: Subject,
@@ -266,7 +277,7 @@ export class SizingBook {
     if (this.#report(entry)) this.#options.onChange(kind, key.slice(kind.length + 1));
   }
 
-  /** True if that changed what is reported. */
+  /** Refreshes the reported usage. Returns true if it changed. */
   #report(entry: Entry): boolean {
     const next = measuredOf(entry.history, this.#usualOf(entry), this.#periodMs);
     const nowMs = this.#options.clock.monotonicMs();
@@ -277,7 +288,10 @@ export class SizingBook {
     return true;
   }
 
-  /** In its first period, a new process uses the value of the previous one. */
+  /**
+   * Returns the typical usage. During its first period, a new process uses the value reported by
+   * the previous process.
+   */
   #usualOf({ history, measuredMs, reported }: Entry): Resources | undefined {
     const before = reported?.usual;
     return before !== undefined && measuredMs < this.#periodMs
@@ -292,7 +306,7 @@ function needOf(
   requested: Resources,
   { cpuMillis, memoryBytes, isFull }: PodUsage & { readonly isFull: boolean },
 ): Resources {
-  const asked = isFull || isHeldBack(pod, cpuMillis) ? (requested['cpus'] ?? 0) : 0;
+  const asked = isFull || mayBeThrottled(pod, cpuMillis) ? (requested['cpus'] ?? 0) : 0;
   return { cpus: Math.max(cpuMillis, asked), mem: memoryBytes };
 }
 
@@ -300,7 +314,8 @@ function suggestionOf(entry: Entry): Suggestion | undefined {
   const { peaks, starts, requested } = entry.history;
   const from = [peaks, starts, requested];
   const known = entry.suggestion;
-  if (known !== undefined && from.every((one, index) => one === known.from[index])) return known.is;
+  if (known !== undefined && from.every((input, index) => input === known.from[index]))
+    return known.is;
   const is = decideSuggestion(requested, entry.history);
   entry.suggestion = { from, is };
   return is;
@@ -308,12 +323,12 @@ function suggestionOf(entry: Entry): Suggestion | undefined {
 
 function isTooLow({ history, reportedPeak, reported }: Entry): boolean {
   const peaks = history.peaks.slice(0, 1);
-  // A job that is killed for want of memory is advised at once to request more.
+  // An OOM-killed job immediately gets a suggestion to request more memory.
   if ((peaks[0]?.killedAtBytes ?? 0) > (reportedPeak?.killedAtBytes ?? 0)) return true;
   if (reportedPeak === undefined || (reported?.peaks.length ?? 0) <= PERIODS) return false;
   const { used } = highestOf({ peaks, starts: history.starts.slice(0, 1) });
   const isAbove = (name: string): boolean =>
-    (used[name] ?? 0) > ROOM * (reportedPeak.used[name] ?? 0);
+    (used[name] ?? 0) > EARLY_REPORT_FACTOR * (reportedPeak.used[name] ?? 0);
   return isAbove('cpus') || isAbove('mem');
 }
 

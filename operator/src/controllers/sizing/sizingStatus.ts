@@ -11,8 +11,11 @@ import { asksForMore, EMPTY_HISTORY, type Highs, type UseHistory } from '../../s
 import { type ConditionValue, type StoredCondition, withCondition } from '../shared/conditions.ts';
 
 export type SizingStatus = NonNullable<NonNullable<ServiceJobObject['status']>['sizing']>;
-/** The measured part; the rest follows from it and the current requests. */
-export type Measured = Omit<SizingStatus, 'suggested' | 'saves'>;
+/**
+ * The measured fields of the sizing status. The other fields are derived from these and the current
+ * requests.
+ */
+export type MeasuredUsage = Omit<SizingStatus, 'suggested' | 'saves'>;
 
 const OVERSIZED = 'Oversized';
 
@@ -20,7 +23,7 @@ export function measuredOf(
   history: UseHistory,
   usual: Resources | undefined,
   periodMs: number,
-): Measured {
+): MeasuredUsage {
   return {
     measuredSeconds: Math.floor(((history.peaks.length - 1) * periodMs + history.newestMs) / 1000),
     peaks: history.peaks.map(({ used, killedAtBytes }) => ({
@@ -35,8 +38,8 @@ export function measuredOf(
   };
 }
 
-/** The history from the status, with which a new leader continues. */
-export function historyOf(stored: Measured | undefined, periodMs: number): UseHistory {
+/** Restores the usage history from the status, so that a new leader can continue it. */
+export function historyOf(stored: MeasuredUsage | undefined, periodMs: number): UseHistory {
   if (stored === undefined || stored.peaks.length === 0) return EMPTY_HISTORY;
   const wholeMs = (stored.peaks.length - 1) * periodMs;
   return {
@@ -47,7 +50,7 @@ export function historyOf(stored: Measured | undefined, periodMs: number): UseHi
   };
 }
 
-const highsOf = ({ peaks, starts = [] }: Measured): Highs => ({
+const highsOf = ({ peaks, starts = [] }: MeasuredUsage): Highs => ({
   peaks: peaks.map(({ used, killedAt }) => ({
     used: parseResources(used),
     killedAtBytes: parseQuantity('mem', killedAt ?? '0') ?? 0,
@@ -61,10 +64,10 @@ interface SizedStatus {
   readonly conditions?: StoredCondition[] | undefined;
 }
 
-/** Adds the measured usage to the status, and the condition whether the job is oversized. */
+/** Adds the measured usage and the Oversized condition to the status. */
 export function withSizing<T extends SizedStatus>(
   status: T,
-  measured: Measured | undefined,
+  measured: MeasuredUsage | undefined,
   now: {
     /** Requests of one instance. */
     readonly requested: Resources;
@@ -77,7 +80,7 @@ export function withSizing<T extends SizedStatus>(
   const { sizing, oversized } = judge(measured, now.requested, now.instances);
   const others = status.conditions?.filter(({ type }) => type !== OVERSIZED);
   const hadCondition = others?.length !== status.conditions?.length;
-  // Without the condition, a job that was never oversized needs none.
+  // A job that was never oversized does not get the condition.
   const isReported = oversized !== undefined && (oversized.status === 'True' || hadCondition);
   return {
     ...status,
@@ -89,7 +92,7 @@ export function withSizing<T extends SizedStatus>(
 }
 
 function judge(
-  measured: Measured,
+  measured: MeasuredUsage,
   requested: Resources,
   instances: number,
 ): { readonly sizing: SizingStatus; readonly oversized: ConditionValue | undefined } {
@@ -110,7 +113,7 @@ function judge(
 }
 
 function conditionOf(
-  { measuredSeconds }: Measured,
+  { measuredSeconds }: MeasuredUsage,
   requested: Resources,
   { peak, suggested, oversized: name }: Suggestion,
 ): ConditionValue {
@@ -130,7 +133,7 @@ function conditionOf(
       : '';
   const next = isCpu
     ? 'memory is checked once the CPU request fits'
-    : 'a heap or cache that is sized from the limit shrinks with it, so lower it in steps';
+    : 'lower the request in steps, because a heap or cache sized from the limit shrinks with it';
   return {
     type: OVERSIZED,
     status: 'True',

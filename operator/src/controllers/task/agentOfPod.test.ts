@@ -8,7 +8,7 @@ import { ledgerOf } from '../capacity/ledger.ts';
 import { driftOfAmounts } from '../scheduling/decideLedgerDrift.ts';
 import { agentOfPod } from './agentOfPod.ts';
 
-/** The nodes that a Pod names, each in its own way. */
+/** The nodes that a Pod can refer to: bound, chosen and nominated. */
 interface Places {
   readonly bound?: string;
   readonly chosen?: string;
@@ -74,7 +74,7 @@ test.each<[string, Pod]>([
     'a Pod of others',
     podOf({ ...SOMEBODYS, deletionTimestamp: '2026-01-01T00:00:00Z' }, { nominated: 'a' }),
   ],
-])('%s that was deleted before it was bound takes no room', (_whose, pod) => {
+])('%s that was deleted before it was bound uses no capacity', (_whose, pod) => {
   const ledger = ledgerOf([pod], []);
   expect(ledger.podCount.size).toBe(0);
   expect(driftOfAmounts([pod], ledger)).toEqual([]);

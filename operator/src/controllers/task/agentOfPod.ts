@@ -3,14 +3,17 @@ import type { Pod } from '../../schema/kubeObjects.ts';
 import { ownerOf } from './jobOfPod.ts';
 
 /**
- * The agent to which a Pod is charged: the one it is bound to. Before binding, it is the one that Mezzo chose, or for other
- * Pods the one that kube-scheduler nominated. Mezzo nominates an agent for its tasks too, so its choice comes first, and
- * each Pod counts once.
+ * Returns the agent that a Pod is charged to: the node it is bound to. Before binding, this is the
+ * agent that Mezzo chose or, for other Pods, the node that kube-scheduler nominated. Mezzo's tasks
+ * have a nominated node too; Mezzo's choice takes precedence, so each Pod counts once.
  */
 export const agentOfPod = (pod: Pod): string | undefined =>
   pod.spec.nodeName || chosenAgentOf(pod) || pod.status?.nominatedNodeName || undefined;
 
-/** Only for Pods that a job owns, since the job stops them if they are not bound in time. */
+/**
+ * Returns the agent that Mezzo chose. Applies only to Pods that a job owns, because the job stops
+ * them if they are not bound in time.
+ */
 function chosenAgentOf(pod: Pod): string | undefined {
   const chosen = pod.metadata.annotations?.[ANNOTATION.agent];
   return chosen === undefined || ownerOf(pod) === undefined ? undefined : chosen;
@@ -21,7 +24,10 @@ export const hasNode = ({ spec }: Pod): boolean => Boolean(spec.nodeName);
 /** True for a task that kube-scheduler has not bound yet. */
 export const isUnbound = (pod: Pod): boolean => !hasNode(pod) && chosenAgentOf(pod) !== undefined;
 
-/** The index of tasks that kube-scheduler has yet to give devices, and its only value. */
+/**
+ * Name (and only value) of the index of tasks that are waiting for kube-scheduler to allocate
+ * devices.
+ */
 export const WAITS_FOR_DEVICES = 'waitsForDevices';
 
 export const waitsForDevices = (pod: Pod): boolean =>
@@ -31,7 +37,9 @@ export const waitsForDevices = (pod: Pod): boolean =>
 export const isGated = ({ spec }: Pod): boolean =>
   spec.schedulingGates?.some(({ name }) => name === AGENT_GATE) === true;
 
-/** The scheduling gate of somebody else, who keeps the Pod from its node; undefined without one. */
+/**
+ * Returns the name of another controller's scheduling gate on the Pod; undefined if there is none.
+ */
 export const foreignGateOf = ({ spec }: Pod): string | undefined =>
   spec.schedulingGates?.find(({ name }) => name !== AGENT_GATE)?.name;
 

@@ -3,7 +3,10 @@ import { agentOfPod } from './agentOfPod.ts';
 
 const keyOf = ({ metadata }: Pod): string => `${metadata.namespace ?? ''}/${metadata.name}`;
 
-/** Pods that are being created, by name. Indexed by agent, since each accepted offer asks about one agent among thousands. */
+/**
+ * Pods that are being created, by name. Also indexed by agent, because each accepted offer looks up
+ * one agent among thousands.
+ */
 export class AssumedPods {
   readonly #all = new Map<string, Pod>();
   readonly #byAgent = new Map<string | undefined, Set<Pod>>();
@@ -27,7 +30,7 @@ export class AssumedPods {
     if (others?.size === 0) this.#byAgent.delete(agent);
   }
 
-  /** All of them, or those of one agent. */
+  /** Lists all assumed Pods, or only the given agent's. */
   list(agent?: string): Pod[] {
     return [...(agent === undefined ? this.#all.values() : (this.#byAgent.get(agent) ?? []))];
   }

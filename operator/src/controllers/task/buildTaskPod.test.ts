@@ -84,7 +84,7 @@ describe('every Pod of a job', () => {
       ownerReferences: [{ kind: 'ServiceJob', uid: 'uid-shop' }],
     });
   });
-  test('is read back as the task it was made for', () => {
+  test('converts back to the task it was built from', () => {
     expect(taskViewOf({ ...pod, spec: { ...pod.spec, nodeName: 'node-1' } })).toMatchObject({
       role: 'eng/web',
       tier: 'production',
@@ -97,11 +97,11 @@ describe('every Pod of a job', () => {
       resources: { cpus: 500, mem: 2 ** 30 },
     });
   });
-  test('asks for what it may use and no less', () => {
+  test('has requests equal to its limits', () => {
     const amounts = { cpu: '500m', memory: '1Gi' };
     expect(task?.resources).toEqual({ requests: amounts, limits: amounts });
   });
-  test('knows its job and instance; parameters come after the template, which may not pose as them', () => {
+  test("gets job and instance variables; parameters follow the template's variables, so they take precedence", () => {
     const env = build(
       { env: [{ name: 'A', value: 'template' }] },
       { extraEnv: [{ name: 'P', value: 'parameter' }] },
@@ -116,11 +116,11 @@ describe('every Pod of a job', () => {
 });
 
 describe('the template', () => {
-  test('cannot overwrite the labels that say whose the Pod is', () => {
+  test("cannot overwrite the labels that identify the Pod's owner", () => {
     const { labels } = build({ labels: { 'mezzo.dev/job-uid': 'forged', app: 'shop' } }).metadata;
     expect(labels).toMatchObject({ 'mezzo.dev/job-uid': 'uid-shop', app: 'shop' });
   });
-  test('sets user, grace, service account, words and ports', () => {
+  test('sets user, grace period, service account, command, arguments and ports', () => {
     const pod = build({
       runAsUser: 1000,
       killGraceSeconds: 5,
@@ -145,7 +145,7 @@ describe('the template', () => {
       ],
     });
   });
-  test('reaches the container as it is: the kubelet would read $$ as $ and fill in $(NAME)', () => {
+  test('is escaped so that the kubelet does not expand $$ or $(NAME)', () => {
     const words = ['sh', '-c', 'echo $$ $(A) $HOME'];
     const escaped = ['sh', '-c', 'echo $$$$ $$(A) $$HOME'];
     const [task] = build(
@@ -167,7 +167,7 @@ describe('the template', () => {
       { name: 'B', value: 'pa$$$$word' },
     ]);
   });
-  test('brings secrets, config maps and folders', () => {
+  test('passes on Secrets, ConfigMaps and volumes', () => {
     const secretKeyRef = { name: 'db', key: 'password' };
     const envFrom = [{ configMapRef: { name: 'app' } }];
     const pod = build({
@@ -211,22 +211,25 @@ describe('the template', () => {
     ],
     ['tcp', { tcp: { port: 'http' } }, { tcpSocket: { port: 'http' } }],
     ['command', { command: ['true'] }, { exec: { command: ['true'] } }],
-  ])('a health check by %s decides readiness and life alike', (_how, health, probe) => {
-    const [task] = build({ health: { ...health, maxConsecutiveFailures: 2, intervalSeconds: 4 } })
-      .spec.containers;
-    const expected = {
-      ...probe,
-      failureThreshold: 3,
-      periodSeconds: 4,
-      initialDelaySeconds: 15,
-      timeoutSeconds: 1,
-    };
-    expect(task?.readinessProbe).toEqual(expected);
-    expect(task?.livenessProbe).toEqual(expected);
-  });
+  ])(
+    'a health check by %s becomes both the readiness and the liveness probe',
+    (_how, health, probe) => {
+      const [task] = build({ health: { ...health, maxConsecutiveFailures: 2, intervalSeconds: 4 } })
+        .spec.containers;
+      const expected = {
+        ...probe,
+        failureThreshold: 3,
+        periodSeconds: 4,
+        initialDelaySeconds: 15,
+        timeoutSeconds: 1,
+      };
+      expect(task?.readinessProbe).toEqual(expected);
+      expect(task?.livenessProbe).toEqual(expected);
+    },
+  );
 });
 
-test('a revocable task is BestEffort: it asks for lent CPU only and notes the memory it owns', () => {
+test('a revocable task is BestEffort: it requests only revocable CPU, and records its memory in an annotation', () => {
   const group = {
     tier: 'revocable' as const,
     resources: { mem: 2 ** 29 },
@@ -240,7 +243,7 @@ test('a revocable task is BestEffort: it asks for lent CPU only and notes the me
   expect(pod.metadata.annotations?.[ANNOTATION.resources]).toBe('{"mem":"512Mi"}');
 });
 
-test('one that borrows its memory as well owns nothing', () => {
+test('a revocable task that also borrows memory owns no resources', () => {
   const template = { resources: { cpus: '250m', mem: '512Mi' }, borrowsMemory: true };
   const group = { tier: 'revocable' as const, ...needsOf(template, 'revocable') };
   const pod = build(template, {}, group);
@@ -259,6 +262,6 @@ test.each([
   [`${'a'.repeat(62)}/web`, 'a'.repeat(62)],
   ['_ops/_web_', 'ops._web'],
   [`_${'a'.repeat(63)}`, 'a'.repeat(63)],
-])('role %s as a label value', (role, label) => {
+])('converts role %s to a label value', (role, label) => {
   expect(roleLabel(role)).toBe(label);
 });

@@ -18,11 +18,16 @@ export interface JobTaskInput {
   readonly templateHash: string;
   readonly flaps: number;
   readonly failures: number;
-  /** Others find it by its DNS name. */
+  /** Whether the instance gets a DNS name. */
   readonly isDiscoverable?: boolean;
-  /** Others may call it, so it leaves their Services before it gets SIGTERM. Default: `isDiscoverable`. */
+  /**
+   * Whether the instance serves clients, and so must leave its Services before SIGTERM. Default:
+   * `isDiscoverable`.
+   */
   readonly isCalled?: boolean;
-  /** kube-scheduler binds it together with its claims, to the agent that Mezzo chose. */
+  /**
+   * Whether kube-scheduler binds the Pod, together with its claims, to the agent that Mezzo chose.
+   */
   readonly isBoundLater?: boolean;
   readonly extraEnv?: readonly { readonly name: string; readonly value: string }[];
 }
@@ -61,7 +66,10 @@ export function buildTaskPod(input: JobTaskInput): Pod {
         [ANNOTATION.failures]: String(input.failures),
         ...revocableAnnotation(task.group.resources, task.group.revocable),
       },
-      finalizers: [...finalizers.filter((one) => one !== TASK_FINALIZER), TASK_FINALIZER],
+      finalizers: [
+        ...finalizers.filter((finalizer) => finalizer !== TASK_FINALIZER),
+        TASK_FINALIZER,
+      ],
       ownerReferences: [input.owner],
     },
     spec: {
@@ -73,8 +81,8 @@ export function buildTaskPod(input: JobTaskInput): Pod {
       ...(input.isDiscoverable === true ? nameOf(input) : {}),
       ...(spec.initContainers === undefined
         ? {}
-        : { initContainers: spec.initContainers.map((one) => markedFor(one, input)) }),
-      containers: spec.containers.map((one) => containerOf(one, input)),
+        : { initContainers: spec.initContainers.map((container) => markedFor(container, input)) }),
+      containers: spec.containers.map((container) => containerOf(container, input)),
     },
   };
 }
@@ -103,7 +111,10 @@ function containerOf(container: Container, input: JobTaskInput): Container {
 
 type MessagePolicy = NonNullable<Container['terminationMessagePolicy']>;
 
-/** The additions to every container, init containers included. */
+/**
+ * Adds Mezzo's environment variables and termination message policy to a container or init
+ * container.
+ */
 const markedFor = (container: Container, input: JobTaskInput): Container => ({
   ...container,
   env: envOf(container, input),
@@ -111,9 +122,10 @@ const markedFor = (container: Container, input: JobTaskInput): Container => ({
 });
 
 /**
- * Stores the last output of a failed container, so that `status.recentFailures` can show it after its log is gone. `File` is
- * kept only if it was chosen: exported templates contain both fields with their defaults. Not part of the template, so that
- * an upgrade of Mezzo creates no new revisions.
+ * Chooses a policy that stores the last output of a failed container, so that
+ * `status.recentFailures` can show it after the log is gone. `File` is kept only if the user chose
+ * it; exported templates contain both fields with their defaults. The policy is not written into
+ * the template, so that upgrading Mezzo creates no new revisions.
  */
 function messagePolicyOf(container: Container): MessagePolicy {
   const { terminationMessagePath: path, terminationMessagePolicy: policy } = container;
@@ -121,7 +133,9 @@ function messagePolicyOf(container: Container): MessagePolicy {
   return policy === undefined || isExported ? 'FallbackToLogsOnError' : policy;
 }
 
-/** Later variables win, so that a template cannot override the last ones. */
+/**
+ * Later variables take precedence, so a template cannot override the variables that Mezzo appends.
+ */
 const envOf = (
   { env = [] }: Container,
   { extraEnv = [], task, jobName }: JobTaskInput,
@@ -132,7 +146,7 @@ const envOf = (
   { name: 'MEZZO_JOB', value: jobName },
 ];
 
-/** For all task Pods: the restricted Pod Security level, without an API token. */
+/** Defaults for task Pods: the restricted Pod Security level, without an API token. */
 export const RESTRICTED_POD = {
   restartPolicy: 'Never',
   automountServiceAccountToken: false,
@@ -199,8 +213,9 @@ export const OWNS_NOTHING = {
 } as const;
 
 /**
- * Requests equal limits. A revocable task requests only the extended resources that its node publishes, so it is BestEffort:
- * the kernel gives it what others leave.
+ * Returns container resources with requests equal to limits. A revocable task requests only the
+ * extended resources that its node publishes, so it is BestEffort and gets only the capacity that
+ * other Pods leave unused.
  */
 export function containerResources(
   plain: Resources,

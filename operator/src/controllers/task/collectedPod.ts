@@ -16,11 +16,14 @@ const COLLECTED = 'DeletionByPodGC';
 export function podReasonOf({ spec, status = {} }: Pod): PodReason {
   if (status.phase !== 'Failed' || status.reason !== undefined) return status;
   const collected = status.conditions?.find(
-    (one) => one.type === 'DisruptionTarget' && one.status === 'True' && one.reason === COLLECTED,
+    (condition) =>
+      condition.type === 'DisruptionTarget' &&
+      condition.status === 'True' &&
+      condition.reason === COLLECTED,
   );
   const hasEnded = (name: string): boolean =>
     status.containerStatuses?.some(
-      (one) => one.name === name && one.state?.terminated !== undefined,
+      (container) => container.name === name && container.state?.terminated !== undefined,
     ) === true;
   return collected === undefined || spec.containers.every(({ name }) => hasEnded(name))
     ? status

@@ -5,29 +5,36 @@ import { timeOf } from './taskView.ts';
 
 /** Helpers that read one container of a Pod. */
 
-/** The container of a task with a Pod of its own; admission webhooks may add others. */
+/**
+ * Name of the container of a task that has its own Pod. Admission webhooks may add other
+ * containers.
+ */
 export const TASK_CONTAINER = 'task';
 
 export const specOf = (pod: Pod, container: string): Container | undefined =>
-  pod.spec.containers.find((one) => one.name === container);
+  pod.spec.containers.find((entry) => entry.name === container);
 
 export const statusOf = (pod: Pod, container: string): ContainerStatus | undefined =>
-  pod.status?.containerStatuses?.find((one) => one.name === container);
+  pod.status?.containerStatuses?.find((entry) => entry.name === container);
 
 export const stateOf = (pod: Pod, container: string): ContainerState | undefined =>
   statusOf(pod, container)?.state;
 
-/** The container because of which a Pod failed; that of the task if there is one. */
+/** Returns the status of the container that made a Pod fail, preferring the task container. */
 export function failedStatusOf({ status = {} }: Pod): ContainerStatus | undefined {
   const { initContainerStatuses: inits = [], containerStatuses: own = [] } = status;
   const hasFailed = ({ state }: ContainerStatus): boolean =>
     (state?.terminated?.exitCode ?? 0) !== 0;
   return (
-    own.find((one) => one.name === TASK_CONTAINER) ?? own.find(hasFailed) ?? inits.find(hasFailed)
+    own.find((container) => container.name === TASK_CONTAINER) ??
+    own.find(hasFailed) ??
+    inits.find(hasFailed)
   );
 }
 
-/** In an ended Pod all containers have ended, also those that never started. */
+/**
+ * True if the Pod has ended. All its containers then count as ended, even if they never started.
+ */
 export const hasPodEnded = (pod: Pod): boolean =>
   pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
 
@@ -36,11 +43,13 @@ export const hasEnded = (pod: Pod, container: string): boolean =>
 
 export const isSingle = (container: string): boolean => container === TASK_CONTAINER;
 
-/** The key of an annotation for one container; for a task with a Pod of its own, the plain key. */
+/**
+ * Returns a container's annotation key. A task that has its own Pod uses the key without a suffix.
+ */
 export const annotationOf = (base: string, container: string): string =>
   isSingle(container) ? base : `${base}.${container}`;
 
-/** Reasons of containers that terminated without a real start. */
+/** Termination reasons of containers that never really started. */
 const NEVER_RAN: ReadonlySet<string> = new Set([
   'StartError',
   'ContainerCannotRun',
@@ -79,7 +88,7 @@ export function wasEndRequested(pod: Pod, container: string): boolean {
 }
 
 /** Waiting reasons for which Mesos would fail the task; the kubelet retries for ever. */
-const HOPELESS: ReadonlySet<string> = new Set([
+const FATAL_WAITING_REASONS: ReadonlySet<string> = new Set([
   'ImagePullBackOff',
   'ErrImageNeverPull',
   'InvalidImageName',
@@ -96,7 +105,7 @@ export function launchFailureOf(pod: Pod): string | undefined {
   ];
   for (const { state } of statuses) {
     const waiting = state?.waiting;
-    if (waiting?.reason === undefined || !HOPELESS.has(waiting.reason)) continue;
+    if (waiting?.reason === undefined || !FATAL_WAITING_REASONS.has(waiting.reason)) continue;
     return waiting.message === undefined ? waiting.reason : `${waiting.reason}: ${waiting.message}`;
   }
   return undefined;

@@ -88,6 +88,6 @@ test.each<[string, Statuses, Partial<Pod['spec']>]>([
     { web: { state: end(3, 9) } },
     { restartPolicy: 'Never' },
   ],
-])('no crash: %s', (_what, statuses, spec) => {
+])('reports no crash for %s', (_what, statuses, spec) => {
   expect(crash(statuses, spec)).toBeUndefined();
 });

@@ -16,9 +16,15 @@ export interface Crash {
   readonly output: string;
 }
 
-/** Reasons that are not the program's fault: its agent restarted, or lost track of it. */
+/**
+ * Termination reasons that are not the program's fault: the agent restarted or lost track of the
+ * container.
+ */
 const AGENT_FAULTS: ReadonlySet<string> = new Set(['Unknown', CONTAINER_UNKNOWN]);
-/** 128 + SIGKILL, 128 + SIGTERM: also what the kubelet does after failed health checks. */
+/**
+ * Exit codes for SIGKILL and SIGTERM (128 + signal). The kubelet also sends these signals after
+ * failed health checks.
+ */
 export const KILL_CODES: ReadonlySet<number> = new Set([137, 143]);
 
 /** The last crash in a Pod whose containers are restarted in place; undefined when there was none. */
@@ -29,10 +35,10 @@ export function lastCrashOf({ spec, status }: Pod): Crash | undefined {
     containers: readonly Container[] = [],
     isInit: boolean,
   ) =>
-    statuses.flatMap((one) => {
-      const container = containers.find(({ name }) => name === one.name);
+    statuses.flatMap((entry) => {
+      const container = containers.find(({ name }) => name === entry.name);
       const policy = (isInit ? container?.restartPolicy : undefined) ?? spec.restartPolicy;
-      return crashOf(one, {
+      return crashOf(entry, {
         container,
         policy,
         runsOnce: isInit && container?.restartPolicy !== 'Always',
@@ -43,13 +49,13 @@ export function lastCrashOf({ spec, status }: Pod): Crash | undefined {
     ...ends(status?.containerStatuses, spec.containers, false),
   ];
   const last = all.toSorted((left, right) => left.atMs - right.atMs).at(-1);
-  return last && { ...last, count: all.reduce((sum, one) => sum + one.count, 0) };
+  return last && { ...last, count: all.reduce((sum, crash) => sum + crash.count, 0) };
 }
 
 interface Kind {
   readonly container: Container | undefined;
   readonly policy: string | undefined;
-  /** An init container, but no sidecar. */
+  /** True for an init container that is not a sidecar. */
   readonly runsOnce: boolean;
 }
 
@@ -64,7 +70,7 @@ function crashOf(
   if (end === undefined || AGENT_FAULTS.has(end.reason ?? '')) return [];
   const atMs = Date.parse(end.finishedAt ?? '') || 0;
   const output = (end.message ?? '').trim();
-  const lastLine = output.split('\n').at(-1)?.trim().slice(0, LONGEST_LINE);
+  const lastLine = output.split('\n').at(-1)?.trim().slice(0, MAX_LINE_LENGTH);
   return [
     {
       container: name,
@@ -81,5 +87,5 @@ function crashOf(
   ];
 }
 
-/** Most characters of the last output in a message; `status.recentFailures` has more. */
-const LONGEST_LINE = 200;
+/** Maximum number of output characters in a message; `status.recentFailures` has more. */
+const MAX_LINE_LENGTH = 200;

@@ -38,11 +38,11 @@ test.each<[string, Pod, string | undefined, number, string]>([
   expect(decideBinding(task, fault, MADE_MS + afterMs).kind).toBe(kind);
 });
 
-test('a gate that somebody else keeps on it is no fault of the agent', () => {
+test("does not blame the agent when another controller's scheduling gate blocks the Pod", () => {
   const schedulingGates = [{ name: 'queue.example.com/admission' }];
   expect(decideBinding(pod({ schedulingGates }), undefined, MADE_MS + BIND_LIMIT_MS)).toEqual({
     kind: 'giveUp',
-    why: 'nobody removed its scheduling gate queue.example.com/admission within 11 minutes',
+    why: 'its scheduling gate queue.example.com/admission was not removed within 11 minutes',
     isAgentsFault: false,
   });
 });
@@ -51,18 +51,18 @@ test.each<[string, Partial<Pod['spec']>, RegExp]>([
   [
     'its claims for volumes',
     { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] },
-    /^waits for kube-scheduler to bind it with its claims; kubectl describe pvc data says more$/,
+    /^waits for kube-scheduler to bind it with its claims; see kubectl describe pvc data$/,
   ],
   [
     'its claims for devices',
     { resourceClaims: [{ name: 'gpu', resourceClaimTemplateName: 'gpu' }] },
-    /^waits for kube-scheduler to bind it with its claims; kubectl describe pod shop-0a1b-0-0 says/,
+    /^waits for kube-scheduler to bind it with its claims; see kubectl describe pod shop-0a1b-0-0/,
   ],
   [
     'the gate of a webhook',
     { schedulingGates: [{ name: AGENT_GATE }, { name: 'queue.example.com/admission' }] },
     /^waits until its scheduling gate queue.example.com\/admission is removed/,
   ],
-])('a task that is not bound says that it waits for %s', (_what, spec, why) => {
+])('an unbound task reports that it is waiting for %s', (_what, spec, why) => {
   expect(whyUnbound(pod(spec))).toMatch(why);
 });

@@ -10,17 +10,22 @@ export type BindingStep =
   | { readonly kind: 'handOver' }
   /** kube-scheduler is binding it. */
   | { readonly kind: 'wait'; readonly untilMs: number }
-  /** Stop it, so that its room is free. `isAgentsFault`: its successor should use another agent. */
+  /**
+   * Stop the task to free its capacity. If `isAgentsFault` is set, its replacement should use
+   * another agent.
+   */
   | { readonly kind: 'giveUp'; readonly why: string; readonly isAgentsFault: boolean };
 
-/** Longer than kube-scheduler waits for a volume to be made: 600 s. */
+/**
+ * Binding timeout. It exceeds the 600 s that kube-scheduler waits for a volume to be provisioned.
+ */
 export const BIND_LIMIT_MS = 11 * 60_000;
 /** Interval of checks, since no event reports that a claim or an agent is gone. */
 const CHECK_MS = 30_000;
 
 /**
- * Decides from the Pod alone, so that a new leader continues where the former one stopped.
- * `fault`: why it can no longer be bound.
+ * Decides the next step from the Pod alone, so that a new leader continues where the previous
+ * leader stopped. `fault` is the reason why the Pod can no longer be bound, if any.
  */
 export function decideBinding(pod: Pod, fault: string | undefined, nowMs: number): BindingStep {
   if (!isUnbound(pod) || pod.metadata.deletionTimestamp !== undefined) return { kind: 'none' };
@@ -31,7 +36,7 @@ export function decideBinding(pod: Pod, fault: string | undefined, nowMs: number
     const what =
       gate === undefined
         ? 'kube-scheduler did not bind it'
-        : `nobody removed its scheduling gate ${gate}`;
+        : `its scheduling gate ${gate} was not removed`;
     const why = `${what} within ${BIND_LIMIT_MS / 60_000} minutes`;
     return { kind: 'giveUp', why, isAgentsFault: gate === undefined };
   }

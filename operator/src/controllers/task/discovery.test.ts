@@ -8,7 +8,7 @@ type PreStop = NonNullable<Container['lifecycle']>['preStop'];
 const podWith = (preStop: PreStop, status: Pod['status'] = RUNNING): Pod => {
   const pod = taskPod({ status });
   const lifecycle = preStop === undefined ? {} : { lifecycle: { preStop } };
-  const containers = pod.spec.containers.map((one) => ({ ...one, ...lifecycle }));
+  const containers = pod.spec.containers.map((container) => ({ ...container, ...lifecycle }));
   return { ...pod, spec: { ...pod.spec, containers } };
 };
 const quit = { exec: { command: ['nginx', '-s', 'quit'] } } as PreStop;
@@ -19,6 +19,9 @@ test.each<[string, Pod, boolean]>([
   ['whose hook hardly waits', podWith({ sleep: { seconds: 1 } }), true],
   ['whose hook waits for its callers', podWith({ sleep: { seconds: 5 } }), false],
   ['that nobody calls yet', podWith(undefined, { phase: 'Running' }), false],
-])('whether a task %s leaves its Services before it is stopped', (_which, pod, isFirst) => {
-  expect(mustLeaveFirst(pod)).toBe(isFirst);
-});
+])(
+  'decides whether a task %s must leave its Services before it is stopped',
+  (_which, pod, isFirst) => {
+    expect(mustLeaveFirst(pod)).toBe(isFirst);
+  },
+);

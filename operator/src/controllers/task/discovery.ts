@@ -5,18 +5,21 @@ import type { Container, Pod } from '../../schema/kubeObjects.ts';
 export const instancesServiceOf = (job: string): string => `${job}-instances`;
 
 /**
- * Time between the removal of an instance from its Service and SIGTERM, since callers and proxies notice the removal a
- * little later than the kubelet.
+ * Time between removing an instance from its Service and SIGTERM. Clients and proxies notice the
+ * removal slightly later than the kubelet.
  */
 export const DRAIN_SECONDS = 5;
 
 /**
- * True for a running task that must be removed from its Services before it is stopped, since a preStop hook of its template
- * may close the program at once, or it was created before discovery was enabled for its job and has none.
+ * True for a running task that must be removed from its Services before it is stopped. Either its
+ * template's preStop hook may stop the program immediately, or it has no hook because it was
+ * created before discovery was enabled.
  */
 export const mustLeaveFirst = (pod: Pod): boolean =>
   pod.metadata.labels?.[LABEL.jobUid] !== undefined &&
-  pod.status?.conditions?.some((one) => one.type === 'Ready' && one.status === 'True') === true &&
+  pod.status?.conditions?.some(
+    (condition) => condition.type === 'Ready' && condition.status === 'True',
+  ) === true &&
   pod.spec.containers.some(
     ({ lifecycle }) => (lifecycle?.preStop?.sleep?.seconds ?? 0) < DRAIN_SECONDS,
   );

@@ -5,15 +5,17 @@ import { PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import type { World } from '../shared/world.ts';
 import { isTaskPod } from './taskView.ts';
-import { isGoneOrOther, keyOf } from './taskWrites.ts';
+import { isGoneOrReplaced, keyOf } from './taskWrites.ts';
 
 export interface EndRecorderOptions {
   readonly world: Pick<World, 'pods'>;
   readonly kube: Pick<KubeApi, 'patch'>;
 }
 
-/** Waits first, since Pods that Mezzo deletes itself are gone after this time. */
-const LET_GO_MS = 1_000;
+/**
+ * Delay before recording. Pods that Mezzo deletes itself are gone by then, which saves the write.
+ */
+const RECORD_DELAY_MS = 1_000;
 
 /**
  * Records on a Pod that its task had ended before the deletion (`withEarlierEnds`), so that the next leader knows too. Keys
@@ -31,14 +33,14 @@ export function createEndRecorder({ world, kube }: EndRecorderOptions): {
       if (pod === undefined || endedFirst === undefined || !isHeldTask(pod)) return DONE;
       if (!seen.has(pod)) {
         seen.add(pod);
-        return { kind: 'requeueAfter', delayMs: LET_GO_MS };
+        return { kind: 'requeueAfter', delayMs: RECORD_DELAY_MS };
       }
       const { uid } = pod.metadata;
       const annotations = { [ANNOTATION.endedFirst]: endedFirst };
       try {
         await kube.patch(PODS, keyOf(pod), 'merge', { metadata: { uid, annotations } });
       } catch (error) {
-        if (!isGoneOrOther(error)) throw error;
+        if (!isGoneOrReplaced(error)) throw error;
       }
       return DONE;
     },
@@ -47,6 +49,9 @@ export function createEndRecorder({ world, kube }: EndRecorderOptions): {
 
 const DONE: WorkResult = { kind: 'awaitChange' };
 
-/** A Pod without the finalizer disappears with its deletion, and nothing is reported for it any more. */
+/**
+ * True for a task Pod with Mezzo's finalizer. A Pod without it disappears on deletion, so there is
+ * nothing to record.
+ */
 const isHeldTask = (pod: Pod): boolean =>
   isTaskPod(pod) && pod.metadata.finalizers?.includes(TASK_FINALIZER) === true;

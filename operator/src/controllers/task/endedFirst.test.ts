@@ -21,12 +21,12 @@ beforeEach(async () => {
 
 const stateOf = (pod: unknown): string => taskViewOf(pod as Pod).state.state;
 
-describe('a task that has ended by itself', () => {
+describe('a task that exited on its own', () => {
   test.each([
     ['FINISHED', 0],
     ['FAILED', 3],
   ])(
-    'stays %s when its Pod is deleted at once, for the next leader too',
+    'stays %s when its Pod is deleted immediately, even after a leader change',
     async (state, exitCode) => {
       all.report(KEY.name, ended(exitCode, isoTime(clock.nowMs())));
       await clock.advance(1_000);
@@ -35,12 +35,12 @@ describe('a task that has ended by itself', () => {
       const recorder = createEndRecorder(all);
       expect(await recorder.reconcile('apps/shop-0-0')).toMatchObject({ kind: 'requeueAfter' });
       expect(await recorder.reconcile('apps/shop-0-0')).toEqual({ kind: 'awaitChange' });
-      // What was held in memory is gone with the former leader: this is what the API server has.
+      // A new leader has none of the in-memory state, only the Pod stored in the API server.
       expect(stateOf(all.api.get(PODS, KEY))).toBe(state);
     },
   );
 
-  test('costs no write more when Mezzo lets its Pod go', async () => {
+  test('causes no extra write when Mezzo releases its Pod', async () => {
     const patch = () => Promise.reject(new Error('one write too many'));
     const recorder = createEndRecorder({ world: all.world, kube: { patch } });
     all.report(KEY.name, ended(0, isoTime(clock.nowMs())));
@@ -51,7 +51,7 @@ describe('a task that has ended by itself', () => {
   });
 });
 
-test('a task that ends after its Pod was deleted has not ended by itself', () => {
+test('a task that exits after its Pod was deleted counts as killed', () => {
   all.api.delete(PODS, KEY);
   all.report(KEY.name, ended(0, isoTime(clock.nowMs())));
   all.api.delete(PODS, KEY, { gracePeriodSeconds: 0 });
@@ -62,7 +62,7 @@ test.each([
   ['Never', true],
   ['Always', false],
 ])(
-  'one container of several has ended before the others where it is started again %s',
+  'decides whether one of several containers ended before the deletion, with restart policy %s',
   (restartPolicy, isEnd) => {
     const terminated = { exitCode: 1, finishedAt: '2026-01-01T00:05:00Z' };
     const running = { startedAt: '2026-01-01T00:00:01Z' };

@@ -2,8 +2,9 @@ import { ANNOTATION } from '../../model/labels.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 
 /**
- * Adds to a Pod that is being deleted which containers had ended in an earlier version. The Pod alone does not show whether
- * they ended by themselves: the deletion changes its times, and clocks differ.
+ * Annotates a Pod that is being deleted with the containers that had already ended in an earlier
+ * version of it. The Pod alone does not show whether they exited on their own, because deletion
+ * changes its timestamps and clocks are skewed.
  */
 export function withEarlierEnds(pod: Pod, former: Pod | undefined): Pod {
   const { metadata } = pod;
@@ -25,7 +26,7 @@ export function withEarlierEnds(pod: Pod, former: Pod | undefined): Pod {
 export const hasEndedFirst = ({ metadata }: Pod, container: string): boolean =>
   metadata.annotations?.[ANNOTATION.endedFirst]?.split(',').includes(container) ?? false;
 
-/** True when this applies to all containers of an ended Pod. */
+/** True if the Pod has ended and all its containers ended before it was deleted. */
 export const hasPodEndedFirst = (pod: Pod): boolean =>
   isOver(pod) && pod.spec.containers.every(({ name }) => hasEndedFirst(pod, name));
 
@@ -33,8 +34,9 @@ const isOver = ({ status }: Pod): boolean =>
   status?.phase === 'Succeeded' || status?.phase === 'Failed';
 
 /**
- * Containers whose end the kubelet reported and that are not restarted. The phase alone is no proof, since others also mark
- * Pods as failed when they delete them.
+ * Returns the containers that the kubelet reported as terminated and that will not restart. The
+ * phase alone is not proof, because other controllers also mark Pods as failed when they delete
+ * them.
  */
 function endedContainersOf(pod: Pod): readonly string[] {
   if (!isOver(pod) && pod.spec.restartPolicy !== 'Never') return [];

@@ -5,8 +5,9 @@ import type { Pod } from '../../schema/kubeObjects.ts';
 import { agentOfPod } from './agentOfPod.ts';
 
 /**
- * Nominates the chosen agent for a Pod, then lets kube-scheduler begin. If interrupted in between, the Pod still has its
- * gate, and the next reconcile continues. Keeps gates of others.
+ * Nominates the chosen agent for a Pod, then removes Mezzo's scheduling gate so that kube-scheduler
+ * can bind it. If interrupted in between, the Pod still has its gate, and the next reconcile
+ * continues. Other controllers' gates are kept.
  * Source: Kubernetes, `pkg/scheduler/schedule_one.go`, evaluateNominatedNode.
  */
 export async function handOver(kube: Pick<KubeApi, 'patch'>, pod: Pod): Promise<void> {
@@ -33,7 +34,7 @@ export async function handOver(kube: Pick<KubeApi, 'patch'>, pod: Pod): Promise<
       spec: { schedulingGates },
     });
   } catch (error) {
-    // It is gone or has changed: its event triggers the next reconcile.
+    // The Pod was deleted or has changed; its watch event triggers the next reconcile.
     if (!isKubeError(error, 'notFound', 'conflict')) throw error;
   }
 }

@@ -4,8 +4,9 @@ import { PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 
 /**
- * Whether a Pod was refused only because it names its node: a policy may forbid that, or a webhook adds a scheduling gate. No
- * refusal says so reliably, so the Pod is tried without its node.
+ * Whether a Pod was rejected only because it sets `nodeName`. A policy may forbid that, or a
+ * webhook may add a scheduling gate. The error does not show this reliably, so a dry run is made
+ * without the node.
  */
 export async function isNodeRefused(kube: Pick<KubeApi, 'create'>, pod: Pod): Promise<boolean> {
   const { nodeName, ...spec } = pod.spec;

@@ -27,7 +27,7 @@ test.each([
   LABEL.jobUid,
   LABEL.instance,
   LABEL.generation,
-])('whoever edits or removes the label %s takes no instance away', (label) => {
+])("a Pod remains its job's instance when the label %s is edited or removed", (label) => {
   const { [label]: _removed, ...rest } = plain.metadata.labels ?? {};
   for (const pod of [made({ ...rest, [label]: '7' }), made(rest), made({})]) {
     expect(isTaskPod(pod)).toBe(true);
@@ -41,12 +41,12 @@ test.each([
   }
 });
 
-test('a Pod that somebody else made for the job to own is none of its instances', () => {
+test('a Pod that another client created with the job as owner is not an instance', () => {
   const pod = made({ app: 'helper' }, 'shop-helper');
   expect([isTaskPod(pod), jobOfPod(pod)]).toEqual([false, undefined]);
 });
 
-test('one that has lost its owner is known by its labels', () => {
+test('a Pod without an owner is identified by its labels', () => {
   const { ownerReferences: _none, ...metadata } = made({
     ...plain.metadata.labels,
     [LABEL.instance]: '3',

@@ -12,14 +12,14 @@ export interface JobOfPod {
   readonly generation: number;
 }
 
-/** The end of the name of every Pod of a job: see `podNameOf`. */
+/** Name suffix of every Pod of a job: see `podNameOf`. */
 const SLOT = /-(\d+)-(\d+)$/;
 
 /**
- * The job of a Pod, with instance and generation; undefined for other Pods.
+ * Returns the job, instance and generation of a Pod; undefined for Pods that belong to no job.
  *
- * Uses owner and name, which cannot change: anybody may edit labels. Only for a Pod without an owner, as after `kubectl
- * delete --cascade=orphan`, it uses the labels.
+ * Uses the owner and name, which cannot change, because users can edit labels. Labels are used only
+ * for a Pod without an owner, as after `kubectl delete --cascade=orphan`.
  */
 export function jobOfPod(pod: Pod): JobOfPod | undefined {
   const { name: podName, namespace = '', labels = {} } = pod.metadata;
@@ -36,7 +36,10 @@ export function jobOfPod(pod: Pod): JobOfPod | undefined {
   };
 }
 
-/** The owning job, if the Pod has a name of that job: others may create Pods with the same owner. */
+/**
+ * Returns the owning job if the Pod's name also matches that job. Other clients may create Pods
+ * with the same owner.
+ */
 export const ownerOf = ({ metadata }: Pod): OwnerReference | undefined =>
   metadata.ownerReferences?.find(
     ({ apiVersion, kind, name }) =>
@@ -46,7 +49,7 @@ export const ownerOf = ({ metadata }: Pod): OwnerReference | undefined =>
       SLOT.test(metadata.name),
   );
 
-/** True for a Pod of an external framework, whatever its labels say. */
+/** True for a Pod of an external framework, regardless of its labels. */
 export const isOfFramework = ({ metadata }: Pod): boolean =>
   metadata.annotations?.[ANNOTATION.frameworkId] !== undefined &&
   metadata.ownerReferences?.some(

@@ -19,9 +19,9 @@ let launcher: LaunchQueue;
 let observed: Pod[];
 let creates: number;
 let cached: Pod | undefined;
-/** Comes before the answer to each create. */
+/** Awaited before each create request is answered. */
 let held: () => Promise<void>;
-/** What the next creates end with; `lost` makes the Pod and loses the reply. */
+/** Results of the next create requests; `lost` creates the Pod but drops the response. */
 let faults: (KubeErrorCode | KubeApiError | 'lost' | 'notLeader')[];
 
 beforeEach(() => {
@@ -76,38 +76,41 @@ const pods = (): readonly Pod[] => [...all.api.all(PODS)] as Pod[];
 const assumed = (): string[] => launcher.assumed().map((pod) => pod.metadata.name);
 
 describe('a launch', () => {
-  test('creates the Pod, with the epoch, and counts its resources as used until then', async () => {
-    const one = launch();
+  test('creates the Pod with the epoch annotation, and counts its resources as used in the meantime', async () => {
+    const launched = launch();
     expect(assumed()).toEqual(['shop-0-0']);
     await clock.settle();
-    expect(one.result?.kind).toBe('created');
+    expect(launched.result?.kind).toBe('created');
     expect(assumed()).toEqual([]);
     expect(pods()[0]?.metadata.annotations?.[ANNOTATION.epoch]).toBe('7');
   });
 
-  test('counts what webhooks will add to its Pod, but does not request it', async () => {
+  test('counts resources that webhooks will add to its Pod, but does not request them', async () => {
     const pod = taskPod();
     const { resources } = taskViewOf(pod);
     launcher.launch({ task: taskId('t'), pod, added: { cpus: 300 } }, () => undefined);
-    expect(launcher.assumed().map((one) => taskViewOf(one).resources)).toEqual([
+    expect(launcher.assumed().map((assumedPod) => taskViewOf(assumedPod).resources)).toEqual([
       add(resources, { cpus: 300 }),
     ]);
     await clock.settle();
-    expect(pods().map((one) => taskViewOf(one).resources)).toEqual([resources]);
+    expect(pods().map((createdPod) => taskViewOf(createdPod).resources)).toEqual([resources]);
   });
 
-  test('whose reply was lost finds its Pod, creates no second one, and adds it to the cache', async () => {
+  test('finds its Pod after a lost response, creates no duplicate, and caches the Pod', async () => {
     faults = ['lost'];
-    const one = launch();
+    const launched = launch();
     await clock.advance(1_000);
-    expect(one.result).toMatchObject({ kind: 'created', pod: { metadata: { name: 'shop-0-0' } } });
+    expect(launched.result).toMatchObject({
+      kind: 'created',
+      pod: { metadata: { name: 'shop-0-0' } },
+    });
     expect(creates).toBe(2);
     expect(pods()).toHaveLength(1);
     expect(observed).toHaveLength(1);
     expect(assumed()).toEqual([]);
   });
 
-  test('whose reply was lost may still create its Pod for two minutes', async () => {
+  test('assumes for two minutes after a lost response that the Pod may still appear', async () => {
     const coming = (): string[] => launcher.coming().map((pod) => pod.metadata.name);
     faults = ['lost'];
     const { name } = taskPod().metadata;
@@ -119,18 +122,21 @@ describe('a launch', () => {
     expect(coming()).toEqual([]);
   });
 
-  test('whose reply was lost and whose retry is refused still finds its Pod', async () => {
+  test('finds its Pod after a lost response even if the retry is rejected', async () => {
     faults = ['lost', 'forbidden'];
-    const one = launch();
+    const launched = launch();
     await clock.advance(1_000);
-    expect(one.result).toMatchObject({ kind: 'created', pod: { metadata: { name: 'shop-0-0' } } });
+    expect(launched.result).toMatchObject({
+      kind: 'created',
+      pod: { metadata: { name: 'shop-0-0' } },
+    });
   });
 
-  test('that a policy refuses for the node of its Pod says so, and leaves no Pod', async () => {
+  test('reports when a policy rejects the Pod for setting nodeName, and leaves no Pod', async () => {
     faults = ['forbidden'];
-    const one = launch();
+    const launched = launch();
     await clock.settle();
-    expect(one.result).toMatchObject({ failure: { reason: 'Forbidden', isForNode: true } });
+    expect(launched.result).toMatchObject({ failure: { reason: 'Forbidden', isForNode: true } });
     expect(pods()).toEqual([]);
     faults = ['forbidden', 'forbidden'];
     const other = launch();
@@ -138,66 +144,69 @@ describe('a launch', () => {
     expect(other.result).not.toHaveProperty('failure.isForNode');
   });
 
-  test('that did not reach the API server and is then refused fails', async () => {
+  test('fails if the first request never reached the API server and the retry is rejected', async () => {
     faults = ['unknownOutcome', 'forbidden'];
-    const one = launch();
+    const launched = launch();
     await clock.advance(1_000);
-    expect(one.result).toMatchObject({ kind: 'failed', failure: { reason: 'Forbidden' } });
+    expect(launched.result).toMatchObject({ kind: 'failed', failure: { reason: 'Forbidden' } });
   });
 
-  test('whose outcome is unknown is retried until it is known, and counts meanwhile', async () => {
+  test('is retried until its outcome is known, and counts as assumed in the meantime', async () => {
     faults = Array.from({ length: 20 }, () => 'unknownOutcome' as const);
-    const one = launch();
+    const launched = launch();
     await clock.advance(60_000);
-    expect(one.result).toBeUndefined();
+    expect(launched.result).toBeUndefined();
     expect(assumed()).toEqual(['shop-0-0']);
     await clock.advance(60_000);
-    expect(one.result?.kind).toBe('created');
+    expect(launched.result?.kind).toBe('created');
   });
 
-  describe('that ended with an error of the API server', () => {
+  describe('after an internal API server error', () => {
     const fault = (): KubeApiError =>
       new KubeApiError('unknownOutcome', 'etcdserver: request timed out', { status: 500 });
 
-    test('looks for its Pod, creates no second one, and fails when there is none', async () => {
+    test('looks up its Pod instead of creating it again, and fails if there is none', async () => {
       faults = [fault()];
-      const one = launch();
+      const launched = launch();
       await clock.advance(14_000);
-      expect([one.result, assumed()]).toEqual([undefined, ['shop-0-0']]);
+      expect([launched.result, assumed()]).toEqual([undefined, ['shop-0-0']]);
       await clock.advance(10_000);
-      expect(one.result).toEqual({
+      expect(launched.result).toEqual({
         kind: 'failed',
         failure: { reason: 'Unavailable', message: 'etcdserver: request timed out' },
       });
       expect([creates, assumed()]).toEqual([1, []]);
     });
-    test('finds its Pod if that was created all the same', async () => {
+    test('finds its Pod if it was created despite the error', async () => {
       faults = [fault()];
-      const one = launch();
+      const launched = launch();
       await clock.advance(1_000);
       all.pod(taskPod());
       await clock.advance(5_000);
-      expect(one.result).toMatchObject({ kind: 'created' });
+      expect(launched.result).toMatchObject({ kind: 'created' });
       expect([creates, observed.length]).toEqual([1, 1]);
     });
   });
 
-  test('whose Pod a former leader has created takes that one', async () => {
+  test('adopts the Pod that a previous leader created', async () => {
     all.pod(taskPod({ agent: 'node-9' }));
-    const one = launch({ agent: 'node-1' });
+    const launched = launch({ agent: 'node-1' });
     await clock.settle();
-    expect(one.result).toMatchObject({ kind: 'created', pod: { spec: { nodeName: 'node-9' } } });
+    expect(launched.result).toMatchObject({
+      kind: 'created',
+      pod: { spec: { nodeName: 'node-9' } },
+    });
     expect(observed.map((pod) => pod.spec.nodeName)).toEqual(['node-9']);
   });
 
   test.each<[string, TaskShape]>([
     ['another job', { jobUid: 'uid-other' }],
     ['another generation', { metadata: { name: 'shop-0-0', namespace: 'apps', labels: {} } }],
-  ])('fails when a Pod of %s has its name, and says what to do', async (_whose, shape) => {
+  ])('fails when a Pod of %s has the same name, and reports the remedy', async (_whose, shape) => {
     all.pod(taskPod(shape));
-    const one = launch();
+    const launched = launch();
     await clock.settle();
-    expect(one.result).toEqual({
+    expect(launched.result).toEqual({
       kind: 'failed',
       failure: {
         reason: 'AlreadyExists',
@@ -208,7 +217,7 @@ describe('a launch', () => {
     expect(observed).toEqual([]);
   });
 
-  describe('of a task whose id an earlier launch has used', () => {
+  describe('of a task that reuses the id of an earlier launch', () => {
     const ofLaunch = (name: string): TaskShape => ({
       annotations: { [ANNOTATION.frameworkId]: 'fw-1', [ANNOTATION.launch]: name },
     });
@@ -229,7 +238,7 @@ describe('a launch', () => {
       });
     });
 
-    test('fails after half a minute, and says for what it waited', async () => {
+    test('fails after 30 seconds, and reports the Pod it waited for', async () => {
       all.pod(taskPod(ofLaunch('offer-1#0')));
       const again = launch(ofLaunch('offer-2#0'));
       await clock.advance(40_000);
@@ -241,33 +250,33 @@ describe('a launch', () => {
     });
   });
 
-  test('fails when the API server refuses for half a minute, and frees its resources', async () => {
+  test('fails when the API server is unavailable for 30 seconds, and frees its resources', async () => {
     faults = Array.from({ length: 100 }, () => 'unavailable' as const);
-    const one = launch();
+    const launched = launch();
     await clock.advance(29_000);
-    expect(one.result).toBeUndefined();
+    expect(launched.result).toBeUndefined();
     await clock.advance(10_000);
-    expect(one.result).toMatchObject({
+    expect(launched.result).toMatchObject({
       kind: 'failed',
       failure: { reason: 'Unavailable', message: 'the server says unavailable' },
     });
     expect(assumed()).toEqual([]);
   });
 
-  test('is not retried before the time that the API server names', async () => {
+  test("waits for the API server's Retry-After delay before retrying", async () => {
     faults = [new KubeApiError('tooManyRequests', 'slow down', { retryAfterMs: 9_000 })];
-    const one = launch();
+    const launched = launch();
     await clock.advance(8_900);
     expect(creates).toBe(1);
     await clock.advance(200);
-    expect(one.result?.kind).toBe('created');
+    expect(launched.result?.kind).toBe('created');
   });
 
-  test('is retried after a short refusal', async () => {
+  test('is retried after a transient error', async () => {
     faults = ['tooManyRequests', 'unavailable', 'unauthorized'];
-    const one = launch();
+    const launched = launch();
     await clock.advance(5_000);
-    expect(one.result?.kind).toBe('created');
+    expect(launched.result?.kind).toBe('created');
   });
 
   test.each<[KubeErrorCode, string]>([
@@ -277,26 +286,26 @@ describe('a launch', () => {
     ['notFound', 'Invalid'],
     ['quotaExceeded', 'QuotaExceeded'],
     ['undecided', 'Unavailable'],
-  ])('%s is final: %s, with the message of the server', async (code, reason) => {
+  ])("is not retried after %s, and fails as %s with the server's message", async (code, reason) => {
     faults = [code, code];
-    const one = launch();
+    const launched = launch();
     await clock.settle();
-    expect(one.result).toEqual({
+    expect(launched.result).toEqual({
       kind: 'failed',
       failure: { reason, message: `the server says ${code}` },
     });
     expect(creates).toBe(1);
   });
 
-  test('by a process that no longer leads stops, and its Pod still counts', async () => {
+  test('stops when the process loses leadership, and its Pod stays assumed', async () => {
     faults = ['notLeader'];
-    const one = launch();
+    const launched = launch();
     await clock.settle();
-    expect(one.result).toEqual({ kind: 'stopped' });
+    expect(launched.result).toEqual({ kind: 'stopped' });
     expect(assumed()).toEqual(['shop-0-0']);
   });
 
-  test('of many Pods sends 24 requests at once; the deadline of the others starts later', async () => {
+  test('runs at most 24 create requests concurrently, and queue time does not count against the deadline', async () => {
     const answers: (() => void)[] = [];
     held = (): Promise<void> => new Promise((resolve) => answers.push(resolve));
     const many = Array.from({ length: 40 }, (_, index) =>
@@ -309,27 +318,27 @@ describe('a launch', () => {
       answers.shift()?.();
       await clock.settle();
     }
-    expect(many.filter((one) => one.result?.kind === 'created')).toHaveLength(40);
+    expect(many.filter((launched) => launched.result?.kind === 'created')).toHaveLength(40);
     expect([creates, launcher.waiting(), assumed().length]).toEqual([40, 0, 0]);
   });
 
-  test('that is refused for now is retried after the others', async () => {
+  test('is retried behind the queued launches after a transient error', async () => {
     faults = Array.from({ length: 24 }, () => 'unavailable' as const);
     const many = Array.from({ length: 30 }, (_, index) =>
       launch({ metadata: { name: `shop-${index}-0`, namespace: 'apps' } }),
     );
     await clock.settle();
-    const ends = many.map((one) => one.result?.kind ?? 'open');
+    const ends = many.map((launched) => launched.result?.kind ?? 'open');
     expect(ends.slice(23, 26)).toEqual(['open', 'created', 'created']);
   });
 
-  test('that waits for a retry stops with the process', async () => {
+  test('stops waiting for its retry when the process stops', async () => {
     faults = ['unavailable', 'unavailable'];
-    const one = launch();
+    const launched = launch();
     await clock.settle();
     stopping.abort(new Error('stopped'));
     await clock.advance(60_000);
-    expect(one.result).toEqual({ kind: 'stopped' });
+    expect(launched.result).toEqual({ kind: 'stopped' });
     expect(pods()).toEqual([]);
   });
 });

@@ -16,7 +16,7 @@ import { jobOfPod } from './jobOfPod.ts';
 
 export interface Launch {
   readonly task: TaskId;
-  /** Complete, `spec.nodeName` included. */
+  /** The complete Pod, including `spec.nodeName`. */
   readonly pod: Pod;
   /** Resources that defaults and webhooks will add to its requests; counted until the Pod exists. */
   readonly added?: Resources | undefined;
@@ -35,7 +35,7 @@ export interface LaunchFailure {
     | 'AlreadyExists'
     | 'Unavailable';
   readonly message: string;
-  /** The Pod was refused only because it names its node. */
+  /** The Pod was rejected only because it sets `nodeName`. */
   readonly isForNode?: boolean;
 }
 
@@ -47,15 +47,21 @@ export type LaunchResult =
 
 export interface Launcher {
   launch(launch: Launch, done: (result: LaunchResult) => void): void;
-  /** Pods that are being created, or whose creation has no known result yet; the ledger counts them. All, or those of one agent. */
+  /**
+   * Returns the Pods that are being created, or whose creation has no known result yet, optionally
+   * for one agent. The ledger counts them.
+   */
   assumed(agent?: string): readonly Pod[];
 }
 
 /** A launcher with a bounded number of concurrent creations. */
 export interface LaunchQueue extends Launcher {
-  /** Queued creations; defer other writes while there are any. */
+  /** Number of queued creations. Callers should defer other writes while it is not zero. */
   waiting(): number;
-  /** The assumed Pods, and those whose creation got no reply and may still take effect. */
+  /**
+   * Returns the assumed Pods, plus Pods whose create request got no response and may still take
+   * effect.
+   */
   coming(): readonly Pod[];
 }
 
@@ -69,31 +75,34 @@ export interface LauncherOptions {
   readonly observe: (pod: Pod) => void;
   /** The Pod of this name in the cache. */
   readonly cached: (pod: Pod) => Pod | undefined;
-  /** Longer than any request can take. */
+  /**
+   * How long to remember an unanswered create request. Must exceed the longest possible request.
+   */
   readonly retentionMs: number;
 }
 
 const RETRY: BackOff = { firstMs: 200, longestMs: 5_000 };
 /**
- * Concurrent creations: three quarters of the transport's limit. The others queue here. In the transport they would delay other
- * requests and run into their deadlines, so thousands of launches at once would fail.
+ * Maximum number of concurrent creations: three quarters of the transport's limit. Further
+ * creations queue here. If they queued in the transport, they would delay other requests and time
+ * out, so a burst of thousands of launches would fail.
  */
 export const CONCURRENT_CREATIONS = 24;
 /**
- * After the API server answers a write with an internal error, the write takes effect within this time or never: it aborts
- * writes after 34 s, and answers then.
+ * After the API server answers a write with an internal error, the write takes effect within this
+ * time or never. The server aborts writes after 34 s and responds at that point.
  */
 const WRITE_LIMIT_MS = 15_000;
 /** A launch fails when the API server does not answer for this long; its resources are offered again. */
 const UNAVAILABLE_LIMIT_MS = 30_000;
 
 /**
- * Creates task Pods. Their names follow from the decision, so a retry after a lost reply cannot create a second Pod. The
- * result is always checked, never assumed.
+ * Creates task Pods. Their names are deterministic, so a retry after a lost response cannot create
+ * a second Pod. The result is always checked, never assumed.
  */
 export function createLauncher(options: LauncherOptions): LaunchQueue {
   const assumed = new AssumedPods();
-  const unanswered = new Unanswered(options);
+  const unanswered = new UnansweredCreates(options);
   const places = new Semaphore(CONCURRENT_CREATIONS);
   return {
     launch(launch, done) {
@@ -106,9 +115,9 @@ export function createLauncher(options: LauncherOptions): LaunchQueue {
       };
       const starting = { ...launch, pod };
       started({ ...options, onDoubt: () => unanswered.add(pod) }, starting, places)
-        .then((result) => explained(options.kube, pod, result))
+        .then((result) => withNodeRefusalFlag(options.kube, pod, result))
         .then(finish, (error: unknown) => {
-          options.log.error('launch ended by a bug', { pod: key, error });
+          options.log.error('launch failed with an unexpected error', { pod: key, error });
           finish({ kind: 'failed', failure: { reason: 'Unavailable', message: String(error) } });
         });
     },
@@ -118,8 +127,15 @@ export function createLauncher(options: LauncherOptions): LaunchQueue {
   };
 }
 
-/** Only the Pods of jobs can do without a node: external frameworks have accepted an offer of theirs. */
-async function explained(kube: KubeApi, pod: Pod, result: LaunchResult): Promise<LaunchResult> {
+/**
+ * Marks a failure that was caused by setting `nodeName`. Only Pods of jobs can do without it; an
+ * external framework has accepted an offer for that specific node.
+ */
+async function withNodeRefusalFlag(
+  kube: KubeApi,
+  pod: Pod,
+  result: LaunchResult,
+): Promise<LaunchResult> {
   const mayBeNode =
     result.kind === 'failed' && ['Forbidden', 'Invalid'].includes(result.failure.reason);
   if (!mayBeNode || jobOfPod(pod) === undefined || !(await isNodeRefused(kube, pod))) return result;
@@ -140,7 +156,7 @@ function annotated(pod: Pod, more: Readonly<Record<string, string>>): Pod {
 }
 
 async function started(
-  options: DoubtfulOptions,
+  options: AttemptOptions,
   launch: Launch,
   places: Semaphore,
 ): Promise<LaunchResult> {
@@ -149,13 +165,13 @@ async function started(
   return failure === undefined ? { kind: 'created', pod: launch.pod } : { kind: 'failed', failure };
 }
 
-interface DoubtfulOptions extends LauncherOptions {
+interface AttemptOptions extends LauncherOptions {
   /** Called when a request without a reply may still take effect. */
   readonly onDoubt: () => void;
 }
 
 /** Pods whose creation got no reply, for as long as the request may still take effect. */
-class Unanswered {
+class UnansweredCreates {
   readonly #options: Pick<LauncherOptions, 'clock' | 'retentionMs'>;
   readonly #pods: { readonly pod: Pod; readonly untilMs: number }[] = [];
 
@@ -176,7 +192,7 @@ class Unanswered {
 }
 
 async function attempt(
-  options: DoubtfulOptions,
+  options: AttemptOptions,
   launch: Launch,
   places: Semaphore,
 ): Promise<LaunchResult> {
@@ -214,8 +230,8 @@ async function createOrFind(
   launch: Launch,
   inDoubt: boolean,
 ): Promise<Attempt> {
-  // Once the Pod was seen, the launch is complete: the Pod may end and disappear during further attempts, which would create
-  // it again.
+  // Once the Pod has been seen, the launch is complete. The Pod may end and disappear before a
+  // further attempt, which would then create it again.
   const seen = options.cached(launch.pod);
   if (seen !== undefined && isSameSlot(seen, launch.pod)) return { kind: 'created', pod: seen };
   const tried = await tryOnce(options, launch);
@@ -277,7 +293,10 @@ async function tryOnce(options: LauncherOptions, launch: Launch): Promise<Attemp
   }
 }
 
-/** The name is taken. A Pod of the same slot is ours (a lost reply, or a former leader); any other Pod means a refusal. */
+/**
+ * Handles a name that is already taken. A Pod of the same slot is adopted (it results from a lost
+ * response or a previous leader). Any other Pod blocks the launch.
+ */
 async function adopt(options: LauncherOptions, launch: Launch): Promise<Attempt> {
   try {
     const found = await find(options, launch);
@@ -312,7 +331,7 @@ async function findOut(
   }
 }
 
-/** The Pod with this name. Errors: those of the port. */
+/** Gets the Pod with the launch's name. Errors: the same as `KubeApi.get`. */
 async function find(
   { kube, observe }: LauncherOptions,
   launch: Launch,
@@ -344,8 +363,8 @@ function isSameSlot(found: Pod, wanted: Pod): boolean {
 }
 
 /**
- * True when the Pod belongs to an earlier task with the same id, which external frameworks may reuse after its end: that Pod
- * will be deleted soon.
+ * True if the Pod belongs to an earlier task with the same id; that Pod will be deleted soon.
+ * External frameworks may reuse an id after its task has ended.
  */
 function isFormerTask(found: Pod, wanted: Pod): boolean {
   const framework = wanted.metadata.annotations?.[ANNOTATION.frameworkId];
@@ -369,7 +388,8 @@ function verdictOf(error: unknown): Attempt {
       return { kind: 'failed', failure: { reason: 'Invalid', message: error.message } };
     case 'quotaExceeded':
       return { kind: 'failed', failure: { reason: 'QuotaExceeded', message: error.message } };
-    // Not retried now, since the result would be the same, and others can use the capacity meanwhile.
+    // Not retried immediately: the result would be the same, and other tasks can use the capacity
+    // in the meantime.
     case 'undecided':
       return { kind: 'failed', failure: { reason: 'Unavailable', message: error.message } };
     case 'unknownOutcome':

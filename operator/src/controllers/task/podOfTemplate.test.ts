@@ -38,7 +38,7 @@ const build = (podTemplate: object, more: Partial<JobTaskInput> = {}): Pod =>
   });
 
 describe('the Pod of a podTemplate', () => {
-  test('has every field of its spec, known to Mezzo or not', () => {
+  test("has every field of the template's spec, including fields unknown to Mezzo", () => {
     const spec = {
       containers: [{ ...WEB, securityContext: { privileged: true } }],
       hostAliases: [{ ip: '10.0.0.1', hostnames: ['db'] }],
@@ -50,7 +50,7 @@ describe('the Pod of a podTemplate', () => {
     expect(pod.spec).not.toHaveProperty('automountServiceAccountToken');
   });
 
-  test('has labels, annotations and finalizers of the template, but name, owner and marks of Mezzo', () => {
+  test('takes labels, annotations and finalizers from the template, but name, owner and identifying metadata from Mezzo', () => {
     const { metadata } = build({
       metadata: {
         name: 'other',
@@ -96,7 +96,7 @@ describe('the Pod of a podTemplate', () => {
       'FallbackToLogsOnError',
     ],
     ['wants none', { terminationMessagePolicy: 'File' }, 'File'],
-  ])('leaves its last lines, where its template %s', (_what, fields, policy) => {
+  ])('gets the right terminationMessagePolicy when its template %s', (_what, fields, policy) => {
     const container = { ...WEB, ...fields };
     const { spec } = build({ spec: { containers: [container], initContainers: [container] } });
     const policies = [...spec.containers, ...(spec.initContainers ?? [])].map(
@@ -105,7 +105,7 @@ describe('the Pod of a podTemplate', () => {
     expect(policies).toEqual([policy, policy]);
   });
 
-  test('leaves its Service before it stops, unless its template has a preStop or a name of its own', () => {
+  test('gets a preStop delay and a DNS name, unless its template sets its own', () => {
     const preStop = { exec: { command: ['drain'] } };
     const own = { ...WEB, name: 'own', lifecycle: { preStop } };
     const drained = build({ spec: { containers: [WEB, own] } }, { isDiscoverable: true });
@@ -120,14 +120,14 @@ describe('the Pod of a podTemplate', () => {
     expect(named.spec).not.toHaveProperty('subdomain');
   });
 
-  test('is tried once by its agent when the job has to end: Mezzo counts the tries', () => {
+  test('has restartPolicy Never in an AdhocJob, because Mezzo counts the attempts', () => {
     const template = { spec: { containers: [WEB], restartPolicy: 'OnFailure' } };
     expect(build(template, { jobKind: 'AdhocJob' }).spec.restartPolicy).toBe('Never');
     expect(build(template).spec.restartPolicy).toBe('OnFailure');
   });
 });
 
-test('fields that a chart left empty are none', () => {
+test('null fields from a rendered chart are dropped', () => {
   const podTemplate = {
     metadata: { creationTimestamp: null, labels: null },
     spec: { containers: [{ ...WEB, env: null, resources: { limits: null } }], volumes: null },

@@ -31,14 +31,14 @@ test.each<[Tier, string, string]>([
     'Pod "web-1a2b" is invalid: spec.containers[0].volumeMounts[0].name: Not found: "data"',
     'containers mount volume data, which spec.podTemplate.spec.volumes lacks; add it there, or remove its volumeMounts',
   ],
-])('a %s task learns why: %s', (tier, message, text) => {
+])('explains the rejection of a %s task: %s', (tier, message, text) => {
   expect(podRefusal(message, tier)).toBe(text);
 });
 
 test.each([
-  [NO_CPU, 'revocable tasks, and what fetches the URIs of a task, ask for 0 CPU and 0 memory'],
+  [NO_CPU, 'revocable tasks, and the containers that fetch task URIs, ask for 0 CPU and 0 memory'],
   [TOO_MUCH, 'ask for other amounts'],
-])('a framework learns it too: %s', (why, remedy) => {
+])('explains a LimitRange rejection to a framework: %s', (why, remedy) => {
   expect(limitRangeFault(`${FORBIDDEN}${why}`)).toContain(`${REFUSES}${why}; ${remedy}`);
   expect(limitRangeFault(`${FORBIDDEN}User "a" cannot create resource "pods"`)).toBeUndefined();
 });

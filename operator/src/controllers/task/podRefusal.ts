@@ -2,8 +2,8 @@ import type { Tier } from '../../model/job.ts';
 import { missingRight } from '../shared/missingRight.ts';
 
 /**
- * Texts of a LimitRange refusal, which contains neither its name nor its kind. Source: Kubernetes
- * `plugin/pkg/admission/limitranger`.
+ * Matches LimitRange rejection messages, which mention neither the LimitRange's name nor its kind.
+ * Source: Kubernetes `plugin/pkg/admission/limitranger`.
  */
 const LIMITS =
   / is forbidden: (?<why>.*(?:m(?:in|ax)imum \S+ usage|max limit to request ratio) per (?:Container|Pod) is .*)$/;
@@ -12,7 +12,10 @@ const OTHER_AMOUNTS = 'ask for other amounts, or change the LimitRange';
 const ASKS_NOTHING =
   'ask for 0 CPU and 0 memory: remove min and maxLimitRequestRatio from the LimitRange';
 
-/** The text for a template whose containers mount what it lacks. Source: Kubernetes `pkg/apis/core/validation`. */
+/**
+ * Matches the error for a container that mounts an undeclared volume. Source: Kubernetes
+ * `pkg/apis/core/validation`.
+ */
 const NO_VOLUME = /volumeMounts\[\d+\]\.name: Not found: "(?<volume>[^"]+)"/;
 
 /** Why the API server refused the Pod of a job, and what to do if that is known. */
@@ -27,12 +30,15 @@ export function podRefusal(message: string, tier?: Tier): string {
     : limitsText(why, OTHER_AMOUNTS);
 }
 
-/** The same for a task of an external framework; undefined for other refusals than by a LimitRange. */
+/**
+ * Explains why a LimitRange rejected a task of an external framework; undefined for any other
+ * rejection.
+ */
 export function limitRangeFault(message: string): string | undefined {
   const why = LIMITS.exec(message)?.groups?.['why'];
   if (why === undefined) return undefined;
   return why.includes('request is 0')
-    ? limitsText(why, `revocable tasks, and what fetches the URIs of a task, ${ASKS_NOTHING}`)
+    ? limitsText(why, `revocable tasks, and the containers that fetch task URIs, ${ASKS_NOTHING}`)
     : limitsText(why, OTHER_AMOUNTS);
 }
 

@@ -18,16 +18,16 @@ const start = {
 };
 const RUNTIME = { overhead: { cpu: '120m' } };
 
-describe('what a Pod takes on its node', () => {
+describe("a Pod's effective request is", () => {
   test.each<[string, Partial<Pod['spec']>, number]>([
     ['the sum of its containers', { containers: [container('200m'), container('300m')] }, 500],
     [
-      'its largest init container, when that is more',
+      'its largest init container, if that is larger',
       { containers: [container('100m')], initContainers: [container('300m'), container('700m')] },
       700,
     ],
     [
-      'its containers, when those are more',
+      'the sum of its containers, if that is larger',
       { containers: [container('1')], initContainers: [container('700m')] },
       1000,
     ],
@@ -87,14 +87,14 @@ describe('what a Pod takes on its node', () => {
   });
 });
 
-test('what no Pod can request as a whole is summed over its containers', () => {
+test('summed over its containers for resources that cannot be requested at Pod level', () => {
   const disk = (amount: string) => ({ requests: { 'ephemeral-storage': amount } });
   const containers = [container('1', { resources: disk('1Ki') })];
   const spec = { containers, resources: { requests: { cpu: '4', memory: '1Gi' } } };
   expect(podRequests(podOf(spec))).toEqual({ cpus: 4000, mem: 2 ** 30, disk: 1024 });
 });
 
-describe('a Pod that is resized takes', () => {
+describe('a Pod that is being resized counts', () => {
   const resized = (
     asks: string,
     has: { readonly now: string; readonly soon?: string },
@@ -125,7 +125,7 @@ describe('a Pod that is resized takes', () => {
   ])('%s', (_sentence, pod, cpus) => {
     expect(podRequests(pod)['cpus']).toBe(cpus);
   });
-  test('what the whole Pod still has, less the overhead that is counted in that', () => {
+  test('the Pod-level resources in its status, without counting the overhead twice', () => {
     const pod: Pod = {
       metadata: { name: 'p', generation: 2 },
       spec: { containers: [], ...RUNTIME, resources: { requests: { cpu: '1' } } },

@@ -12,9 +12,10 @@ import type { Container, ContainerStatus, Pod } from '../../schema/kubeObjects.t
 import { resourcesFromKube } from '../../schema/quantity.ts';
 
 /**
- * The resources that a Pod needs on its node, as kube-scheduler and kubelet count them: the maximum of the containers
- * together and of each init container with the sidecars started before it. Requests of the Pod as a whole replace this;
- * overhead is added. During a resize, the larger of old and new counts.
+ * Returns the resources that a Pod needs on its node, as kube-scheduler and the kubelet count them:
+ * the maximum of the sum of the containers and of each init container plus the sidecars started
+ * before it. Pod-level requests replace this value, and overhead is added. During a resize, the
+ * larger of the old and new requests counts.
  * Source: Kubernetes `component-helpers/resource/helpers.go`, `PodRequests`.
  */
 export function podRequests(pod: Pod): Resources {
@@ -26,14 +27,14 @@ export function podRequests(pod: Pod): Resources {
 }
 
 /**
- * A Pod with the first generation was never resized; its result is cached by its spec, which outlives many versions of its
- * status.
+ * A Pod in its first generation was never resized, so its requests are cached by its spec, which
+ * stays the same across status updates.
  */
 const FIRST_GENERATION = 1;
 const asked = new WeakMap<Pod['spec'], Resources>();
 const counted = new WeakMap<Pod, Resources>();
 
-/** The same for a Pod that does not exist yet. */
+/** Like `podRequests`, for a Pod that does not exist yet. */
 export function requestsAsked(spec: Pod['spec']): Resources {
   const known = asked.get(spec) ?? readRequests(spec, AS_ASKED);
   asked.set(spec, known);
@@ -50,19 +51,21 @@ const AS_ASKED: Reading = { container: requestOf, whole: (requests) => requests 
 
 function readingOf({ spec, status = {} }: Pod): Reading {
   const statuses = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])];
-  const isHopeless =
+  const isInfeasible =
     status.conditions?.some(
-      (one) =>
-        one.type === 'PodResizePending' && one.status === 'True' && one.reason === 'Infeasible',
+      (condition) =>
+        condition.type === 'PodResizePending' &&
+        condition.status === 'True' &&
+        condition.reason === 'Infeasible',
     ) === true;
   /** A resize that the kubelet refused permanently does not count. */
   const larger = (wanted: Resources, has: Resources | undefined): Resources => {
     if (has === undefined) return wanted;
-    return isHopeless ? has : max(wanted, has);
+    return isInfeasible ? has : max(wanted, has);
   };
   return {
-    container: (one) =>
-      larger(requestOf(one), heldBy(statuses.find(({ name }) => name === one.name))),
+    container: (container) =>
+      larger(requestOf(container), heldBy(statuses.find(({ name }) => name === container.name))),
     whole: (requests) => larger(requests, withoutOverhead(status, spec.overhead)),
   };
 }
@@ -97,8 +100,11 @@ function readRequests(spec: Pod['spec'], reading: Reading): Resources {
   return add(inPlaceOf(max(running, most), spec, reading), resourcesFromKube(spec.overhead));
 }
 
-/** Resources that a Pod may request as a whole; for others only its containers count. */
-const OF_WHOLE_POD = /^(cpus|mem|hugepages-.*)$/;
+/**
+ * Resources that can be requested at Pod level. For other resources only the containers' requests
+ * count.
+ */
+const POD_LEVEL_RESOURCES = /^(cpus|mem|hugepages-.*)$/;
 
 function inPlaceOf(ofContainers: Resources, spec: Pod['spec'], reading: Reading): Resources {
   const { requests, limits } = spec.resources ?? {};
@@ -109,7 +115,8 @@ function inPlaceOf(ofContainers: Resources, spec: Pod['spec'], reading: Reading)
   Object.assign(named, resourcesFromKube(requests));
   const whole = reading.whole(named);
   const replaced: { [name: string]: number } = { ...ofContainers };
-  for (const name in named) if (OF_WHOLE_POD.test(name)) replaced[name] = amountOf(whole, name);
+  for (const name in named)
+    if (POD_LEVEL_RESOURCES.test(name)) replaced[name] = amountOf(whole, name);
   return resources(replaced);
 }
 

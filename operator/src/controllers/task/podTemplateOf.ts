@@ -6,7 +6,7 @@ import { podOfShortTemplate } from './shortTemplate.ts';
 /** The fields of a job's spec that define its instances. */
 export type JobTemplateFields = Pick<ServiceJobObject['spec'], 'template' | 'podTemplate' | 'tier'>;
 
-/** The Pod template of a job, for both ways to write it. */
+/** Returns a job's Pod template, built from either `template` or `podTemplate`. */
 export function podTemplateOf({ template, podTemplate, tier }: JobTemplateFields): PodTemplateSpec {
   const written = podTemplate ?? template;
   invariant(written !== undefined, 'a job has template or podTemplate');
@@ -23,7 +23,10 @@ export function podTemplateOf({ template, podTemplate, tier }: JobTemplateFields
 /** The label by which Kubernetes and its users distinguish Pods of different templates. */
 const POD_TEMPLATE_HASH = 'pod-template-hash';
 
-/** The template with the labels of its Pods: those of a podTemplate get the same label as in a Deployment. */
+/**
+ * Returns the job's Pod template. A podTemplate also gets the `pod-template-hash` label, as in a
+ * Deployment.
+ */
 export function hashedTemplateOf(fields: JobTemplateFields, hash: string): PodTemplateSpec {
   const pod = podTemplateOf(fields);
   if (fields.podTemplate === undefined) return pod;
@@ -41,13 +44,13 @@ const read = new WeakMap<
   { readonly tier: string | undefined; readonly pod: PodTemplateSpec }
 >();
 
-/** Rendered charts contain empty fields, which Kubernetes ignores. */
+/** Removes null fields. Rendered charts contain them, and Kubernetes ignores them. */
 function withoutNulls(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutNulls);
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
     Object.entries(value)
-      .filter(([, one]) => one !== null)
-      .map(([name, one]) => [name, withoutNulls(one)]),
+      .filter(([, field]) => field !== null)
+      .map(([name, field]) => [name, withoutNulls(field)]),
   );
 }

@@ -40,7 +40,10 @@ export function podOfShortTemplate(template: Template, tier: Tier | undefined): 
   };
 }
 
-/** Resources of one instance. A revocable task borrows its CPU, and owns its memory unless its template says otherwise. */
+/**
+ * Resources of one instance. A revocable task borrows its CPU, and owns its memory unless its
+ * template sets `borrowsMemory`.
+ */
 export function needsOf(
   template: Pick<Template, 'resources' | 'borrowsMemory'>,
   tier: Tier | undefined,

@@ -2,13 +2,17 @@ import { ANNOTATION } from '../../model/labels.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { KILL_CODES } from './crashes.ts';
 
-/** True for a task that may have failed for want of CPU: its health check has little time to answer. */
+/**
+ * True if any container has a liveness probe. Such a task can be killed when it lacks CPU, because
+ * the probe's timeout is short.
+ */
 export const hasHealthCheck = ({ spec }: Pod): boolean =>
-  spec.containers.some((one) => one.livenessProbe !== undefined);
+  spec.containers.some((container) => container.livenessProbe !== undefined);
 
 /**
- * True when a task with a health check was killed after the CPU of its Pod had been limited for those who own it. The Pod does not
- * show why the kubelet killed it; without a limit it counts as a failure.
+ * True if a task with a health check was killed after its CPU was limited in favour of the CPU's
+ * owners. The Pod does not show why the kubelet killed it; without such a limit, the kill counts as
+ * a failure.
  */
 export function wasStarved(pod: Pod): boolean {
   const { metadata, status } = pod;

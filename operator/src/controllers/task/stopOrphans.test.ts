@@ -10,9 +10,9 @@ import { API_VERSION } from '../../schema/mezzoKinds.ts';
 import { stopOrphans } from './stopOrphans.ts';
 
 let all: OperatorWorld;
-/** Every write that was asked for, `patch pods shop-0-0`. */
+/** Every write request, such as `patch pods shop-0-0`. */
 let asked: string[];
-/** What the API server refuses. */
+/** Matches the requests that the API server rejects. */
 let refused: RegExp | undefined;
 let kube: KubeApi;
 beforeEach(() => {
@@ -38,17 +38,17 @@ const left = (): readonly string[] =>
     .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
     .map(({ metadata }) => metadata.name);
 
-test('their finalizers are removed one by one, and they are deleted together', async () => {
+test('removes the finalizers of orphans one by one, and deletes the Pods in batches', async () => {
   const pods = some(51);
   all.pod(taskPod({ job: 'mail', status: RUNNING }));
   await stop(pods);
   expect(left()).toEqual(['mail-0-0']);
   expect([count('patch pods'), count('deletecollection pods')]).toEqual([51, 2]);
-  // The last lot is a single Pod.
+  // The last batch is a single Pod.
   expect(count('delete pods')).toBe(1);
 });
 
-test('of thousands as many writes are under way as when tasks start, and never more', async () => {
+test('stops thousands of orphans with the same write concurrency as launches, and never more', async () => {
   const clock = all.api.clock as FakeClock;
   const writeMs = 10;
   const pods = some(1_200);
@@ -79,27 +79,27 @@ test('of thousands as many writes are under way as when tasks start, and never m
   await clock.runUntil(() => isDone, 60_000);
   expect(left()).toEqual([]);
   expect(most).toBe(24);
-  // Two writes each, 24 at once.
+  // Two writes per Pod, 24 concurrently.
   expect(clock.monotonicMs() - startMs).toBeLessThanOrEqual((2 * 1_200 * writeMs) / 24 + writeMs);
 });
 
 const instancesIn = (selector: string): number =>
   /in \((.*)\)/.exec(selector)?.[1]?.split(',').length ?? 0;
 
-test('each is deleted by itself where the right to delete many is missing', async () => {
+test('deletes Pods individually without the deletecollection permission', async () => {
   refused = /^deletecollection/;
   await stop(some(3));
   expect(left()).toEqual([]);
   expect(count('delete pods')).toBe(3);
 });
 
-test('each is deleted by itself where others have the labels of the job', async () => {
+test("deletes Pods individually if unrelated Pods carry the job's labels", async () => {
   await stop(some(3), false);
   expect(left()).toEqual([]);
   expect([count('delete pods'), count('deletecollection')]).toEqual([3, 0]);
 });
 
-test('one whose label names another job than its owner is deleted by itself', async () => {
+test('deletes a Pod individually if its label names a different job than its owner', async () => {
   const owner = { apiVersion: API_VERSION, kind: 'ServiceJob', name: 'shop', uid: 'own' };
   const edited = runs(3, { ownerReferences: [owner] });
   await stop([...some(3), edited]);
@@ -107,13 +107,13 @@ test('one whose label names another job than its owner is deleted by itself', as
   expect([count('deletecollection'), count('delete pods shop-3-0')]).toEqual([1, 1]);
 });
 
-test('one whose finalizer cannot be removed does not delay the others', async () => {
+test('a Pod whose finalizer cannot be removed does not delay the other Pods', async () => {
   refused = /^patch pods shop-1-0/;
   await expect(stop(some(3))).rejects.toMatchObject({ code: 'forbidden' });
   expect(left()).toEqual(['shop-1-0']);
 });
 
-test('one that somebody else has deleted meanwhile loses only its finalizer', async () => {
+test('only removes the finalizer from a Pod that another client has already deleted', async () => {
   const pods = some(2);
   all.api.delete(PODS, { name: 'shop-1-0', namespace: 'apps' });
   await stop(pods);
@@ -132,19 +132,24 @@ test('an overloaded API server gets no further requests', async () => {
   expect(count('delete')).toBe(0);
 });
 
-test.each([1, 3])('while the watch has not reported it, %i are not stopped again', async (many) => {
-  const free: Pod[] = [];
-  const patch = async <T extends KubeObject>(...call: Parameters<KubeApi['patch']>): Promise<T> => {
-    const written = await kube.patch<T>(...call);
-    free.push(written as KubeObject as Pod);
-    return written;
-  };
-  const seen = new Proxy(kube, {
-    get: (target, name: keyof KubeApi) => (name === 'patch' ? patch : target[name].bind(target)),
-  });
-  await stop(some(many), true, seen);
-  expect(left()).toEqual([]);
-  asked = [];
-  await stop(free);
-  expect(asked).toEqual([]);
-});
+test.each([1, 3])(
+  'does not stop %i deleted Pods again before the watch reports the deletion',
+  async (many) => {
+    const free: Pod[] = [];
+    const patch = async <T extends KubeObject>(
+      ...call: Parameters<KubeApi['patch']>
+    ): Promise<T> => {
+      const written = await kube.patch<T>(...call);
+      free.push(written as KubeObject as Pod);
+      return written;
+    };
+    const seen = new Proxy(kube, {
+      get: (target, name: keyof KubeApi) => (name === 'patch' ? patch : target[name].bind(target)),
+    });
+    await stop(some(many), true, seen);
+    expect(left()).toEqual([]);
+    asked = [];
+    await stop(free);
+    expect(asked).toEqual([]);
+  },
+);

@@ -5,25 +5,31 @@ import { PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { tryEach } from '../shared/tryEach.ts';
 import { taskViewOf } from './taskView.ts';
-import { isGoneOrOther, keyOf, letGo, uidOf } from './taskWrites.ts';
+import { isGoneOrReplaced, keyOf, removeTaskFinalizer, uidOf } from './taskWrites.ts';
 
 interface StopOptions {
   readonly kube: Pick<KubeApi, 'patch' | 'delete' | 'deleteAll'>;
-  /** Whether all Pods with this job uid in their label belong to the job: anybody may edit labels. */
+  /**
+   * Whether all Pods labelled with this job uid really belong to the job. Users can edit labels.
+   */
   readonly isLabelTrue: (jobUid: string) => boolean;
-  /** Most writes at the same time. */
+  /** Maximum number of concurrent writes. */
   readonly atOnce: number;
 }
 
 /**
- * Most Pods per request. The API server deletes them one after the other, so with more of them fewer writes would be under way
- * than when tasks start, and a busy server could miss the deadline of the request.
+ * Maximum number of Pods per delete request. The API server deletes them sequentially, so larger
+ * batches would give less write concurrency than launches have, and a busy server could miss the
+ * request's deadline.
  */
-export const MOST_TOGETHER = 25;
+export const MAX_DELETE_BATCH = 25;
 
-const ANSWERS_NOBODY = ['tooManyRequests', 'unavailable', 'unauthorized'] as const;
+const SERVER_UNAVAILABLE = ['tooManyRequests', 'unavailable', 'unauthorized'] as const;
 
-/** Versions of Pods that were deleted, since the cache shows them unchanged until the watch reports it. */
+/**
+ * Pod versions that were already deleted. The cache still shows them until the watch reports the
+ * deletion.
+ */
 const deleted = new WeakSet<Pod>();
 
 /**
@@ -35,21 +41,21 @@ const deleted = new WeakSet<Pod>();
  */
 export async function stopOrphans(options: StopOptions, pods: readonly Pod[]): Promise<void> {
   const running = pods.filter((pod) => !deleted.has(pod));
-  const lots = Array.from({ length: Math.ceil(running.length / MOST_TOGETHER) }, (_, index) =>
-    running.slice(index * MOST_TOGETHER, (index + 1) * MOST_TOGETHER),
+  const batches = Array.from({ length: Math.ceil(running.length / MAX_DELETE_BATCH) }, (_, index) =>
+    running.slice(index * MAX_DELETE_BATCH, (index + 1) * MAX_DELETE_BATCH),
   );
-  const atOnce = Math.max(Math.floor(options.atOnce / Math.max(lots.length, 1)), 1);
-  await tryEach(lots, (lot) => stopLot({ ...options, atOnce }, lot), options.atOnce);
+  const atOnce = Math.max(Math.floor(options.atOnce / Math.max(batches.length, 1)), 1);
+  await tryEach(batches, (batch) => stopBatch({ ...options, atOnce }, batch), options.atOnce);
 }
 
-async function stopLot(options: StopOptions, lot: readonly Pod[]): Promise<void> {
+async function stopBatch(options: StopOptions, batch: readonly Pod[]): Promise<void> {
   const free: Pod[] = [];
   const release = async (pod: Pod): Promise<void> => {
-    const left = await letGo(options.kube, pod);
+    const left = await removeTaskFinalizer(options.kube, pod);
     // The garbage collector of Kubernetes deletes them too, one by one.
     if (left !== undefined && left.metadata.deletionTimestamp === undefined) free.push(left);
   };
-  const steps = [() => tryEach(lot, release, options.atOnce), () => deleteFree(options, free)];
+  const steps = [() => tryEach(batch, release, options.atOnce), () => deleteFree(options, free)];
   await tryEach(steps, (step) => step());
 }
 
@@ -60,7 +66,7 @@ async function deleteFree(options: StopOptions, pods: readonly Pod[]): Promise<v
   });
 }
 
-/** The uid of the job of a Pod; undefined when its label differs. */
+/** Returns the uid of a Pod's job; undefined if the Pod's label has a different uid. */
 function labelledJobUid(pod: Pod): string | undefined {
   const { jobUid } = taskViewOf(pod);
   return pod.metadata.labels?.[LABEL.jobUid] === jobUid ? jobUid : undefined;
@@ -87,7 +93,7 @@ async function deleteTogether(
     await kube.deleteAll(PODS, { namespace, labelSelector, resourceVersion });
   } catch (error) {
     // Do not send a request for each Pod to an API server that is down or overloaded.
-    if (!isKubeError(error) || isKubeError(error, ...ANSWERS_NOBODY)) throw error;
+    if (!isKubeError(error) || isKubeError(error, ...SERVER_UNAVAILABLE)) throw error;
     // One Pod is protected, or the permission to delete collections is missing.
     return false;
   }
@@ -98,7 +104,7 @@ async function deleteTogether(
 async function deleteEach({ kube, atOnce }: StopOptions, pods: readonly Pod[]): Promise<void> {
   const remove = async (pod: Pod): Promise<void> => {
     await kube.delete(PODS, keyOf(pod), uidOf(pod)).catch((error: unknown) => {
-      if (!isGoneOrOther(error)) throw error;
+      if (!isGoneOrReplaced(error)) throw error;
     });
     deleted.add(pod);
   };

@@ -21,7 +21,7 @@ const HEALTH = {
 interface Facts {
   readonly task?: object;
   readonly ready: boolean;
-  /** Seconds after its start at which readiness changed last. */
+  /** Time of the last readiness change, in seconds after the container started. */
   readonly changedAt: number;
   readonly end?: { readonly exitCode: number; readonly at: number };
   readonly annotations?: { readonly [key: string]: string };
@@ -46,7 +46,7 @@ function podWith({ task = HEALTH, ready, changedAt, end, annotations = {} }: Fac
 const lastOf = (facts: Facts) => updatesOf(podWith(facts), false).at(-1);
 
 describe('the reported health of a running task', () => {
-  test('nothing before the first success', () => {
+  test('is absent before the first successful check', () => {
     expect(lastOf({ ready: false, changedAt: -5 })).toMatchObject({ step: 'running' });
   });
 
@@ -63,7 +63,7 @@ describe('the reported health of a running task', () => {
     });
   });
 
-  test('of a check: whether it passed, and nothing that nobody saw', () => {
+  test('includes only whether a check passed, and no details that Kubernetes does not report', () => {
     const check = (more: object, ready: boolean) =>
       lastOf({ task: { check: more }, ready, changedAt: 5 });
     const tcp = { type: 'TCP', tcp: { port: 80 } };
@@ -89,24 +89,24 @@ describe('how a task with a health check ended', () => {
     // Three failures five seconds apart: at the earliest ten seconds after the first.
     ['killed after three failures', 20, { exitCode: 137, at: 31 }, 'TASK_KILLED', false],
     ['killed, and it exited 0', 20, { exitCode: 0, at: 31 }, 'TASK_KILLED', false],
-    ['it died of itself while failing', 20, { exitCode: 1, at: 24 }, 'TASK_FAILED', undefined],
+    ['it exited on its own while unhealthy', 20, { exitCode: 1, at: 24 }, 'TASK_FAILED', undefined],
     ['it was healthy to its end', 31, { exitCode: 137, at: 31 }, 'TASK_FAILED', undefined],
     ['it finished healthy', 32, { exitCode: 0, at: 31 }, 'TASK_FINISHED', undefined],
     ['never healthy', -5, { exitCode: 143, at: 15 }, 'TASK_KILLED', false],
-    ['it gave up before it was asked', -5, { exitCode: 1, at: 3 }, 'TASK_FAILED', undefined],
+    ['it exited before the first check', -5, { exitCode: 1, at: 3 }, 'TASK_FAILED', undefined],
   ])('%s', (_name, changedAt, end, state, healthy) => {
     const last = lastOf({ ready: false, changedAt, end });
     expect([last?.state, last?.healthy]).toEqual([state, healthy]);
   });
 
-  test('with one failure allowed, one that was ready to its end was not killed for it', () => {
+  test('with a failure threshold of 1, a task that was ready until it ended does not count as killed', () => {
     const task = { health_check: { ...HEALTH.health_check, consecutive_failures: 1 } };
     const end = { exitCode: 143, at: 31 };
     expect(lastOf({ task, ready: false, changedAt: 31, end })?.state).toBe('TASK_FAILED');
     expect(lastOf({ task, ready: false, changedAt: 30, end })?.state).toBe('TASK_KILLED');
   });
 
-  test('without a health check nothing of the kind is guessed', () => {
+  test('a task without a health check never counts as killed for being unhealthy', () => {
     const last = lastOf({ task: {}, ready: false, changedAt: 1, end: { exitCode: 137, at: 100 } });
     expect(last).toMatchObject({ state: 'TASK_FAILED' });
   });

@@ -41,7 +41,7 @@ export function verdictOf(pod: Pod, container: string): HealthVerdict | undefine
 }
 
 const readyCondition = (pod: Pod) =>
-  pod.status?.conditions?.find((one) => one.type === 'ContainersReady');
+  pod.status?.conditions?.find((condition) => condition.type === 'ContainersReady');
 
 function wasReady(pod: Pod, container: string): boolean {
   const sent = pod.metadata.annotations?.[annotationOf(ANNOTATION.acknowledgedHealth, container)];
@@ -63,8 +63,9 @@ function checkStatusOf(probe: Probe, passing: boolean): WireCheckStatus {
 const SLACK_MS = 2_000;
 
 /**
- * True when the kubelet killed the container for a failed health check. The Pod does not say so; it follows from how long
- * the container had not been ready when it ended. All compared times are from the same kubelet.
+ * True if the kubelet killed the container for a failed health check. The Pod does not record this,
+ * so it is inferred from how long the container had been unready when it ended. All compared times
+ * come from the same kubelet.
  */
 export function diedUnhealthy(pod: Pod, container: string): boolean {
   const spec = specOf(pod, container);
@@ -84,7 +85,10 @@ export function diedUnhealthy(pod: Pod, container: string): boolean {
   return sinceMs < finishedMs && finishedMs - sinceMs >= patienceMs - SLACK_MS;
 }
 
-/** True when it ended as after a failed health check, but the Pod does not show the cause. */
+/**
+ * True if the container's exit resembles a kill after a failed health check, although the Pod does
+ * not show the cause.
+ */
 export function endedLikeUnhealthy(pod: Pod, container: string): boolean {
   const ended = stateOf(pod, container)?.terminated;
   return (
@@ -103,7 +107,10 @@ function failingMs({ livenessProbe: probe }: Container): number {
   return ((probe?.failureThreshold ?? 3) - 1) * (probe?.periodSeconds ?? 10) * 1000;
 }
 
-/** Tasks of jobs have no startup probe. */
+/**
+ * Time that a container has to pass its first probe. Tasks of jobs have no startup probe, so the
+ * liveness probe is the fallback.
+ */
 function startupMs({ startupProbe, livenessProbe }: Container): number {
   const probe = startupProbe ?? livenessProbe;
   const rounds = ((probe?.failureThreshold ?? 3) - 1) * (probe?.periodSeconds ?? 10);

@@ -63,6 +63,9 @@ export function volumeMount({ name, mountPath, subPath, readOnly }: TaskVolume):
   };
 }
 
-/** Changes the group of files only where it differs, since changing all of them would delay every start. */
+/**
+ * Sets `fsGroup` so that file ownership changes only on a mismatch. Changing all files would delay
+ * every start.
+ */
 export const fileGroupOf = ({ fsGroup }: Template): { readonly [field: string]: unknown } =>
   fsGroup === undefined ? {} : { fsGroup, fsGroupChangePolicy: 'OnRootMismatch' };

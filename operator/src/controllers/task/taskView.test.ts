@@ -36,7 +36,7 @@ describe('a task', () => {
       readySinceMs: Date.UTC(2026, 0, 1, 0, 0, 2),
     });
   });
-  test('revocable: borrowed CPU by extended resource, its memory by annotation', () => {
+  test('that is revocable gets its borrowed CPU from an extended resource and its memory from an annotation', () => {
     const requests = { [REVOCABLE_CPU]: '500', [REVOCABLE_MEMORY]: '1048576' };
     const pod = taskPod({
       tier: 'revocable',
@@ -58,14 +58,14 @@ describe('a task', () => {
     ['null', 'null'],
     ['a list', '[1]'],
     ['amounts nobody can read', '{"mem":"-5","cpus":"many"}'],
-  ])('an annotation somebody edited into nonsense (%s) counts as nothing', (_what, text) => {
+  ])('ignores an invalid resource annotation (%s)', (_what, text) => {
     expect(annotated({ [ANNOTATION.resources]: text }).resources).toEqual({
       cpus: 1000,
       mem: 2 ** 26,
     });
     expect(annotated({ [ANNOTATION.reserved]: text }).reserved).toEqual({});
   });
-  test('numbers that are none are zero', () => {
+  test('treats non-numeric annotations as zero', () => {
     const task = annotated({
       [ANNOTATION.flaps]: 'x',
       [ANNOTATION.failures]: '',
@@ -73,7 +73,7 @@ describe('a task', () => {
     });
     expect(task).toMatchObject({ flaps: 0, failures: 0, priority: 0 });
   });
-  test('without role annotation belongs to the role of its label, and to the default role without both', () => {
+  test('without a role annotation uses its role label, and the default role if both are missing', () => {
     const pod = taskPod();
     const bare = (labels: Record<string, string>): Pod => ({
       ...pod,
@@ -85,12 +85,15 @@ describe('a task', () => {
   test.each([
     ['before its start: it has never been ready', '2026-01-01T00:00:00Z', 'Starting'],
     ['after it: it is not any more', '2026-01-01T00:05:00Z', 'NotReady'],
-  ])('that is unready since a time %s', (_when, lastTransitionTime, reason) => {
-    const conditions = [{ type: 'Ready', status: 'False', lastTransitionTime }];
-    const task = view(taskPod({ status: { ...RUNNING, conditions } }));
-    expect(task.state).toMatchObject({ state: 'STARTING', reason });
-  });
-  test('whose init container does not end says which one, and since when', () => {
+  ])(
+    'has the right reason when it has been unready since a time %s',
+    (_when, lastTransitionTime, reason) => {
+      const conditions = [{ type: 'Ready', status: 'False', lastTransitionTime }];
+      const task = view(taskPod({ status: { ...RUNNING, conditions } }));
+      expect(task.state).toMatchObject({ state: 'STARTING', reason });
+    },
+  );
+  test('reports which init container is still running, and since when', () => {
     const startedAt = '2026-01-01T00:00:02Z';
     const status = {
       phase: 'Pending' as const,
@@ -101,7 +104,7 @@ describe('a task', () => {
       `init container wait-for-db runs since ${startedAt}`,
     );
   });
-  test('an unknown tier is preemptible', () => {
+  test('treats an unknown tier as preemptible', () => {
     expect(view(taskPod({ tier: 'gold' })).tier).toBe('preemptible');
   });
 });
@@ -110,7 +113,7 @@ describe('a run', () => {
   test('begins with its first container', () => {
     expect(view(taskPod({ status: ended(0) })).startedAtMs).toBe(Date.UTC(2026, 0, 1, 0, 0, 1));
   });
-  test('never began where the kubelet refused the Pod, though it wrote a start time', () => {
+  test('has no start time if the kubelet rejected the Pod, even though status.startTime is set', () => {
     const status = {
       phase: 'Failed' as const,
       reason: 'OutOfcpu',
@@ -122,7 +125,7 @@ describe('a run', () => {
       terminal: true,
     });
   });
-  test('never began while its image is missing', () => {
+  test('has no start time while its image is missing', () => {
     const waiting = { reason: 'ErrImagePull', message: 'not found' };
     const status = {
       phase: 'Pending' as const,
@@ -139,7 +142,7 @@ describe('a run', () => {
     const status = { ...before, phase: 'Failed' as const, conditions: [gone] };
     expect(view(taskPod({ status })).state.state).toBe(state);
   });
-  test('that was evicted began with its Pod and ended when that was no longer ready', () => {
+  test("that was evicted starts at the Pod's start time and ends when the Pod became unready", () => {
     const terminated = { exitCode: 137, reason: 'ContainerStatusUnknown' };
     const status = {
       phase: 'Failed' as const,

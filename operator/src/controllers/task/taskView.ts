@@ -56,13 +56,13 @@ export interface TaskView {
   readonly generation: number;
   readonly templateHash: string;
   readonly state: PodTaskState;
-  /** It has ended, so its resources are free. */
+  /** True if the task has ended, so its resources are free. */
   readonly terminal: boolean;
   readonly deleting: boolean;
   readonly held: boolean;
   readonly createdAtMs: number;
   readonly startedAtMs: number | undefined;
-  /** Since when the Pod is Ready; undefined while it is not. */
+  /** When the Pod became Ready; undefined while it is not Ready. */
   readonly readySinceMs: number | undefined;
   readonly terminalAtMs: number | undefined;
 }
@@ -70,7 +70,8 @@ export interface TaskView {
 const views = new WeakMap<Pod, TaskView>();
 
 /**
- * True for Pods that Mezzo created: they have its framework label, or a job or framework owns them. Other Pods are only counted.
+ * True for Pods that Mezzo created: they have its framework label, or a job or framework owns them.
+ * For other Pods, Mezzo only counts the resources.
  */
 export function isTaskPod(pod: Pod): boolean {
   return (
@@ -158,7 +159,7 @@ export function volumesOf({ metadata }: Pod): readonly string[] {
   if (text === undefined) return NO_VOLUMES;
   try {
     const value: unknown = JSON.parse(text);
-    return Array.isArray(value) ? value.filter((one) => typeof one === 'string') : NO_VOLUMES;
+    return Array.isArray(value) ? value.filter((name) => typeof name === 'string') : NO_VOLUMES;
   } catch {
     return NO_VOLUMES;
   }
@@ -186,7 +187,7 @@ export function timeOf(text: string | undefined): number | undefined {
   return Number.isNaN(ms) ? undefined : ms;
 }
 
-/** Cached, since Kubernetes writes whole seconds and the same texts repeat. */
+/** Cache of parsed timestamps. Kubernetes writes whole seconds, so the same strings repeat. */
 const times = new Map<string, number>();
 const MAX_TIMES = 1_000;
 
@@ -215,7 +216,10 @@ function startedMs(state: ContainerStatus['state']): number | undefined {
   return ms !== undefined && ms > 0 ? ms : undefined;
 }
 
-/** For a container that its kubelet lost track of, the start of the Pod: it most likely ran. */
+/**
+ * Returns the Pod's start time for a container that the kubelet lost track of, because it most
+ * likely ran.
+ */
 function startOfUnknown(pod: Pod, state: ContainerStatus['state']): number | undefined {
   const isUnknown = state?.terminated?.reason === CONTAINER_UNKNOWN;
   return isUnknown ? timeOf(pod.status?.startTime) : undefined;
@@ -223,14 +227,14 @@ function startOfUnknown(pod: Pod, state: ContainerStatus['state']): number | und
 
 function readySince(pod: Pod): number | undefined {
   const ready = pod.status?.conditions?.find(
-    (one) => one.type === 'Ready' && one.status === 'True',
+    (condition) => condition.type === 'Ready' && condition.status === 'True',
   );
   return ready === undefined ? undefined : (timeOf(ready.lastTransitionTime) ?? 0);
 }
 
 /**
- * By the clock of the node if known, but not before the creation of the Pod: the name of a dead Pod must stay taken for long
- * enough.
+ * Returns when the task ended, by the node's clock if known. Never earlier than the Pod's creation,
+ * because a dead Pod's name must stay taken for long enough.
  */
 function terminalTime(pod: Pod, view: PodView): number {
   const lostAtMs = timeOf(pod.metadata.annotations?.[ANNOTATION.lost]);
@@ -246,7 +250,9 @@ function terminalTime(pod: Pod, view: PodView): number {
 
 /** The only sign of when an evicted Pod ended: its containers are gone before their state is read. */
 function unreadySince({ status }: Pod): number | undefined {
-  const unready = status?.conditions?.find((one) => one.type === 'Ready' && one.status === 'False');
+  const unready = status?.conditions?.find(
+    (condition) => condition.type === 'Ready' && condition.status === 'False',
+  );
   return timeOf(unready?.lastTransitionTime);
 }
 
@@ -267,7 +273,7 @@ function lastEnded(statuses: readonly ContainerStatus[]): ContainerStatus['state
 export function podViewOf(pod: Pod): PodView {
   const { initContainerStatuses: inits = [], containerStatuses: own = [] } = pod.status ?? {};
   const statuses = inits.length === 0 ? own : [...inits, ...own];
-  const waiting = statuses.find((one) => one.state?.waiting)?.state?.waiting;
+  const waiting = statuses.find((container) => container.state?.waiting)?.state?.waiting;
   const ended = lastEnded(statuses)?.terminated;
   const finishedAtMs = timeOf(ended?.finishedAt);
   const deletion = deletionOf(pod, finishedAtMs);
@@ -275,9 +281,13 @@ export function podViewOf(pod: Pod): PodView {
   const view: WritableView = {
     phase: pod.status?.phase ?? 'Pending',
     ready:
-      pod.status?.conditions?.some((one) => one.type === 'Ready' && one.status === 'True') ?? false,
+      pod.status?.conditions?.some(
+        (condition) => condition.type === 'Ready' && condition.status === 'True',
+      ) ?? false,
     wasReady: wasReady(pod),
-    containersStarted: statuses.some((one) => one.state?.running || one.state?.terminated),
+    containersStarted: statuses.some(
+      (container) => container.state?.running || container.state?.terminated,
+    ),
     annotations: pod.metadata.annotations ?? {},
     ...deletion,
   };
@@ -314,30 +324,34 @@ function waitingMessageOf(
   return reason === CRASH_LOOP ? (lastCrashOf(pod)?.message ?? message) : message;
 }
 
-/** The init container for which the others wait. */
+/** Describes the running init container that the other containers are waiting for. */
 function runningInit({ spec, status }: Pod): string | undefined {
   const running = status?.initContainerStatuses?.find(
     ({ name, state }) =>
       state?.running !== undefined &&
-      spec.initContainers?.find((one) => one.name === name)?.restartPolicy !== 'Always',
+      spec.initContainers?.find((container) => container.name === name)?.restartPolicy !== 'Always',
   );
   return (
     running && `init container ${running.name} runs since ${running.state?.running?.startedAt}`
   );
 }
 
-/** True when it was ready and no longer is: Pods start as not ready, so a later change means that it was ready. */
+/**
+ * True if the Pod was ready and no longer is. Pods start unready, so a later transition means that
+ * it was ready in between.
+ */
 function wasReady(pod: Pod): boolean {
-  const ready = pod.status?.conditions?.find((one) => one.type === 'Ready');
+  const ready = pod.status?.conditions?.find((condition) => condition.type === 'Ready');
   const changedMs = ready?.status === 'True' ? undefined : timeOf(ready?.lastTransitionTime);
   return changedMs !== undefined && changedMs > (startOf(pod) ?? Number.POSITIVE_INFINITY);
 }
 
 /**
- * When the deletion was requested; empty if the task had ended before. A task that Mezzo killed, or saw alive during the
- * deletion, had not ended: its end counts as later, whatever the clock of the node says. Otherwise only clocks remain. The
- * kubelet's final deletion sets the grace period to zero and the timestamp to now, so the grace period of the spec is used
- * as an estimate.
+ * Returns when the deletion was requested; empty if the task had already ended. If Mezzo killed the
+ * task or saw it alive during the deletion, its end counts as later than the deletion, regardless
+ * of the node's clock. Otherwise only timestamps can be compared. The kubelet's final deletion
+ * resets the grace period to zero and the timestamp to the current time, so the spec's grace period
+ * is used as an estimate.
  */
 function deletionOf(
   pod: Pod,
@@ -369,17 +383,22 @@ function wasAliveWhenDeleted({ metadata, status }: Pod): boolean {
   return !hasEnded || (metadata.deletionGracePeriodSeconds ?? 0) > 0;
 }
 
-/** The deadline that stops a running task at once without deleting its Pod. */
+/**
+ * The `activeDeadlineSeconds` value that stops a running task immediately without deleting its Pod.
+ */
 export const STOP_DEADLINE_SECONDS = 1;
 
 /** True for a Pod that is or was stopped by this deadline. */
 export const isStoppedByDeadline = ({ spec }: Pod): boolean =>
   spec.activeDeadlineSeconds === STOP_DEADLINE_SECONDS;
 
-/** The kill reason for Pods that others deleted. */
+/** The kill reason for Pods that another client deleted. */
 export const DELETED_BY_OTHERS = 'its Pod was deleted by somebody else';
 
-/** True for a live Pod that others deleted; visible only until the kubelet's final deletion. */
+/**
+ * True for a live Pod that another client deleted. Detectable only until the kubelet's final
+ * deletion.
+ */
 export function isUnexplainedDeletion(pod: Pod): boolean {
   const { deletionTimestamp, annotations } = pod.metadata;
   return (
@@ -389,7 +408,10 @@ export function isUnexplainedDeletion(pod: Pod): boolean {
   );
 }
 
-/** True for a Pod with a longer grace period than its job has now, unless the deletion asked for that period. */
+/**
+ * True for a terminating Pod whose grace period is longer than its job's current grace period,
+ * unless the delete request set that period.
+ */
 export function isEndingSlowerThan({ metadata, spec, status }: Pod, graceSeconds: number): boolean {
   const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';
   const given = metadata.deletionGracePeriodSeconds ?? 0;
@@ -401,7 +423,10 @@ export function isEndingSlowerThan({ metadata, spec, status }: Pod, graceSeconds
   );
 }
 
-/** True when only clocks show whether a task ended before its Pod was deleted, so that its state is uncertain. */
+/**
+ * True if only timestamps can show whether a task ended before its Pod was deleted, so its state is
+ * uncertain.
+ */
 export function isAmbiguousEnd(pod: Pod): boolean {
   const { deletionTimestamp, annotations } = pod.metadata;
   return (

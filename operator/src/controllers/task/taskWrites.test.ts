@@ -8,7 +8,13 @@ import type { Pod } from '../../schema/kubeObjects.ts';
 import { API_VERSION } from '../../schema/mezzoKinds.ts';
 import { isoTime } from '../shared/conditions.ts';
 import { isEndingSlowerThan, isUnexplainedDeletion, taskViewOf } from './taskView.ts';
-import { explainDeletion, hastenEnd, killTask, letGo, releaseTask } from './taskWrites.ts';
+import {
+  explainDeletion,
+  killTask,
+  releaseTask,
+  removeTaskFinalizer,
+  shortenGracePeriod,
+} from './taskWrites.ts';
 
 const NOW_MS = SIMULATION_START_MS + 600_000;
 const ORDER = { intent: 'preempt', why: 'makes room', nowMs: NOW_MS } as const;
@@ -27,12 +33,12 @@ const stateOf = (pod: Pod): string => taskViewOf(stored(pod)).state.state;
 
 describe('a task that is stopped', () => {
   test.each([
-    ['exits 0, by a clock that is slow', 0, -3000],
-    ['exits 0, by a clock that is right', 0, 1000],
-    ['exits 0, by a clock that is fast', 0, 60_000],
-    ['dies of the signal, by a clock that is slow', 143, -3000],
-    ['dies of the signal, by a clock that is fast', 143, 60_000],
-  ])('has been killed, however it ends: it %s', async (_how, exitCode, offByMs) => {
+    ['exits 0, with a slow node clock', 0, -3000],
+    ['exits 0, with an accurate node clock', 0, 1000],
+    ['exits 0, with a fast node clock', 0, 60_000],
+    ['dies of the signal, with a slow node clock', 143, -3000],
+    ['dies of the signal, with a fast node clock', 143, 60_000],
+  ])('counts as killed when it %s', async (_how, exitCode, offByMs) => {
     const pod = runs();
     await killTask(all.kube, taskViewOf(pod), ORDER);
     expect(stateOf(pod)).toBe('PREEMPTING');
@@ -46,7 +52,7 @@ describe('a task that is stopped', () => {
     expect(stateOf(pod)).toBe('KILLED');
   });
 
-  test('keeps its Pod, and so its logs, if the caller asks for that', async () => {
+  test('keeps its Pod and logs if keepsLogs is set', async () => {
     const pod = runs();
     await killTask(all.kube, taskViewOf(pod), { ...ORDER, intent: 'kill', keepsLogs: true });
     expect(stored(pod).metadata.deletionTimestamp).toBeUndefined();
@@ -59,20 +65,20 @@ describe('a task that is stopped', () => {
     expect(all.api.peek(PODS, { name: pod.metadata.name, namespace: 'apps' })).toBeUndefined();
   });
 
-  test('has finished if it ended before its kubelet could stop it', async () => {
+  test('counts as finished if it exited before the kubelet could stop it', async () => {
     const pod = runs();
     await killTask(all.kube, taskViewOf(pod), { ...ORDER, intent: 'kill', keepsLogs: true });
     all.report(pod.metadata.name, ended(0, isoTime(NOW_MS + 100)));
     expect(stateOf(pod)).toBe('FINISHED');
   });
 
-  test('is deleted all the same when it has not started: there are no logs', async () => {
+  test('is deleted despite keepsLogs if it never started, because it has no logs', async () => {
     const pod = all.pod(taskPod({}));
     await killTask(all.kube, taskViewOf(pod), { ...ORDER, intent: 'kill', keepsLogs: true });
     expect(stored(pod).metadata.deletionTimestamp).toBeDefined();
   });
 
-  test('is not stopped once it has ended: a decision from an older view is refused', async () => {
+  test('is left alone if it has ended in the meantime: the stale kill fails with a conflict', async () => {
     const pod = runs();
     all.report(pod.metadata.name, ended(0));
     await expect(killTask(all.kube, taskViewOf(pod), ORDER)).rejects.toMatchObject({
@@ -83,7 +89,7 @@ describe('a task that is stopped', () => {
   });
 
   test.each(['kill', 'preempt'] as const)(
-    '(%s) and ends by itself between the reason and the deletion, has ended by itself',
+    '(%s) counts as exiting on its own if it ends between writing the kill reason and the deletion',
     async (intent) => {
       const pod = runs();
       const kube: Parameters<typeof killTask>[0] = {
@@ -117,7 +123,7 @@ describe('a task that is stopped', () => {
     },
   );
 
-  test('is not taken for another Pod because its name contains "uid"', async () => {
+  test('is not mistaken for a replaced Pod when its name contains "uid"', async () => {
     const pod = runs('guid');
     all.report(pod.metadata.name, { ...RUNNING, message: 'all is well' });
     await expect(killTask(all.kube, taskViewOf(pod), ORDER)).rejects.toMatchObject({
@@ -125,7 +131,7 @@ describe('a task that is stopped', () => {
     });
   });
 
-  test('and whose Pod is gone leaves a successor with the same name alone', async () => {
+  test('does not affect a new Pod with the same name if its own Pod is gone', async () => {
     const pod = runs();
     all.api.patch(
       PODS,
@@ -146,26 +152,23 @@ describe('a task that is stopped', () => {
 
 test.each([
   ['is stopped', (kube: KubeApi, pod: Pod) => killTask(kube, taskViewOf(pod), ORDER)],
-  ['has lost its job', letGo],
-])(
-  'the API server no longer tracks the fields (managedFields) of a Pod whose task %s',
-  async (_how, stop) => {
-    const patches: string[] = [];
-    const kube = new Proxy(all.kube, {
-      get: (target, name: keyof KubeApi) => {
-        if (name !== 'patch') return target[name].bind(target);
-        return (...call: Parameters<KubeApi['patch']>) => {
-          patches.push(JSON.stringify(call[3]));
-          return target.patch(...call);
-        };
-      },
-    });
-    await stop(kube, runs());
-    expect(patches).toEqual([expect.stringMatching(/managedFields.*\[\{\}\]/)]);
-  },
-);
+  ['has lost its job', removeTaskFinalizer],
+])('clears managedFields on a Pod whose task %s', async (_how, stop) => {
+  const patches: string[] = [];
+  const kube = new Proxy(all.kube, {
+    get: (target, name: keyof KubeApi) => {
+      if (name !== 'patch') return target[name].bind(target);
+      return (...call: Parameters<KubeApi['patch']>) => {
+        patches.push(JSON.stringify(call[3]));
+        return target.patch(...call);
+      };
+    },
+  });
+  await stop(kube, runs());
+  expect(patches).toEqual([expect.stringMatching(/managedFields.*\[\{\}\]/)]);
+});
 
-test('a dead Pod is released once, even before the watch has reported that', async () => {
+test('a dead Pod is released only once, even before the watch reports the release', async () => {
   const none = () => Promise.reject(new Error('one write too many'));
   const key = { name: runs().metadata.name, namespace: 'apps' };
   all.api.delete(PODS, key);
@@ -177,7 +180,7 @@ test('a dead Pod is released once, even before the watch has reported that', asy
   await releaseTask({ delete: none, patch: none }, pod);
 });
 
-describe('a task that is stopped with a grace its job no longer grants', () => {
+describe('a stopping task whose job has since shortened its grace period', () => {
   const dying = (ownSeconds: number, givenSeconds: number): Pod => {
     const pod = taskPod({ status: RUNNING });
     const metadata = {
@@ -199,15 +202,15 @@ describe('a task that is stopped with a grace its job no longer grants', () => {
     expect(isEndingSlowerThan(pod, 1)).toBe(isSlower);
   });
 
-  test('gets the shorter one', async () => {
+  test('gets the shorter grace period', async () => {
     const pod = runs();
     await killTask(all.kube, taskViewOf(pod), { ...ORDER, graceSeconds: 600 });
-    await hastenEnd(all.kube, stored(pod), 1);
+    await shortenGracePeriod(all.kube, stored(pod), 1);
     expect(stored(pod).metadata.deletionGracePeriodSeconds).toBe(1);
   });
 });
 
-describe('a task whose Pod somebody else deletes', () => {
+describe('a task whose Pod is deleted by another client', () => {
   const key = { name: 'shop-0-0', namespace: 'apps' };
   const SLOW = isoTime(SIMULATION_START_MS - 120_000);
 
@@ -221,13 +224,14 @@ describe('a task whose Pod somebody else deletes', () => {
     expect(isUnexplainedDeletion(stored(pod))).toBe(true);
     await explainDeletion(all.kube, stored(pod), NOW_MS);
     all.report(key.name, ended(0, SLOW));
-    // The kubelet's last step: from now on the Pod itself no longer shows it.
+    // The kubelet's final deletion. After it, the Pod no longer shows that it was alive when
+    // deleted.
     all.api.delete(PODS, key, { gracePeriodSeconds: 0 });
     expect(isUnexplainedDeletion(stored(pod))).toBe(false);
     expect(stateOf(pod)).toBe('KILLED');
   });
 
-  test('after its end counts as ended by itself', async () => {
+  test('counts as finished if it had already ended', async () => {
     const pod = runs();
     all.report(key.name, ended(0, SLOW));
     all.api.delete(PODS, key);
@@ -235,7 +239,7 @@ describe('a task whose Pod somebody else deletes', () => {
     expect(stateOf(pod)).toBe('FINISHED');
   });
 
-  test('is checked again when it changed in between', async () => {
+  test('is not marked as killed if the Pod changed in the meantime', async () => {
     const pod = runs();
     all.api.delete(PODS, key);
     const seen = stored(pod);
@@ -244,7 +248,7 @@ describe('a task whose Pod somebody else deletes', () => {
     expect(stored(pod).metadata.annotations?.[ANNOTATION.killedAt]).toBeUndefined();
   });
 
-  test('keeps the reason it was given before', async () => {
+  test('keeps an existing kill reason', async () => {
     const pod = runs();
     all.api.patch(PODS, key, 'merge', {
       metadata: { annotations: { [ANNOTATION.killReason]: 'its node is drained' } },
@@ -275,7 +279,7 @@ describe('a task that a PodDisruptionBudget protects', () => {
   });
 
   test.each(['preempt', 'drain'] as const)(
-    'is not stopped for others (%s): nothing is recorded or changed',
+    'is not evicted (%s), and nothing is recorded or changed',
     async (intent) => {
       const pod = runs();
       const calls: string[] = [];
@@ -300,7 +304,7 @@ describe('a task that a PodDisruptionBudget protects', () => {
   test.each([
     ['forbidden', 'admission webhook "a" denied the request: not now'],
     ['undecided', 'failed calling webhook "a"'],
-  ] as const)('is kept by a webhook too (%s), which is reported', async (code, message) => {
+  ] as const)('reports an eviction that a webhook blocks (%s)', async (code, message) => {
     const pod = runs();
     const evict = () => Promise.reject(new KubeApiError(code, message));
     const kube = new Proxy(all.kube, {
@@ -310,13 +314,13 @@ describe('a task that a PodDisruptionBudget protects', () => {
     expect(stored(pod)).toEqual(pod);
   });
 
-  test('is stopped by its owner in spite of that', async () => {
+  test('can still be stopped by its own job', async () => {
     const pod = runs();
     await killTask(all.kube, taskViewOf(pod), { ...ORDER, intent: 'restart' });
     expect(stored(pod).metadata.deletionTimestamp).toBeDefined();
   });
 
-  test('only at the last moment loses the reason that was written on it', async () => {
+  test('has its kill reason cleared if the budget blocks the eviction after the dry run', async () => {
     const pod = runs();
     allow(1);
     const kube: Parameters<typeof killTask>[0] = {
@@ -333,7 +337,7 @@ describe('a task that a PodDisruptionBudget protects', () => {
     expect(stateOf(pod)).toBe('RUNNING');
   });
 
-  test('returns to the Services of its job if it has already left them', async () => {
+  test("is returned to its job's Services if the eviction is blocked after it left them", async () => {
     const owner = { apiVersion: API_VERSION, kind: 'ServiceJob', name: 'shop', uid: 'uid-shop' };
     const pod = all.pod(taskPod({ status: RUNNING, metadata: { ownerReferences: [owner] } }));
     const order = { ...ORDER, intent: 'drain' } as const;
@@ -347,7 +351,7 @@ describe('a task that a PodDisruptionBudget protects', () => {
     expect(stored(pod).metadata.labels?.[LABEL.jobUid]).toBe('uid-shop');
   });
 
-  test('loses the intent to stop it that an earlier process wrote', async () => {
+  test('has a stop intent cleared that an earlier process wrote', async () => {
     const pod = runs();
     all.api.patch(PODS, { name: pod.metadata.name, namespace: 'apps' }, 'merge', {
       metadata: { annotations: { [ANNOTATION.intent]: 'drain' } },

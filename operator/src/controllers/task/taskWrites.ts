@@ -28,12 +28,13 @@ export const keyOf = (pod: Pod): ObjectKey => ({
 const UNTRACKED = [{}] as const;
 
 /**
- * Stops a task: writes the kill reason on its Pod, then deletes the Pod. Changes only the Pod from which the decision was
- * made, in the same version; one that is gone counts as stopped.
- * Guarantees: a Pod with a kill reason that is being deleted had not ended before, so its end does not count as its own.
- * Clocks cannot show that, since those of operator and node differ.
- * Preemptions and drains respect the PodDisruptionBudget, and are retried by the next reconcile; kills by the owner do not
- * need it.
+ * Stops a task: writes the kill reason on its Pod, then deletes the Pod. Changes only the Pod
+ * version on which the decision was based. A Pod that is gone counts as stopped.
+ * Guarantees: a Pod that has a kill reason and is being deleted had not ended before, so it does
+ * not count as exiting on its own. Timestamps cannot show this, because the operator's and the
+ * node's clocks differ.
+ * Preemptions and drains respect the PodDisruptionBudget, and are retried by the next reconcile.
+ * Kills by the owning job ignore it.
  * Errors: `conflict` when the Pod has changed; the next reconcile decides again.
  */
 export async function killTask(
@@ -46,7 +47,7 @@ export async function killTask(
       ? await evictTask(kube, task, order)
       : await deleteTask(kube, task, order);
   } catch (error) {
-    if (!isGoneOrOther(error)) throw error;
+    if (!isGoneOrReplaced(error)) throw error;
     return { kind: 'stopped' };
   }
 }
@@ -70,7 +71,10 @@ export type KillOutcome =
   /** A PodDisruptionBudget, a webhook or a missing permission prevents it for now; nothing was changed. */
   | { readonly kind: 'blocked'; readonly message: string };
 
-/** Whether a task must be evicted, since it is stopped in favour of others. */
+/**
+ * Whether each intent uses the eviction API. It does when the task is stopped for something other
+ * than its own job.
+ */
 const IS_EVICTION = {
   kill: false,
   restart: false,
@@ -172,8 +176,8 @@ async function clearKillReason(kube: Pick<KubeApi, 'patch'>, pod: Pod): Promise<
 }
 
 /**
- * Records that a task was alive when others deleted its Pod, which nothing shows after the kubelet's final deletion. If the
- * Pod has changed, the next reconcile retries.
+ * Records that a task was alive when another client deleted its Pod. The Pod no longer shows this
+ * after the kubelet's final deletion. If the Pod has changed, the next reconcile retries.
  */
 export async function explainDeletion(
   kube: Pick<KubeApi, 'patch'>,
@@ -198,7 +202,7 @@ export async function explainDeletion(
 }
 
 /** Shortens the grace period of a task that is being stopped; Kubernetes counts it from the first request. */
-export async function hastenEnd(
+export async function shortenGracePeriod(
   kube: Pick<KubeApi, 'delete'>,
   pod: Pod,
   gracePeriodSeconds: number,
@@ -210,14 +214,16 @@ export async function hastenEnd(
       gracePeriodSeconds,
     });
   } catch (error) {
-    if (!isGoneOrOther(error)) throw error;
+    if (!isGoneOrReplaced(error)) throw error;
   }
 }
 
 /**
- * Releases a dead Pod whose end was recorded. Deletes it first, so that it disappears with its finalizer. Without a grace
- * period, since nothing runs and its kubelet may be gone.
- * A task that ended by itself after its kill reason was written, but before the deletion, does not count as killed.
+ * Releases a dead Pod whose end was recorded. Deletes it first, so that it disappears when its
+ * finalizer is removed. Uses no grace period, because nothing is running and the kubelet may be
+ * gone.
+ * A task that exited on its own after its kill reason was written, but before the deletion, does
+ * not count as killed.
  */
 export async function releaseTask(
   kube: Pick<KubeApi, 'patch' | 'delete'>,
@@ -229,10 +235,10 @@ export async function releaseTask(
     if (!isDeletedForGood(pod))
       await kube.delete(PODS, keyOf(pod), { ...uidOf(pod), gracePeriodSeconds: 0 });
   } catch (error) {
-    if (!isGoneOrOther(error)) throw error;
+    if (!isGoneOrReplaced(error)) throw error;
     return;
   }
-  await letGo(kube, pod);
+  await removeTaskFinalizer(kube, pod);
   done.add(pod);
 }
 
@@ -240,11 +246,17 @@ export async function releaseTask(
 const isDeletedForGood = ({ metadata }: Pod): boolean =>
   metadata.deletionTimestamp !== undefined && metadata.deletionGracePeriodSeconds === 0;
 
-/** Versions of Pods that are fully released, since the cache shows them unchanged until the watch reports it. */
+/**
+ * Pod versions that were fully released. The cache still shows them until the watch reports the
+ * change.
+ */
 const done = new WeakSet<Pod>();
 
 /** Removes Mezzo's finalizer from a Pod; resolves to the changed Pod, or undefined when it is gone. */
-export async function letGo(kube: Pick<KubeApi, 'patch'>, pod: Pod): Promise<Pod | undefined> {
+export async function removeTaskFinalizer(
+  kube: Pick<KubeApi, 'patch'>,
+  pod: Pod,
+): Promise<Pod | undefined> {
   const index = pod.metadata.finalizers?.indexOf(TASK_FINALIZER) ?? -1;
   if (index < 0) return pod;
   try {
@@ -255,10 +267,11 @@ export async function letGo(kube: Pick<KubeApi, 'patch'>, pod: Pod): Promise<Pod
       { op: 'add', path: '/metadata/managedFields', value: UNTRACKED },
     ]);
   } catch (error) {
-    // A failed test, which the API server reports as invalid: the finalizers have changed since the Pod was read.
+    // The API server reports a failed JSON patch test as invalid. It means that the finalizers
+    // changed after the Pod was read.
     if (isKubeError(error, 'invalid'))
       throw new OperatorError('conflict', error.message, { cause: error });
-    if (!isGoneOrOther(error)) throw error;
+    if (!isGoneOrReplaced(error)) throw error;
     return undefined;
   }
 }
@@ -272,7 +285,7 @@ const hasUnusedKillReason = ({ metadata, status }: Pod): boolean =>
   status?.reason !== 'DeadlineExceeded';
 
 /** True when the Pod is gone or was replaced by another one with the same name, so that nothing is left to do. */
-export function isGoneOrOther(error: unknown): boolean {
+export function isGoneOrReplaced(error: unknown): boolean {
   return (
     isKubeError(error, 'notFound') ||
     (isKubeError(error, 'conflict') && error.message.includes('UID in precondition'))

@@ -7,7 +7,7 @@ export function whyUnbound(pod: Pod): string {
   const gate = foreignGateOf(pod);
   if (gate !== undefined)
     return `waits until its scheduling gate ${gate} is removed, which a webhook of the cluster has added`;
-  const scheduled = status?.conditions?.find((one) => one.type === 'PodScheduled');
+  const scheduled = status?.conditions?.find((condition) => condition.type === 'PodScheduled');
   const message = scheduled?.reason === 'Unschedulable' ? scheduled.message : undefined;
   const why = message === undefined ? '' : `: ${message.replace(/[.\s]+$/, '')}`;
   const claims = (spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim, ephemeral }) =>
@@ -15,5 +15,5 @@ export function whyUnbound(pod: Pod): string {
   );
   const hasClaims = claims.length > 0 || (spec.resourceClaims ?? []).length > 0;
   const more = claims.length > 0 ? `pvc ${claims.join(' ')}` : `pod ${metadata.name}`;
-  return `waits for kube-scheduler to bind it${hasClaims ? ' with its claims' : ''}${why}; kubectl describe ${more} says more`;
+  return `waits for kube-scheduler to bind it${hasClaims ? ' with its claims' : ''}${why}; see kubectl describe ${more}`;
 }

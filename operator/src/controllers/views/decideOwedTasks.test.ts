@@ -16,21 +16,21 @@ interface Row {
 
 const ROWS: readonly Row[] = [
   {
-    name: 'counts as many as the guarantee has room for',
+    name: 'counts as many instances as fit in the guarantee',
     guarantees: { eng: { cpus: 4000 } },
     consumed: { eng: { cpus: 1000 } },
     waiting: [{ role: 'eng', tasks: 10, resources: { cpus: 900, mem: GIB } }],
     owed: { eng: 3 },
   },
   {
-    name: 'owes nothing to an instance that is larger than the rest of the guarantee',
+    name: 'ignores an instance that exceeds the unused guarantee',
     guarantees: { eng: { cpus: 4000 } },
     consumed: { eng: { cpus: 3600 } },
     waiting: [{ role: 'eng', tasks: 1, resources: { cpus: 900 } }],
     owed: { eng: 0 },
   },
   {
-    name: 'counts what waits in the roles below',
+    name: 'counts pending instances of child roles',
     guarantees: { eng: { cpus: 4000 } },
     waiting: [
       { role: 'eng/web', tasks: 2, resources: { cpus: 1000 } },
@@ -40,7 +40,7 @@ const ROWS: readonly Row[] = [
     owed: { eng: 4 },
   },
   {
-    name: 'owes nothing to what the limit of a role below holds back',
+    name: 'ignores instances blocked by the limit of a child role',
     guarantees: { eng: { cpus: 100_000 } },
     limits: { 'eng/batch': { cpus: 2000 } },
     consumed: { eng: { cpus: 2000 }, 'eng/batch': { cpus: 2000 } },
@@ -48,7 +48,7 @@ const ROWS: readonly Row[] = [
     owed: { eng: 0 },
   },
   {
-    name: 'knows guarantees of memory and GPUs too, and needs room in all',
+    name: 'requires room in every guaranteed resource, including memory and GPUs',
     guarantees: { ml: { gpus: 8000, mem: 10 * GIB } },
     consumed: { ml: { gpus: 1000, mem: 6 * GIB } },
     waiting: [
@@ -69,7 +69,7 @@ test.each(ROWS)('$name', ({ guarantees, limits = {}, consumed = {}, waiting, owe
   const consumption = { roles, consumed: new Map(Object.entries(consumed)) };
   const found = decideOwedTasks(
     consumption,
-    waiting.map((one) => ({ ...one, role: rolePath(one.role) })),
+    waiting.map((entry) => ({ ...entry, role: rolePath(entry.role) })),
   );
   expect(Object.fromEntries(found)).toEqual(owed);
 });

@@ -7,15 +7,16 @@ import { pathAndAncestors } from '../../model/rolePaths.ts';
 export interface WaitingInstances {
   readonly role: RolePath;
   readonly tasks: number;
-  /** Requests of one of them. */
+  /** Requests of one instance. */
   readonly resources: Resources;
 }
 
 /**
- * For each role with a guarantee, how many pending instances of its jobs, or of roles below it, would fit into what the
- * guarantee has left.
+ * Counts, for each role with a guarantee, the pending instances of that role and its descendants
+ * that would fit in the unused guarantee.
  *
- * Does not count instances that a limit holds back, nor those that request nothing of what is guaranteed.
+ * Does not count instances that are blocked by a limit, or that request none of the guaranteed
+ * resources.
  */
 export function decideOwedTasks(
   consumption: RoleConsumption,

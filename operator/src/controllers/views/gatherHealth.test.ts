@@ -9,7 +9,7 @@ import { ADHOC_JOBS, AGENTS, CRON_JOBS, QUOTAS, SERVICE_JOBS } from '../../schem
 import { isoTime } from '../shared/conditions.ts';
 import { type ClusterHealth, clusterHealth } from './gatherHealth.ts';
 
-/** What alerts about the cluster are made from. */
+/** Tests of the figures on which cluster alerts are based. */
 
 const MINUTE_MS = 60_000;
 const template = { image: 'app:1', resources: { cpus: '1', mem: '64Mi' } };
@@ -29,7 +29,7 @@ function make(ref: ResourceRef, name: string, spec: object, status: object): voi
   all.api.update(ref, { ...made, status } as KubeObject, { subresource: 'status' });
 }
 
-test('instances that wait add up by role and tier, with the longest wait', () => {
+test('sums pending instances by role and tier, with the longest wait', () => {
   const wait = (ref: ResourceRef, name: string, tier: string, seconds: number): void => {
     const since = isoTime(clock.nowMs() - seconds * 1000);
     const pending = { instances: 2, since, summary: 'no agent has room' };
@@ -45,7 +45,7 @@ test('instances that wait add up by role and tier, with the longest wait', () =>
   ]);
 });
 
-test('a role is owed what waits and does not only borrow, in either form of a template', () => {
+test('counts pending non-revocable instances as owed to their role, for both template forms', () => {
   const wait = (name: string, spec: object): void =>
     make(SERVICE_JOBS, name, { role: 'web', ...spec }, { counts: { pending: 2 } });
   const resources = { requests: { cpu: '500m' } };
@@ -57,7 +57,7 @@ test('a role is owed what waits and does not only borrow, in either form of a te
   expect([...health([web]).owedTasks]).toEqual([['web', 4]]);
 });
 
-test('a deleted task is held once it was to be gone ten minutes ago', async () => {
+test('counts a deleted task as held ten minutes after it should have been gone', async () => {
   const { name } = all.pod(taskPod({ status: RUNNING })).metadata;
   await clock.advance(60 * MINUTE_MS);
   expect(health().heldTasks).toBe(0);
@@ -68,7 +68,7 @@ test('a deleted task is held once it was to be gone ten minutes ago', async () =
   expect(health().heldTasks).toBe(1);
 });
 
-test('every CronJob has its skipped runs, one that skipped none too', () => {
+test('reports skipped runs for every CronJob, including zero', () => {
   const spec = { schedule: '@hourly', jobTemplate: { spec: { role: 'web', template } } };
   make(CRON_JOBS, 'tick', spec, { missed: 5, skipped: 3 });
   all.make(CRON_JOBS, 'calm', spec);
@@ -78,7 +78,7 @@ test('every CronJob has its skipped runs, one that skipped none too', () => {
   ]);
 });
 
-test('agents are silent or suspect when their condition says so', () => {
+test('counts silent and suspect agents from their Ready condition', () => {
   const ready = (reason: string, status: string): object => ({
     conditions: [
       { type: 'Ready', status, reason, message: 'x', lastTransitionTime: isoTime(clock.nowMs()) },
@@ -92,7 +92,7 @@ test('agents are silent or suspect when their condition says so', () => {
   expect(health()).toMatchObject({ silentAgents: 2, suspectAgents: 2 });
 });
 
-test('what is guaranteed to a role and to the roles below it counts once', () => {
+test('does not double-count the guarantees of a role and its child roles', () => {
   all.make(QUOTAS, 'eng', { role: 'eng', guarantees: { cpus: '4' } });
   all.make(QUOTAS, 'eng-web', { role: 'eng/web', guarantees: { cpus: '3' } });
   all.make(QUOTAS, 'ops', { role: 'ops', guarantees: { cpus: '1' } });

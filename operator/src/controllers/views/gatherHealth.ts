@@ -17,26 +17,35 @@ export interface WaitingTasks {
   readonly role: string;
   readonly tier: string;
   readonly tasks: number;
-  /** The wait of the job that has waited longest. */
+  /** The longest time that any of these jobs has been pending. */
   readonly oldestSeconds: number;
 }
 
 /** Figures for the alerts of the platform team, read from the objects of the cluster. */
 export interface ClusterHealth {
   readonly waiting: readonly WaitingTasks[];
-  /** By role with a guarantee: pending instances that it has room for, those of the roles below it included. */
+  /**
+   * Number of pending instances that fit in the guarantee of each role that has one, including
+   * instances of descendant roles.
+   */
   readonly owedTasks: ReadonlyMap<string, number>;
-  /** Guarantees of all roles together; those of a role and the roles below it count once. */
+  /**
+   * Sum of all roles' guarantees, without counting a child role's guarantee again within its
+   * parent's.
+   */
   readonly guaranteed: Resources;
-  /** For every CronJob, zeros included: an alert cannot detect the first increase of a new series. */
+  /**
+   * Skipped runs of every CronJob. Zeros are included, because an alert cannot detect the first
+   * increase of a new series.
+   */
   readonly missedRuns: readonly {
     readonly namespace: string;
     readonly cronJob: string;
     readonly runs: number;
   }[];
-  /** Deleted tasks whose Pods still exist although nothing of them can run. */
+  /** Number of deleted tasks whose Pods still exist although they can no longer be running. */
   readonly heldTasks: number;
-  /** Agents whose node agent does not report, or no usage. */
+  /** Number of agents whose node agent does not report at all, or reports no usage. */
   readonly silentAgents: number;
   /** Agents that get no new tasks, since their node agent has just stopped reporting. */
   readonly suspectAgents: number;
@@ -82,7 +91,10 @@ const agentsWith = ({ agents }: World, reasons: ReadonlySet<string>): number =>
     .list()
     .filter(({ status }) => status?.conditions?.some(({ reason }) => reasons.has(reason))).length;
 
-/** Without those that only borrow: nobody guarantees what others may take back. */
+/**
+ * Returns the pending instances of all jobs. Excludes revocable jobs, because guarantees do not
+ * cover them.
+ */
 const waitingInstances = ({ serviceJobs, adhocJobs }: World): readonly WaitingInstances[] =>
   [...serviceJobs.list(), ...adhocJobs.list()].flatMap(({ spec, status }) => {
     const tasks = status?.counts?.pending ?? 0;

@@ -64,8 +64,8 @@ function ofFramework(): Pod {
 }
 
 describe('roles', () => {
-  test('have their policy, their own amounts, and the use somebody measured', () => {
-    expect(roleViews(input).find((one) => one.role === 'web')).toMatchObject({
+  test('show their policy, own resources and measured usage', () => {
+    expect(roleViews(input).find((view) => view.role === 'web')).toMatchObject({
       weight: 3,
       limit: { cpus: 2000 },
       guaranteed: { cpus: 1000 },
@@ -75,28 +75,31 @@ describe('roles', () => {
       tasks: 3,
     });
   });
-  test('without an object are shown too while they have tasks, their use unknown', () => {
-    expect(roleViews(input).find((one) => one.role === 'loose')).toMatchObject({
+  test('without a Role object are shown while they have tasks, with unknown usage', () => {
+    expect(roleViews(input).find((view) => view.role === 'loose')).toMatchObject({
       weight: 1,
       tasks: 1,
       used: undefined,
     });
   });
-  test('consume what their tasks hold and what is reserved, never what they are offered', async () => {
+  test('count tasks and reservations as consumed, but not offers', async () => {
     all.api.delete(QUOTAS, { name: 'web' });
     const offer = await operator.hoard(clock, 'web');
     expect(offer.resources['cpus']).toBeGreaterThan(0);
-    const web = roleViews(operator.set.viewInput()).find((one) => one.role === 'web');
+    const web = roleViews(operator.set.viewInput()).find((view) => view.role === 'web');
     expect(web).toMatchObject({ offered: offer.resources, consumed: { cpus: 2000 } });
   });
   test('without tasks use nothing', () => {
-    expect(roleViews(input).find((one) => one.role === '*')).toMatchObject({ tasks: 0, used: {} });
+    expect(roleViews(input).find((view) => view.role === '*')).toMatchObject({
+      tasks: 0,
+      used: {},
+    });
   });
 });
 
-test('jobs by kind and name; tasks of a framework under its name', () => {
+test("lists jobs by kind and name, and groups a framework's tasks under its name", () => {
   const rows = jobViews(input).map(
-    (one) => `${one.kind}|${one.namespace}|${one.job}|${one.role}|${one.tasks}`,
+    (view) => `${view.kind}|${view.namespace}|${view.job}|${view.role}|${view.tasks}`,
   );
   expect(rows.toSorted()).toEqual([
     'AdhocJob|apps|batch|loose|1',
@@ -105,7 +108,7 @@ test('jobs by kind and name; tasks of a framework under its name', () => {
   ]);
 });
 
-test('agents with what is allocatable, taken by others, allocated and used', () => {
+test('lists agents with allocatable, foreign, allocated and used resources', () => {
   expect(agentViews(input)).toMatchObject([
     {
       agent: 'node-1',
@@ -167,7 +170,7 @@ test('one row per task, with its state', () => {
   });
 });
 
-test('frameworks are gone once they were torn down, not while they are away', () => {
+test('a framework stays live while disconnected, until it is torn down', () => {
   all.make(FRAMEWORKS, 'premade', { principal: 'p' });
   for (const id of ['away', 'torn-down']) {
     const object = all.make(FRAMEWORKS, id, { frameworkId: id });
@@ -177,7 +180,7 @@ test('frameworks are gone once they were torn down, not while they are away', ()
   expect([...liveFrameworks(all.world)]).toEqual(['mezzo-jobs', 'away']);
 });
 
-test('a framework is seen by its own principal, and by those who may list it', () => {
+test('a framework is visible to its own principal and to users who may list it', () => {
   all.make(FRAMEWORKS, 'one', { frameworkId: 'f-1', principal: 'alice' });
   const access = { ref: FRAMEWORKS, namespace: 'apps', owner: 'alice' };
   expect(frameworkAccesses(all.world).get('f-1')).toEqual(access);

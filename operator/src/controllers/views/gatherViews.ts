@@ -20,21 +20,24 @@ export interface ViewInput {
   readonly gathered: GatheredSnapshot;
   readonly plan: AllocationPlan | undefined;
   readonly usage: UsageBoard;
-  /** Absent: the usage of jobs is not measured. */
+  /** If omitted, the usage of jobs is not measured. */
   readonly sizing?: Pick<SizingBook, 'of' | 'savesOf'>;
 }
 
-/** Undefined for tasks without any measurement, rather than zero. */
+/**
+ * Sums the measured usage of tasks. Returns undefined rather than zero if none of them was
+ * measured.
+ */
 function usedBy(tasks: readonly TaskView[], usage: UsageBoard): Resources | undefined {
   const measured = tasks
     .map((task) => usage.usedBy(task.pod.metadata.uid ?? ''))
-    .filter((one) => one !== undefined);
+    .filter((amounts) => amounts !== undefined);
   return tasks.length > 0 && measured.length === 0 ? undefined : sumOf(measured);
 }
 
 /**
- * One row for each role with an object, a quota or live tasks, and for each role in `more`. Reserved and consumed amounts
- * include all roles below; the others are the role's own.
+ * Returns one row for each role with an object, a quota or live tasks, and for each role in `more`.
+ * Reserved and consumed amounts include descendant roles; the other amounts are the role's own.
  */
 export function roleViews(
   { world, gathered, plan, usage, sizing }: ViewInput,
@@ -46,8 +49,8 @@ export function roleViews(
     (plan?.shares ?? []).map((share) => [share.role, share]),
   );
   const offersTo = Map.groupBy(
-    gathered.snapshot.allocations.filter((one) => one.kind === 'offer'),
-    (one): string => one.role,
+    gathered.snapshot.allocations.filter((allocation) => allocation.kind === 'offer'),
+    (offer): string => offer.role,
   );
   const reserved = reservedByRole(gathered.snapshot);
   const { consumed } = consumptionWithoutOffers(gathered.snapshot);
@@ -70,7 +73,7 @@ export function roleViews(
       reserved: reserved.get(spec.path) ?? NO_RESOURCES,
       consumed: consumed.get(spec.path) ?? NO_RESOURCES,
       allocated: sumOf(tasks.map((task) => task.resources)),
-      offered: sumOf((offersTo.get(spec.path) ?? []).map((one) => one.resources)),
+      offered: sumOf((offersTo.get(spec.path) ?? []).map((offer) => offer.resources)),
       used: usedBy(tasks, usage),
       revocable: sumOf(tasks.map((task) => task.revocable)),
       saves: savesOf(tasks, sizing),
@@ -88,7 +91,7 @@ function savesOf(tasks: readonly TaskView[], sizing: ViewInput['sizing']): Resou
 function reservedByRole({ agents }: AllocatorSnapshot): ReadonlyMap<string, Resources> {
   const sums = new RoleSums();
   for (const agent of agents)
-    for (const one of agent.reservations) sums.add(one.role, one.resources);
+    for (const reservation of agent.reservations) sums.add(reservation.role, reservation.resources);
   return sums.withSubRoles();
 }
 
@@ -132,7 +135,7 @@ export function agentViews({ world, gathered, usage }: ViewInput): readonly Agen
       capacity: node === undefined ? NO_RESOURCES : nodeCapacity(node),
       foreign: gathered.ledger.foreign.get(agent.id) ?? NO_RESOURCES,
       allocated: sumOf(tasks.map((task) => task.resources)),
-      offered: sumOf(offers.map((one) => one.resources)),
+      offered: sumOf(offers.map((offer) => offer.resources)),
       used: usedBy(tasks, usage),
       revocable: sumOf(tasks.map((task) => task.revocable)),
       revocableCapacity: agent.revocable,
@@ -159,7 +162,7 @@ export function taskRows({ gathered, usage }: ViewInput): readonly TaskRow[] {
   }));
 }
 
-/** Ids of the frameworks that may still return, Mezzo's own included. */
+/** Ids of the frameworks that have not been torn down, including Mezzo's own. */
 export function liveFrameworks({ frameworks }: Pick<World, 'frameworks'>): ReadonlySet<string> {
   const ids = frameworks
     .list()
@@ -168,7 +171,10 @@ export function liveFrameworks({ frameworks }: Pick<World, 'frameworks'>): Reado
   return new Set([JOBS_FRAMEWORK, ...ids]);
 }
 
-/** Who may see a framework, by its id: users who may list it, and its own principal. Mezzo's own has no object. */
+/**
+ * Maps each framework id to who may see it: users who may list it, and its own principal. Mezzo's
+ * own framework has no object.
+ */
 export function frameworkAccesses({
   frameworks,
 }: Pick<World, 'frameworks'>): ReadonlyMap<string, FeedAccess> {

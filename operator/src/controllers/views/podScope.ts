@@ -2,7 +2,7 @@ import type { World } from '../shared/world.ts';
 import { isTaskPod, taskViewOf } from '../task/taskView.ts';
 import type { PodScope, Views } from './types.ts';
 
-/** Finds a Pod by its name, or by its uid, which visits all Pods. */
+/** Finds a Pod by name or uid. A lookup by uid scans all Pods. */
 export function podScope(
   { pods }: Pick<World, 'pods'>,
   key: Parameters<Views['podScope']>[0],

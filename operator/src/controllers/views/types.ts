@@ -69,13 +69,13 @@ export interface Views {
   jobs(): readonly JobView[];
   agents(): readonly AgentView[];
   tasks(): readonly TaskRow[];
-  /** What one task uses, without visiting the others; undefined if it is not measured. */
+  /** Returns one task's usage without scanning other tasks; undefined if it is not measured. */
   usageOf(task: { readonly namespace: string; readonly name: string }): Resources | undefined;
   /** Finds a Pod by its name or uid; undefined if there is none. */
   podScope(
     pod: { readonly namespace: string; readonly name: string } | { readonly uid: string },
   ): PodScope | undefined;
-  /** Ids of the frameworks that may still return. */
+  /** Ids of the frameworks that have not been torn down. */
   frameworks(): ReadonlySet<string>;
   /** Who may see a framework, by its id. */
   frameworkAccesses(): ReadonlyMap<string, FeedAccess>;

@@ -21,7 +21,7 @@ interface ClaimObject extends KubeObject {
   readonly spec: { readonly [field: string]: unknown };
 }
 
-export interface Claimed {
+export interface ClaimedVolume {
   readonly name: string;
   readonly node: Node;
   readonly sizeBytes: number;
@@ -31,10 +31,11 @@ export interface Claimed {
 }
 
 /**
- * A folder on the agent, deleted only when the volume is destroyed. Kubernetes does not enforce its size.
- * `claimUid`: uid of an already bound claim, which Kubernetes requires to bind it again.
+ * Builds the PersistentVolume for a folder on the agent. The folder is deleted only when the volume
+ * is destroyed, and Kubernetes does not enforce its size.
+ * `claimUid` is the uid of an already bound claim, which Kubernetes requires to bind it again.
  */
-export function persistentVolume(volume: Claimed, claimUid?: string): PersistentVolumeObject {
+export function persistentVolume(volume: ClaimedVolume, claimUid?: string): PersistentVolumeObject {
   const { name, node, sizeBytes, path, namespace, owner } = volume;
   const hostname = node.metadata.labels?.[HOSTNAME] ?? node.metadata.name;
   return {
@@ -71,7 +72,7 @@ export function persistentVolume(volume: Claimed, claimUid?: string): Persistent
 const HOSTNAME = 'kubernetes.io/hostname';
 
 /** Claim and PersistentVolume refer to each other by name, so that neither can be bound to anything else. */
-export function persistentVolumeClaim(volume: Claimed): ClaimObject {
+export function persistentVolumeClaim(volume: ClaimedVolume): ClaimObject {
   const { name, sizeBytes, namespace, owner } = volume;
   return {
     apiVersion: 'v1',

@@ -2,7 +2,7 @@ import type { KubeApi, KubeObject, ObjectKey } from '../../ports/kubeApi.ts';
 import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from '../../schema/kubeKinds.ts';
 import { findObject } from '../shared/findObject.ts';
 import {
-  type Claimed,
+  type ClaimedVolume,
   type PersistentVolumeObject,
   persistentVolume,
   persistentVolumeClaim,
@@ -14,7 +14,7 @@ import { claimName, persistentVolumeName } from './volumeNames.ts';
  * since the data still exist. False while deleted objects are still being removed.
  * Assumes that no container is running with the claim.
  */
-export async function ensureClaim(kube: KubeApi, claimed: Claimed): Promise<boolean> {
+export async function ensureClaim(kube: KubeApi, claimed: ClaimedVolume): Promise<boolean> {
   const key = { namespace: claimed.namespace, name: claimName(claimed.name) };
   const claim = await findObject(kube.get(PERSISTENT_VOLUME_CLAIMS, key));
   if (claim?.metadata.deletionTimestamp !== undefined) {
@@ -37,7 +37,10 @@ export async function ensureClaim(kube: KubeApi, claimed: Claimed): Promise<bool
   return true;
 }
 
-/** Removes finalizers: Kubernetes keeps a deleted claim while Pods use it, and starts no Pod with it, which is a deadlock. */
+/**
+ * Removes a deleted claim's finalizers to avoid a deadlock: Kubernetes keeps the claim while Pods
+ * use it, but starts no Pod that uses it.
+ */
 async function removeFinalizers(
   kube: KubeApi,
   key: ObjectKey,

@@ -56,7 +56,7 @@ const reconcile = async (times = 1): Promise<void> => {
   for (let index = 0; index < times; index++) await controller.reconcile('volume-v');
 };
 
-/** As the kubelet ends a Pod of ours. */
+/** Ends the folder Pod, as the kubelet would. */
 function endPod(phase: 'Succeeded' | 'Failed'): void {
   const [pod] = folderPods();
   if (pod === undefined) throw new Error('there is no Pod');
@@ -78,7 +78,7 @@ async function made(): Promise<void> {
 }
 
 describe('a volume', () => {
-  test('gets its folder once, from a Pod that sees nothing else of the node', async () => {
+  test('gets its folder once, from a Pod that mounts only the volume root', async () => {
     await reconcile(2);
     expect(folderPods()).toMatchObject([
       {
@@ -99,7 +99,7 @@ describe('a volume', () => {
     expect(folderPods()).toEqual([]);
   });
 
-  test('whose Pod fails gets another', async () => {
+  test('gets a new folder Pod if the first fails', async () => {
     await reconcile();
     const first = folderPods()[0]?.metadata.uid;
     endPod('Failed');
@@ -109,7 +109,7 @@ describe('a volume', () => {
     expect(marks()).not.toContain(FOLDER_MADE);
   });
 
-  test('gets a claim in each namespace that uses it, and only one after a restart', async () => {
+  test('gets one claim in each namespace that uses it, with no duplicates after a restart', async () => {
     await made();
     expect(namesOf(PERSISTENT_VOLUME_CLAIMS)).toEqual([]);
     usedBy('apps');
@@ -132,9 +132,9 @@ describe('a volume', () => {
   });
 });
 
-describe('its claim, when it is deleted', () => {
+describe('its claim', () => {
   const claimKey = { namespace: 'apps', name: 'mezzo-volume-v' };
-  /** What Kubernetes does: a PersistentVolume that was bound takes no other claim. */
+  /** Binds the claim as Kubernetes does. A bound PersistentVolume accepts no other claim. */
   const bind = (): void => {
     const [persistent] = all.api.list(PERSISTENT_VOLUMES, {}).items as PersistentVolumeObject[];
     const { uid } = all.api.get(PERSISTENT_VOLUME_CLAIMS, claimKey).metadata;
@@ -146,7 +146,7 @@ describe('its claim, when it is deleted', () => {
   const claim = (): KubeObject => all.api.get(PERSISTENT_VOLUME_CLAIMS, claimKey);
   const boundTo = (): unknown =>
     (all.api.list(PERSISTENT_VOLUMES, {}).items as PersistentVolumeObject[]).map(
-      (one) => one.spec?.claimRef?.uid,
+      (persistentVolume) => persistentVolume.spec?.claimRef?.uid,
     );
   let first: Pod;
 
@@ -160,7 +160,7 @@ describe('its claim, when it is deleted', () => {
     all.api.delete(PODS, first.metadata, { gracePeriodSeconds: 0 });
   };
 
-  test('is created again for the next task, with its PersistentVolume', async () => {
+  test('is recreated with its PersistentVolume for the next task after it was deleted', async () => {
     end();
     all.api.delete(PERSISTENT_VOLUME_CLAIMS, claimKey);
     usedBy('apps');
@@ -168,7 +168,7 @@ describe('its claim, when it is deleted', () => {
     expect(claim()).toBeDefined();
     expect(boundTo()).toEqual([undefined]);
   });
-  test('is replaced once no container uses it, although Kubernetes keeps it for a Pod that waits', async () => {
+  test('is replaced after deletion once no container uses it, even though Kubernetes keeps it for a pending Pod', async () => {
     const finalizers = ['kubernetes.io/pvc-protection'];
     all.api.patch(PERSISTENT_VOLUME_CLAIMS, claimKey, 'merge', { metadata: { finalizers } });
     all.api.delete(PERSISTENT_VOLUME_CLAIMS, claimKey);
@@ -181,7 +181,7 @@ describe('its claim, when it is deleted', () => {
     expect(claim().metadata.deletionTimestamp).toBeUndefined();
     expect(boundTo()).toEqual([undefined]);
   });
-  test('stays when only its PersistentVolume was deleted, which is created again', async () => {
+  test('is kept when only its PersistentVolume is deleted, and the PersistentVolume is recreated', async () => {
     end();
     const { uid } = claim().metadata;
     const [persistent] = all.api.list(PERSISTENT_VOLUMES, {}).items;
@@ -192,7 +192,7 @@ describe('its claim, when it is deleted', () => {
   });
 });
 
-describe('its end', () => {
+describe('destroying a volume', () => {
   const destroy = (): void => {
     const annotations = { [DESTROYED]: 'true' };
     all.api.patch(RESERVATIONS, { name: 'volume-v' }, 'merge', { metadata: { annotations } });
@@ -220,7 +220,7 @@ describe('its end', () => {
     expect(folderPods()).toEqual([]);
   });
 
-  test('leaves the data of an agent that is gone', async () => {
+  test('skips removing the data if the agent is gone', async () => {
     await made();
     all.api.delete(
       { ...PODS, plural: 'nodes', kind: 'Node', namespaced: false },
@@ -237,7 +237,7 @@ describe('its end', () => {
     all.api.patch(RESERVATIONS, { name: 'volume-v' }, 'merge', { metadata: { annotations } });
   };
 
-  test('leaves the object until its framework has acknowledged, and removes the data once', async () => {
+  test('keeps the object until the framework acknowledges, and removes the data only once', async () => {
     await made();
     tellOf('destroy-1');
     destroy();

@@ -55,7 +55,7 @@ const RETRY: WorkResult = { kind: 'requeueAfter', delayMs: 5_000 };
  */
 export function createVolumeController(options: VolumeControllerOptions): VolumeController {
   const { world } = options;
-  const made: Made = new Map();
+  const made: ClaimedNamespaces = new Map();
   return {
     async reconcile(name) {
       const object = world.reservations.get({ name });
@@ -71,7 +71,7 @@ export function createVolumeController(options: VolumeControllerOptions): Volume
 }
 
 /** Namespaces in which this process has created claims, by volume. */
-type Made = Map<string, Set<string>>;
+type ClaimedNamespaces = Map<string, Set<string>>;
 
 const namespaceOf = ({ metadata }: Pod): string => metadata.namespace ?? '';
 
@@ -91,7 +91,7 @@ async function end(
 async function keep(
   options: VolumeControllerOptions,
   object: ReservationObject,
-  made: Made,
+  made: ClaimedNamespaces,
 ): Promise<WorkResult> {
   const { world, kube, config } = options;
   const node = world.nodes.get({ name: object.spec.agent ?? '' });
@@ -147,7 +147,7 @@ async function remove(
   // Wait for the framework's acknowledgement; until then the folder Pod proves that the data are removed.
   if (recordsOn(object).length > 0) return AWAIT;
   await dropPod(options, object, 'remove');
-  const rest = finalizers.filter((one) => one !== VOLUME_FINALIZER);
+  const rest = finalizers.filter((finalizer) => finalizer !== VOLUME_FINALIZER);
   await unlessGone(patchMetadata(kube, object, { finalizers: rest }));
   return AWAIT;
 }
@@ -168,7 +168,10 @@ async function dropClaims(kube: KubeApi, volume: string): Promise<void> {
   }
 }
 
-/** `done` once a Pod has finished the work, else when to check again. */
+/**
+ * Creates or checks the folder Pod. Returns `done` once it has succeeded; otherwise returns when to
+ * check again.
+ */
 async function workOnFolder(
   { world, kube, log, config }: VolumeControllerOptions,
   object: ReservationObject,

@@ -19,8 +19,9 @@ export interface StartsInput {
 }
 
 /**
- * Which instances would start now, and where, if all free resources were offered to the job.
- * Does not: consider who else may get the offers first.
+ * Decides which instances would start now, and where, if all free resources were offered to the
+ * job.
+ * Does not: consider other frameworks that may get the offers first.
  */
 export function decideStarts({ room, fitting, pending, match }: StartsInput): readonly Placement[] {
   if (fitting.length === 0 || pending.length === 0) return [];
@@ -35,13 +36,16 @@ export function decideStarts({ room, fitting, pending, match }: StartsInput): re
       ...room.freeOn(agent),
     })),
     pending: pending.slice(0, admittedOf(room, pending.length)),
-    // Resources that are held for others are not free.
+    // Resources that are held for other jobs do not count as free.
     holds: [],
     attributesOf: (agent) => attributes.get(agent) ?? {},
   });
 }
 
-/** How many of `count` instances the limits of their role and the guarantees of others admit. */
+/**
+ * Returns how many of `count` instances are allowed by their role's limits and by other roles'
+ * guarantees.
+ */
 export function admittedOf(room: PendingReportInput, count: number): number {
   const { consumption, group } = room;
   const hasGuarantees = consumption.roles.some((role) => !isEmpty(role.guarantees));

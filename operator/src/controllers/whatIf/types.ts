@@ -2,11 +2,14 @@ import type { JobKind } from '../../model/job.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../schema/mezzoKinds.ts';
 import type { PendingReport } from '../job/decidePendingReport.ts';
 
-/** A job that does not exist yet, or a change of one. */
+/** A hypothetical job: either a new job or a change to an existing job. */
 export interface ImaginedJob {
   readonly kind: JobKind;
   readonly job: ServiceJobObject | AdhocJobObject;
-  /** The caller may read claims in its namespace. Without this check, the answer would show which claims exist. */
+  /**
+   * Whether the caller may read claims in the job's namespace. Without this check, the answer would
+   * reveal which claims exist.
+   */
   readonly mayReadClaims: boolean;
   /** The caller may not list jobs in all namespaces, so `why` must not name other namespaces. */
   readonly hidesOtherNamespaces?: boolean;
@@ -16,21 +19,24 @@ export interface ImaginedJob {
 export interface WhatIf {
   /** Instances that already exist. */
   readonly running: number;
-  /** Additional instances that it asks for. */
+  /** Number of additional instances that the job requests. */
   readonly wanted: number;
-  /** How many of those were evaluated: at most a hundred. */
+  /** Number of additional instances that were evaluated: at most 100. */
   readonly asked: number;
-  /** What was not evaluated, and why. */
+  /** Explains which aspects were not evaluated, and why. */
   readonly unjudged?: string;
   /** Where instances would start now. */
   readonly starts: readonly { readonly agent: string; readonly instances: number }[];
-  /** Why the other instances would be pending, as the job would report it; absent: none would. */
+  /**
+   * Why the remaining instances would be pending, as the job would report it; absent if all would
+   * start.
+   */
   readonly why?: string;
   readonly heldBack?: PendingReport['heldBack'];
-  /** What would be preempted for the first pending instance. */
+  /** The preemption that would make room for the first pending instance. */
   readonly preempts?: {
     readonly agent: string;
-    /** How long its role has to wait before. */
+    /** How long the job's role must wait before it may preempt. */
     readonly afterSeconds: number;
     readonly victims: readonly {
       readonly pod: string;

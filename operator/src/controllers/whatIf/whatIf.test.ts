@@ -60,8 +60,8 @@ const askFrom = (namespace: string, hidesOtherNamespaces: boolean): Promise<What
     },
   });
 
-describe('a job that is only thought of', () => {
-  test('reveals nothing about claims that he may not read', async () => {
+describe('a what-if query', () => {
+  test('reveals nothing about claims that the caller may not read', async () => {
     const volumes = [
       { name: 'data', mountPath: '/data', persistentVolumeClaim: { claimName: 'secret' } },
     ];
@@ -72,7 +72,7 @@ describe('a job that is only thought of', () => {
     expect(answer.unjudged).toContain('you may not get persistentvolumeclaims in namespace apps');
   });
 
-  test('starts where there is room, one instance on each agent first', async () => {
+  test('places instances on agents with capacity, spreading them across agents first', async () => {
     all.node('node-2', { cpu: '4', memory: '8Gi', pods: '20' });
     const { starts, ...rest } = await ask('1', { instances: 2 });
     expect(rest).toEqual({ running: 0, wanted: 2, asked: 2 });
@@ -98,14 +98,14 @@ describe('a job that is only thought of', () => {
     return { image: 'app:1', resources: { cpus: '1', mem: '64Mi' }, volumes };
   };
 
-  test('starts all its instances where the volume is that they share', async () => {
+  test('places all instances on the agent of their shared volume', async () => {
     all.node('node-2', { cpu: '4', memory: '8Gi', pods: '20' });
     const answer = await ask('1', { instances: 5, template: mounting('ReadWriteOnce') });
     expect(answer.starts).toMatchObject([{ instances: 4 }]);
     expect(answer.why).toContain('data');
   });
 
-  test('starts one instance with a claim for one Pod, and none while another Pod has it', async () => {
+  test('starts one instance with a ReadWriteOncePod claim, and none while another Pod uses the claim', async () => {
     const template = mounting('ReadWriteOncePod');
     const starts = [{ agent: 'node-1', instances: 1 }];
     expect(await ask('1', { instances: 3, template })).toEqual({
@@ -123,7 +123,7 @@ describe('a job that is only thought of', () => {
       starts: [],
       why: 'PersistentVolumeClaim data is ReadWriteOncePod and mounted by Pod shop-0-0',
     });
-    // The job that has it asks for no other.
+    // The job that already mounts the claim requests no further instance.
     expect(await ask('1', { template }, 'uid-shop')).toEqual({
       running: 1,
       wanted: 0,
@@ -132,14 +132,14 @@ describe('a job that is only thought of', () => {
     });
   });
 
-  test('says which limit lets only some of it start', async () => {
+  test('reports the limit that allows only some instances to start', async () => {
     all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '2' } });
     const answer = await ask('1', { instances: 3 });
     expect(answer).toMatchObject({ asked: 3, starts: [{ agent: 'node-1', instances: 2 }] });
     expect(answer.why).toContain('role web is at its limit');
   });
 
-  test('says why it would wait in the words of a job that does', async () => {
+  test('gives the same pending reason as a real job', async () => {
     const { why, starts } = await ask('8');
     expect(starts).toEqual([]);
     all.make(SERVICE_JOBS, 'real', specOf('8'));
@@ -149,7 +149,7 @@ describe('a job that is only thought of', () => {
     expect((await ask('1', { role: 'nope' })).why).toContain('spec.role `nope` does not exist');
   });
 
-  test('names the tasks that would make room, and stops none', async () => {
+  test('lists the tasks that would be preempted, without stopping them', async () => {
     for (const instance of [0, 1, 2, 3]) all.pod(taskPod({ instance, status: RUNNING }));
     const answer = await ask('1', { tier: 'production' });
     expect(answer).toMatchObject({
@@ -186,7 +186,7 @@ describe('a job that is only thought of', () => {
     expect((await askFrom('other', true)).running).toBe(0);
   });
 
-  test('has the instances that it has', async () => {
+  test("counts the job's existing instances", async () => {
     all.pod(taskPod({ status: RUNNING }));
     expect(await ask('1', { instances: 3 }, 'uid-shop')).toEqual({
       running: 1,

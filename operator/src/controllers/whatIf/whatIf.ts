@@ -38,21 +38,25 @@ export interface WhatIfOptions {
   readonly lateCreates: LateCreates;
 }
 
-/** The most instances that are evaluated, since each is compared with every agent that has room. */
-const MOST_ASKED = 100;
+/**
+ * Maximum number of instances to evaluate, because each is compared with every agent that has room.
+ */
+const MAX_EVALUATED_INSTANCES = 100;
 
-/** What the cluster would do with a job now, decided by the same functions as for existing jobs. */
+/**
+ * Predicts what the cluster would do with a job now, using the same functions as for existing jobs.
+ */
 export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Promise<WhatIf> {
   const { world, clock } = options;
   const { kind, job, mayReadClaims, hidesOtherNamespaces = false } = imagined;
   const { namespace = '', uid } = job.metadata;
   const claims = mayReadClaims ? await gatherClaims(options, namespace, job.spec) : undefined;
   const group = withClaims(groupOf(kind, job), claims);
-  // The caller chooses the uid, and was checked only for this namespace.
+  // The caller chooses the uid, but was authorized only for this namespace.
   const tasks = tasksOf(world, uid ?? '').filter(({ pod }) => pod.metadata.namespace === namespace);
   const live = tasks.filter((task) => !task.terminal);
-  const wanted = Math.max(0, atOnce(job.spec) - live.length);
-  const asked = Math.min(MOST_ASKED, wanted);
+  const wanted = Math.max(0, concurrentInstances(job.spec) - live.length);
+  const asked = Math.min(MAX_EVALUATED_INSTANCES, wanted);
   const counts = {
     running: live.length,
     wanted,
@@ -82,10 +86,12 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
     { group, tasks, live, nowMs, placed: [], only: hidesOtherNamespaces ? namespace : undefined },
     { pending, claims },
   );
-  const starts = [...Map.groupBy(placements, (one) => one.agent)].map(([agent, placed]) => ({
-    agent,
-    instances: placed.length,
-  }));
+  const starts = [...Map.groupBy(placements, (placement) => placement.agent)].map(
+    ([agent, placed]) => ({
+      agent,
+      instances: placed.length,
+    }),
+  );
   if (next === undefined) return { ...counts, starts, ...whyNot };
   const fromMs = preemptsFromMs(roles.roleOf.get(group.role), nowMs);
   return {
@@ -98,7 +104,10 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
   };
 }
 
-/** The message of `NamespaceNotAllowed` lists the namespaces of the role. */
+/**
+ * Returns the error message to show. The `NamespaceNotAllowed` message lists the role's namespaces,
+ * so it is replaced if other namespaces must be hidden.
+ */
 function faultText(fault: JobFault | undefined, imagined: ImaginedJob): string | undefined {
   const { job, hidesOtherNamespaces } = imagined;
   return fault?.reason === 'NamespaceNotAllowed' && hidesOtherNamespaces === true
@@ -107,7 +116,7 @@ function faultText(fault: JobFault | undefined, imagined: ImaginedJob): string |
 }
 
 /** How many instances should run at the same time. */
-function atOnce(spec: ImaginedJob['job']['spec']): number {
+function concurrentInstances(spec: ImaginedJob['job']['spec']): number {
   const { instances = 1 } = spec;
   const { parallelism = instances } = 'parallelism' in spec ? spec : {};
   return Math.min(instances, parallelism);
@@ -123,29 +132,40 @@ function hasClaims(job: ImaginedJob['job']['spec']): boolean {
   );
 }
 
-interface Started {
+interface StartResult {
   readonly placements: readonly Placement[];
   /** The first instance without room. */
   readonly next: PendingTask | undefined;
-  /** Why the others would wait, for room or for a claim. */
+  /** Why the remaining instances would wait, for capacity or for a claim. */
   readonly whyNot: Pick<WhatIf, 'why' | 'heldBack'>;
 }
 
-interface Asking {
+interface StartRequest {
   readonly pending: readonly PendingTask[];
   readonly claims: ClaimsVerdict | undefined;
 }
 
-/** No more start than devices are free for. */
-function startClaimed(options: WhatIfOptions, of: RoomOf, { pending, claims }: Asking): Started {
+/** Places instances, but no more than there are free devices for. */
+function startClaimed(
+  options: WhatIfOptions,
+  of: RoomContext,
+  { pending, claims }: StartRequest,
+): StartResult {
   const most = claims?.most ?? pending.length;
   const started = startAll(options, of, { pending: pending.slice(0, most), claims });
   if (most >= pending.length || started.next !== undefined) return started;
-  return { ...started, whyNot: { why: `devices are free for ${most} of them only` } };
+  return {
+    ...started,
+    whyNot: { why: `there are free devices for only ${most} of the instances` },
+  };
 }
 
 /** If only one agent can mount a claim, the first instance decides which; the others must fit there too. */
-function startAll(options: WhatIfOptions, of: RoomOf, { pending, claims }: Asking): Started {
+function startAll(
+  options: WhatIfOptions,
+  of: RoomContext,
+  { pending, claims }: StartRequest,
+): StartResult {
   const anywhere = new Room(options, of);
   const volume = claims?.oneByOne === true ? claims.exclusive : undefined;
   const [first] = volume === undefined ? [] : anywhere.place(pending.slice(0, 1));
@@ -162,32 +182,35 @@ function startAll(options: WhatIfOptions, of: RoomOf, { pending, claims }: Askin
   return { ...others, placements: [first, ...others.placements] };
 }
 
-function startIn(room: Room, pending: readonly PendingTask[]): Started {
+function startIn(room: Room, pending: readonly PendingTask[]): StartResult {
   const placements = room.place(pending);
   const next = pending[placements.length];
   return { placements, next, whyNot: next === undefined ? {} : room.whyNot(placements) };
 }
 
-interface RoomOf {
+interface RoomContext {
   readonly group: TaskGroup;
   readonly tasks: readonly TaskView[];
-  /** Those of `tasks` that have not ended. */
+  /** The entries of `tasks` that have not ended. */
   readonly live: readonly TaskView[];
   readonly nowMs: number;
   /** Instances that were placed before. */
   readonly placed: readonly Placement[];
-  /** The only namespace whose jobs may be named; undefined: all. */
+  /** The only namespace whose jobs may be named in the answer; undefined allows all. */
   readonly only: string | undefined;
 }
 
-/** The agents from the view of one job. They are evaluated once, and again if some of its instances have no room. */
+/**
+ * The agents' capacity for one job. Agents are evaluated once, and again if some instances do not
+ * fit.
+ */
 class Room {
   readonly #options: WhatIfOptions;
-  readonly #of: RoomOf;
+  readonly #of: RoomContext;
   readonly #input: PendingReportInput;
   readonly #judged: JudgedAgents;
 
-  constructor(options: WhatIfOptions, of: RoomOf) {
+  constructor(options: WhatIfOptions, of: RoomContext) {
     this.#options = options;
     this.#of = of;
     this.#input = this.#inputWith([]);
@@ -233,7 +256,7 @@ class Room {
     const on = new Map(snapshot.agents.map((agent) => [agent.id, agent.attributes]));
     return {
       ...input,
-      freeOn: remembered(input.freeOn),
+      freeOn: memoized(input.freeOn),
       sameJobPerValue: (attribute, value) =>
         input.sameJobPerValue(attribute, value) +
         placements.filter(({ agent }) => on.get(agent)?.[attribute] === value).length,
@@ -248,7 +271,7 @@ function nameableJobs(jobs: readonly string[], only: string | undefined): readon
 }
 
 /** Caches the free resources, which several checks read. */
-function remembered(freeOn: PendingReportInput['freeOn']): PendingReportInput['freeOn'] {
+function memoized(freeOn: PendingReportInput['freeOn']): PendingReportInput['freeOn'] {
   const known = new Map<AllocatorAgent, ReturnType<typeof freeOn>>();
   return (agent) => {
     const free = known.get(agent) ?? freeOn(agent);

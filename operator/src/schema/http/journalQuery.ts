@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { JOURNAL_KINDS, type JournalPosition, type JournalQuery } from '../../ports/journal.ts';
 
-const MOST_ENTRIES = 1_000;
+const MAX_ENTRIES = 1_000;
 const Name = z.string().min(1).max(512);
 const Moment = z.iso
   .datetime({ offset: true, error: 'must be a time such as 2026-01-31T08:00:00Z' })
@@ -28,7 +28,7 @@ export const JournalParameters = z
     since: Moment.optional(),
     until: Moment.optional(),
     after: Position.optional(),
-    limit: z.coerce.number().int().min(1).max(MOST_ENTRIES).default(100),
+    limit: z.coerce.number().int().min(1).max(MAX_ENTRIES).default(100),
   })
   .transform(
     ({ since, until, ...others }): JournalQuery => ({ ...others, sinceMs: since, untilMs: until }),

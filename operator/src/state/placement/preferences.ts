@@ -1,5 +1,5 @@
 import type { PodPlacement, PodTerm, Weighted } from '../../model/podPlacement.ts';
-import { unwelcoming } from '../../model/taints.ts';
+import { countUntoleratedSoftTaints } from '../../model/taints.ts';
 import { matchesNode } from './nodeSelector.ts';
 import { meansPod } from './podAffinity.ts';
 import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';
@@ -46,7 +46,7 @@ export class Preferences {
   /** Points that do not depend on other Pods. */
   nodePoints(node: SeenNode): number {
     const { tolerations, preferred } = this.#placement;
-    let points = -TAINT_POINTS * unwelcoming(tolerations, node.taints);
+    let points = -TAINT_POINTS * countUntoleratedSoftTaints(tolerations, node.taints);
     for (const { weight, term } of preferred.nodes) if (matchesNode([term], node)) points += weight;
     return points;
   }

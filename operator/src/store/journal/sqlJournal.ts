@@ -15,7 +15,7 @@ import { isRefusedBySqlite, openSqliteFile, type SqliteFile } from './sqliteFile
 import { INDEXES, indexing, type JournalRow, type JournalTables, MIGRATIONS } from './tables.ts';
 
 /** Removals after one write, each of twice as many entries: the old ones may be smaller. */
-const MOST_REMOVALS = 10;
+const MAX_REMOVALS = 10;
 
 /** Each call blocks the thread while SQLite works: see `threadJournal.ts`. */
 export const createSqlJournal = (place: SqlPlace): Journal =>
@@ -77,7 +77,7 @@ class SqlJournal implements Journal {
     await this.#migrated();
     const refused = await this.#insert(entries.map(rowOf));
     // Must happen before the disk is full, since a removal needs disk space too.
-    for (let times = 0; times < MOST_REMOVALS && this.#isFull?.() === true; times += 1)
+    for (let times = 0; times < MAX_REMOVALS && this.#isFull?.() === true; times += 1)
       await this.prune(Number.MAX_SAFE_INTEGER, 2 * entries.length);
     return refused;
   }

@@ -5,7 +5,7 @@ import type { Asked } from './answers.ts';
 import type { Connections, Purpose } from './connections.ts';
 import type { Credentials } from './credentials.ts';
 import { ExchangeError, exchange, type ReplyReader } from './exchange.ts';
-import { MOST_WAITING, TokenBucket } from './limits.ts';
+import { MAX_WAITING, TokenBucket } from './limits.ts';
 import { parseObject } from './objects.ts';
 import { errorOfReply } from './statusError.ts';
 
@@ -60,7 +60,7 @@ export class Caller {
 
   constructor(options: CallerOptions) {
     this.#options = options;
-    this.#writePlaces = new Semaphore(options.concurrentWrites, MOST_WAITING);
+    this.#writePlaces = new Semaphore(options.concurrentWrites, MAX_WAITING);
   }
 
   /** Resolves with the parsed JSON of a 2xx response. Errors: `KubeApiError` only. */

@@ -2,7 +2,7 @@ import type { CancelTimer, Clock } from '../../ports/clock.ts';
 import { Turns } from '../../runtime/semaphore.ts';
 
 /** The most waiting callers. More means that a caller sends without waiting for responses. */
-export const MOST_WAITING = 10_000;
+export const MAX_WAITING = 10_000;
 
 /**
  * Token bucket: on average `ratePerSecond` calls, at most `burst` at once, in order of arrival.
@@ -12,7 +12,7 @@ export class TokenBucket {
   readonly #clock: Clock;
   readonly #ratePerSecond: number;
   readonly #burst: number;
-  readonly #queue = new Turns(MOST_WAITING);
+  readonly #queue = new Turns(MAX_WAITING);
   #tokens: number;
   #filledAtMs: number;
   #timer: CancelTimer | undefined;

@@ -1,7 +1,7 @@
 import type { CancelTimer, Clock } from '../../ports/clock.ts';
 
 /** The longest delay Node's timers hold; a longer one fires after 1 ms. Source: Node.js `timers` documentation. */
-const LONGEST_DELAY_MS = 2 ** 31 - 1;
+const MAX_DELAY_MS = 2 ** 31 - 1;
 
 /** The part of Node's timers that the clock uses; tests pass their own. */
 export interface TimerFunctions {
@@ -34,7 +34,7 @@ export function createSystemClock(timers: TimerFunctions = nodeTimers): Clock {
           if (leftMs > 0) wait(leftMs);
           else fire();
         },
-        Math.min(Math.ceil(remainingMs), LONGEST_DELAY_MS),
+        Math.min(Math.ceil(remainingMs), MAX_DELAY_MS),
       );
     };
     wait(Math.max(0, delayMs));

@@ -7,10 +7,10 @@ import { PanelButton } from '../../../parts/panelButton.tsx';
 import { Loading } from '../../../parts/states.tsx';
 import { inQuery, setQuery } from '../../../route/navigation.ts';
 import { usualTaskOrder } from '../../tasks/taskColumns.tsx';
-import { MOST_LOGS } from './mostLogs.ts';
+import { MAX_LOGS } from './mostLogs.ts';
 
 /** Others are found with the filter. */
-const MOST_SHOWN = 12;
+const MAX_SHOWN = 12;
 
 const othersIn = (list: string): readonly string[] => list.split(',').filter((one) => one !== '');
 
@@ -24,7 +24,7 @@ function Choice({ row }: { readonly row: TaskRow }) {
   const found = [...(list?.rows.values() ?? [])]
     .filter(({ task }) => task !== row.task)
     .toSorted((left, right) => value(left) - value(right))
-    .slice(0, MOST_SHOWN);
+    .slice(0, MAX_SHOWN);
   const toggle = (task: string): void => {
     const next = others.includes(task) ? others.filter((one) => one !== task) : [...others, task];
     setQuery({ with: next.join(',') });
@@ -50,7 +50,7 @@ function Choice({ row }: { readonly row: TaskRow }) {
             <input
               type="checkbox"
               checked={others.includes(task)}
-              disabled={!others.includes(task) && others.length >= MOST_LOGS - 1}
+              disabled={!others.includes(task) && others.length >= MAX_LOGS - 1}
               onChange={() => toggle(task)}
             />
             <span class="state" title={taskShown(state).label}>

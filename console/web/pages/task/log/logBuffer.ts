@@ -1,7 +1,7 @@
 import type { LogLine } from '../../../../wire.ts';
 
 /** Bounds the memory of the browser; the page shows how many lines were dropped. */
-export const MOST_LINES = 50_000;
+export const MAX_LINES = 50_000;
 
 /** The newest lines of one or more logs. */
 export class LogBuffer {
@@ -9,7 +9,7 @@ export class LogBuffer {
   #lines: LogLine[] = [];
   #dropped = 0;
 
-  constructor(most: number = MOST_LINES) {
+  constructor(most: number = MAX_LINES) {
     this.#most = most;
   }
 

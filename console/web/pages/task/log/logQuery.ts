@@ -1,5 +1,5 @@
 import { timeOf } from '../../../../words/times.ts';
-import { MOST_LINES } from './logBuffer.ts';
+import { MAX_LINES } from './logBuffer.ts';
 
 const MINUTE = 60_000;
 const FEW = 1_000;
@@ -37,6 +37,6 @@ export function logQuery(pods: readonly string[], given: string, nowMs: number):
   return new URLSearchParams([
     ...pods.map((pod) => ['pod', pod] as [string, string]),
     ...(since === undefined ? [] : [['since', String(since)] as [string, string]]),
-    ['tail', String(isWhole ? MOST_LINES : FEW)],
+    ['tail', String(isWhole ? MAX_LINES : FEW)],
   ]).toString();
 }

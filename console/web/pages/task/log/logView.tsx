@@ -15,7 +15,7 @@ import { type Logs, useLogs } from './useLogs.ts';
 
 const LINE = 18;
 /** Most wrapped lines: they have different heights, so all of them must be drawn. */
-const MOST_WRAPPED = 2_000;
+const MAX_WRAPPED = 2_000;
 
 const Line = ({ line, pods }: { readonly line: LogLine; readonly pods: readonly string[] }) => (
   <div
@@ -50,7 +50,7 @@ function Lines(props: {
   };
   const view = { top, height: (box.current?.clientHeight ?? 600) + LINE * 6 };
   const { from, to } = isWrapped
-    ? { from: Math.max(0, lines.length - MOST_WRAPPED), to: lines.length }
+    ? { from: Math.max(0, lines.length - MAX_WRAPPED), to: lines.length }
     : visibleRows(lines.length, LINE, view);
   return (
     <div

@@ -1,2 +1,2 @@
 /** Most logs that the server follows at once. */
-export const MOST_LOGS = 20;
+export const MAX_LOGS = 20;

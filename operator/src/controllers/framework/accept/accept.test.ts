@@ -28,7 +28,7 @@ beforeEach(async () => {
 });
 afterEach(() => world.stop());
 
-/** Accepts an offer of 4 cpus and 1 GB for role eng, and waits for what follows. */
+/** Accepts an offer of 4 cpus and 1 GB for role eng, and waits for the results. */
 async function accept(...operations: object[]): Promise<void> {
   const offer = world.scheduling.offer(frameworkId(who.id), {
     resources: { cpus: 4000, mem: 2 ** 30 },
@@ -39,12 +39,12 @@ async function accept(...operations: object[]): Promise<void> {
 }
 
 const sent = (): readonly (readonly unknown[])[] =>
-  who.sink.updates().map((one) => [one.task_id.value, one.state, one.reason]);
+  who.sink.updates().map((update) => [update.task_id.value, update.state, update.reason]);
 const messages = (): readonly (string | undefined)[] =>
-  who.sink.updates().map((one) => one.message);
+  who.sink.updates().map((update) => update.message);
 const operationStatuses = (): readonly WireOperationStatus[] =>
-  who.sink.events.flatMap((one) =>
-    one.type === 'UPDATE_OPERATION_STATUS' ? [one.update_operation_status.status] : [],
+  who.sink.events.flatMap((event) =>
+    event.type === 'UPDATE_OPERATION_STATUS' ? [event.update_operation_status.status] : [],
   );
 
 const scalar = (name: string, value: number, more: object = {}): object => ({
@@ -98,25 +98,28 @@ test('the id of a task that has ended may be used again while the rest of its gr
   expect(who.sink.updates('a').at(-1)?.state).toBe('TASK_FINISHED');
   await accept({ type: 'LAUNCH', launch: { task_infos: [taskInfo('a')] } });
   expect(world.pods()).toHaveLength(2);
-  const statesOfA = (): readonly string[] => who.sink.updates('a').map((one) => one.state);
+  const statesOfA = (): readonly string[] => who.sink.updates('a').map((update) => update.state);
   expect(statesOfA().at(-1)).toBe('TASK_STARTING');
-  // What happens to the rest of the group says nothing of it, and waits for nothing from it.
+  // Later events in the group send no update for this task, and do not wait for its
+  // acknowledgement.
   const before = statesOfA().length;
-  const exited = containerStatuses.map((one) => ({ ...one, state: ended }));
+  const exited = containerStatuses.map((containerStatus) => ({ ...containerStatus, state: ended }));
   const status = { phase: 'Succeeded', containerStatuses: exited };
-  const first = world.pods().find((one) => one.metadata.uid === pod?.metadata.uid);
+  const first = world.pods().find((candidate) => candidate.metadata.uid === pod?.metadata.uid);
   world.api.update(PODS, { ...first, status } as never, { subresource: 'status' });
   for (let turn = 0; turn < 3; turn += 1) {
-    for (const one of who.sink.updates('b')) world.acknowledge(who, one);
+    for (const updateOfB of who.sink.updates('b')) world.acknowledge(who, updateOfB);
     await clock.settle();
   }
   expect(who.sink.updates('b').at(-1)?.state).toBe('TASK_FINISHED');
   expect(statesOfA()).toHaveLength(before);
-  expect(world.pods().map((one) => one.metadata.uid)).not.toContain(pod?.metadata.uid);
+  expect(world.pods().map((remainingPod) => remainingPod.metadata.uid)).not.toContain(
+    pod?.metadata.uid,
+  );
 });
 
 describe('LAUNCH_GROUP', () => {
-  test('its tasks become one Pod that knows its executor, and SHUTDOWN ends them', async () => {
+  test('a task group becomes one Pod annotated with its executor id, and SHUTDOWN ends its tasks', async () => {
     await accept(group({}, taskInfo('a'), taskInfo('b')));
     const [pod, ...others] = world.pods();
     expect(others).toEqual([]);
@@ -185,20 +188,20 @@ describe('LAUNCH_GROUP', () => {
       "task 'c': executor differs",
     ],
     [
-      'cgroups shared by some',
+      'only some tasks share cgroups',
       {},
       [taskInfo('c', { container: { type: 'MESOS', linux_info: { share_cgroups: false } } })],
       'share_cgroups must be the same',
     ],
     ['a task for another agent', {}, [taskInfo('c', {}, 'node-9')], "invalid agent 'node-9'"],
-    ['a task twice', {}, [taskInfo('a')], "duplicate ID 'a'"],
+    ['a duplicate task id', {}, [taskInfo('a')], "duplicate ID 'a'"],
     [
       'a task in a Docker container',
       {},
       [taskInfo('c', { container: { type: 'DOCKER', docker: { image: 'x' } } })],
       "task 'c': container: must be of type MESOS",
     ],
-  ])('%s: no task of it runs', async (_name, executor, more, message) => {
+  ])('%s: no task of the group runs', async (_name, executor, more, message) => {
     await accept(group(executor, taskInfo('a'), taskInfo('b'), ...more));
     expect(world.pods()).toEqual([]);
     expect(new Set(messages()).size).toBe(1);
@@ -220,7 +223,7 @@ describe('LAUNCH_GROUP', () => {
     ]);
   });
 
-  test('a group that asks for more than was offered, with a task that does not', async () => {
+  test('a group that exceeds the offer is rejected, while a separate task that fits still starts', async () => {
     const huge = taskInfo('b', { resources: [scalar('cpus', 9)] });
     await accept(group({}, taskInfo('a'), huge), {
       type: 'LAUNCH',
@@ -261,7 +264,7 @@ describe('RESERVE and UNRESERVE', () => {
         },
       },
     );
-    const asked = world.scheduling.reserving.map((one) => one.operation);
+    const asked = world.scheduling.reserving.map((entry) => entry.operation);
     expect(asked).toMatchObject([
       {
         kind: 'reserve',
@@ -275,7 +278,7 @@ describe('RESERVE and UNRESERVE', () => {
         stack: [{ role: 'eng', principal: 'alice', labels: { k: 'v' } }],
       },
     ]);
-    expect(new Set(asked.map((one) => one.operation)).size).toBe(3);
+    expect(new Set(asked.map((request) => request.operation)).size).toBe(3);
     expect(sent()).toEqual([['t', 'TASK_STARTING', undefined]]);
     expect(operationStatuses()).toEqual([]);
     const [first, second, third] = asked;
@@ -306,7 +309,7 @@ describe('RESERVE and UNRESERVE', () => {
     ]);
   });
 
-  test('one under way is known to RECONCILE_OPERATIONS', async () => {
+  test('RECONCILE_OPERATIONS reports an operation in progress as pending', async () => {
     await accept(reserve());
     world.call(who, 'RECONCILE_OPERATIONS', { operations: [] });
     expect(operationStatuses()).toMatchObject([
@@ -317,36 +320,36 @@ describe('RESERVE and UNRESERVE', () => {
 
   test.each<[string, object, string]>([
     [
-      'for the role of nobody',
+      'for a role that the framework does not have',
       { reservations: [{ type: 'DYNAMIC', role: 'ops', principal: 'alice' }] },
       "reserved for role 'ops', but the framework has eng, eng/web",
     ],
     [
-      'for another role than that of the offers',
+      'for a role other than the offered role',
       { reservations: [{ type: 'DYNAMIC', role: 'eng/web', principal: 'alice' }] },
       "but the offers are for role 'eng'",
     ],
     [
-      'in the name of another',
+      'for another principal',
       { reservations: [{ type: 'DYNAMIC', role: 'eng', principal: 'eve' }] },
       "reserved by principal 'eve'",
     ],
     [
-      'a static reservation',
+      'that is static',
       { reservations: [{ type: 'STATIC', role: 'eng', principal: 'alice' }] },
       'is not dynamically reserved',
     ],
-    ['what is not reserved', { reservations: [] }, 'is not dynamically reserved'],
-    ['what is revocable', { revocable: {} }, 'is revocable'],
+    ['of resources without reservation info', { reservations: [] }, 'is not dynamically reserved'],
+    ['of revocable resources', { revocable: {} }, 'is revocable'],
     ['of a resource provider', { provider_id: { value: 'rp' } }, 'resource provider'],
-    ['a persistent volume', { disk: { persistence: { id: 'v' } } }, 'is a persistent volume'],
-    ['nothing', { scalar: { value: 0 } }, 'no resource has an amount above 0'],
+    ['of a persistent volume', { disk: { persistence: { id: 'v' } } }, 'is a persistent volume'],
+    ['of a zero amount', { scalar: { value: 0 } }, 'no resource has an amount above 0'],
     [
       'a range',
       { type: 'RANGES', ranges: { range: [{ begin: 1, end: 2 }] } },
       'must be of type SCALAR',
     ],
-  ])('a reservation %s: OPERATION_ERROR', async (_name, more, message) => {
+  ])('a reservation %s gets OPERATION_ERROR', async (_name, more, message) => {
     await accept(reserve(more));
     expect(world.scheduling.reserving).toEqual([]);
     expect(operationStatuses()).toEqual([
@@ -358,14 +361,14 @@ describe('RESERVE and UNRESERVE', () => {
     ]);
   });
 
-  test("without a principal it is the role's", async () => {
+  test('a reservation without a principal is accepted for the role', async () => {
     await accept(reserve({ reservations: [{ type: 'DYNAMIC', role: 'eng' }] }));
     expect(world.scheduling.reserving[0]?.operation).toMatchObject({
       stack: [{ role: 'eng', principal: undefined, labels: {} }],
     });
   });
 
-  test('what the offers do not hold: OPERATION_ERROR; without an id, silence', async () => {
+  test('an operation that the offers do not cover gets OPERATION_ERROR, or no status if it has no id', async () => {
     world.scheduling.refuseReservations = 'too little';
     await accept(reserve(), reserve({}, null));
     expect(operationStatuses()).toMatchObject([
@@ -373,7 +376,7 @@ describe('RESERVE and UNRESERVE', () => {
     ]);
   });
 
-  test('mixed reservations and a source', async () => {
+  test('rejects resources with mixed reservations, and the source field', async () => {
     const two = [
       scalar('cpus', 1, RESERVED),
       scalar('mem', 1, {
@@ -385,7 +388,7 @@ describe('RESERVE and UNRESERVE', () => {
       { type: 'RESERVE', id: { value: 'mixed' }, reserve: { resources: two } },
       { type: 'RESERVE', id: { value: 'source' }, reserve: { source: two, resources: [two[0]] } },
     );
-    expect(operationStatuses().map((one) => one.message)).toEqual([
+    expect(operationStatuses().map((operationStatus) => operationStatus.message)).toEqual([
       'RESERVE: the resources have different reservations; use one operation per reservation',
       "RESERVE: 'source' must not be set by a framework",
     ]);
@@ -393,13 +396,13 @@ describe('RESERVE and UNRESERVE', () => {
 });
 
 describe('other operations', () => {
-  test('an id on a launch is an error of its tasks', async () => {
+  test('an operation id on LAUNCH fails its tasks with TASK_ERROR', async () => {
     await accept({ type: 'LAUNCH', id: { value: 'x' }, launch: { task_infos: [taskInfo('t')] } });
     expect(sent()).toEqual([['t', 'TASK_ERROR', 'REASON_TASK_INVALID']]);
     expect(messages()[0]).toContain("'id' must not be set on a LAUNCH operation");
   });
 
-  test('resources allocated to another role, or on a volume', async () => {
+  test('rejects tasks whose resources are allocated to another role or name a volume', async () => {
     const on = (more: object): object => ({ resources: [scalar('cpus', 0.1, more)] });
     await accept({
       type: 'LAUNCH',
@@ -417,7 +420,7 @@ describe('other operations', () => {
     expect(messages()[0]).toContain("allocated to role 'ops', but the offers are for role 'eng'");
   });
 
-  test('offers that are not valid void everything: tasks dropped, operations in error', async () => {
+  test('with invalid offers, all tasks are dropped and all operations fail', async () => {
     world.call(who, 'ACCEPT', {
       offer_ids: [{ value: 'nope' }],
       operations: [
@@ -439,7 +442,7 @@ describe('other operations', () => {
   });
 });
 
-test('offers name the reservations they lie in, level by level', async () => {
+test('offers list every level of a nested reservation', async () => {
   const reservation = (name: string, spec: object): void => {
     world.scheduling.reservationObjects.set(name, { metadata: { name }, spec } as never);
   };
@@ -455,10 +458,12 @@ test('offers name the reservations they lie in, level by level', async () => {
     ],
     role: rolePath('eng/web'),
   });
-  const event = who.sink.events.find((one) => one.type === 'OFFERS');
+  const event = who.sink.events.find((candidate) => candidate.type === 'OFFERS');
   const [offer] = event?.type === 'OFFERS' ? event.offers.offers : [];
   expect(
-    offer?.resources.map((one) => ('reservations' in one ? one.reservations : undefined)),
+    offer?.resources.map((resource) =>
+      'reservations' in resource ? resource.reservations : undefined,
+    ),
   ).toEqual([
     undefined,
     [

@@ -3,7 +3,10 @@ import { amountOf } from '../../../model/resources.ts';
 import { amountsFromMesos } from '../../../schema/mesos/resource.ts';
 import type { ExecutorInfo, TaskInfo } from '../../../schema/mesos/task.ts';
 
-/** Smallest executor. Source: Mesos `src/slave/constants.hpp`, `MIN_CPUS` and `MIN_MEM`. */
+/**
+ * Minimum resources of an executor.
+ * Source: Mesos `src/slave/constants.hpp`, `MIN_CPUS` and `MIN_MEM`.
+ */
 const MIN_EXECUTOR = { cpus: 10, mem: 32 * 1_048_576 } as const;
 
 /**
@@ -20,7 +23,7 @@ export function groupFault(
     executorFault(executor, frameworkId) ??
     executorResourcesFault(executor) ??
     (tasks.length === 0 ? 'task_group.tasks: must not be empty' : undefined) ??
-    tasks.map((info) => memberFault(info, executor)).find((one) => one !== undefined) ??
+    tasks.map((info) => memberFault(info, executor)).find((fault) => fault !== undefined) ??
     cgroupsFault(tasks)
   );
 }
@@ -48,12 +51,12 @@ function executorFault(executor: ExecutorInfo, frameworkId: string): string | un
 function executorResourcesFault({ resources }: ExecutorInfo): string | undefined {
   const amounts = amountsFromMesos(resources);
   if (!amounts.ok) return `executor.${amounts.refusal}`;
-  for (const [name, least] of Object.entries(MIN_EXECUTOR)) {
+  for (const [name, minimum] of Object.entries(MIN_EXECUTOR)) {
     const asked = amountOf(amounts.value.resources, name) + amountOf(amounts.value.revocable, name);
-    if (asked < least)
+    if (asked < minimum)
       return `executor.resources: '${name}' is too small; an executor needs at least 0.01 cpus and 32 MB of mem`;
   }
-  return resources.some((one) => one.name === 'disk')
+  return resources.some((resource) => resource.name === 'disk')
     ? undefined
     : "executor.resources: 'disk' is needed";
 }
@@ -64,7 +67,7 @@ function memberFault(info: TaskInfo, executor: ExecutorInfo): string | undefined
   const { framework_id: _groups, ...groups } = executor;
   return stableJson(own) === stableJson(groups)
     ? undefined
-    : `task '${info.task_id.value}': executor differs from that of the group`;
+    : `task '${info.task_id.value}': executor differs from the group's executor`;
 }
 
 /** Either all tasks of a group share their cgroups, or none. */

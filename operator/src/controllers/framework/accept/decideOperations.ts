@@ -3,8 +3,12 @@ import type { OfferOperation } from '../../../schema/mesos/operation.ts';
 import type { ExecutorInfo, TaskInfo } from '../../../schema/mesos/task.ts';
 import { invalidTask, type RefusedTask } from '../status/refusedTask.ts';
 import { groupFault } from './decideGroup.ts';
-import { type AcceptContext, type AskedReservation, reservationOf } from './operationResources.ts';
-import { type AskedVolumes, volumesAsked } from './volumeOperations.ts';
+import {
+  type AcceptContext,
+  type RequestedReservation,
+  reservationOf,
+} from './operationResources.ts';
+import { type RequestedVolumes, volumesAsked } from './volumeOperations.ts';
 
 /** How to handle one operation of an ACCEPT, before its resources are checked. */
 export type OperationStep =
@@ -13,9 +17,9 @@ export type OperationStep =
   | {
       readonly kind: 'reservation';
       readonly id: string | undefined;
-      readonly asked: AskedReservation;
+      readonly asked: RequestedReservation;
     }
-  | { readonly kind: 'volumes'; readonly id: string | undefined; readonly asked: AskedVolumes }
+  | { readonly kind: 'volumes'; readonly id: string | undefined; readonly asked: RequestedVolumes }
   | { readonly kind: 'refusedTasks'; readonly refused: readonly RefusedTask[] }
   /** Reported as OPERATION_ERROR if the operation has an id, else dropped. */
   | {
@@ -78,7 +82,7 @@ function stepsOf(
     case 'CREATE_DISK':
     case 'DESTROY_DISK':
     case undefined: {
-      const message = UNSERVED[operation.type ?? 'UNKNOWN'];
+      const message = UNSUPPORTED_MESSAGES[operation.type ?? 'UNKNOWN'];
       return [{ kind: 'refusedOperation', id, message }];
     }
   }
@@ -87,7 +91,7 @@ function stepsOf(
 const NO_DISKS = 'not supported: Mezzo has no resource providers';
 
 /** Unsupported operations, and why. */
-const UNSERVED = {
+const UNSUPPORTED_MESSAGES = {
   CREATE_DISK: `CREATE_DISK: ${NO_DISKS}`,
   DESTROY_DISK: `DESTROY_DISK: ${NO_DISKS}`,
   UNKNOWN: 'the type of the operation is missing or unknown',
@@ -122,7 +126,7 @@ function groupStep(
     : { kind: 'refusedTasks', refused: invalidGroup(tasks, fault) };
 }
 
-/** A group runs as a whole or not at all, so every task is refused with the same fault. */
+/** A group runs as a whole or not at all, so every task is rejected with the same error. */
 export function invalidGroup(tasks: readonly TaskInfo[], fault: string): readonly RefusedTask[] {
   return tasks.map((info) => ({
     ...invalidTask(info.task_id.value, fault),
@@ -154,8 +158,8 @@ function placeFault(info: TaskInfo, { offer }: AcceptContext): string | undefine
 }
 
 export function tasksOf(operations: readonly OfferOperation[]): readonly TaskInfo[] {
-  return operations.flatMap((one) => [
-    ...(one.launch?.task_infos ?? []),
-    ...(one.launch_group?.task_group.tasks ?? []),
+  return operations.flatMap((operation) => [
+    ...(operation.launch?.task_infos ?? []),
+    ...(operation.launch_group?.task_group.tasks ?? []),
   ]);
 }

@@ -49,10 +49,10 @@ export interface LaunchingFramework {
   readonly place: FrameworkPlace;
   readonly principal: string;
   readonly roles: readonly RolePath[];
-  /** It has the SHARED_RESOURCES capability. */
+  /** True if the framework has the SHARED_RESOURCES capability. */
   readonly seesShared: boolean;
   readonly podTemplate: FrameworkObject['spec']['podTemplate'];
-  /** Privileges of its principal beyond the restricted Pod; absent: none. */
+  /** Privileges that the principal has in addition to a restricted Pod's. Default: none. */
   readonly privileges?: Privileges;
 }
 
@@ -61,7 +61,7 @@ export interface LaunchesOptions {
   readonly defaultImage: string;
   readonly runAsUser: number;
   readonly impersonate: boolean;
-  /** Absent: tasks with URIs are refused. */
+  /** Fetcher settings. Without them, tasks with URIs are rejected. */
   readonly fetcher?: FetcherConfig;
   readonly ports: Pick<PortBook, 'open'>;
   readonly starting: StartingTasks;
@@ -73,21 +73,21 @@ export interface LaunchesOptions {
     refused: RefusedTask,
   ) => void;
   readonly operations: Pick<OperationStatuses, 'refuse' | 'begin' | 'finish' | 'underWay'>;
-  /** An operation on reservations or volumes is over. */
+  /** Called when an operation on reservations or volumes has ended. */
   readonly onAction: (framework: FrameworkId, action: FrameworkAction) => void;
   /** Plans a task that names a custom executor. */
   readonly planExecutorTask: ExecutorLaunches['plan'];
 }
 
-/** What the operations of an ACCEPT may use. */
-interface Accepted {
+/** The offer, ports and volumes available to the operations of an ACCEPT. */
+interface AcceptedOffers {
   readonly offer: Offer;
   readonly ports: OpenPorts;
   readonly volumes: VolumeBook;
 }
 
 /** One operation for the allocation cycle, and the data needed to report its outcome. */
-interface Performed {
+interface PreparedOperation {
   readonly operation: OfferOperation;
   /** Ids of the tasks of a launch; the first one identifies the Pod. */
   readonly tasks: readonly TaskId[];
@@ -101,10 +101,13 @@ type OperationAction = Extract<FrameworkAction, { readonly kind: 'operation' }>;
 const actionOf = (agent: AgentId, operation: OfferOperation): OperationAction | undefined =>
   operation.kind === 'launch' ? undefined : { kind: 'operation', agent, operation };
 
-/** Most operations with an id in progress at once; further ones are refused. */
-const MAX_UNDER_WAY = 1_000;
+/**
+ * Maximum number of operations with an id in progress concurrently. Further operations are
+ * rejected.
+ */
+const MAX_IN_PROGRESS = 1_000;
 
-/** Handles ACCEPT calls, and reports what became of their operations. */
+/** Handles ACCEPT calls and reports the outcome of their operations. */
 export class Launches {
   readonly #options: LaunchesOptions;
   /** Operations that are being written, by name. */
@@ -117,8 +120,8 @@ export class Launches {
   accept(framework: LaunchingFramework, body: CallOf<'ACCEPT'>['body']): void {
     const { scheduling } = this.#options;
     const { id } = framework.place;
-    const ids = body.offer_ids.map((one) => offerId(one.value));
-    const offer = firstOf(ids, (one) => scheduling.offered(id, one));
+    const ids = body.offer_ids.map((wireId) => offerId(wireId.value));
+    const offer = firstOf(ids, (acceptedId) => scheduling.offered(id, acceptedId));
     const steps = decideOperations(body.operations, {
       isTaken: (task) => this.#options.isTaken(id, taskId(task)),
       frameworkId: id,
@@ -128,19 +131,19 @@ export class Launches {
       offer,
     });
     const ports = this.#options.ports.open(ids);
-    const offers = ids.flatMap((one) => scheduling.offered(id, one) ?? []);
+    const offers = ids.flatMap((acceptedId) => scheduling.offered(id, acceptedId) ?? []);
     const volumes = new VolumeBook(id, offers, () => scheduling.reservations());
     const accepted = offer === undefined ? undefined : { offer, ports, volumes };
     const reports: (() => void)[] = [];
-    const performed: Performed[] = [];
+    const performed: PreparedOperation[] = [];
     for (const [index, step] of steps.entries()) {
-      // Unique, since an offer is accepted only once.
+      // The name is unique because an offer can only be accepted once.
       const name = `${ids[0] ?? ''}#${index}`;
-      const one = accepted && this.#performed(framework, step, accepted, name);
-      if (one?.ok === true) performed.push(one.value);
-      else reports.push(() => this.#report(id, offer, one?.refusal ?? refusalsIn(step)));
+      const prepared = accepted && this.#performed(framework, step, accepted, name);
+      if (prepared?.ok === true) performed.push(prepared.value);
+      else reports.push(() => this.#report(id, offer, prepared?.refusal ?? refusalsIn(step)));
     }
-    const operations = performed.map((one) => one.operation);
+    const operations = performed.map((entry) => entry.operation);
     const outcome = scheduling.perform(id, ids, operations, refuseMsOf(body.filters));
     if (outcome.kind === 'invalidOffers') {
       this.#refuseAll(id, body.operations, outcome.message);
@@ -149,8 +152,8 @@ export class Launches {
     ports.keep(outcome.agent);
     for (const report of reports) report();
     for (const [index, verdict] of outcome.verdicts.entries()) {
-      const one = performed[index];
-      if (one !== undefined) this.#onVerdict(id, outcome.agent, one, verdict);
+      const entry = performed[index];
+      if (entry !== undefined) this.#onVerdict(id, outcome.agent, entry, verdict);
     }
   }
 
@@ -178,29 +181,34 @@ export class Launches {
       this.#options.operations.refuse(id, refusals.operation.id, refusals.operation.message);
   }
 
-  #onVerdict(id: FrameworkId, agent: AgentId, one: Performed, verdict: OperationVerdict): void {
+  #onVerdict(
+    id: FrameworkId,
+    agent: AgentId,
+    prepared: PreparedOperation,
+    verdict: OperationVerdict,
+  ): void {
     const { onAction, onRefused, operations, starting } = this.#options;
-    const action = actionOf(agent, one.operation);
+    const action = actionOf(agent, prepared.operation);
     switch (verdict.kind) {
       case 'launching':
-        starting.add(id, { agent, together: one.tasks, isGroup: one.isGroup });
+        starting.add(id, { agent, together: prepared.tasks, isGroup: prepared.isGroup });
         return;
       case 'refused':
-        for (const task of one.tasks)
-          onRefused(id, agent, refusedByCycle({ ...verdict, task }, one.isGroup));
+        for (const task of prepared.tasks)
+          onRefused(id, agent, refusedByCycle({ ...verdict, task }, prepared.isGroup));
         return;
       case 'reserving':
         if (action !== undefined) this.#writing.set(verdict.operation, action);
-        if (one.id !== undefined)
-          operations.begin(id, { operation: verdict.operation, id: one.id, agent });
+        if (prepared.id !== undefined)
+          operations.begin(id, { operation: verdict.operation, id: prepared.id, agent });
         return;
       case 'operationRefused':
         if (action !== undefined) onAction(id, { ...action, fault: verdict.message });
-        if (one.id !== undefined) operations.refuse(id, one.id, verdict.message);
+        if (prepared.id !== undefined) operations.refuse(id, prepared.id, verdict.message);
     }
   }
 
-  /** The write of a reservation has succeeded or failed. */
+  /** Handles the success or failure of a reservation write. */
   onOperation(framework: FrameworkId, operation: string, result: OperationResult): void {
     const action = this.#writing.get(operation);
     this.#writing.delete(operation);
@@ -218,9 +226,9 @@ export class Launches {
   onLaunchFailed(framework: FrameworkId, task: TaskId, failure: LaunchFailure): void {
     const { starting, onRefused } = this.#options;
     const { agent, together = [task], isGroup = false } = starting.get(framework, task) ?? {};
-    for (const one of together) {
-      starting.end(framework, one);
-      onRefused(framework, agent, failedLaunch(one, failure, isGroup));
+    for (const member of together) {
+      starting.end(framework, member);
+      onRefused(framework, agent, failedLaunch(member, failure, isGroup));
     }
   }
 
@@ -228,9 +236,9 @@ export class Launches {
   #performed(
     framework: LaunchingFramework,
     step: OperationStep,
-    accepted: Accepted,
+    accepted: AcceptedOffers,
     name: string,
-  ): Result<Performed, Refusals> {
+  ): Result<PreparedOperation, Refusals> {
     switch (step.kind) {
       case 'task': {
         const context = this.#podContext(framework, accepted);
@@ -270,8 +278,12 @@ export class Launches {
   #inExecutor(
     framework: LaunchingFramework,
     info: TaskInfo & { readonly executor: ExecutorInfo },
-    asked: { readonly accepted: Accepted; readonly context: PodContext; readonly name: string },
-  ): Result<Performed, Refusals> {
+    asked: {
+      readonly accepted: AcceptedOffers;
+      readonly context: PodContext;
+      readonly name: string;
+    },
+  ): Result<PreparedOperation, Refusals> {
     const { accepted, context, name } = asked;
     const planned = this.#options.planExecutorTask(info, info.executor, context);
     if (!planned.ok) return refusedTasks([planned.refusal]);
@@ -279,13 +291,13 @@ export class Launches {
     return ok(this.#launch(framework, planned.value, name));
   }
 
-  /** An operation that changes objects. */
+  /** Prepares an operation that writes Reservation objects. */
   #write(
     { id: framework, namespace, objectName }: FrameworkPlace,
     id: string | undefined,
     asked: ReservationOperation | VolumeOperation,
-  ): Result<Performed, Refusals> {
-    if (this.#options.operations.underWay >= MAX_UNDER_WAY)
+  ): Result<PreparedOperation, Refusals> {
+    if (this.#options.operations.underWay >= MAX_IN_PROGRESS)
       return refusedOperation(id, 'too many operations are being written; try again');
     const { operation: name } = asked;
     const record = { framework, object: `${namespace}/${objectName}`, operation: name };
@@ -298,7 +310,7 @@ export class Launches {
     made: Omit<LaunchRequest, 'impersonate'>,
     name: string,
     group?: readonly TaskId[],
-  ): Performed {
+  ): PreparedOperation {
     const launch: LaunchRequest = {
       ...made,
       pod: annotated(made.pod, { [ANNOTATION.launch]: name }),
@@ -314,7 +326,7 @@ export class Launches {
 
   #podContext(
     { place, podTemplate, privileges }: LaunchingFramework,
-    { offer, ports, volumes }: Accepted,
+    { offer, ports, volumes }: AcceptedOffers,
   ): PodContext {
     const { defaultImage, runAsUser, fetcher } = this.#options;
     return {

@@ -16,11 +16,11 @@ export interface OfferCallsOptions
   readonly frameworkOf: (id: FrameworkId) => Registration | undefined;
   readonly launches: Pick<Launches, 'accept'>;
   readonly executors: Pick<Executors, 'arrivalsFor'>;
-  /** A counter in the framework's status has changed. */
+  /** Called when a counter in the framework's status has changed. */
   readonly onCounted: (id: FrameworkId) => void;
 }
 
-/** Calls of subscribed frameworks about offers. */
+/** Handles the offer-related calls of subscribed frameworks. */
 export class OfferCalls {
   readonly #options: OfferCallsOptions;
 
@@ -34,14 +34,14 @@ export class OfferCalls {
     if (registration === undefined) return;
     registration.offers.accepted += this.#ownOffers(id, body.offer_ids);
     const asked = privilegesAsked(tasksOf(body.operations).map(asPod));
-    const alone = tasksOf(body.operations.filter((one) => one.type === 'LAUNCH'));
+    const alone = tasksOf(body.operations.filter((operation) => operation.type === 'LAUNCH'));
     const arrivals = executors.arrivalsFor(alone);
     if (asked.size === 0 && arrivals.length === 0) {
       this.#launch(id, body, new Set());
       return;
     }
     // The offers stay valid until the permissions are known and the agents needed are connected.
-    Promise.all([this.#heldOf(registration, asked), ...arrivals])
+    Promise.all([this.#grantedPrivileges(registration, asked), ...arrivals])
       .then(([held]) => this.#launch(id, body, held))
       .catch((error: unknown) => log.warn('accept failed', { framework: id, error }));
   }
@@ -51,7 +51,7 @@ export class OfferCalls {
     const registration = frameworkOf(id);
     if (registration !== undefined)
       registration.offers.declined += this.#ownOffers(id, body.offer_ids);
-    const offers = body.offer_ids.map((one) => offerId(one.value));
+    const offers = body.offer_ids.map((wireId) => offerId(wireId.value));
     scheduling.decline(id, offers, refuseMsOf(body.filters));
     onCounted(id);
   }
@@ -69,7 +69,7 @@ export class OfferCalls {
     body: CallOf<'ACCEPT_INVERSE_OFFERS'>['body'],
     answer: 'accepted' | 'declined',
   ): void {
-    const offers = body.inverse_offer_ids.map((one) => offerId(one.value));
+    const offers = body.inverse_offer_ids.map((wireId) => offerId(wireId.value));
     this.#options.scheduling.answerInverseOffers(id, offers, answer, refuseMsOf(body.filters));
   }
 
@@ -84,8 +84,11 @@ export class OfferCalls {
     onCounted(id);
   }
 
-  /** The requested privileges that the principal has; one that cannot be reviewed is denied. */
-  async #heldOf(
+  /**
+   * Returns the requested privileges that the principal has. A privilege that cannot be checked is
+   * denied.
+   */
+  async #grantedPrivileges(
     { place, profile }: Registration,
     asked: ReadonlySet<Privilege>,
   ): Promise<ReadonlySet<Privilege>> {
@@ -102,9 +105,9 @@ export class OfferCalls {
   /** How many of these offers are valid offers of the framework. */
   #ownOffers(id: FrameworkId, named: readonly { readonly value: string }[]): number {
     const { scheduling } = this.#options;
-    const asked = new Set(named.map((one) => offerId(one.value)));
+    const asked = new Set(named.map((wireId) => offerId(wireId.value)));
     let own = 0;
-    for (const one of asked) if (scheduling.offered(id, one) !== undefined) own += 1;
+    for (const offer of asked) if (scheduling.offered(id, offer) !== undefined) own += 1;
     return own;
   }
 

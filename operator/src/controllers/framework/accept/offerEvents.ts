@@ -14,7 +14,7 @@ export interface OfferEventsOptions extends Pick<FrameworkHubOptions, 'config' |
   /** Ids of the framework's executors on the agent. */
   readonly executorsOn: (id: FrameworkId, agent: AgentId) => readonly string[];
   readonly send: (id: FrameworkId, event: SchedulerEvent) => boolean;
-  /** A counter in the framework's status has changed. */
+  /** Called when a counter in the framework's status has changed. */
   readonly onCounted: (id: FrameworkId) => void;
 }
 

@@ -13,7 +13,7 @@ export interface OperationCallsOptions extends Pick<FrameworkHubOptions, 'counts
 
 type Question = CallOf<'RECONCILE_OPERATIONS'>['body']['operations'][number];
 
-/** Calls of subscribed frameworks about operations that carry an id. */
+/** Handles the calls of subscribed frameworks about operations that have an id. */
 export class OperationCalls {
   readonly #options: OperationCallsOptions;
 
@@ -31,7 +31,9 @@ export class OperationCalls {
   /** An empty list means all operations. The answers have no uuid. */
   reconcile(id: FrameworkId, questions: readonly Question[]): void {
     const { isQuiet, operations, send } = this.#options;
-    const known = new Map(operations.known(id).map((one) => [one.id, one] as const));
+    const known = new Map(
+      operations.known(id).map((operation) => [operation.id, operation] as const),
+    );
     const asked =
       questions.length > 0
         ? questions

@@ -23,7 +23,10 @@ import {
 } from '../../../schema/mezzoKinds.ts';
 import { createFrameworkHub, type FrameworkHub } from '../hub.ts';
 
-/** Feedback on operations over the death of the operator: real controllers and hub, a fake API server that stays. */
+/**
+ * Tests operation feedback across operator crashes, with real controllers and hub and a fake API
+ * server that survives them.
+ */
 
 let clock: FakeClock;
 let all: OperatorWorld;
@@ -48,7 +51,7 @@ afterEach(() => master.kill());
 class Master {
   readonly hands: ControllersByHand;
   readonly hub: FrameworkHub;
-  /** What its frameworks did to reservations. */
+  /** The operations that this process's frameworks performed on reservations. */
   readonly actions: string[] = [];
   sink = new RecordingSink();
   /** Closes the framework's stream. */
@@ -83,7 +86,7 @@ class Master {
     this.hub.stop();
   }
 
-  /** Nothing of a dead process reaches the server, and it hears no replies. */
+  /** Wraps the client so that a killed process sends no writes and receives no replies. */
   #writing(kube: KubeApi): KubeApi {
     const write = async <T>(what: string, send: () => Promise<T>): Promise<T> => {
       if (!this.#isAlive) return await new Promise<never>(() => undefined);
@@ -135,7 +138,7 @@ class Master {
     expect(outcome).toEqual({ kind: 'accepted' });
   }
 
-  /** Carries operations out on the newest offer. */
+  /** Accepts the newest offer with these operations. */
   async accept(...operations: object[]): Promise<void> {
     const offer = this.offer();
     this.call('ACCEPT', { offer_ids: [offer.id], operations, filters: { refuse_seconds: 0 } });
@@ -147,15 +150,15 @@ class Master {
   }
 
   offer(): WireOffer {
-    const event = this.sink.events.findLast((one) => one.type === 'OFFERS');
+    const event = this.sink.events.findLast((candidate) => candidate.type === 'OFFERS');
     const offer = event?.offers.offers[0];
     if (offer === undefined) throw new Error('no offer');
     return offer;
   }
 
   sent(): readonly WireOperationStatus[] {
-    return this.sink.events.flatMap((one) =>
-      one.type === 'UPDATE_OPERATION_STATUS' ? [one.update_operation_status.status] : [],
+    return this.sink.events.flatMap((event) =>
+      event.type === 'UPDATE_OPERATION_STATUS' ? [event.update_operation_status.status] : [],
     );
   }
 
@@ -173,7 +176,7 @@ class Master {
   }
 }
 
-/** `kill -9`, and the next leader from what the API server holds. */
+/** Simulates `kill -9`, then starts the next leader from the state in the API server. */
 async function restart(): Promise<void> {
   master.kill();
   master = new Master();
@@ -224,7 +227,10 @@ test('an unacknowledged outcome is sent again by the next master, unchanged', as
   expect(master.sent()).toEqual(before);
   expect(await master.reconcile('r')).toMatchObject([{ state: 'OPERATION_FINISHED' }]);
   await clock.advance(10_000);
-  expect(master.sent().filter((one) => one.uuid !== undefined)).toEqual([...before, ...before]);
+  expect(master.sent().filter((operationStatus) => operationStatus.uuid !== undefined)).toEqual([
+    ...before,
+    ...before,
+  ]);
 });
 
 test('the next master reports an operation if the previous one stopped between the write and the report', async () => {
@@ -237,31 +243,31 @@ test('the next master reports an operation if the previous one stopped between t
   expect(master.sent()).toEqual([finished('r')]);
 });
 
-test('each is reported once it is over, with an id or without', async () => {
+test('every operation is reported as an action when it ends, with or without an id', async () => {
   await master.accept(reserve('r', 1));
   await master.accept(unreserve(undefined, 1));
   await master.accept(unreserve(undefined, 1));
   expect(master.actions).toEqual(['reserve done', 'unreserve done', 'unreserve failed']);
 });
 
-test('one that was acknowledged is over for every master, and costs its object one write', async () => {
+test('acknowledging an operation takes one write, and the next master does not resend it', async () => {
   await master.accept(reserve('r', 1));
   const writes: string[] = [];
   onWrite = (what) => writes.push(what);
-  for (const one of master.sent()) await master.acknowledge(one);
+  for (const operationStatus of master.sent()) await master.acknowledge(operationStatus);
   expect(writes).toEqual(['patch Reservation']);
   await restart();
   expect(master.sent()).toEqual([]);
   expect(await master.reconcile('r')).toMatchObject([{ state: 'OPERATION_UNKNOWN' }]);
 });
 
-describe('an UNRESERVE of the whole', () => {
+describe('an UNRESERVE of a whole reservation', () => {
   beforeEach(async () => {
     await master.accept(reserve('r', 1));
-    for (const one of master.sent()) await master.acknowledge(one);
+    for (const operationStatus of master.sent()) await master.acknowledge(operationStatus);
   });
 
-  test('leaves the object, which reserves nothing, until it is acknowledged', async () => {
+  test('keeps the object, with nothing reserved, until the operation is acknowledged', async () => {
     await master.accept(unreserve('u', 1));
     expect(reservations()).toHaveLength(1);
     expect(JSON.stringify(master.offer().resources)).not.toContain('DYNAMIC');
@@ -269,25 +275,25 @@ describe('an UNRESERVE of the whole', () => {
     expect(JSON.stringify(master.offer().resources)).not.toContain('DYNAMIC');
     const sent = master.sent();
     expect(sent).toEqual([finished('u')]);
-    for (const one of sent) await master.acknowledge(one);
+    for (const operationStatus of sent) await master.acknowledge(operationStatus);
     expect(reservations()).toEqual([]);
   });
 
-  test('without an id deletes it at once', async () => {
+  test('deletes the object immediately if the operation has no id', async () => {
     await master.accept(unreserve(undefined, 1));
     expect(reservations()).toEqual([]);
   });
 
-  test("without an id keeps the object's records of other operations", async () => {
+  test("preserves the object's records of other operations if it has no id", async () => {
     await master.accept(reserve('r2', 1));
     await master.accept(unreserve(undefined, 2));
     await restart();
     expect(master.sent()).toEqual([finished('r2')]);
-    for (const one of master.sent()) await master.acknowledge(one);
+    for (const operationStatus of master.sent()) await master.acknowledge(operationStatus);
     expect(reservations()).toEqual([]);
   });
 
-  test('is deleted with its framework', async () => {
+  test('has its leftover object deleted when the framework is torn down', async () => {
     await master.accept(unreserve('u', 1));
     master.call('TEARDOWN', {});
     await clock.advance(1_000);
@@ -295,10 +301,10 @@ describe('an UNRESERVE of the whole', () => {
   });
 });
 
-test('one operation on two objects is finished when both are written, and failed when one is not', async () => {
+test('an operation on two objects finishes when both are written, and fails if one write is missing', async () => {
   await master.accept(reserve('r1', 1));
   await master.accept(reserve('r2', 1));
-  for (const one of master.sent()) await master.acknowledge(one);
+  for (const operationStatus of master.sent()) await master.acknowledge(operationStatus);
   let left = 1;
   onWrite = (what) => {
     if (what === 'update Reservation') left -= 1;
@@ -311,7 +317,7 @@ test('one operation on two objects is finished when both are written, and failed
     { operation_id: { value: 'u' }, state: 'OPERATION_FAILED', message: expect.any(String) },
   ]);
   expect(master.sent()[0]?.message).toContain('which may be partly done');
-  for (const one of master.sent()) await master.acknowledge(one);
+  for (const operationStatus of master.sent()) await master.acknowledge(operationStatus);
   expect(reservations()).toHaveLength(1);
   await master.accept(unreserve('u2', 1));
   expect(master.sent().at(-1)).toEqual(finished('u2'));
@@ -331,7 +337,7 @@ test('a failure is stored on the Framework before it is sent, and the next maste
   expect(framework()?.status?.failedOperations).toMatchObject([{ id: 'r', agent: 'node-1' }]);
   await restart();
   expect(master.sent()).toEqual(sent);
-  for (const one of sent) await master.acknowledge(one);
+  for (const operationStatus of sent) await master.acknowledge(operationStatus);
   expect(framework()?.status?.failedOperations).toBeUndefined();
   await restart();
   expect(master.sent()).toEqual([]);

@@ -13,14 +13,14 @@ export interface AcceptContext {
   readonly frameworkId: string;
   readonly principal: string;
   readonly roles: readonly string[];
-  /** It has the SHARED_RESOURCES capability. */
+  /** True if the framework has the SHARED_RESOURCES capability. */
   readonly seesShared: boolean;
   /** Agent and role of the offers; undefined when they are not valid. */
   readonly offer: { readonly agent: string; readonly role: string } | undefined;
 }
 
 /** A valid RESERVE or UNRESERVE; whether the offers cover it is checked when it is planned. */
-export interface AskedReservation {
+export interface RequestedReservation {
   readonly kind: 'reserve' | 'unreserve';
   readonly resources: Resources;
   readonly stack: ReservationStack;
@@ -35,7 +35,7 @@ export function reservationOf(
   kind: 'reserve' | 'unreserve',
   operation: OfferOperation,
   context: AcceptContext,
-): Result<AskedReservation, string> {
+): Result<RequestedReservation, string> {
   const name = kind.toUpperCase();
   const resources = (kind === 'reserve' ? operation.reserve : operation.unreserve)?.resources ?? [];
   const [first] = resources;
@@ -43,10 +43,11 @@ export function reservationOf(
   if (kind === 'reserve' && (operation.reserve?.source.length ?? 0) > 0)
     return refuse(`${name}: 'source' must not be set by a framework`);
   const stack = stackOfResource(first);
-  for (const one of resources) {
-    const fault = resourceFault(one, kind, context);
-    if (fault !== undefined) return refuse(`${name}: resource '${printable(one.name)}' ${fault}`);
-    if (JSON.stringify(stackOfResource(one)) !== JSON.stringify(stack))
+  for (const resource of resources) {
+    const fault = resourceFault(resource, kind, context);
+    if (fault !== undefined)
+      return refuse(`${name}: resource '${printable(resource.name)}' ${fault}`);
+    if (JSON.stringify(stackOfResource(resource)) !== JSON.stringify(stack))
       return refuse(
         `${name}: the resources have different reservations; use one operation per reservation`,
       );
@@ -57,14 +58,17 @@ export function reservationOf(
   return ok({ kind, resources: amounts.value.resources, stack });
 }
 
-/** The levels of a resource's reservation, outermost first; reads the current and the deprecated format. */
+/**
+ * Returns the levels of a resource's reservation, outermost first. Reads both the current and the
+ * deprecated format.
+ */
 export function stackOfResource(resource: MesosResource): ReservationStack {
   const { reservations, role, reservation } = resource;
   if (reservations.length > 0)
-    return reservations.map((one) => ({
-      role: one.role ?? '',
-      principal: one.principal,
-      labels: labelsOf(one.labels),
+    return reservations.map((level) => ({
+      role: level.role ?? '',
+      principal: level.principal,
+      labels: labelsOf(level.labels),
     }));
   if (role === undefined || role === '*') return [];
   return [{ role, principal: reservation?.principal, labels: labelsOf(reservation?.labels) }];
@@ -84,7 +88,7 @@ function resourceFault(
   if (kind === 'unreserve') return undefined;
   // Anonymous callers do not know their principal, so a reservation without one is accepted.
   if (innermost.principal !== undefined && innermost.principal !== principal)
-    return `is reserved by principal '${printable(innermost.principal)}', but the framework's is '${principal}'`;
+    return `is reserved by principal '${printable(innermost.principal)}', but the framework's principal is '${principal}'`;
   if (!roles.includes(innermost.role))
     return `is reserved for role '${printable(innermost.role)}', but the framework has ${roles.join(', ')}`;
   if (offer !== undefined && innermost.role !== offer.role)

@@ -40,20 +40,20 @@ const newStatuses = (): OperationStatuses =>
 const uuidOf = (status: WireOperationStatus | undefined): string =>
   uuidFromBase64(status?.uuid?.value ?? '') ?? '';
 
-test('a refusal of the master has neither uuid nor agent, and is sent once', async () => {
+test('an operation rejected by the master is reported once, without a uuid or agent', async () => {
   statuses.refuse(F, 'o', 'no');
   await clock.advance(3_600_000);
   expect(sent).toEqual([{ operation_id: { value: 'o' }, state: 'OPERATION_ERROR', message: 'no' }]);
   expect(statuses.known(F)).toEqual([]);
 });
 
-describe('an end', () => {
+describe("an operation's outcome", () => {
   beforeEach(() => {
     statuses.begin(F, O);
     statuses.finish(F, O.operation, FINISHED);
   });
 
-  test('is sent again after 10 s, then twice that, up to 10 min, with one uuid', async () => {
+  test('is resent with the same uuid after 10 s, with the delay doubling up to 10 min', async () => {
     const sentAtMs: number[] = [];
     for (let second = 0; second < 2_000; second += 1) {
       const before = sent.length;
@@ -65,7 +65,7 @@ describe('an end', () => {
     expect(sent[0]).toMatchObject({ state: 'OPERATION_FINISHED', agent_id: { value: 'a' } });
   });
 
-  test('is over once acknowledged with its uuid, and not before', async () => {
+  test('is resent until it is acknowledged with the matching id and uuid', async () => {
     statuses.acknowledge(F, 'o', operationUuid(F, 'another'));
     statuses.acknowledge(F, 'another', uuidOf(sent[0]));
     await clock.advance(10_000);
@@ -76,13 +76,13 @@ describe('an end', () => {
     expect(statuses.known(F)).toEqual([]);
   });
 
-  test('that is acknowledged does not come back from an object that still has its record', () => {
+  test("is not recovered from an object's stale record after it was acknowledged", () => {
     statuses.acknowledge(F, 'o', uuidOf(sent[0]));
     statuses.recover(F, O, FINISHED);
     expect([sent.length, statuses.isOver(F, O.operation)]).toEqual([1, true]);
   });
 
-  test('waits for a framework that is away, and comes when it returns', async () => {
+  test('is held while the framework is disconnected, and sent when it reconnects', async () => {
     isConnected = false;
     await clock.advance(3_600_000);
     expect(sent).toHaveLength(1);
@@ -99,13 +99,13 @@ describe('an end', () => {
     expect(sent[1]).toEqual(sent[0]);
   });
 
-  test('is forgotten with its framework', async () => {
+  test('is dropped when its framework is removed', async () => {
     statuses.forget(F);
     await clock.advance(3_600_000);
     expect([sent.length, statuses.known(F), over.length]).toEqual([1, [], 1]);
   });
 
-  test('outlives the end of its master', async () => {
+  test('is not released when the master stops', async () => {
     statuses.stop();
     await clock.advance(3_600_000);
     expect([sent.length, over]).toEqual([1, []]);
@@ -129,7 +129,7 @@ test('a failure is sent once it is durable', () => {
   expect([toStore, statuses.failures(F)]).toEqual([2, []]);
 });
 
-test('the oldest of more than 1,000 is forgotten', () => {
+test('drops the oldest operation when a framework has more than 1,000', () => {
   for (let count = 0; count <= 1_000; count += 1) {
     const operation = `offer#${count}`;
     statuses.begin(F, { operation, id: `o${count}`, agent: 'a' });

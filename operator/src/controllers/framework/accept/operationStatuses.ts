@@ -11,12 +11,15 @@ export interface OperationStatusesOptions {
   readonly deliver: (framework: FrameworkId, status: WireOperationStatus) => boolean;
   /** Stores the changed `failures` of a framework, then calls `onStored`. Finished operations are stored on their objects. */
   readonly store: (framework: FrameworkId) => void;
-  /** The operation is acknowledged, or its framework is completed: its records can be removed. */
+  /**
+   * Called when the operation is acknowledged or its framework has completed, so its records can be
+   * removed.
+   */
   readonly onOver: (uuid: string) => void;
 }
 
 /** An operation that has an id from its framework. */
-export interface AskedOperation {
+export interface RequestedOperation {
   /** Unique name. */
   readonly operation: string;
   readonly id: string;
@@ -29,18 +32,21 @@ export interface OperationEnd {
   readonly message?: string;
 }
 
-interface TrackedOperation extends AskedOperation, PendingUpdate {
+interface TrackedOperation extends RequestedOperation, PendingUpdate {
   readonly uuid: string;
   /** Undefined while the operation is in progress. */
   end: OperationEnd | undefined;
-  /** The outcome is durable; it is not sent earlier. */
+  /** True once the outcome is durable. It is not sent before then. */
   isStored: boolean;
 }
 
-/** Most operations remembered per framework; the oldest is dropped first. */
+/** Maximum number of operations tracked per framework. The oldest is dropped first. */
 const MAX_REMEMBERED = 1_000;
-/** Most acknowledged operations remembered, since the cache may still show their records. */
-const MAX_OVER = 10_000;
+/**
+ * Maximum number of acknowledged operations to remember. They are needed because the cache may
+ * still show their records.
+ */
+const MAX_ACKNOWLEDGED = 10_000;
 
 /** The uuid of an operation's status, derived from the operation, so that it is the same after a restart. */
 export const operationUuid = (framework: string, operation: string): string =>
@@ -53,7 +59,7 @@ export const operationUuid = (framework: string, operation: string): string =>
  */
 export class OperationStatuses {
   readonly #options: OperationStatusesOptions;
-  /** By uuid. */
+  /** Tracked operations by framework, then by uuid. */
   readonly #frameworks = new Map<FrameworkId, Map<string, TrackedOperation>>();
   readonly #over = new Set<string>();
   #underWay = 0;
@@ -76,7 +82,7 @@ export class OperationStatuses {
     });
   }
 
-  begin(framework: FrameworkId, asked: AskedOperation): void {
+  begin(framework: FrameworkId, asked: RequestedOperation): void {
     this.#add(framework, asked, undefined);
     this.#underWay += 1;
   }
@@ -93,7 +99,7 @@ export class OperationStatuses {
   }
 
   /** Adds an outcome that the previous master has not delivered; ignores known operations. */
-  recover(framework: FrameworkId, asked: AskedOperation, end: OperationEnd): void {
+  recover(framework: FrameworkId, asked: RequestedOperation, end: OperationEnd): void {
     const uuid = operationUuid(framework, asked.operation);
     if (this.#over.has(uuid) || this.#frameworks.get(framework)?.has(uuid) === true) return;
     this.#send(framework, this.#add(framework, asked, end));
@@ -111,7 +117,7 @@ export class OperationStatuses {
     return this.#over.has(operationUuid(framework, operation));
   }
 
-  known(framework: FrameworkId): readonly (AskedOperation & {
+  known(framework: FrameworkId): readonly (RequestedOperation & {
     readonly state: MesosOperationState;
   })[] {
     return [...(this.#frameworks.get(framework)?.values() ?? [])].map(
@@ -125,7 +131,9 @@ export class OperationStatuses {
   }
 
   /** Failed operations that the framework has not acknowledged, oldest first. */
-  failures(framework: FrameworkId): readonly (AskedOperation & { readonly message?: string })[] {
+  failures(
+    framework: FrameworkId,
+  ): readonly (RequestedOperation & { readonly message?: string })[] {
     return [...(this.#frameworks.get(framework)?.values() ?? [])].flatMap(
       ({ operation, id, agent, end }) =>
         end?.state === 'OPERATION_FAILED'
@@ -141,7 +149,7 @@ export class OperationStatuses {
     );
   }
 
-  /** All `failures` of the framework are stored. */
+  /** Called when all `failures` of the framework have been stored. */
   onStored(framework: FrameworkId): void {
     for (const tracked of this.#frameworks.get(framework)?.values() ?? []) {
       if (tracked.end === undefined || tracked.isStored) continue;
@@ -150,7 +158,7 @@ export class OperationStatuses {
     }
   }
 
-  /** The framework has connected: sends all unacknowledged updates. */
+  /** Sends all unacknowledged updates after the framework has connected. */
   resume(framework: FrameworkId): void {
     for (const tracked of this.#frameworks.get(framework)?.values() ?? []) {
       tracked.attempts = 0;
@@ -158,7 +166,7 @@ export class OperationStatuses {
     }
   }
 
-  /** The framework is completed. */
+  /** Drops all operations of a completed framework. */
   forget(framework: FrameworkId): void {
     for (const tracked of this.#frameworks.get(framework)?.values() ?? [])
       this.#end(framework, tracked);
@@ -173,7 +181,7 @@ export class OperationStatuses {
 
   #add(
     framework: FrameworkId,
-    asked: AskedOperation,
+    asked: RequestedOperation,
     end: OperationEnd | undefined,
   ): TrackedOperation {
     const { operation, id, agent } = asked;
@@ -202,7 +210,7 @@ export class OperationStatuses {
     this.#frameworks.get(framework)?.delete(tracked.uuid);
     this.#over.add(tracked.uuid);
     const [oldest] = this.#over;
-    if (this.#over.size > MAX_OVER && oldest !== undefined) this.#over.delete(oldest);
+    if (this.#over.size > MAX_ACKNOWLEDGED && oldest !== undefined) this.#over.delete(oldest);
     this.#options.onOver(tracked.uuid);
     if (tracked.end?.state === 'OPERATION_FAILED') this.#options.store(framework);
   }

@@ -36,7 +36,7 @@ const WIRE: WireOffer = {
 function offered(id: string, agent = AGENT): string {
   outstanding.add(id);
   const wire = book.onto(WIRE, US, { id: offerId(id), agent });
-  const ports = wire.resources.find((one) => one.name === 'ports');
+  const ports = wire.resources.find((resource) => resource.name === 'ports');
   const range = ports?.type === 'RANGES' ? ports.ranges.range : [];
   return range.map(({ begin, end }) => `${begin}-${end}`).join(' ');
 }
@@ -65,7 +65,7 @@ test('an offer contains all free ports of its agent, in the format of its other 
   });
 });
 
-test('no port is in two offers of one agent, and ended offers release theirs', () => {
+test('no port is in two offers of the same agent, and an offer releases its ports when it ends', () => {
   offered('1');
   expect(offered('2')).toBe('');
   expect(offered('other', agentId('n2'))).toBe('100-109');
@@ -73,7 +73,7 @@ test('no port is in two offers of one agent, and ended offers release theirs', (
   expect(offered('3')).toBe('100-109');
 });
 
-test('ports of live Pods are not offered, also those of foreign Pods', () => {
+test('ports used by live Pods, including foreign Pods, are not offered', () => {
   pods = [podWith({}, 103), podWith({ hostNetwork: true }, 100), podWith({}, 109)];
   expect(offered('1')).toBe('101-102 104-108');
   outstanding.clear();
@@ -91,7 +91,7 @@ test('two tasks of one call cannot take the same port', () => {
   ]);
 });
 
-test('a launched port is held until its Pod can have been seen', async () => {
+test("a launched task's port is held long enough for its Pod to reach the cache", async () => {
   offered('1');
   const open = book.open([offerId('1')]);
   open.claim(podWith({}, 104));
@@ -103,7 +103,7 @@ test('a launched port is held until its Pod can have been seen', async () => {
   expect(offered('3')).toBe('100-109');
 });
 
-test('offers that are unknown, or accepted already, open nothing', () => {
+test('unknown or already accepted offers provide no ports', () => {
   offered('1');
   book.open([offerId('1')]).keep(AGENT);
   expect(book.open([offerId('1')]).ranges()).toEqual([]);

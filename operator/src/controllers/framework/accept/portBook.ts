@@ -18,19 +18,19 @@ export interface PortBookOptions {
   readonly isOutstanding: (framework: FrameworkId, offer: OfferId) => boolean;
 }
 
-interface Given {
+interface OfferedPorts {
   readonly framework: FrameworkId;
   readonly offer: OfferId;
   readonly agent: AgentId;
   readonly ranges: readonly PortRange[];
 }
 
-interface Held {
+interface PortHold {
   readonly ports: ReadonlySet<number>;
   readonly untilMs: number;
 }
 
-/** Longest time from an accepted launch until its Pod is in the cache. */
+/** Maximum time from an accepted launch until its Pod is in the cache. */
 const HOLD_MS = 60_000;
 
 /** Ports available to the tasks of one ACCEPT call. */
@@ -38,7 +38,9 @@ export interface OpenPorts {
   ranges(): readonly PortRange[];
   /** Marks the ports of this Pod as taken for the following tasks. */
   claim(pod: Pod): void;
-  /** The call was accepted: holds the claimed ports until the Pods are in the cache. */
+  /**
+   * Holds the claimed ports until the Pods are in the cache. Called once the ACCEPT has succeeded.
+   */
   keep(agent: AgentId): void;
 }
 
@@ -48,9 +50,9 @@ export interface OpenPorts {
  */
 export class PortBook {
   readonly #options: PortBookOptions;
-  readonly #given = new Map<OfferId, Given>();
-  readonly #givenOn = new Map<AgentId, readonly Given[]>();
-  readonly #held = new Map<AgentId, Held[]>();
+  readonly #given = new Map<OfferId, OfferedPorts>();
+  readonly #givenOn = new Map<AgentId, readonly OfferedPorts[]>();
+  readonly #held = new Map<AgentId, PortHold[]>();
 
   constructor(options: PortBookOptions) {
     this.#options = options;
@@ -60,10 +62,10 @@ export class PortBook {
   onto(wire: WireOffer, framework: FrameworkId, offer: { id: OfferId; agent: AgentId }): WireOffer {
     const ranges = this.#freeOn(offer.agent);
     if (ranges.length === 0) return wire;
-    const given: Given = { framework, offer: offer.id, agent: offer.agent, ranges };
+    const given: OfferedPorts = { framework, offer: offer.id, agent: offer.agent, ranges };
     this.#given.set(offer.id, given);
     this.#givenOn.set(offer.agent, [...(this.#givenOn.get(offer.agent) ?? []), given]);
-    const hasRoles = wire.resources.some((one) => one.role !== undefined);
+    const hasRoles = wire.resources.some((offered) => offered.role !== undefined);
     const { allocation_info } = wire;
     const resource = {
       name: PORTS,
@@ -81,7 +83,7 @@ export class PortBook {
   }
 
   open(offers: readonly OfferId[]): OpenPorts {
-    const ranges = offers.flatMap((one) => this.#given.get(one)?.ranges ?? []);
+    const ranges = offers.flatMap((offer) => this.#given.get(offer)?.ranges ?? []);
     const claimed = new Set<number>();
     return {
       ranges: () => without(ranges, claimed),
@@ -90,7 +92,7 @@ export class PortBook {
       },
       keep: (agent) => {
         // These offers have ended.
-        for (const one of offers) this.#given.delete(one);
+        for (const offer of offers) this.#given.delete(offer);
         if (claimed.size === 0) return;
         const untilMs = this.#options.clock.monotonicMs() + HOLD_MS;
         this.#held.set(agent, [...(this.#held.get(agent) ?? []), { ports: claimed, untilMs }]);
@@ -103,20 +105,20 @@ export class PortBook {
     if (range === undefined) return [];
     let free: readonly PortRange[] = [range];
     const open = (this.#givenOn.get(agent) ?? []).filter(
-      (one) => this.#given.has(one.offer) && isOutstanding(one.framework, one.offer),
+      (grant) => this.#given.has(grant.offer) && isOutstanding(grant.framework, grant.offer),
     );
     for (const { offer } of this.#givenOn.get(agent) ?? []) this.#given.delete(offer);
-    for (const one of open) {
-      this.#given.set(one.offer, one);
-      free = minus(free, one.ranges);
+    for (const grant of open) {
+      this.#given.set(grant.offer, grant);
+      free = minus(free, grant.ranges);
     }
     if (open.length === 0) this.#givenOn.delete(agent);
     else this.#givenOn.set(agent, open);
     const nowMs = clock.monotonicMs();
-    const held = (this.#held.get(agent) ?? []).filter((one) => one.untilMs > nowMs);
+    const held = (this.#held.get(agent) ?? []).filter((hold) => hold.untilMs > nowMs);
     if (held.length === 0) this.#held.delete(agent);
     else this.#held.set(agent, held);
-    const taken = new Set(held.flatMap((one) => [...one.ports]));
+    const taken = new Set(held.flatMap((hold) => [...hold.ports]));
     for (const pod of podsOn(agent)) for (const port of this.#portsOf(pod)) taken.add(port);
     return without(free, taken);
   }

@@ -22,10 +22,10 @@ function offer(who: Subscription): { readonly id: string; readonly ports: unknow
   const { id } = all.scheduling.offer(frameworkId(who.id), { resources: RESOURCES });
   const event = who.sink.events.at(-1);
   const wire = event?.type === 'OFFERS' ? event.offers.offers[0] : undefined;
-  return { id, ports: wire?.resources.find((one) => one.name === 'ports') };
+  return { id, ports: wire?.resources.find((resource) => resource.name === 'ports') };
 }
 
-test('a port of an offer becomes a host port, once', async () => {
+test('an offered port becomes a host port of one task only', async () => {
   const who = await all.subscribe();
   const first = offer(who);
   expect(first.ports).toMatchObject({ ranges: { range: [{ begin: 31_000, end: 31_009 }] } });

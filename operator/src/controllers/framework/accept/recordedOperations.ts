@@ -9,9 +9,9 @@ import type { WorkQueue } from '../../../runtime/workQueue.ts';
 import { RESERVATIONS, type ReservationObject } from '../../../schema/mezzoKinds.ts';
 import {
   isUnreserved,
-  type KeptRecord,
   type OperationRecord,
   recordsOn,
+  type StoredRecord,
   UNACKNOWLEDGED,
 } from '../../reservation/operationRecords.ts';
 import { writeQueue } from '../writeQueue.ts';
@@ -41,7 +41,7 @@ export class RecordedOperations {
   readonly #options: RecordedOperationsOptions;
   readonly #queue: WorkQueue;
   /** Operation records by name of their object. */
-  readonly #recordsByObject = new Map<string, readonly KeptRecord[]>();
+  readonly #recordsByObject = new Map<string, readonly StoredRecord[]>();
   #unsubscribe: () => void = () => undefined;
 
   constructor(options: RecordedOperationsOptions) {
@@ -57,10 +57,10 @@ export class RecordedOperations {
   /** Assumes that the cache is synced and all frameworks are registered. */
   start(): void {
     const { reservations } = this.#options;
-    // An operation that has only begun on one object may be finished on another.
+    // An operation recorded as begun on one object may be recorded as finished on another.
     for (const object of reservations.list())
       for (const record of recordsOn(object))
-        if (record.begun !== true && this.#isOwed(record)) this.#recover(object, record);
+        if (record.begun !== true && this.#needsDelivery(record)) this.#recover(object, record);
     this.#unsubscribe = reservations.subscribe((event) => this.#observe(event));
   }
 
@@ -69,7 +69,7 @@ export class RecordedOperations {
     void this.#queue.stop();
   }
 
-  /** The operation is acknowledged, or its framework is completed. */
+  /** Removes the records of an operation that was acknowledged or whose framework has completed. */
   release(uuid: string): void {
     if (this.#objectsWith(uuid).length > 0) this.#queue.add(uuid);
   }
@@ -80,11 +80,11 @@ export class RecordedOperations {
     if (records.length === 0) this.#recordsByObject.delete(name);
     else this.#recordsByObject.set(name, records);
     for (const record of records)
-      if (this.#isOwed(record)) this.#recover(object, record);
+      if (this.#needsDelivery(record)) this.#recover(object, record);
       else this.#queue.add(uuidOf(record));
   }
 
-  #recover(object: ReservationObject, { framework, operation, id, begun }: KeptRecord): void {
+  #recover(object: ReservationObject, { framework, operation, id, begun }: StoredRecord): void {
     this.#options.statuses.recover(
       frameworkId(framework),
       { operation, id, agent: object.spec.agent ?? object.status?.agents?.[0] ?? '' },
@@ -94,7 +94,7 @@ export class RecordedOperations {
     );
   }
 
-  #isOwed(record: KeptRecord): boolean {
+  #needsDelivery(record: StoredRecord): boolean {
     const { statuses, isAwaited } = this.#options;
     return !statuses.isOver(record.framework, record.operation) && isAwaited(record);
   }
@@ -104,21 +104,24 @@ export class RecordedOperations {
     const begun: string[] = [];
     const finished: string[] = [];
     for (const [name, records] of this.#recordsByObject)
-      for (const one of records)
-        if (uuidOf(one) === uuid) (one.begun === true ? begun : finished).push(name);
+      for (const record of records)
+        if (uuidOf(record) === uuid) (record.begun === true ? begun : finished).push(name);
     return [...begun, ...finished];
   }
 
-  /** In sequence: a crash that leaves only a `begun` record would be reported as a failure. */
+  /**
+   * Removes the records sequentially, `begun` records first: if a crash left only a `begun` record,
+   * it would be reported as a failure.
+   */
   async #clean(uuid: string): Promise<void> {
-    for (const name of this.#objectsWith(uuid)) await this.#takeOff(uuid, name);
+    for (const name of this.#objectsWith(uuid)) await this.#removeRecord(uuid, name);
   }
 
-  async #takeOff(uuid: string, name: string): Promise<void> {
+  async #removeRecord(uuid: string, name: string): Promise<void> {
     let object = this.#options.reservations.get({ name });
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
       const records = object === undefined ? [] : recordsOn(object);
-      const left = records.filter((one) => uuidOf(one) !== uuid);
+      const left = records.filter((record) => uuidOf(record) !== uuid);
       if (object === undefined || left.length === records.length) return;
       try {
         await this.#write(object, left);
@@ -134,7 +137,7 @@ export class RecordedOperations {
     );
   }
 
-  async #write(object: ReservationObject, left: readonly KeptRecord[]): Promise<void> {
+  async #write(object: ReservationObject, left: readonly StoredRecord[]): Promise<void> {
     const { kube } = this.#options;
     const { name, uid = '', resourceVersion = '' } = object.metadata;
     if (left.length === 0 && isUnreserved(object)) {

@@ -32,7 +32,10 @@ export class StartingTasks implements TaskFollower {
     return this.#tasks.get(framework)?.get(task);
   }
 
-  /** The task's Pod is in the cache, or was refused. Returns a kill that was requested earlier. */
+  /**
+   * Stops tracking a task whose Pod is in the cache or was rejected. Returns any kill that was
+   * requested earlier.
+   */
   end(framework: FrameworkId, task: TaskId): EarlyKill | undefined {
     const tasks = this.#tasks.get(framework);
     const kill = tasks?.get(task)?.kill;

@@ -3,7 +3,7 @@ import type { ReservationObject } from '../../../schema/mezzoKinds.ts';
 import { volumeNames } from '../../reservation/planVolume.ts';
 import type { Offer } from '../../scheduling/types.ts';
 import type { HeldVolume } from '../pod/podConfig.ts';
-import type { AskedVolumes } from './volumeOperations.ts';
+import type { RequestedVolumes } from './volumeOperations.ts';
 
 /** The persistent volumes of accepted offers, after the operations that precede a launch. */
 export class VolumeBook {
@@ -16,7 +16,7 @@ export class VolumeBook {
     reservations: () => ReadonlyMap<string, ReservationObject>,
   ) {
     this.#framework = framework;
-    const parts = offers.flatMap((one) => one.reservedBy ?? []);
+    const parts = offers.flatMap((offer) => offer.reservedBy ?? []);
     if (parts.length === 0) return;
     const known = reservations();
     for (const { reservationId: name, resources } of parts) {
@@ -33,7 +33,7 @@ export class VolumeBook {
   }
 
   /** Applies an operation that precedes the next launch; if it is refused, that launch fails too. */
-  note(asked: AskedVolumes, operation: string): void {
+  note(asked: RequestedVolumes, operation: string): void {
     switch (asked.kind) {
       case 'createVolumes': {
         const names = volumeNames(this.#framework, operation, asked.volumes.length);

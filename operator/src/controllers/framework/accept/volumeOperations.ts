@@ -13,12 +13,12 @@ import { type AcceptContext, stackOfResource } from './operationResources.ts';
 type Unnamed<Operation> = Operation extends unknown ? Omit<Operation, 'operation'> : never;
 
 /** A valid operation on volumes; whether the offers contain them is checked when it is planned. */
-export type AskedVolumes = Unnamed<VolumeOperation>;
+export type RequestedVolumes = Unnamed<VolumeOperation>;
 
 export const VOLUME_OPERATIONS = ['CREATE', 'DESTROY', 'GROW_VOLUME', 'SHRINK_VOLUME'] as const;
 export type VolumeOperationType = (typeof VOLUME_OPERATIONS)[number];
 
-type Asker = Pick<AcceptContext, 'principal' | 'seesShared'>;
+type Requester = Pick<AcceptContext, 'principal' | 'seesShared'>;
 
 /**
  * Parses an operation on persistent volumes.
@@ -28,8 +28,8 @@ type Asker = Pick<AcceptContext, 'principal' | 'seesShared'>;
 export function volumesAsked(
   type: VolumeOperationType,
   operation: OfferOperation,
-  asker: Asker,
-): Result<AskedVolumes, string> {
+  asker: Requester,
+): Result<RequestedVolumes, string> {
   const asked = READERS[type](operation, asker);
   return asked.ok ? asked : refuse(`${type}: ${asked.refusal}`);
 }
@@ -38,13 +38,13 @@ const READERS = {
   CREATE(operation, asker) {
     const volumes = listOf(operation.create?.volumes);
     if (!volumes.ok) return volumes;
-    for (const [index, one] of volumes.value.entries()) {
-      const fault = makerFault(one, asker);
-      if (fault !== undefined) return refuse(`volume '${one.id}' ${fault}`);
+    for (const [index, volume] of volumes.value.entries()) {
+      const fault = makerFault(volume, asker);
+      if (fault !== undefined) return refuse(`volume '${volume.id}' ${fault}`);
       const twin = volumes.value.findIndex(
-        (other) => other.id === one.id && other.stack.at(-1)?.role === one.stack.at(-1)?.role,
+        (other) => other.id === volume.id && other.stack.at(-1)?.role === volume.stack.at(-1)?.role,
       );
-      if (twin !== index) return refuse(`persistence id '${one.id}' is not unique`);
+      if (twin !== index) return refuse(`persistence id '${volume.id}' is not unique`);
     }
     return ok({ kind: 'createVolumes', volumes: volumes.value });
   },
@@ -78,14 +78,14 @@ const READERS = {
   },
 } as const satisfies Record<
   VolumeOperationType,
-  (operation: OfferOperation, asker: Asker) => Result<AskedVolumes, string>
+  (operation: OfferOperation, asker: Requester) => Result<RequestedVolumes, string>
 >;
 
 function listOf(list: readonly MesosResource[] = []): Result<readonly VolumeRequest[], string> {
   if (list.length === 0) return refuse("'volumes' must not be empty");
   const volumes: VolumeRequest[] = [];
-  for (const one of list) {
-    const read = volumeOf(one);
+  for (const resource of list) {
+    const read = volumeOf(resource);
     if (!read.ok) return read;
     volumes.push(read.value);
   }
@@ -128,10 +128,13 @@ function volumeOf(resource: MesosResource): Result<VolumeRequest, string> {
   });
 }
 
-function makerFault(volume: VolumeRequest, { principal, seesShared }: Asker): string | undefined {
+function makerFault(
+  volume: VolumeRequest,
+  { principal, seesShared }: Requester,
+): string | undefined {
   // Anonymous callers do not know their principal.
   if (volume.principal !== undefined && volume.principal !== principal)
-    return `is of principal '${printable(volume.principal)}', but the framework's is '${principal}'`;
+    return `belongs to principal '${printable(volume.principal)}', but the framework's principal is '${principal}'`;
   return volume.shared && !seesShared
     ? 'is shared, and the framework has no SHARED_RESOURCES capability'
     : undefined;

@@ -105,18 +105,18 @@ const create = (...volumes: object[]): object => ({
 });
 
 const operationStatuses = (): readonly WireOperationStatus[] =>
-  who.sink.events.flatMap((one) =>
-    one.type === 'UPDATE_OPERATION_STATUS' ? [one.update_operation_status.status] : [],
+  who.sink.events.flatMap((event) =>
+    event.type === 'UPDATE_OPERATION_STATUS' ? [event.update_operation_status.status] : [],
   );
 
-describe('what an offer shows', () => {
+describe('disk resources in an offer', () => {
   const shown = (subscription: Subscription): WireOffer['resources'] => {
     offerTo(subscription);
-    const event = subscription.sink.events.findLast((one) => one.type === 'OFFERS');
-    return event?.offers.offers[0]?.resources.filter((one) => one.name === 'disk') ?? [];
+    const event = subscription.sink.events.findLast((candidate) => candidate.type === 'OFFERS');
+    return event?.offers.offers[0]?.resources.filter((resource) => resource.name === 'disk') ?? [];
   };
 
-  test('volumes with their reservation, the rest of it, and what is free beside them', () => {
+  test('list the unreserved disk, the rest of the reservation, and each volume with its reservation', () => {
     const levels = [{ type: 'DYNAMIC', role: 'eng', principal: 'alice' }];
     expect(shown(who)).toMatchObject([
       { scalar: { value: 40 } },
@@ -135,15 +135,15 @@ describe('what an offer shows', () => {
 
   test('SHARED_RESOURCES is passed to the allocator', async () => {
     const other = await subscribe({ type: 'SHARED_RESOURCES' });
-    const capabilities = (one: Subscription) =>
-      world.scheduling.registrationOf(frameworkId(one.id))?.capabilities;
+    const capabilities = (subscription: Subscription) =>
+      world.scheduling.registrationOf(frameworkId(subscription.id))?.capabilities;
     expect(capabilities(other)).toMatchObject({ shared: true });
     expect(capabilities(who)?.shared).toBeUndefined();
   });
 });
 
 describe('operations', () => {
-  test('reach the allocation cycle as they were asked for', async () => {
+  test('reach the allocation cycle as requested', async () => {
     await accept(
       create(volume('new', 4)),
       { type: 'GROW_VOLUME', grow_volume: { volume: volume('data', 16), addition: disk(2) } },
@@ -154,7 +154,7 @@ describe('operations', () => {
       { type: 'DESTROY', destroy: { volumes: [volume('data', 17)] } },
     );
     const stack = [{ role: 'eng', principal: 'alice', labels: {} }];
-    expect(world.scheduling.reserving.map((one) => one.operation)).toMatchObject([
+    expect(world.scheduling.reserving.map((entry) => entry.operation)).toMatchObject([
       {
         kind: 'createVolumes',
         volumes: [
@@ -182,11 +182,11 @@ describe('operations', () => {
     ['free disk', create(volume('x', 4, { reservations: [] })), 'is not reserved'],
     ['revocable disk', create(volume('x', 4, { revocable: {} })), 'is revocable'],
     ['no size', create(volume('x', 0)), 'must have a size above 0'],
-    ['a path for an id', create(volume('../x', 4)), 'disallowed character'],
-    ['an id twice', create(volume('x', 4), volume('x', 2)), "'x' is not unique"],
-    ['no place in a container', create(disk(4, noDisk({}))), "needs 'disk.volume'"],
+    ['a path as the persistence id', create(volume('../x', 4)), 'disallowed character'],
+    ['a duplicate persistence id', create(volume('x', 4), volume('x', 2)), "'x' is not unique"],
+    ['a volume without a container path', create(disk(4, noDisk({}))), "needs 'disk.volume'"],
     [
-      'a path of the host',
+      'a volume with a host path',
       create(disk(4, noDisk({ volume: { container_path: 'd', host_path: '/etc', mode: 'RW' } }))),
       "may not have a 'host_path'",
     ],
@@ -196,14 +196,14 @@ describe('operations', () => {
       'is read-only',
     ],
     [
-      'a disk of its own',
+      'a volume with a disk source',
       create(
         disk(4, noDisk({ volume: { container_path: 'd', mode: 'RW' }, source: { type: 'MOUNT' } })),
       ),
       'has a disk source',
     ],
     [
-      "somebody else's volume",
+      "another principal's volume",
       create(
         disk(4, {
           disk: {
@@ -212,7 +212,7 @@ describe('operations', () => {
           },
         }),
       ),
-      "is of principal 'bob'",
+      "belongs to principal 'bob'",
     ],
     [
       'a shared volume without the capability',
@@ -229,7 +229,7 @@ describe('operations', () => {
       'GROW_VOLUME: a shared volume cannot be resized',
     ],
     [
-      'growth by nothing',
+      'growth by zero',
       {
         type: 'GROW_VOLUME',
         id: { value: 'op' },
@@ -238,7 +238,7 @@ describe('operations', () => {
       "'addition' must be above 0",
     ],
     [
-      'a shrink by less than nothing',
+      'shrinking by a negative amount',
       {
         type: 'SHRINK_VOLUME',
         id: { value: 'op' },
@@ -262,11 +262,11 @@ describe('a task with volumes', () => {
     launch: { task_infos: [taskInfo('t', { resources: [cpus, ...resources] })] },
   });
   const claims = (pod: Pod | undefined) =>
-    pod?.spec.volumes?.flatMap((one) => one.persistentVolumeClaim?.claimName ?? []);
+    pod?.spec.volumes?.flatMap((podVolume) => podVolume.persistentVolumeClaim?.claimName ?? []);
   const mounts = (pod: Pod | undefined) =>
-    pod?.spec.containers[0]?.volumeMounts?.map((one) => [one.name, one.mountPath]);
+    pod?.spec.containers[0]?.volumeMounts?.map((mount) => [mount.name, mount.mountPath]);
 
-  test('mounts their claims; its own counts as its disk, a shared one does not', async () => {
+  test('mounts their claims, and counts an exclusive volume but not a shared volume as its disk', async () => {
     await accept(task(volume('data', 16), volume('all', 8, { shared: {} }, '/all'), disk(4)));
     const [pod] = world.pods();
     expect(claims(pod)).toEqual(['mezzo-own', 'mezzo-common']);
@@ -281,7 +281,7 @@ describe('a task with volumes', () => {
     expect(pod?.spec.volumes?.[0]?.emptyDir).toEqual({ sizeLimit: '4Mi' });
   });
 
-  test('may hold one that its ACCEPT makes or grows', async () => {
+  test('may use a volume that the same ACCEPT creates or grows', async () => {
     await accept(create(volume('new', 4)), task(volume('new', 4)));
     const [pod] = world.pods();
     expect(claims(pod)).toEqual([expect.stringMatching(/^mezzo-volume-[a-z0-9]{10}$/)]);
@@ -293,9 +293,13 @@ describe('a task with volumes', () => {
     ['twice', [volume('data', 16), volume('data', 16, {}, 'b')], "'data' is not unique"],
     ['that is not shared', [volume('data', 16, { shared: {} })], 'is not shared'],
     ['that is shared', [volume('all', 8)], 'is shared'],
-    ['outside of its sandbox', [volume('data', 16, {}, '../x')], 'container_path'],
-    ['of plain disk', [disk(4, { shared: {} })], 'only persistent volumes can be shared'],
-  ])('is refused one %s', async (_what, resources, message) => {
+    ['mounted outside its sandbox', [volume('data', 16, {}, '../x')], 'container_path'],
+    [
+      'that is plain disk marked as shared',
+      [disk(4, { shared: {} })],
+      'only persistent volumes can be shared',
+    ],
+  ])('is rejected if it uses a volume %s', async (_what, resources, message) => {
     await accept(task(...resources));
     expect(world.pods()).toEqual([]);
     expect(who.sink.updates()).toMatchObject([
@@ -303,7 +307,7 @@ describe('a task with volumes', () => {
     ]);
   });
 
-  test('cannot name a claim of its own', async () => {
+  test('cannot mount a volume of its own choice through a CSI source', async () => {
     const named = { mode: 'RW', container_path: 'x', source: { type: 'CSI_VOLUME' } };
     await accept({
       type: 'LAUNCH',

@@ -78,7 +78,10 @@ function reservedOf(
   });
 }
 
-/** All reservations are dynamic; one whose object is gone is reported as static. */
+/**
+ * Returns the reservation levels. All reservations are dynamic, but a reservation whose object is
+ * gone is reported as static.
+ */
 function levelsOf(
   { reservationId, role }: { readonly reservationId: string; readonly role: string },
   reservations: OfferSurroundings['reservations'],
@@ -162,5 +165,5 @@ export function hostnameOf(agent: string, node: Node | undefined): string {
 }
 
 function addressOf(node: Node | undefined, type: string): string | undefined {
-  return node?.status?.addresses?.find((one) => one.type === type)?.address;
+  return node?.status?.addresses?.find((address) => address.type === type)?.address;
 }

@@ -29,20 +29,27 @@ import {
 
 /** Resources that can be resized while a container runs. Source: Kubernetes, "Resize CPU and Memory Resources". */
 export const RESIZED = { cpus: 'cpu', mem: 'memory' } as const;
-/** Smallest requests: removing a request would change the Pod's QoS class, which Kubernetes forbids. */
-const LEAST: Resources = { cpus: 10, mem: 32 * 1_048_576 };
-/** Counted by Mezzo alone, since Kubernetes cannot resize it. */
+/**
+ * Minimum requests. Removing a request would change the Pod's QoS class, which Kubernetes forbids.
+ */
+const MIN_REQUESTS: Resources = { cpus: 10, mem: 32 * 1_048_576 };
+/** The resource that only Mezzo accounts for, because Kubernetes cannot resize it. */
 export const COUNTED = 'disk';
 
-/** Without ports, which have no amount, and volumes, which are counted for the Pod. */
+/**
+ * Returns the scalar resources, excluding ports (which have no amount) and volumes (which are
+ * counted per Pod).
+ */
 const scalarsOf = ({ resources }: Pick<ExecutorInfo | TaskInfo, 'resources'>): Resources => {
   const amounts = amountsFromMesos(
-    resources.filter((one) => one.name !== 'ports' && one.disk?.persistence === undefined),
+    resources.filter(
+      (resource) => resource.name !== 'ports' && resource.disk?.persistence === undefined,
+    ),
   );
   return amounts.ok ? amounts.value.resources : NO_RESOURCES;
 };
 
-/** The input for the size of an executor's Pod. */
+/** The data that determines the size of an executor's Pod. */
 type Holdings = Pick<ExecutorView, 'info' | 'tasks' | 'volumes'>;
 
 /** Resources of the executor, of its live tasks and of the volumes in its Pod. */
@@ -54,15 +61,16 @@ export function wantedAmounts({ info, tasks, volumes }: Holdings): Resources {
 }
 
 /**
- * The JSON patch that resizes the Pod to what its tasks need; undefined when its size is right.
- * `keeps`: resources that cannot shrink in this cluster.
+ * Returns the JSON patch that resizes the Pod to the needs of its tasks, or undefined if it has the
+ * right size.
+ * `keeps` lists the resources that cannot shrink in this cluster.
  */
 export function resizePatch(
   pod: Pod,
   view: ExecutorView,
   keeps: ReadonlySet<string>,
 ): readonly object[] | undefined {
-  const index = pod.spec.containers.findIndex((one) => one.name === TASK_CONTAINER);
+  const index = pod.spec.containers.findIndex((container) => container.name === TASK_CONTAINER);
   const requests = pod.spec.containers[index]?.resources?.requests;
   if (requests === undefined) return undefined;
   const now = resourcesFromKube(requests);
@@ -71,8 +79,8 @@ export function resizePatch(
   for (const [name, kubeName] of Object.entries(RESIZED)) {
     const current = amountOf(now, name);
     if (current === 0) continue;
-    const least = keeps.has(name) ? current : Math.min(current, amountOf(LEAST, name));
-    const target = Math.max(amountOf(wanted, name), least);
+    const minimum = keeps.has(name) ? current : Math.min(current, amountOf(MIN_REQUESTS, name));
+    const target = Math.max(amountOf(wanted, name), minimum);
     if (target === current || (target < current && !hasKubeletSeen(pod))) continue;
     const value = formatQuantity(name, target);
     for (const kind of ['requests', 'limits'])
@@ -104,7 +112,10 @@ export const reservedOf = (
 ): { readonly [name: string]: string } =>
   formatResources(parsedAmounts(annotations?.[ANNOTATION.reserved]));
 
-/** The Pod starts with the reserved part of its first task; later tasks add theirs and remove it at their end. */
+/**
+ * Computes the annotations for reserved resources. The Pod starts with the reserved part of its
+ * first task; each later task adds its part, which is removed when that task ends.
+ */
 function reservedAnnotations(
   pod: Pod,
   { info, tasks, volumes }: Holdings,
@@ -155,7 +166,7 @@ export type ResizeState =
 /** Whether the resize of the Pod has been applied. Source: Kubernetes KEP-1287, conditions of a Pod's resize. */
 export function resizeStateOf(pod: Pod): ResizeState {
   const pending = pod.status?.conditions?.find(
-    (one) => one.type === 'PodResizePending' && one.status === 'True',
+    (condition) => condition.type === 'PodResizePending' && condition.status === 'True',
   );
   if (pending?.reason === 'Infeasible')
     return { kind: 'refused', message: pending.message ?? 'the node has no room for the resize' };
@@ -163,15 +174,19 @@ export function resizeStateOf(pod: Pod): ResizeState {
 }
 
 /**
- * False while the kubelet may still give the container an earlier size. A Pod that shrank in that time would seem to take back
- * what was offered to others meanwhile.
+ * Returns false while the kubelet may still apply an earlier size to the container. If the Pod
+ * shrank during that time, it would appear to take back resources that were already offered to
+ * others.
  */
 function hasKubeletSeen({ metadata: { generation }, status }: Pod): boolean {
   const observed = status?.observedGeneration;
   return generation === undefined || observed === undefined || observed >= generation;
 }
 
-/** The unsent tasks that do not fit into the Pod; all of them when each one seems to fit. */
+/**
+ * Returns the unsent tasks that do not fit into the Pod, or all unsent tasks if they all appear to
+ * fit.
+ */
 export function tasksBeyond(
   pod: Pod,
   view: ExecutorView,
@@ -201,7 +216,7 @@ export function amountsFault(info: TaskInfo, executor: ExecutorInfo): string | u
     ['resources', info.resources],
     ['executor.resources', executor.resources],
   ] as const) {
-    const amounts = amountsFromMesos(list.filter((one) => one.name !== 'ports'));
+    const amounts = amountsFromMesos(list.filter((resource) => resource.name !== 'ports'));
     if (!amounts.ok) return `${field === 'resources' ? '' : 'executor.'}${amounts.refusal}`;
     if (!isEmpty(amounts.value.revocable))
       return `${field}: a custom executor and its tasks cannot use revocable resources`;

@@ -36,7 +36,7 @@ type Reply = Omit<RelayReply, 'events'> & { readonly events: readonly ExecutorEv
 
 const refused = (status: number, message: string): Reply => ({ status, message, events: [] });
 const taken = (events: readonly ExecutorEvent[] = []): Reply => ({ status: 202, events });
-const AGAIN = 'The update cannot be recorded now; send it again';
+const RETRY_MESSAGE = 'The update cannot be recorded now; send it again';
 
 /**
  * Answers the calls of executors. A status update is stored on the executor's Pod before it is acknowledged.
@@ -82,26 +82,33 @@ export class ExecutorCalls {
     }
   }
 
-  /** The newest Pod of this executor on the node; updates of an ended one are still accepted. */
+  /**
+   * Finds the newest Pod of this executor on the node. Updates from an ended executor are still
+   * accepted.
+   */
   #find(node: string, framework: string, executor: string): ExecutorEntry | undefined {
     const all = [...this.#options.updates.entries()].filter(
-      (one) =>
-        one.agent === node && one.framework === framework && one.executor === executor && !one.gone,
+      (entry) =>
+        entry.agent === node &&
+        entry.framework === framework &&
+        entry.executor === executor &&
+        !entry.gone,
     );
-    return all.find((one) => !hasExecutorEnded(one)) ?? all[0];
+    return all.find((entry) => !hasExecutorEnded(entry)) ?? all[0];
   }
 
   /**
-   * A caller must use the Pod's own address or, if its address is not that of any Pod, the Pod's token. A token that is
-   * sent must always be valid. The token alone is no proof, since everyone who may read Pods can read it; nor is the
-   * address of a Pod that uses the network of its node.
+   * Authenticates the caller. It must call from the Pod's own address, or present the Pod's token
+   * from an address that belongs to no other Pod. A token, if sent, must always be valid. The token
+   * alone is not proof, because anyone who may read Pods can read it. The address alone is not
+   * proof for a Pod on the host network.
    */
   #callerFault({ pod }: ExecutorEntry, peer: string, token: string | undefined): Reply | undefined {
     const own = addressesOf(pod);
     if (own.length === 0) return refused(503, 'The address of the executor is not known yet');
     const isTokenRight = token !== undefined && isTokenOf(pod, token);
     if (token !== undefined && !isTokenRight)
-      return refused(401, "The token is not that of this executor's Pod");
+      return refused(401, "The token does not belong to this executor's Pod");
     if (own.includes(peer) && pod.spec.hostNetwork !== true) return undefined;
     if (!isTokenRight)
       return refused(
@@ -111,11 +118,11 @@ export class ExecutorCalls {
     const isForeign = this.#options.pods
       .list()
       .some(
-        (one) =>
-          one.spec.hostNetwork !== true &&
-          one.metadata.uid !== pod.metadata.uid &&
-          addressesOf(one).includes(peer) &&
-          one.status?.phase === 'Running',
+        (otherPod) =>
+          otherPod.spec.hostNetwork !== true &&
+          otherPod.metadata.uid !== pod.metadata.uid &&
+          addressesOf(otherPod).includes(peer) &&
+          otherPod.status?.phase === 'Running',
       );
     return isForeign ? refused(403, "The call comes from another Pod's address") : undefined;
   }
@@ -130,7 +137,7 @@ export class ExecutorCalls {
     const acknowledged: ExecutorEvent[] = [];
     for (const status of endsLast(call.unacknowledgedUpdates)) {
       const events = await this.#record(entry, status);
-      if (events === undefined) return refused(503, AGAIN);
+      if (events === undefined) return refused(503, RETRY_MESSAGE);
       acknowledged.push(...events);
     }
     const uid = entry.pod.metadata.uid ?? '';
@@ -151,7 +158,7 @@ export class ExecutorCalls {
 
   async #update(entry: ExecutorEntry, status: ExecutorStatus): Promise<Reply> {
     const events = await this.#record(entry, status);
-    return events === undefined ? refused(503, AGAIN) : taken(events);
+    return events === undefined ? refused(503, RETRY_MESSAGE) : taken(events);
   }
 
   /** Writes an update to the Pod and acknowledges it; undefined when the executor must send it again later. */
@@ -191,7 +198,7 @@ export class ExecutorCalls {
 
 const addressesOf = ({ status }: Pod): readonly string[] => [
   ...(status?.podIP === undefined ? [] : [status.podIP]),
-  ...(status?.podIPs ?? []).map((one) => one.ip),
+  ...(status?.podIPs ?? []).map((podIp) => podIp.ip),
 ];
 
 /** Executors send unacknowledged updates in any order; the terminal one must come last. */

@@ -24,7 +24,7 @@ export interface TaskEntry {
   /** Uuids of acknowledged updates that the cached Pod may still contain. */
   readonly acknowledged: Set<string>;
   pending: PendingStatus | undefined;
-  /** Its terminal update has been acknowledged. */
+  /** True once the task's terminal update has been acknowledged. */
   isOver: boolean;
 }
 
@@ -38,14 +38,17 @@ export interface ExecutorEntry {
   /** The Pod has been removed from the cluster and cannot be written any more. */
   gone: boolean;
   readonly tasks: Map<TaskId, TaskEntry>;
-  /** Monotonic time at which its end was first seen. */
+  /** Monotonic time at which the executor's end was first observed. */
   endedAtMs: number | undefined;
   cancelLastUpdates: CancelTimer | undefined;
   /** The FAILURE event has been sent to its framework. */
   isFailureSent: boolean;
 }
 
-/** Ends of the container that are reported as "Executor terminated" for its tasks; others are reported by their cause. */
+/**
+ * Container end causes that are reported to the executor's tasks as "Executor terminated". Other
+ * causes are reported individually.
+ */
 const TERMINATED: ReadonlySet<EndCause> = new Set([
   'finished',
   'failed',
@@ -75,7 +78,7 @@ export function recordedStatus(entry: ExecutorEntry, task: TaskId): StoredStatus
   const stored = entry.view.tasks.get(task);
   const followed = entry.tasks.get(task);
   if (stored === undefined || followed === undefined) return undefined;
-  return stored.updates.find((one) => !followed.acknowledged.has(one.uuid));
+  return stored.updates.find((update) => !followed.acknowledged.has(update.uuid));
 }
 
 /** The facts about an executor that decide how its tasks ended. */
@@ -128,7 +131,10 @@ export function statusFor(
   };
 }
 
-/** Encoded as by `wait`: the exit code in the second byte, the signal in the first. */
+/**
+ * Returns the exit status encoded as by `wait`: the exit code in the second byte, the signal in the
+ * first.
+ */
 export function exitStatusOf(pod: Pod): number | undefined {
   const ended = stateOf(pod, TASK_CONTAINER)?.terminated;
   if (ended === undefined) return undefined;

@@ -6,7 +6,7 @@ import { taskFault } from '../pod/taskToPod.ts';
 import { amountsFault } from './executorAmounts.ts';
 import { newTask } from './executorRecord.ts';
 
-/** Longest description of one task, since it is stored on the Pod of its executor. */
+/** Maximum size of one task's description, which is stored on its executor's Pod. */
 const MAX_TASK_BYTES = 65_536;
 
 /**
@@ -42,7 +42,7 @@ function executorFault(executor: ExecutorInfo, framework: FrameworkId): string |
   const named = executor.framework_id?.value;
   if (named !== undefined && named !== framework)
     return `ExecutorInfo has an invalid FrameworkID (Actual: ${named} vs Expected: ${framework})`;
-  if (executor.resources.some((one) => one.shared !== undefined))
+  if (executor.resources.some((resource) => resource.shared !== undefined))
     return 'executor.resources: an executor cannot use shared resources; add them to its tasks';
   if (executor.command === undefined)
     return "'ExecutorInfo.command' must be set for 'CUSTOM' executor";
@@ -60,12 +60,12 @@ export function mismatchFault(running: ExecutorInfo, named: ExecutorInfo): strin
   );
   return field === undefined
     ? undefined
-    : `ExecutorInfo is not compatible with existing ExecutorInfo with same ExecutorID: '${field}' of executor '${named.executor_id.value}' differs from that of the one that runs on this agent`;
+    : `ExecutorInfo is not compatible with existing ExecutorInfo with same ExecutorID: '${field}' of executor '${named.executor_id.value}' differs from the executor that is already running on this agent`;
 }
 
-/** Without fields that the master fills in, since frameworks may omit them. */
+/** Normalizes the fields that the master fills in, because frameworks may omit them. */
 function comparable(info: ExecutorInfo): { readonly [field: string]: unknown } {
   const { framework_id: _framework, type = 'CUSTOM', ...rest } = info;
-  const resources = info.resources.map(({ allocation_info: _allocation, ...one }) => one);
+  const resources = info.resources.map(({ allocation_info: _allocation, ...resource }) => resource);
   return { ...rest, type, resources };
 }

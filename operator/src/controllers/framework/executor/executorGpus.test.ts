@@ -7,7 +7,10 @@ import {
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import { taskViewOf } from '../../task/taskView.ts';
 
-/** What no container can be given while it runs: GPUs and other extended resources. */
+/**
+ * Tests for resources that cannot be added to a running container: GPUs and other extended
+ * resources.
+ */
 
 let all: ExecutorHarness;
 beforeEach(async () => {
@@ -18,7 +21,7 @@ afterEach(() => all.world.stop());
 const gpus = (value: number): object => ({ name: 'gpus', type: 'SCALAR', scalar: { value } });
 const OFFERED = { resources: { cpus: 4000, mem: 2 ** 30, gpus: 4000 } };
 
-test('those of the executor and of its first task are its own until it ends', async () => {
+test("an executor holds its own GPUs and its first task's GPUs until it ends", async () => {
   const executor = { ...EXECUTOR, resources: [...EXECUTOR.resources, gpus(1)] };
   const first = inExecutor('one', { executor, resources: [...EXECUTOR.resources, gpus(2)] });
   const second = inExecutor('two', { executor });

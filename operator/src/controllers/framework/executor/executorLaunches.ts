@@ -33,9 +33,9 @@ export interface ExecutorLaunchesOptions {
 }
 
 /** An executor whose Pod is being created. */
-interface Starting {
+interface StartingExecutor {
   readonly info: ExecutorInfo;
-  /** Its first task. */
+  /** The executor's first task. */
   readonly task: TaskId;
   readonly waiting: ((entry: ExecutorEntry | undefined) => void)[];
   cancel: CancelTimer | undefined;
@@ -48,10 +48,13 @@ const GONE: LaunchFailure = {
   message: 'the executor ended before the task reached it',
 };
 
-/** Launches tasks of custom executors: the first one creates the Pod, later ones are added and the Pod is resized. */
+/**
+ * Launches the tasks of custom executors. The first task creates the Pod; later tasks are added to
+ * it, and the Pod is resized.
+ */
 export class ExecutorLaunches {
   readonly #options: ExecutorLaunchesOptions;
-  readonly #starting = new Map<string, Starting>();
+  readonly #starting = new Map<string, StartingExecutor>();
 
   constructor(options: ExecutorLaunchesOptions) {
     this.#options = options;
@@ -69,7 +72,7 @@ export class ExecutorLaunches {
     if (fault !== undefined) return refuse(invalidTask(task, fault));
     const key = keyOf(id, executor.executor_id.value, info.agent_id.value);
     const before = this.#podsOf(key);
-    const running = before.find((one) => !hasExecutorEnded(one));
+    const running = before.find((entry) => !hasExecutorEnded(entry));
     const starting = this.#starting.get(key);
     const other = running?.view.info ?? starting?.info;
     if (other === undefined) return this.#first(info, executor, context, before);
@@ -80,15 +83,16 @@ export class ExecutorLaunches {
     return this.#joining(info, context, { key, pod: running?.pod });
   }
 
-  /** The Pod of an executor is in the cache. */
+  /** Called when the Pod of an executor is in the cache. */
   onSeen(entry: ExecutorEntry): void {
     this.#resolve(keyOf(entry.framework, entry.executor, entry.agent), entry);
   }
 
-  /** The Pod for this first task has been refused. */
+  /** Called when the Pod for an executor's first task has been rejected. */
   onRefused(framework: FrameworkId, task: TaskId): void {
-    for (const [key, one] of this.#starting)
-      if (one.task === task && key.startsWith(`${framework}\u0000`)) this.#resolve(key, undefined);
+    for (const [key, starting] of this.#starting)
+      if (starting.task === task && key.startsWith(`${framework}\u0000`))
+        this.#resolve(key, undefined);
   }
 
   stop(): void {
@@ -106,16 +110,16 @@ export class ExecutorLaunches {
     const agent = info.agent_id.value;
     const endpoint = links.endpointOf(agent);
     if (endpoint === undefined) {
-      const why = `no agent that serves executors is connected on node '${agent}'; run the agent there with --executor-port`;
+      const why = `no node agent with executor support is connected on node '${agent}'; run the node agent there with --executor-port`;
       return refuse(dropped(task, 'REASON_AGENT_DISCONNECTED', why));
     }
     const token = `${ids.uuid()}${ids.uuid()}`.replaceAll('-', '');
-    const taken = new Set(before.map((one) => one.pod.metadata.name));
+    const taken = new Set(before.map((entry) => entry.pod.metadata.name));
     const facts = { endpoint, token, taken };
     const made = executorToPod(info, executor, facts, context);
     if (!made.ok) return refuse(invalidTask(task, made.refusal));
     const key = keyOf(context.place.id, executor.executor_id.value, agent);
-    const starting: Starting = {
+    const starting: StartingExecutor = {
       info: executor,
       task: made.value.task,
       waiting: [],
@@ -128,7 +132,10 @@ export class ExecutorLaunches {
     return ok(made.value);
   }
 
-  /** The Pod of the request is never created: it reserves capacity in the ledger until the executor's Pod is resized. */
+  /**
+   * Plans a task that joins an existing executor. The Pod in the request is never created: it only
+   * reserves capacity in the ledger until the executor's Pod is resized.
+   */
   #joining(
     info: TaskInfo,
     context: PodContext,
@@ -184,9 +191,9 @@ export class ExecutorLaunches {
     return ok({ task: taskId(task), pod, ...amounts.value, ...held, instead });
   }
 
-  /** The executor, once its Pod is in the cache. */
+  /** Resolves to the executor once its Pod is in the cache. */
   #running(key: string): Promise<ExecutorEntry | undefined> {
-    const running = this.#podsOf(key).find((one) => !hasExecutorEnded(one));
+    const running = this.#podsOf(key).find((entry) => !hasExecutorEnded(entry));
     const starting = this.#starting.get(key);
     if (running !== undefined || starting === undefined) return Promise.resolve(running);
     return new Promise((resolve) => {
@@ -204,7 +211,7 @@ export class ExecutorLaunches {
 
   #podsOf(key: string): readonly ExecutorEntry[] {
     return [...this.#options.updates.entries()].filter(
-      (one) => !one.gone && keyOf(one.framework, one.executor, one.agent) === key,
+      (entry) => !entry.gone && keyOf(entry.framework, entry.executor, entry.agent) === key,
     );
   }
 }

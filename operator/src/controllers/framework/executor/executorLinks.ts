@@ -17,14 +17,20 @@ export interface ExecutorSession {
 interface Link {
   readonly endpoint: string;
   readonly sink: AgentSink;
-  /** By uid of the executor's Pod. */
+  /** Sessions by uid of the executor's Pod. */
   readonly sessions: Map<string, ExecutorSession>;
 }
 
-/** Agents reconnect every two seconds; after a restart or on a new node, the agent's Pod must start first. */
-const ARRIVES_WITHIN_MS = 10_000;
+/**
+ * Time to wait for a node agent to connect. Node agents reconnect every two seconds, but after a
+ * restart or on a new node their Pod must start first.
+ */
+const CONNECT_TIMEOUT_MS = 10_000;
 
-/** Streams of node agents, which carry those of their executors. One per node: a new stream replaces the old one. */
+/**
+ * The streams of node agents, which relay the streams of their executors. Each node has one stream:
+ * a new stream replaces the old.
+ */
 export class ExecutorLinks {
   readonly #links = new Map<string, Link>();
   readonly #clock: Clock;
@@ -58,7 +64,7 @@ export class ExecutorLinks {
     if (known !== undefined) return known.promise;
     const arrival = Promise.withResolvers<void>();
     this.#arrivals.set(node, arrival);
-    this.#clock.setTimer(ARRIVES_WITHIN_MS, () => {
+    this.#clock.setTimer(CONNECT_TIMEOUT_MS, () => {
       if (this.#arrivals.get(node) === arrival) this.#arrived(node);
     });
     return arrival.promise;
@@ -74,7 +80,9 @@ export class ExecutorLinks {
     return this.#links.get(node)?.sessions.get(pod);
   }
 
-  /** The executor has a new stream and already has these tasks. */
+  /**
+   * Starts a session for an executor that has a new stream and already has the `launched` tasks.
+   */
   subscribed(node: string, pod: string, launched: Iterable<string>): ExecutorSession | undefined {
     const session = { launched: new Set(launched), killed: new Set<string>() };
     const link = this.#links.get(node);

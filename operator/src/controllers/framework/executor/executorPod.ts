@@ -66,7 +66,10 @@ export function executorToPod(
   return ok({ task, pod, ...amounts, ...(persistent.length === 0 ? {} : { volumes: persistent }) });
 }
 
-/** With the network of the node, ports belong to the tasks, not to the Pod, and are free when the task ends. */
+/**
+ * On the host network, ports belong to the tasks instead of the Pod and are freed when the task
+ * ends, so the container lists only the executor's own ports.
+ */
 function withOwnPorts(
   container: Container,
   executor: ExecutorInfo,
@@ -75,7 +78,7 @@ function withOwnPorts(
   const { ports, ...rest } = container;
   if (hostNetwork !== true || ports === undefined) return container;
   const held = portsIn(executor);
-  const own = ports.filter((one) => held.includes(one.containerPort));
+  const own = ports.filter((port) => held.includes(port.containerPort));
   return own.length === 0 ? rest : { ...rest, ports: own };
 }
 
@@ -127,7 +130,8 @@ function executorMetadata(
   } = annotations ?? {};
   return {
     ...metadata,
-    // The label differs for every first task, so that the Pod of another launch is not taken for this one.
+    // The label differs for every first task, so that another launch's Pod is not mistaken for this
+    // Pod.
     labels: { ...labels, [LABEL.generation]: taskPodName(place.id, task) },
     annotations: {
       ...kept,
@@ -144,14 +148,14 @@ function volumesAnnotation(
   { volumes = [] }: PodContext,
 ): { readonly [key: string]: string } {
   const disk = volumes
-    .filter((one) => !one.shared && persistent.includes(one.name))
-    .reduce((sum, one) => sum + one.sizeBytes, 0);
+    .filter((volume) => !volume.shared && persistent.includes(volume.name))
+    .reduce((sum, volume) => sum + volume.sizeBytes, 0);
   return disk === 0
     ? {}
     : { [ANNOTATION.executorVolumes]: JSON.stringify(formatResources({ disk })) };
 }
 
-/** Derived from framework, executor and node: the first name that no existing Pod has. */
+/** Returns the first unused Pod name derived from the framework, executor and node. */
 function executorPodName(
   { place }: PodContext,
   { executor_id: id }: ExecutorInfo,
@@ -202,18 +206,20 @@ function environment(
   ];
 }
 
-/** Whole seconds, and at least one. */
+/** Returns the shutdown grace period in whole seconds, at least 1. */
 export function shutdownGraceSeconds({ shutdown_grace_period: grace }: ExecutorInfo): number {
   return grace === undefined
     ? SHUTDOWN_GRACE_SECONDS
     : Math.max(1, Math.ceil(grace.nanoseconds / 1e9));
 }
 
-/** True when the token is that of this Pod; compares digests, so that the time taken reveals nothing. */
+/**
+ * Returns true if the token belongs to this Pod. Compares digests, so that timing reveals nothing.
+ */
 export function isTokenOf(pod: Pod, token: string): boolean {
   const own = pod.spec.containers
-    .find((one) => one.name === TASK_CONTAINER)
-    ?.env?.find((one) => one.name === TOKEN_VARIABLE)?.value;
+    .find((container) => container.name === TASK_CONTAINER)
+    ?.env?.find((variable) => variable.name === TOKEN_VARIABLE)?.value;
   if (own === undefined || own === '') return false;
   const digest = (text: string): string => createHash('sha256').update(text).digest('hex');
   return digest(own) === digest(token);

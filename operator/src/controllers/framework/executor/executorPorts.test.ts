@@ -8,7 +8,7 @@ import {
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import { dockerImage } from '../../../../../test/support/taskPods.ts';
 
-/** Ports of tasks that share an executor, on an agent that has ten. */
+/** Tests the ports of tasks that share an executor, on an agent with ten ports. */
 
 let all: ExecutorHarness;
 beforeEach(async () => {
@@ -31,7 +31,7 @@ const free = (): string => {
   return ports.ranges.range.map(({ begin, end }) => `${begin}-${end}`).join(' ');
 };
 
-test('in the network of its node, each task brings its ports and takes them away again', async () => {
+test('on the host network, each task holds its ports until it ends', async () => {
   const executor = {
     ...IN_HOST_NETWORK,
     resources: [...EXECUTOR.resources, portResource(31_000)],
@@ -40,13 +40,15 @@ test('in the network of its node, each task brings its ports and takes them away
   expect(all.world.pods()).toHaveLength(1);
   const { hostNetwork, containers } = all.pod().spec;
   expect(hostNetwork).toBe(true);
-  expect(containers[0]?.ports?.map((one) => one.containerPort)).toEqual([31_000]);
+  expect(containers[0]?.ports?.map((port) => port.containerPort)).toEqual([31_000]);
   expect(free()).toBe('31003-31009');
   await all.restart();
   expect(free()).toBe('31003-31009');
   all.run();
-  // Its address is that of its node: only its token identifies the caller.
-  const env = containers[0]?.env?.find((one) => one.name.endsWith('AUTHENTICATION_TOKEN'));
+  // The Pod has its node's address, so only the token identifies the caller.
+  const env = containers[0]?.env?.find((variable) =>
+    variable.name.endsWith('AUTHENTICATION_TOKEN'),
+  );
   const caller = { token: env?.value ?? '' };
   await all.call({ type: 'SUBSCRIBE', subscribe: {} }, caller);
   await all.call({ type: 'UPDATE', update: statusOf('one', 'TASK_FINISHED', 1) }, caller);
@@ -61,7 +63,7 @@ test('two tasks of one call cannot have the same port', async () => {
   expect(all.who.sink.updates('two')[0]?.message).toContain('port 31001 is not among the ports');
 });
 
-test('with its own network only the first task can have ports, and others are refused with a hint', async () => {
+test('on a Pod network, only the first task can have ports, and later tasks with ports are rejected with a hint', async () => {
   await all.launch(taking('one', 31_001, EXECUTOR));
   expect(all.pod().spec.containers[0]?.ports).toEqual([
     { containerPort: 31_001, hostPort: 31_001, protocol: 'TCP' },
@@ -73,7 +75,7 @@ test('with its own network only the first task can have ports, and others are re
   expect(free()).toBe('31000-31000 31002-31009');
 });
 
-test('the network of the node takes the permission of its framework', async () => {
+test('the host network requires the framework to have the host-network privilege', async () => {
   all.world.authorizer.granted.clear();
   await all.launch(taking('one', 31_001));
   expect(all.who.sink.updates('one')[0]?.message).toContain(

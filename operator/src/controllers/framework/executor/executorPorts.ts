@@ -4,8 +4,9 @@ import { takenPorts } from '../pod/ports.ts';
 import { executorViewOf, hasTaskEnded } from './executorRecord.ts';
 
 /**
- * Ports of an executor's tasks. The host ports of a Pod with its own network are fixed when it is created. A Pod in the
- * network of its node can listen on any port, so there each task holds its ports until it ends.
+ * Ports of an executor's tasks. The host ports of a Pod with its own network are fixed when it is
+ * created. A Pod on the host network can listen on any port, so each of its tasks holds its ports
+ * until it ends.
  */
 
 /** Ports held by the live tasks of an executor; none for other Pods. */

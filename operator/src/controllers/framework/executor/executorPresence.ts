@@ -7,7 +7,7 @@ import { hasNoUpdate } from './executorRecord.ts';
 export interface ExecutorPresenceOptions {
   readonly clock: Clock;
   readonly links: Pick<ExecutorLinks, 'endpointOf' | 'sessionOf'>;
-  /** The executor has not subscribed within its limit. */
+  /** Called when the executor has not subscribed within the time limit. */
   readonly onMissing: (entry: ExecutorEntry, limitMs: number) => void;
 }
 
@@ -19,7 +19,7 @@ const RETURN_LIMIT_MS = 15 * 60_000;
 /** Limits the time that a running executor may be unsubscribed while the agent of its node is connected. */
 export class ExecutorPresence {
   readonly #options: ExecutorPresenceOptions;
-  /** By uid of the Pod. */
+  /** Timers by Pod uid. */
   readonly #timers = new Map<string, CancelTimer>();
 
   constructor(options: ExecutorPresenceOptions) {

@@ -33,16 +33,19 @@ const StoredStatus = z.looseObject({
 export type StoredStatus = z.infer<typeof StoredStatus>;
 
 const StoredTask = z.object({
-  /** Without its executor, which is stored once for the Pod. */
+  /** The TaskInfo without its executor, which is stored once per Pod. */
   info: TaskInfo,
-  /** The newest state its framework has acknowledged. */
+  /** The newest state that the framework has acknowledged. */
   state: z.enum(MESOS_TASK_STATES),
   updates: z.array(StoredStatus),
   /** Uuids of the last updates, to recognize duplicates. */
   known: z.array(z.string()),
-  /** The part of its resources charged to reservations, as quantities; for the first task it is on the Pod itself. */
+  /**
+   * The part of the task's resources that is charged to reservations, as quantities. For the first
+   * task, it is stored on the Pod itself.
+   */
   reserved: z.record(z.string(), z.string()).optional(),
-  /** Set when its framework has killed it. */
+  /** Set when the framework has killed the task. */
   kill: z.object({ graceNanoseconds: z.number().optional() }).optional(),
 });
 export type StoredTask = Readonly<z.infer<typeof StoredTask>>;
@@ -53,19 +56,24 @@ export interface ExecutorView {
   readonly agent: AgentId;
   readonly info: ExecutorInfo;
   readonly tasks: ReadonlyMap<TaskId, StoredTask>;
-  /** Disk of the persistent volumes in its Pod, without shared ones. */
+  /** Disk used by the persistent volumes in the Pod, excluding shared volumes. */
   readonly volumes: Resources;
 }
 
-/** Most unacknowledged updates of one task; an executor that sends more must retry later. */
+/**
+ * Maximum number of unacknowledged updates per task. An executor that sends more must retry later.
+ */
 export const MAX_WAITING_UPDATES = 16;
-/** Longest annotations of one Pod in total. The API server accepts 256 KiB. */
+/** Maximum total size of the record annotations on one Pod. The API server accepts 256 KiB. */
 export const MAX_RECORD_BYTES = 200_000;
 const MAX_KNOWN = 16;
 
 const views = new WeakMap<Pod, { readonly view: ExecutorView | undefined }>();
 
-/** Undefined for Pods that are not custom executors. Objects are immutable, so each is parsed once. */
+/**
+ * Returns the executor stored on the Pod, or undefined if the Pod is not a custom executor. Objects
+ * are immutable, so each is parsed once.
+ */
 export function executorViewOf(pod: Pod): ExecutorView | undefined {
   const known = views.get(pod);
   if (known !== undefined) return known.view;
@@ -112,7 +120,7 @@ function parsed<Schema extends z.ZodType>(
   }
 }
 
-/** Annotation of one task. */
+/** Returns the annotation key of a task. */
 export const taskKey = (framework: FrameworkId, task: TaskId): string =>
   `${EXECUTOR_TASK_PREFIX}${taskPodName(framework, task)}`;
 
@@ -131,11 +139,14 @@ export const newestState = (task: StoredTask): MesosTaskState =>
 
 export const hasTaskEnded = (task: StoredTask): boolean => TERMINAL_STATES.has(newestState(task));
 
-/** True when its executor has sent no update for it. */
+/** True if the executor has sent no update for the task. */
 export const hasNoUpdate = (task: StoredTask): boolean =>
   task.updates.length === 0 && task.state === 'TASK_STAGING';
 
-/** The task with one more update; unchanged for a duplicate or after its end; undefined when too many updates wait. */
+/**
+ * Returns the task with the update appended. Returns it unchanged for a duplicate or after the task
+ * has ended, and undefined if too many updates are waiting.
+ */
 export function withUpdate(task: StoredTask, status: StoredStatus): StoredTask | undefined {
   if (task.known.includes(status.uuid) || hasTaskEnded(task)) return task;
   if (task.updates.length >= MAX_WAITING_UPDATES) return undefined;
@@ -146,15 +157,18 @@ export function withUpdate(task: StoredTask, status: StoredStatus): StoredTask |
   };
 }
 
-/** The task without an acknowledged update; undefined after its terminal update. */
+/**
+ * Returns the task with an acknowledged update removed, or undefined if that was its terminal
+ * update.
+ */
 export function withoutUpdate(task: StoredTask, uuid: string): StoredTask | undefined {
-  const acknowledged = task.updates.find((one) => one.uuid === uuid);
+  const acknowledged = task.updates.find((update) => update.uuid === uuid);
   if (acknowledged === undefined) return task;
   if (TERMINAL_STATES.has(acknowledged.state)) return undefined;
   return {
     ...task,
     state: acknowledged.state,
-    updates: task.updates.filter((one) => one !== acknowledged),
+    updates: task.updates.filter((update) => update !== acknowledged),
   };
 }
 

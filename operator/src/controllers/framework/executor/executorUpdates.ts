@@ -41,28 +41,31 @@ export interface ExecutorUpdatesOptions {
   readonly audience: (framework: FrameworkId, namespace: string) => Audience;
   /** Sends an event; false when the framework is not connected. */
   readonly send: (framework: FrameworkId, event: SchedulerEvent) => boolean;
-  /** A new task is stored on its executor's Pod. */
+  /** Called when a new task has been stored on its executor's Pod. */
   readonly onTaskSeen: (framework: FrameworkId, task: TaskId) => void;
-  /** The record of an ended task has been removed: its id may be used again. */
+  /** Called when the record of an ended task has been removed, so its id may be reused. */
   readonly onTaskForgotten: (entry: ExecutorEntry, task: TaskId) => void;
   readonly onChanged: (entry: ExecutorEntry) => void;
-  /** The framework has killed the task. */
+  /** Called when the framework has killed the task. */
   readonly onKill: (
     entry: ExecutorEntry,
     task: TaskId,
     graceNanoseconds: number | undefined,
   ) => void;
-  /** The framework is completed. */
+  /** Called when the framework has completed. */
   readonly onAbandoned: (entry: ExecutorEntry) => void;
 }
 
-/** Longer than an agent takes to reconnect to a restarted operator. */
+/**
+ * Time to wait for an ended executor's last updates. It is longer than a node agent takes to
+ * reconnect to a restarted operator.
+ */
 const LAST_UPDATES_MS = 6_000;
 
 /** Watches the Pods of custom executors and sends task updates to frameworks: in order, until acknowledged. */
 export class ExecutorUpdates implements PodFollower {
   readonly #options: ExecutorUpdatesOptions;
-  /** By uid of the Pod. */
+  /** Executors by Pod uid. */
   readonly #entries = new Map<string, ExecutorEntry>();
   readonly #byTask = new Map<FrameworkId, Map<TaskId, ExecutorEntry>>();
 
@@ -183,7 +186,7 @@ export class ExecutorUpdates implements PodFollower {
   }
 
   #of(framework: FrameworkId): ExecutorEntry[] {
-    return [...this.#entries.values()].filter((one) => one.framework === framework);
+    return [...this.#entries.values()].filter((entry) => entry.framework === framework);
   }
 
   #addTask(entry: ExecutorEntry, task: TaskId): void {
@@ -235,7 +238,7 @@ export class ExecutorUpdates implements PodFollower {
     for (const [task, followed] of entry.tasks) this.#offer(entry, task, followed);
     if (!hasExecutorEnded(entry)) return;
     this.#sendFailure(entry);
-    if ([...entry.tasks.values()].some((one) => !one.isOver)) return;
+    if ([...entry.tasks.values()].some((taskEntry) => !taskEntry.isOver)) return;
     if (entry.gone) this.#forget(entry);
     else releasePod(this.#options.pods, entry.pod);
   }

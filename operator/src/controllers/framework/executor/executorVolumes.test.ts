@@ -9,7 +9,9 @@ import { rolePath } from '../../../model/ids.ts';
 import type { ReservationObject } from '../../../schema/mezzoKinds.ts';
 import { taskViewOf } from '../../task/taskView.ts';
 
-/** Persistent volumes in an executor: one of 16 MB, and a shared one of 8 MB. */
+/**
+ * Tests persistent volumes in an executor, with an exclusive 16 MB volume and a shared 8 MB volume.
+ */
 
 const MB = 2 ** 20;
 type Volume = NonNullable<ReservationObject['spec']['volume']>;
@@ -64,14 +66,13 @@ const launch = (...tasks: readonly object[]): Promise<void> => {
   );
 };
 
-test('those of the first task are mounted, and held until the executor ends', async () => {
+test("the first task's volumes are mounted and held until the executor ends", async () => {
   await launch(holding('one', DATA, SHARED), inExecutor('two'));
   expect(all.world.pods()).toHaveLength(1);
   const { containers, volumes } = all.pod().spec;
-  expect(volumes?.flatMap((one) => one.persistentVolumeClaim?.claimName ?? [])).toEqual([
-    'mezzo-own',
-    'mezzo-common',
-  ]);
+  expect(volumes?.flatMap((podVolume) => podVolume.persistentVolumeClaim?.claimName ?? [])).toEqual(
+    ['mezzo-own', 'mezzo-common'],
+  );
   expect(containers[0]?.volumeMounts).toEqual([
     { name: 'sandbox', mountPath: '/mnt/mesos/sandbox' },
     { name: 'own', mountPath: '/mnt/mesos/sandbox/data' },
@@ -86,7 +87,7 @@ test('those of the first task are mounted, and held until the executor ends', as
   expect(taskViewOf(all.pod())).toMatchObject({ ...held, resources: { disk: 16 * MB } });
 });
 
-test('that of the executor itself is named by every task and mounted once', async () => {
+test("the executor's own volume is mounted once, although every task names it", async () => {
   const executor = { ...EXECUTOR, resources: [...EXECUTOR.resources, DATA] };
   await launch(inExecutor('one', { executor }), inExecutor('two', { executor }));
   expect(all.statesOf('two')).toEqual([]);
@@ -94,7 +95,7 @@ test('that of the executor itself is named by every task and mounted once', asyn
   expect(taskViewOf(all.pod()).resources['disk']).toBe(16 * MB);
 });
 
-test('a task that joins may share what is mounted, and no more', async () => {
+test('a joining task may use only volumes that are already mounted', async () => {
   await launch(holding('one', SHARED));
   await launch(
     holding('same', SHARED),
@@ -111,13 +112,13 @@ test('a task that joins may share what is mounted, and no more', async () => {
   expect(taskViewOf(all.pod()).resources['disk']).toBeUndefined();
 });
 
-test('one that joins an executor whose Pod is being made is judged by that Pod', async () => {
+test("a task that joins while the executor's Pod is being created is validated against that Pod", async () => {
   await launch(inExecutor('one'), holding('two', DATA));
   expect(all.statesOf('two')).toEqual(['TASK_ERROR REASON_TASK_INVALID']);
   expect(all.statesOf('one')).toEqual([]);
 });
 
-test('an executor has no shared resources', async () => {
+test('an executor that requests shared resources is rejected', async () => {
   const executor = { ...EXECUTOR, resources: [...EXECUTOR.resources, SHARED] };
   await launch(inExecutor('one', { executor }));
   expect(all.who.sink.updates('one')[0]?.message).toContain(

@@ -26,7 +26,7 @@ export type EditResult =
   | 'written'
   /** The record would get too large. */
   | 'full'
-  /** The Pod is gone, or this process no longer leads. */
+  /** The Pod is gone, or this process is no longer the leader. */
   | 'gone';
 
 export interface ExecutorWriterOptions {
@@ -34,11 +34,11 @@ export interface ExecutorWriterOptions {
   readonly pods: CacheReader<Pod>;
   readonly clock: Clock;
   readonly log: Logger;
-  /** The API server refuses to resize the Pod. */
+  /** Called when the API server rejects a resize of the Pod. */
   readonly onResizeRefused: (pod: Pod, message: string) => void;
 }
 
-interface Waiting {
+interface PendingEdit {
   readonly edit: RecordEdit;
   readonly resolve: (result: EditResult) => void;
 }
@@ -46,7 +46,7 @@ interface Waiting {
 interface Queue {
   readonly uid: string;
   readonly where: ObjectKey;
-  waiting: Waiting[];
+  waiting: PendingEdit[];
   /** The newest version written or read; the cache may be older. */
   latest: Pod;
   isRunning: boolean;
@@ -76,7 +76,7 @@ export class ExecutorWriter {
     });
   }
 
-  /** Resizes the Pod to what its tasks need. */
+  /** Resizes the Pod to the needs of its tasks. */
   poke(pod: Pod): void {
     this.#queueOf(pod);
     this.#start(pod);
@@ -139,7 +139,7 @@ export class ExecutorWriter {
   #end(queue: Queue): void {
     queue.isRunning = false;
     this.#queues.delete(queue.uid);
-    for (const one of queue.waiting.splice(0)) one.resolve('gone');
+    for (const pendingEdit of queue.waiting.splice(0)) pendingEdit.resolve('gone');
   }
 
   /** True when it made progress, so that more may be left to write. */
@@ -148,12 +148,12 @@ export class ExecutorWriter {
     const view = executorViewOf(pod);
     if (view === undefined) {
       const hadWaiting = queue.waiting.length > 0;
-      for (const one of queue.waiting.splice(0)) one.resolve('gone');
+      for (const pendingEdit of queue.waiting.splice(0)) pendingEdit.resolve('gone');
       return hadWaiting;
     }
     const taken = queue.waiting.splice(0);
-    const { tasks, done, full } = applied(view, taken);
-    for (const one of full) one.resolve('full');
+    const { tasks, done, full } = applyEdits(view, taken);
+    for (const pendingEdit of full) pendingEdit.resolve('full');
     try {
       const annotations = {
         ...annotationsFor(view.framework, view.tasks, tasks),
@@ -165,7 +165,7 @@ export class ExecutorWriter {
         queue.latest = await this.#options.kube.patch<Pod>(PODS, queue.where, 'merge', body);
       }
       const isResized = await this.#resize(queue);
-      for (const one of done) one.resolve('written');
+      for (const pendingEdit of done) pendingEdit.resolve('written');
       return taken.length > 0 || isResized;
     } catch (error) {
       // Edits are repeatable, so they run again on the newer record.
@@ -231,21 +231,21 @@ export class ExecutorWriter {
   }
 }
 
-function applied(
+function applyEdits(
   view: ExecutorView,
-  taken: readonly Waiting[],
+  taken: readonly PendingEdit[],
 ): {
   readonly tasks: ReadonlyMap<TaskId, StoredTask>;
-  readonly done: readonly Waiting[];
-  readonly full: readonly Waiting[];
+  readonly done: readonly PendingEdit[];
+  readonly full: readonly PendingEdit[];
 } {
   let tasks = new Map(view.tasks);
-  const done: Waiting[] = [];
-  const full: Waiting[] = [];
-  for (const one of taken) {
+  const done: PendingEdit[] = [];
+  const full: PendingEdit[] = [];
+  for (const pendingEdit of taken) {
     const next = new Map(tasks);
-    const fits = one.edit(next, view) && hasRoom(view, tasks, next);
-    (fits ? done : full).push(one);
+    const fits = pendingEdit.edit(next, view) && hasRoom(view, tasks, next);
+    (fits ? done : full).push(pendingEdit);
     if (fits) tasks = next;
   }
   return { tasks, done, full };

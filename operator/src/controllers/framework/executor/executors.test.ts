@@ -31,7 +31,7 @@ afterEach(() => world.stop());
 
 const uid = (): string => harness.pod().metadata.uid ?? '';
 const envOf = (name: string): string | undefined =>
-  harness.pod().spec.containers[0]?.env?.find((one) => one.name === name)?.value;
+  harness.pod().spec.containers[0]?.env?.find((variable) => variable.name === name)?.value;
 const requests = (): object => harness.pod().spec.containers[0]?.resources?.requests ?? {};
 const at = (): string => timestamp(clock.nowMs());
 const types = (reply: RelayReply): string[] => reply.events.map((event) => event.type);
@@ -58,7 +58,7 @@ describe('launch', () => {
     });
   });
 
-  test('offers of its agent name the executor while it runs', async () => {
+  test("offers for the executor's agent list the executor while it runs", async () => {
     const named = (): unknown => {
       world.scheduling.offer(frameworkId(harness.who.id), { resources: { cpus: 1000 } });
       const event = harness.who.sink.events.at(-1);
@@ -72,7 +72,7 @@ describe('launch', () => {
     expect(named()).toBeUndefined();
   });
 
-  test('a further task uses the reservations of its offer until it ends', async () => {
+  test('an additional task is charged to the reservations of its offer until it ends', async () => {
     const reserved = async (task: string, cpus: number): Promise<void> => {
       const offer = world.scheduling.offer(frameworkId(harness.who.id), {
         resources: { cpus: 4000, mem: 2 ** 30 },
@@ -83,7 +83,7 @@ describe('launch', () => {
     };
     const charged = (): string | undefined =>
       harness.pod().metadata.annotations?.[ANNOTATION.reserved];
-    // Of the 200 that the executor and its first task take.
+    // 150m of the 200m that the executor and its first task use are reserved.
     await reserved('one', 150);
     expect(charged()).toBe('{"cpus":"150m"}');
     await harness.launch(inExecutor('two'));
@@ -99,7 +99,7 @@ describe('launch', () => {
     expect(charged()).toBe('{"cpus":"100m"}');
   });
 
-  test('the disk of a further task counts, although a running container cannot get more', async () => {
+  test("an additional task's disk is counted, although a running container's disk cannot grow", async () => {
     const disk = { name: 'disk', type: 'SCALAR', scalar: { value: 10 } };
     const { resources } = inExecutor('one') as { resources: object[] };
     const offer = world.scheduling.offer(frameworkId(harness.who.id), {
@@ -126,7 +126,7 @@ describe('launch', () => {
     });
   });
 
-  test('a further task waits until the kubelet has resized the Pod, and is lost if that fails', async () => {
+  test('an additional task waits until the kubelet has resized the Pod, and is lost if the resize fails', async () => {
     await harness.launch(inExecutor('one'));
     harness.run();
     await harness.subscribe();
@@ -220,7 +220,7 @@ describe('launch', () => {
       { executor: { ...EXECUTOR, command: undefined } },
       'TASK_ERROR REASON_TASK_INVALID',
     ],
-  ])('is refused with a message %s', async (_name, before, more, expected) => {
+  ])('is rejected with a message %s', async (_name, before, more, expected) => {
     before();
     await harness.launch(inExecutor('one', more));
     await clock.advance(10_000);
@@ -282,7 +282,7 @@ describe('updates', () => {
     world.acknowledge(harness.who, harness.who.sink.updates('one')[0] as WireTaskStatus);
     await clock.settle();
     expect(harness.statesOf('one').at(-1)).toBe('TASK_FINISHED');
-    // What it held is free as soon as it has ended, as far as the executor leaves it.
+    // The task's resources are freed as soon as it ends; only the executor's share remains.
     expect(requests()).toEqual({ cpu: '100m', memory: '64Mi' });
     await harness.acknowledgeAll();
     expect(JSON.stringify(harness.pod().metadata.annotations)).not.toContain('executor-task');
@@ -294,11 +294,11 @@ describe('updates', () => {
     await harness.acknowledgeAll();
     expect(types(await harness.update('one', 'TASK_RUNNING', 1))).toEqual(['ACKNOWLEDGED']);
     expect(harness.statesOf('one')).toEqual(['TASK_RUNNING']);
-    // Nor are they owed after a restart.
+    // The updates are also removed from the Pod, so they are not resent after a restart.
     expect(JSON.stringify(harness.pod().metadata.annotations)).toContain('\\"updates\\":[]');
   });
 
-  test('are refused with 503 while sixteen wait for the framework', async () => {
+  test("are rejected with 503 while 16 updates await the framework's acknowledgement", async () => {
     for (let count = 1; count <= 16; count += 1)
       expect((await harness.update('one', 'TASK_RUNNING', count)).status).toBe(202);
     expect(await harness.update('one', 'TASK_RUNNING', 17)).toMatchObject({
@@ -324,14 +324,14 @@ describe('updates', () => {
     harness.who = await world.subscribe({ id: { value: harness.who.id }, failover_timeout: 600 });
     harness.link([{ pod: uid(), launched: [] }]);
     await clock.settle();
-    expect(harness.who.sink.updates('one').map((one) => one.uuid)).toEqual([uuidOf(1)]);
+    expect(harness.who.sink.updates('one').map((update) => update.uuid)).toEqual([uuidOf(1)]);
     await harness.acknowledgeAll();
     expect(types(await harness.update('one', 'TASK_FINISHED', 2))).toEqual(['ACKNOWLEDGED']);
     expect(harness.statesOf('one').at(-1)).toBe('TASK_FINISHED');
     expect(harness.commands).toEqual([]);
   });
 
-  test('that an executor kept while its agent was away arrive with SUBSCRIBE, and are sent in order', async () => {
+  test('that an executor buffered while its node agent was down arrive with SUBSCRIBE and are sent in order', async () => {
     const reply = await harness.subscribe(
       [inExecutor('one')],
       [statusOf('one', 'TASK_FINISHED', 2), statusOf('one', 'TASK_RUNNING', 1)],
@@ -353,7 +353,7 @@ describe('updates', () => {
     expect(harness.statesOf('one')).toEqual(['TASK_FAILED', 'TASK_RUNNING']);
   });
 
-  test('a task that the executor never received is sent again, one that it has is not', async () => {
+  test('a task is resent only if the executor never received it', async () => {
     expect(types(await harness.subscribe())).toEqual(['SUBSCRIBED', 'LAUNCH']);
     expect(types(await harness.subscribe([inExecutor('one')]))).toEqual(['SUBSCRIBED']);
   });
@@ -363,11 +363,11 @@ describe('updates', () => {
     harness.link([{ pod: uid(), launched: ['one'] }]);
     expect(harness.commands).toEqual([]);
     harness.link([{ pod: uid(), launched: [] }]);
-    expect(harness.commands.map((one) => one.event?.type)).toEqual(['LAUNCH']);
+    expect(harness.commands.map((command) => command.event?.type)).toEqual(['LAUNCH']);
   });
 });
 
-describe('who calls', () => {
+describe('authentication of executors', () => {
   beforeEach(async () => {
     await harness.launch(inExecutor('one'));
     harness.run();
@@ -376,14 +376,14 @@ describe('who calls', () => {
   const subscribeCall = { type: 'SUBSCRIBE', subscribe: {} };
   const ownToken = (): string => envOf('MESOS_EXECUTOR_AUTHENTICATION_TOKEN') ?? '';
 
-  test('the address of its Pod is enough, and so is its token from an address that no Pod has', async () => {
+  test("accepts the Pod's own address, or its token from an address that belongs to no Pod", async () => {
     expect((await harness.call(subscribeCall)).status).toBe(200);
     expect(
       (await harness.call(subscribeCall, { peer: '192.0.2.9', token: ownToken() })).status,
     ).toBe(200);
   });
 
-  test('a wrong token, another address and another Pod with the token are refused', async () => {
+  test('rejects a wrong token, another address without a token, and another Pod that has the token', async () => {
     expect((await harness.call(subscribeCall, { token: 'wrong' })).status).toBe(401);
     expect((await harness.call(subscribeCall, { peer: '192.0.2.9' })).status).toBe(401);
     const status = { phase: 'Running', podIP: '10.1.0.77' };
@@ -394,7 +394,10 @@ describe('who calls', () => {
     world.api.create(PODS, other);
     world.api.update(
       PODS,
-      { ...world.pods().find((one) => one.metadata.name === 'other'), status } as KubeObject,
+      {
+        ...world.pods().find((candidate) => candidate.metadata.name === 'other'),
+        status,
+      } as KubeObject,
       {
         subresource: 'status',
       },
@@ -430,14 +433,14 @@ describe('who calls', () => {
   });
 });
 
-describe('ends', () => {
+describe('messages, kills and termination', () => {
   beforeEach(async () => {
     await harness.launch(inExecutor('one'), inExecutor('two'));
     harness.run();
     await harness.subscribe();
   });
 
-  test('messages go both ways', async () => {
+  test('messages are relayed between framework and executor in both directions', async () => {
     const ids = { agent_id: { value: 'node-1' }, executor_id: { value: 'Exec_1' } };
     world.call(harness.who, 'MESSAGE', { ...ids, data: 'aGk=' });
     expect(harness.commands.at(-1)?.event).toEqual({ type: 'MESSAGE', message: { data: 'aGk=' } });
@@ -448,14 +451,14 @@ describe('ends', () => {
     });
   });
 
-  test('KILL reaches the executor, with its grace', async () => {
+  test('KILL reaches the executor with its grace period', async () => {
     const kill_policy = { grace_period: { nanoseconds: 7_000_000_000 } };
     world.call(harness.who, 'KILL', { task_id: { value: 'one' }, kill_policy });
     await clock.settle();
-    expect(harness.commands.map((one) => one.event)).toEqual([
+    expect(harness.commands.map((command) => command.event)).toEqual([
       { type: 'KILL', kill: { task_id: { value: 'one' }, kill_policy } },
     ]);
-    // Lost with the stream, it is sent again on the next.
+    // A KILL lost with the stream is resent on the next stream.
     expect(types(await harness.subscribe([inExecutor('one'), inExecutor('two')]))).toEqual([
       'SUBSCRIBED',
       'KILL',
@@ -479,7 +482,8 @@ describe('ends', () => {
     expect(world.pods()).toHaveLength(1);
     await harness.acknowledgeAll();
     expect(world.pods()).toEqual([]);
-    // Sent once each: an acknowledged end is not sent again while that is being written.
+    // Each update is sent once: an acknowledged terminal update is not resent while the
+    // acknowledgement is being written.
     expect([...harness.statesOf('one'), ...harness.statesOf('two')]).toEqual([
       'TASK_RUNNING',
       dead,
@@ -487,7 +491,7 @@ describe('ends', () => {
     ]);
   });
 
-  test('updates that arrive after the end of the executor still count', async () => {
+  test('updates that arrive after the executor has ended are still delivered', async () => {
     harness.exit(0);
     await harness.update('one', 'TASK_FINISHED', 1);
     await clock.advance(6_000);
@@ -499,7 +503,11 @@ describe('ends', () => {
     const broken = { ...EXECUTOR, executor_id: { value: 'Broken' } };
     await harness.launch(inExecutor('lost', { executor: broken }));
     const pod = (): Pod | undefined =>
-      world.pods().find((one) => one.metadata.annotations?.['mezzo.dev/executor-id'] === 'Broken');
+      world
+        .pods()
+        .find(
+          (candidate) => candidate.metadata.annotations?.['mezzo.dev/executor-id'] === 'Broken',
+        );
     const set = (phase: string, state: object, message = ''): void => {
       const status = { phase, message, containerStatuses: [{ name: 'task', state }] };
       world.api.update(PODS, { ...pod(), status } as KubeObject, { subresource: 'status' });
@@ -519,7 +527,11 @@ describe('ends', () => {
     const silent = { ...EXECUTOR, executor_id: { value: 'Silent' } };
     await harness.launch(inExecutor('quiet', { executor: silent }));
     const podOfSilent = (): Pod | undefined =>
-      world.pods().find((one) => one.metadata.annotations?.['mezzo.dev/executor-id'] === 'Silent');
+      world
+        .pods()
+        .find(
+          (candidate) => candidate.metadata.annotations?.['mezzo.dev/executor-id'] === 'Silent',
+        );
     const state = { running: { startedAt: at() } };
     const status = { phase: 'Running', containerStatuses: [{ name: 'task', state }] };
     world.api.update(PODS, { ...podOfSilent(), status } as KubeObject, { subresource: 'status' });
@@ -528,7 +540,7 @@ describe('ends', () => {
     await clock.advance(2_000);
     expect(harness.statesOf('quiet')).toEqual(['TASK_FAILED REASON_EXECUTOR_REGISTRATION_TIMEOUT']);
     expect(podOfSilent()?.metadata.deletionTimestamp).toBeDefined();
-    // The other one did, and goes on.
+    // The other executor subscribed and keeps running.
     expect(harness.pod().metadata.deletionTimestamp).toBeUndefined();
   });
 
@@ -547,7 +559,7 @@ describe('ends', () => {
   test('TEARDOWN shuts executors down', async () => {
     world.call(harness.who, 'TEARDOWN');
     await clock.settle();
-    expect(harness.commands.map((one) => one.event?.type)).toContain('SHUTDOWN');
+    expect(harness.commands.map((command) => command.event?.type)).toContain('SHUTDOWN');
     expect(world.pods().filter((pod) => pod.metadata.deletionTimestamp === undefined)).toEqual([]);
   });
 
@@ -560,7 +572,7 @@ describe('ends', () => {
     expect(harness.statesOf('late')).toEqual([]);
     const pod = world
       .pods()
-      .find((one) => one.metadata.annotations?.['mezzo.dev/executor-id'] === 'Exec_2');
+      .find((candidate) => candidate.metadata.annotations?.['mezzo.dev/executor-id'] === 'Exec_2');
     const status = { phase: 'Running', podIP: '10.1.0.6', containerStatuses: [] };
     world.api.update(PODS, { ...pod, status } as KubeObject, { subresource: 'status' });
     await harness.call(
@@ -576,8 +588,8 @@ describe('ends', () => {
     world.call(harness.who, 'RECONCILE', { tasks: [] });
     const answers = harness.who.sink
       .updates()
-      .filter((one) => one.reason === 'REASON_RECONCILIATION');
-    expect(new Map(answers.map((one) => [one.task_id.value, one.state]))).toEqual(
+      .filter((update) => update.reason === 'REASON_RECONCILIATION');
+    expect(new Map(answers.map((answer) => [answer.task_id.value, answer.state]))).toEqual(
       new Map([
         ['one', 'TASK_RUNNING'],
         ['two', 'TASK_STAGING'],

@@ -37,7 +37,7 @@ export interface ExecutorsOptions
   readonly profileOf: (framework: FrameworkId) => FrameworkProfile | undefined;
 }
 
-/** Time for the kubelet to resize a Pod; then the unsent tasks are dropped. */
+/** Time allowed for the kubelet to resize a Pod. After that, the unsent tasks are dropped. */
 const RESIZE_LIMIT_MS = 60_000;
 
 /** Manages custom executors: their Pods, tasks and streams. */
@@ -49,7 +49,7 @@ export class Executors {
   readonly #records: ExecutorWriter;
   readonly #calls: ExecutorCalls;
   readonly #presence: ExecutorPresence;
-  /** By uid of the Pod. */
+  /** Timers by Pod uid. */
   readonly #timers = new Map<string, CancelTimer>();
 
   constructor(options: ExecutorsOptions) {
@@ -93,14 +93,19 @@ export class Executors {
       records,
       isLive: (framework) => options.profileOf(framework) !== undefined,
       subscribedEvent: (entry) => this.#subscribedEvent(entry),
-      launchesFor: (entry) => this.#owedEvents(entry),
+      launchesFor: (entry) => this.#takePendingEvents(entry),
       onMessage: (message) => this.#toFramework(message),
     });
   }
 
-  /** Promises to await before these tasks are launched: agents of their executors that may still connect. */
+  /**
+   * Returns the promises to await before launching these tasks: one for each node agent that their
+   * executors need and that is not connected yet.
+   */
   arrivalsFor(tasks: readonly TaskInfo[]): readonly Promise<void>[] {
-    const agents = tasks.flatMap((one) => (one.executor === undefined ? [] : one.agent_id.value));
+    const agents = tasks.flatMap((task) =>
+      task.executor === undefined ? [] : task.agent_id.value,
+    );
     return [...new Set(agents)].flatMap((agent) => this.#links.arrival(agent) ?? []);
   }
 
@@ -124,7 +129,10 @@ export class Executors {
     return { ...reply, events: [...reply.events] };
   }
 
-  /** Shuts an executor down; it is killed after its grace period. False when there is none. */
+  /**
+   * Shuts an executor down, and kills it after its grace period. Returns false if there is no such
+   * executor.
+   */
   shutdown(framework: FrameworkId, executor: string, agent: string): boolean {
     const entry = this.#executor(framework, executor, agent);
     if (entry === undefined) return false;
@@ -164,11 +172,11 @@ export class Executors {
 
   #executor(framework: FrameworkId, executor: string, agent: string): ExecutorEntry | undefined {
     return [...this.updates.entries()].find(
-      (one) =>
-        one.framework === framework &&
-        one.executor === executor &&
-        one.agent === agent &&
-        !hasExecutorEnded(one),
+      (entry) =>
+        entry.framework === framework &&
+        entry.executor === executor &&
+        entry.agent === agent &&
+        !hasExecutorEnded(entry),
     );
   }
 
@@ -198,7 +206,7 @@ export class Executors {
     }
     if (this.#records.resizeOf(entry.pod, entry.view) !== undefined) this.#records.poke(entry.pod);
     this.#watchResize(entry, uid);
-    for (const event of this.#owedEvents(entry)) this.#send(entry, event);
+    for (const event of this.#takePendingEvents(entry)) this.#send(entry, event);
   }
 
   /** Unsent tasks wait for the resize of the Pod, and are dropped if it fails. */
@@ -260,7 +268,7 @@ export class Executors {
     });
     void this.#records.change(entry.pod, (tasks) => {
       const stored = tasks.get(task);
-      // The executor may have received and answered it meanwhile.
+      // The executor may have received the task and sent an update in the meantime.
       if (stored === undefined || !hasNoUpdate(stored)) return true;
       tasks.set(task, withUpdate(stored, status) ?? stored);
       return true;
@@ -268,7 +276,7 @@ export class Executors {
   }
 
   /** The events to send to the executor now, in order; marks them as sent. Empty while it is not connected. */
-  #owedEvents(entry: ExecutorEntry): readonly ExecutorEvent[] {
+  #takePendingEvents(entry: ExecutorEntry): readonly ExecutorEvent[] {
     const session = this.#sessionOf(entry);
     if (session === undefined || !isExecutorAlive(entry)) return [];
     const hasRoom =

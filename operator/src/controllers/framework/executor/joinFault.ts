@@ -20,7 +20,9 @@ export function joinFault(
 /** Only CPU and memory of a running Pod can be resized. */
 function growthFault(info: TaskInfo, pod: Pod): string | undefined {
   const amounts = amountsFromMesos(
-    info.resources.filter((one) => one.name !== 'ports' && one.disk?.persistence === undefined),
+    info.resources.filter(
+      (resource) => resource.name !== 'ports' && resource.disk?.persistence === undefined,
+    ),
   );
   if (!amounts.ok) return amounts.refusal;
   const has = resourcesFromKube(specOf(pod, TASK_CONTAINER)?.resources?.requests);

@@ -7,10 +7,10 @@ import { partsOf } from './taskParts.ts';
 
 const NAMES = { container: 'task', fetcher: 'fetch', sandbox: 'sandbox', shared: 'shared' };
 /** Placeholder resources: they need no privilege and could not be checked without the offers. */
-const ANY: TaskInfo['resources'] = [
+const PLACEHOLDER_RESOURCES: TaskInfo['resources'] = [
   { name: 'cpus', type: 'SCALAR', scalar: { value: 0 }, reservations: [] },
 ];
-const NOWHERE = { id: frameworkId(''), namespace: '', objectName: '', objectUid: '' };
+const PLACEHOLDER_PLACE = { id: frameworkId(''), namespace: '', objectName: '', objectUid: '' };
 
 /**
  * The privileges that the tasks request. The tasks are translated as if all privileges were granted, and each request
@@ -19,7 +19,7 @@ const NOWHERE = { id: frameworkId(''), namespace: '', objectName: '', objectUid:
 export function privilegesAsked(infos: readonly TaskInfo[]): ReadonlySet<Privilege> {
   const privileges = new AskedPrivileges();
   const context: PodContext = {
-    place: NOWHERE,
+    place: PLACEHOLDER_PLACE,
     role: rolePath('*'),
     podTemplate: undefined,
     defaultImage: 'any',
@@ -29,7 +29,8 @@ export function privilegesAsked(infos: readonly TaskInfo[]): ReadonlySet<Privile
   };
   // Only a ContainerInfo can request privileges; most tasks have none.
   for (const info of infos)
-    if (info.container !== undefined) partsOf({ ...info, resources: ANY }, context, NAMES);
+    if (info.container !== undefined)
+      partsOf({ ...info, resources: PLACEHOLDER_RESOURCES }, context, NAMES);
   return privileges.asked;
 }
 

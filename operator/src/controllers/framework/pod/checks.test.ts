@@ -4,18 +4,18 @@ import { refusalOf, translatedContainer } from '../../../../../test/support/task
 const http = { type: 'HTTP', http: { port: 8080, path: '/health' } };
 
 describe('health checks', () => {
-  test('without timing they have that of Mesos', () => {
+  test("use Mesos's default timing if none is set", () => {
     const httpGet = { path: '/health', port: 8080, scheme: 'HTTP' };
     const common = { httpGet, periodSeconds: 10, timeoutSeconds: 20 };
     expect(translatedContainer({ health_check: http })).toMatchObject({
-      // Delay 15 s lies beyond the grace of 10 s: nothing more is forgiven.
+      // The 15 s delay exceeds the 10 s grace period, so no extra failures are tolerated.
       startupProbe: { ...common, initialDelaySeconds: 15, failureThreshold: 3 },
       livenessProbe: { ...common, initialDelaySeconds: 0, failureThreshold: 3 },
       readinessProbe: { ...common, initialDelaySeconds: 0, failureThreshold: 1 },
     });
   });
 
-  test('failures during the grace period are forgiven until the first success', () => {
+  test('failures during the grace period are ignored until the first success', () => {
     const health_check = {
       ...http,
       delay_seconds: 2.5,
@@ -25,7 +25,7 @@ describe('health checks', () => {
       grace_period_seconds: 20,
     };
     const { startupProbe, livenessProbe } = translatedContainer({ health_check });
-    // 3 s delay, then (20 − 3) / 4 rounded up = 5 forgiven failures and 2 that count.
+    // After the 3 s delay, ceil((20 − 3) / 4) = 5 failures are ignored, and 2 more count.
     expect(startupProbe).toMatchObject({
       initialDelaySeconds: 3,
       periodSeconds: 4,
@@ -35,7 +35,7 @@ describe('health checks', () => {
     expect(livenessProbe).toMatchObject({ periodSeconds: 4, failureThreshold: 2 });
   });
 
-  test('an interval of nothing is the shortest there is', () => {
+  test('an interval of zero becomes the minimum of one second', () => {
     const health_check = { ...http, interval_seconds: 0, timeout_seconds: 0.1 };
     expect(translatedContainer({ health_check }).livenessProbe).toMatchObject({
       periodSeconds: 1,
@@ -68,8 +68,12 @@ describe('health checks', () => {
     ['no type', {}, /health_check\.type/],
     ['no handler', { type: 'HTTP' }, /health_check\.http/],
     ['another handler', { type: 'TCP', http: { port: 1 } }, /health_check\.tcp/],
-    ['a port beyond', { type: 'TCP', tcp: { port: 65_536 } }, /tcp\.port/],
-    ['a bare path', { type: 'HTTP', http: { port: 1, path: 'x' } }, /http\.path/],
+    ['a port above 65535', { type: 'TCP', tcp: { port: 65_536 } }, /tcp\.port/],
+    [
+      'a path without a leading slash',
+      { type: 'HTTP', http: { port: 1, path: 'x' } },
+      /http\.path/,
+    ],
     ['another scheme', { type: 'HTTP', http: { port: 1, scheme: 'ftp' } }, /http\.scheme/],
     ['an empty command', { type: 'COMMAND', command: {} }, /health_check\.command/],
     [
@@ -83,8 +87,8 @@ describe('health checks', () => {
     ['a negative delay', { ...http, delay_seconds: -1 }, /delay_seconds/],
     ['a negative interval', { ...http, interval_seconds: -1 }, /interval_seconds/],
     ['a negative time-out', { ...http, timeout_seconds: -1 }, /timeout_seconds/],
-    ['a negative grace', { ...http, grace_period_seconds: -1 }, /grace_period_seconds/],
-    ['a delay that is no number', { ...http, delay_seconds: 'NaN' }, /delay_seconds/],
+    ['a negative grace period', { ...http, grace_period_seconds: -1 }, /grace_period_seconds/],
+    ['a delay that is not a number', { ...http, delay_seconds: 'NaN' }, /delay_seconds/],
   ])('%s is refused', (_name, health_check, message) => {
     expect(refusalOf({ health_check })).toMatch(message);
   });
@@ -108,7 +112,11 @@ describe('checks', () => {
   test.each([
     ['no type', {}, /check\.type/],
     ['a command without its body', { type: 'COMMAND' }, /check\.command/],
-    ['a bare path', { type: 'HTTP', http: { port: 1, path: 'x' } }, /check\.http\.path/],
+    [
+      'a path without a leading slash',
+      { type: 'HTTP', http: { port: 1, path: 'x' } },
+      /check\.http\.path/,
+    ],
     ['a port of 0', { type: 'TCP', tcp: { port: 0 } }, /check\.tcp\.port/],
     [
       'a negative time-out',
@@ -119,7 +127,7 @@ describe('checks', () => {
     expect(refusalOf({ check })).toMatch(message);
   });
 
-  test('beside a health check there is no room for one', () => {
+  test('cannot be combined with a health check', () => {
     expect(refusalOf({ health_check: http, check: { type: 'TCP', tcp: { port: 1 } } })).toMatch(
       /^check: cannot be combined with health_check/,
     );

@@ -14,9 +14,9 @@ const DEFAULT_INTERVAL_SECONDS = 10;
 const DEFAULT_TIMEOUT_SECONDS = 20;
 const DEFAULT_FAILURES = 3;
 const DEFAULT_GRACE_SECONDS = 10;
-/** Stands for a time-out of zero, which means none. */
+/** Substitute for a Mesos timeout of zero, which means no timeout. */
 const NO_TIMEOUT_SECONDS = 86_400;
-const MOST_SECONDS = 1_000_000;
+const MAX_SECONDS = 1_000_000;
 
 /**
  * Probes of a task.
@@ -81,7 +81,7 @@ function timingOf({ delay_seconds, interval_seconds, timeout_seconds }: Timing):
   };
 }
 
-const bounded = (seconds: number): number => Math.min(Math.ceil(seconds), MOST_SECONDS);
+const bounded = (seconds: number): number => Math.min(Math.ceil(seconds), MAX_SECONDS);
 
 function timingFault(timing: Timing, field: string): string | undefined {
   return (

@@ -11,9 +11,11 @@ export interface ImageChoice {
 }
 
 /**
- * `shell` (the default) runs `value` in `/bin/sh -c`. Without it `value` is the program and `arguments` its whole
- * argv, first element included, unless the image is Docker's, where all of them are arguments; without `value` the
- * image's own entrypoint gets the arguments. Source: Mesos `docs/container-image.md`, `src/docker/docker.cpp`.
+ * Translates a CommandInfo to a container's command and arguments. With `shell` (the default),
+ * `value` runs in `/bin/sh -c`. Otherwise `value` is the program and `arguments` is its whole argv,
+ * including argv[0]; with a Docker image, all of them are passed as arguments. Without `value`, the
+ * image's entrypoint gets the arguments.
+ * Source: Mesos `docs/container-image.md`, `src/docker/docker.cpp`.
  */
 export function commandOf(
   command: CommandInfo,

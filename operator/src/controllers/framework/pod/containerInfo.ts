@@ -9,7 +9,7 @@ import { capabilityFault, privilegeFault } from './privileges.ts';
 
 export interface TaskImage extends Pick<Container, 'image' | 'imagePullPolicy'> {
   readonly image: string;
-  /** Set by the task itself. */
+  /** True if the task specifies the image itself. */
   readonly own: boolean;
   readonly docker: boolean;
   readonly pullSecret?: string;
@@ -67,8 +67,8 @@ export function extrasOf(
   if (!parameters.ok) return parameters;
   const wished = capabilitiesOf(container?.linux_info);
   const missing = wished
-    .map((one) => capabilityFault(one, context, 'container.linux_info'))
-    .find((one) => one !== undefined);
+    .map((capability) => capabilityFault(capability, context, 'container.linux_info'))
+    .find((problem) => problem !== undefined);
   if (missing !== undefined) return refuse(missing);
   const added = [...wished, ...parameters.value.addCapabilities];
   const shm = container?.linux_info?.shm_size ?? 0;
@@ -91,8 +91,8 @@ export function extrasOf(
 
 function capabilitiesOf(linux: LinuxInfo | undefined): readonly string[] {
   return [linux?.capability_info, linux?.bounding_capabilities, linux?.effective_capabilities]
-    .flatMap((one) => one?.capabilities ?? [])
-    .filter((one) => one !== 'UNKNOWN');
+    .flatMap((capabilityInfo) => capabilityInfo?.capabilities ?? [])
+    .filter((capability) => capability !== 'UNKNOWN');
 }
 
 function securityOf(
@@ -115,7 +115,10 @@ function securityOf(
   };
 }
 
-/** The user id from a number; user names are unknown outside the image, and root is not allowed. */
+/**
+ * Parses a numeric user id. User names cannot be resolved outside the image, and root is not
+ * allowed.
+ */
 function userOf(user: string | undefined): number | undefined {
   const uid = user === undefined || !/^\d{1,9}$/.test(user) ? 0 : Number(user);
   return uid > 0 ? uid : undefined;
@@ -150,7 +153,7 @@ function networkFault({ network_infos }: ContainerInfo): string | undefined {
     const field = `container.network_infos[${index}]`;
     if (network.name !== undefined && network.name !== '')
       return `${field}.name: named networks are not supported; tasks use the network of the cluster`;
-    if (network.ip_addresses.some((one) => one.ip_address !== undefined))
+    if (network.ip_addresses.some((address) => address.ip_address !== undefined))
       return `${field}.ip_addresses: requesting an address is not supported`;
   }
   return undefined;

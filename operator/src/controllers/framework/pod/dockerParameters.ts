@@ -46,8 +46,8 @@ const READERS: { readonly [key: string]: Reader } = {
   'dns-search': (value) => ok({ pod: { dnsConfig: { searches: [value] } } }),
   'dns-option': (value) => {
     const [name = '', option] = value.split(':');
-    const one = option === undefined ? { name } : { name, value: option };
-    return ok({ pod: { dnsConfig: { options: [one] } } });
+    const dnsOption = option === undefined ? { name } : { name, value: option };
+    return ok({ pod: { dnsConfig: { options: [dnsOption] } } });
   },
   'add-host': (value) => {
     const [host = '', ...address] = value.split(':');
@@ -68,7 +68,7 @@ const ALIASES: { readonly [key: string]: string } = {
   'dns-opt': 'dns-option',
 };
 
-/** Flags that give access to the node, with the privilege that the refusal names. */
+/** Flags that give access to the node, each with the privilege to name in the error message. */
 const PRIVILEGED_FLAGS: { readonly [key: string]: Privilege } = {
   privileged: 'privileged',
   device: 'privileged',
@@ -82,8 +82,8 @@ const PRIVILEGED_FLAGS: { readonly [key: string]: Privilege } = {
   'volumes-from': 'host-path',
 };
 
-/** The Mesos field with the same effect. */
-const INSTEAD: { readonly [key: string]: string } = {
+/** Maps unsupported flags to the Mesos field with the same effect. */
+const MESOS_EQUIVALENTS: { readonly [key: string]: string } = {
   volume: 'container.volumes',
   v: 'container.volumes',
   net: 'container.docker.network',
@@ -111,8 +111,8 @@ export function parameterEffects(
     const effect = reader(value);
     if (!effect.ok) return refuse(`${field}.value: '${key}' ${effect.refusal}`);
     const missing = (effect.value.addCapabilities ?? [])
-      .map((one) => capabilityFault(one, context, field))
-      .find((one) => one !== undefined);
+      .map((capability) => capabilityFault(capability, context, field))
+      .find((fault) => fault !== undefined);
     if (missing !== undefined) return refuse(missing);
     effects = merged(effects, effect.value);
   }
@@ -120,7 +120,7 @@ export function parameterEffects(
 }
 
 function refusalOf(key: string, field: string, { place }: PodContext): string {
-  const instead = Object.hasOwn(INSTEAD, key) ? `; use ${INSTEAD[key]}` : '';
+  const instead = Object.hasOwn(MESOS_EQUIVALENTS, key) ? `; use ${MESOS_EQUIVALENTS[key]}` : '';
   const privilege = Object.hasOwn(PRIVILEGED_FLAGS, key) ? PRIVILEGED_FLAGS[key] : undefined;
   if (privilege !== undefined) {
     const fault = privilegeFault(undefined, privilege, place.namespace, `${field}.key '${key}'`);
@@ -129,20 +129,20 @@ function refusalOf(key: string, field: string, { place }: PodContext): string {
   return `${field}.key: '${key}' is not supported${instead}`;
 }
 
-function merged(one: ParameterEffects, more: Effect): ParameterEffects {
-  const dns = [one.pod.dnsConfig, more.pod?.dnsConfig];
+function merged(base: ParameterEffects, more: Effect): ParameterEffects {
+  const dns = [base.pod.dnsConfig, more.pod?.dnsConfig];
   const nameservers = dns.flatMap((config) => config?.nameservers ?? []);
   const searches = dns.flatMap((config) => config?.searches ?? []);
   const options = dns.flatMap((config) => config?.options ?? []);
   const hasDns = dns.some((config) => config !== undefined);
-  const hostAliases = [...(one.pod.hostAliases ?? []), ...(more.pod?.hostAliases ?? [])];
+  const hostAliases = [...(base.pod.hostAliases ?? []), ...(more.pod?.hostAliases ?? [])];
   return {
-    ...one,
+    ...base,
     ...more,
-    env: [...one.env, ...(more.env ?? [])],
-    addCapabilities: [...one.addCapabilities, ...(more.addCapabilities ?? [])],
+    env: [...base.env, ...(more.env ?? [])],
+    addCapabilities: [...base.addCapabilities, ...(more.addCapabilities ?? [])],
     pod: {
-      ...one.pod,
+      ...base.pod,
       ...more.pod,
       ...(hasDns ? { dnsConfig: { nameservers, searches, options } } : {}),
       ...(hostAliases.length === 0 ? {} : { hostAliases }),

@@ -25,12 +25,12 @@ export function environmentOf(
   const listed = info.command?.environment?.variables ?? [];
   if (listed.length > MAX_ENV) return refuse(`command.environment: more than ${MAX_ENV} variables`);
   const variables = new Map<string, EnvVar>();
-  for (const [index, one] of listed.entries()) {
-    const variable = variableOf(one, `command.environment.variables[${index}]`);
+  for (const [index, listedVariable] of listed.entries()) {
+    const variable = variableOf(listedVariable, `command.environment.variables[${index}]`);
     if (!variable.ok) return variable;
     variables.set(variable.value.name, variable.value);
   }
-  for (const one of extra) variables.set(one.name, one);
+  for (const extraVariable of extra) variables.set(extraVariable.name, extraVariable);
   for (const [name, value] of Object.entries(mesosVariables(info, context)))
     variables.set(name, { name, value: literal(value) });
   return ok([...variables.values()]);
@@ -50,25 +50,25 @@ function mesosVariables(info: TaskInfo, { place, role }: PodContext): { [name: s
 }
 
 /** Source of the rules: Mesos `src/common/validation.cpp`, `validateEnvironment`. */
-function variableOf(one: EnvironmentVariable, field: string): Translated<EnvVar> {
-  if (!ENV_NAME.test(one.name))
+function variableOf(variable: EnvironmentVariable, field: string): Translated<EnvVar> {
+  if (!ENV_NAME.test(variable.name))
     return refuse(`${field}.name: is empty, too long or contains a control character`);
-  if (one.type !== 'SECRET') {
-    if (one.secret !== undefined)
-      return refuse(`${field}: '${one.name}' of type VALUE must not have a secret set`);
-    if (one.value === undefined)
-      return refuse(`${field}: '${one.name}' of type VALUE must have a value set`);
-    if (one.value.includes('\u0000'))
-      return refuse(`${field}.value: '${one.name}' must not contain null characters`);
-    return ok({ name: one.name, value: literal(one.value) });
+  if (variable.type !== 'SECRET') {
+    if (variable.secret !== undefined)
+      return refuse(`${field}: '${variable.name}' of type VALUE must not have a secret set`);
+    if (variable.value === undefined)
+      return refuse(`${field}: '${variable.name}' of type VALUE must have a value set`);
+    if (variable.value.includes('\u0000'))
+      return refuse(`${field}.value: '${variable.name}' must not contain null characters`);
+    return ok({ name: variable.name, value: literal(variable.value) });
   }
-  if (one.secret === undefined)
-    return refuse(`${field}: '${one.name}' of type SECRET must have a secret set`);
-  if (one.value !== undefined)
-    return refuse(`${field}: '${one.name}' of type SECRET must not have a value set`);
-  const secret = secretKeyOf(one.secret, `${field}.secret`);
+  if (variable.secret === undefined)
+    return refuse(`${field}: '${variable.name}' of type SECRET must have a secret set`);
+  if (variable.value !== undefined)
+    return refuse(`${field}: '${variable.name}' of type SECRET must not have a value set`);
+  const secret = secretKeyOf(variable.secret, `${field}.secret`);
   if (!secret.ok) return secret;
-  return ok({ name: one.name, valueFrom: { secretKeyRef: secret.value } });
+  return ok({ name: variable.name, valueFrom: { secretKeyRef: secret.value } });
 }
 
 /** The entry of a Kubernetes Secret, in the task's namespace, that a Mesos secret refers to. */

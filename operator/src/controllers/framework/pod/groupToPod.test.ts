@@ -18,7 +18,7 @@ const refusalOf = (more: object): string => {
   return translated.ok ? 'accepted' : translated.refusal;
 };
 
-describe('a group', () => {
+describe('a task group', () => {
   const shared = {
     mode: 'RW',
     container_path: '/shared',
@@ -34,7 +34,7 @@ describe('a group', () => {
       parsedTask('Web_1', { ...grace(7), container: { type: 'MESOS', volumes: [shared] } }),
       parsedTask('log.2', { ...grace(2), command: { value: 'tail', uris } }),
     );
-    expect(pod.spec.containers.map((one) => one.name)).toEqual(['task-0', 'task-1']);
+    expect(pod.spec.containers.map((container) => container.name)).toEqual(['task-0', 'task-1']);
     expect(pod.spec.volumes).toEqual([
       { name: 'sandbox-0', emptyDir: {} },
       { name: 'sandbox-1', emptyDir: {} },
@@ -54,7 +54,7 @@ describe('a group', () => {
     });
   });
 
-  test('its tasks are read back from the Pod exactly, in order', () => {
+  test('can be read back from the Pod with the same tasks in the same order', () => {
     const pod = podOf(parsedTask('Web_1'), parsedTask('log.2'));
     expect(podTasks(pod)).toEqual([
       { task: 'Web_1', name: 'Web_1-name', container: 'task-0' },
@@ -62,13 +62,13 @@ describe('a group', () => {
     ]);
   });
 
-  test('of one task is a group still', () => {
+  test('is still treated as a group if it has one task', () => {
     expect(podTasks(podOf(parsedTask('only')))).toEqual([
       { task: 'only', name: 'only-name', container: 'task-0' },
     ]);
   });
 
-  test('is pulled with the Secrets of all its tasks', () => {
+  test('uses the image pull Secrets of all its tasks', () => {
     const from = (registry: string, secret: string): object => {
       const config = { type: 'REFERENCE', reference: { name: secret } };
       const image = { type: 'DOCKER', docker: { name: `${registry}/app:1`, config } };
@@ -82,7 +82,7 @@ describe('a group', () => {
     expect(pod.spec.imagePullSecrets).toEqual([{ name: 'one' }, { name: 'two' }]);
   });
 
-  test('takes the sum of what its tasks take', () => {
+  test("uses the sum of its tasks' resources", () => {
     const translated = groupOf(parsedTask('a'), parsedTask('b'));
     expect(translated).toMatchObject({
       ok: true,
@@ -91,7 +91,7 @@ describe('a group', () => {
   });
 });
 
-describe('a group is refused whole, the task named,', () => {
+describe('a whole group is rejected, naming the task,', () => {
   const revocable = [{ name: 'cpus', type: 'SCALAR', scalar: { value: 1 }, revocable: {} }];
   test.each([
     ['for a Docker container', dockerImage('x'), /^task 'b': container: must be of type MESOS/],
@@ -107,12 +107,16 @@ describe('a group is refused whole, the task named,', () => {
       { resources: revocable },
       /^task_group: cannot mix revocable/,
     ],
-    ['for a negative grace', { kill_policy: { grace_period: { nanoseconds: -1 } } }, /kill_policy/],
+    [
+      'for a negative grace period',
+      { kill_policy: { grace_period: { nanoseconds: -1 } } },
+      /kill_policy/,
+    ],
   ])('%s', (_name, more, message) => {
     expect(refusalOf(more)).toMatch(message);
   });
 
-  test('for limits only with own cgroups', () => {
+  test('for limits, unless the task has its own cgroups', () => {
     const container = { linux_info: { share_cgroups: false } };
     expect(refusalOf({ limits: { mem: { value: 64 } }, container })).toBe('accepted');
   });

@@ -39,11 +39,12 @@ export function taskGroupToPod(
     all.push(parts.value);
   }
   const amounts = {
-    resources: all.reduce((sum, one) => add(sum, one.amounts.resources), NO_RESOURCES),
-    revocable: all.reduce((sum, one) => add(sum, one.amounts.revocable), NO_RESOURCES),
+    resources: all.reduce((sum, member) => add(sum, member.amounts.resources), NO_RESOURCES),
+    revocable: all.reduce((sum, member) => add(sum, member.amounts.revocable), NO_RESOURCES),
   };
-  const mixed = all.some((one) => !isEmpty(one.amounts.resources)) && !isEmpty(amounts.revocable);
-  if (mixed && all.some((one) => isEmpty(one.amounts.revocable)))
+  const mixed =
+    all.some((member) => !isEmpty(member.amounts.resources)) && !isEmpty(amounts.revocable);
+  if (mixed && all.some((member) => isEmpty(member.amounts.revocable)))
     return refuse('task_group: cannot mix revocable and other tasks');
   const task = taskId(first.task_id.value);
   const members = infos.map((info) => ({ ...info, executor }));
@@ -55,7 +56,7 @@ export function taskGroupToPod(
     metadata: metadataOf(name, members, context, amounts),
     spec: specOf(infos, all, context),
   };
-  const volumes = [...new Set(all.flatMap((one) => one.persistent))];
+  const volumes = [...new Set(all.flatMap((member) => member.persistent))];
   return ok({ task, pod, ...amounts, ...(volumes.length === 0 ? {} : { volumes }) });
 }
 
@@ -84,20 +85,24 @@ function specOf(
   all: readonly TaskParts[],
   context: PodContext,
 ): Pod['spec'] {
-  const fetchers = all.flatMap((one) => (one.fetcher === undefined ? [] : [one.fetcher]));
+  const fetchers = all.flatMap((parts) => (parts.fetcher === undefined ? [] : [parts.fetcher]));
   const graces = infos.map((info) => graceSecondsOf(info.kill_policy) ?? 0);
-  const wishes = all.map((one) => one.pod);
-  const secrets = wishes.flatMap((one) => one.imagePullSecrets?.map(({ name }) => name) ?? []);
+  const wishes = all.map((parts) => parts.pod);
+  const secrets = wishes.flatMap(
+    (podFields) => podFields.imagePullSecrets?.map(({ name }) => name) ?? [],
+  );
   return {
     ...podBase(context, Object.assign({}, ...wishes, pullSecretsOf(secrets))),
     terminationGracePeriodSeconds: Math.max(...graces),
     ...(fetchers.length === 0 ? {} : { initContainers: fetchers }),
     volumes: [...volumesOnce(all), { name: SHARED, emptyDir: {} }],
-    containers: all.map((one) => one.container),
+    containers: all.map((parts) => parts.container),
   };
 }
 
 /** Removes duplicates, since several tasks of a group may use the same shared volume. */
 function volumesOnce(all: readonly TaskParts[]): TaskParts['volumes'] {
-  return [...new Map(all.flatMap((one) => one.volumes.map((each) => [each.name, each]))).values()];
+  return [
+    ...new Map(all.flatMap((parts) => parts.volumes.map((each) => [each.name, each]))).values(),
+  ];
 }

@@ -7,7 +7,10 @@ import { taskGroupToPod } from './groupToPod.ts';
 import { podTasks } from './podMetadata.ts';
 import { taskToPod } from './taskToPod.ts';
 
-/** Ids as Mesos takes them, near ones on purpose: case, punctuation, length. */
+/**
+ * Task ids that Mesos accepts, deliberately similar to each other: they differ in case, punctuation
+ * or length.
+ */
 const id = fc.oneof(
   fc.string({
     unit: fc.constantFrom('a', 'A', 'b', '_', '-', '.', ' ', '1', 'é', '"'),
@@ -16,7 +19,7 @@ const id = fc.oneof(
   }),
   fc.string({ unit: fc.constantFrom('a', 'A', '_'), minLength: 250, maxLength: 255 }),
 );
-const isTaken = (text: string): boolean => text !== '.' && text !== '..';
+const isValidId = (text: string): boolean => text !== '.' && text !== '..';
 
 const podOf = (task: string): Pod => {
   const translated = taskToPod(parsedTask(task), POD_CONTEXT);
@@ -26,11 +29,11 @@ const podOf = (task: string): Pod => {
 
 const LABEL_VALUE = /^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$/;
 
-test('every id comes back from its Pod unchanged, and the Pod is one Kubernetes takes', () => {
+test("every task id can be read back from its Pod unchanged, and the Pod's name and labels are valid", () => {
   fc.assert(
-    fc.property(id.filter(isTaken), (task) => {
+    fc.property(id.filter(isValidId), (task) => {
       const pod = podOf(task);
-      expect(podTasks(pod).map((one) => one.task)).toEqual([task]);
+      expect(podTasks(pod).map((podTask) => podTask.task)).toEqual([task]);
       expect(pod.metadata.name).toMatch(/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/);
       for (const value of Object.values(pod.metadata.labels ?? {}))
         expect(value).toMatch(LABEL_VALUE);
@@ -39,26 +42,26 @@ test('every id comes back from its Pod unchanged, and the Pod is one Kubernetes 
   );
 });
 
-test('the ids of a group come back in order', () => {
+test('the task ids of a group are read back in order', () => {
   const executor = ExecutorInfo.parse({ executor_id: { value: 'E' } });
-  const ids = fc.uniqueArray(id.filter(isTaken), { minLength: 1, maxLength: 5 });
+  const ids = fc.uniqueArray(id.filter(isValidId), { minLength: 1, maxLength: 5 });
   fc.assert(
     fc.property(ids, (tasks) => {
       const translated = taskGroupToPod(
-        tasks.map((one) => parsedTask(one)),
+        tasks.map((taskName) => parsedTask(taskName)),
         executor,
         POD_CONTEXT,
       );
       if (!translated.ok) throw new Error(translated.refusal);
-      expect(podTasks(translated.value.pod).map((one) => one.task)).toEqual(tasks);
+      expect(podTasks(translated.value.pod).map((podTask) => podTask.task)).toEqual(tasks);
     }),
     { numRuns: 200 },
   );
 });
 
-test('no two of a thousand near ids share a name', () => {
+test('1,000 similar task ids all get different Pod names', () => {
   const names = new Map<string, string>();
-  for (const task of fc.sample(id.filter(isTaken), { numRuns: 1_000, seed: 1 })) {
+  for (const task of fc.sample(id.filter(isValidId), { numRuns: 1_000, seed: 1 })) {
     const { name } = podOf(task).metadata;
     expect(names.get(name) ?? task).toBe(task);
     names.set(name, task);

@@ -1,10 +1,16 @@
 import type { KillPolicy } from '../../../schema/mesos/task.ts';
 
-/** Grace of Mesos's command executor. Source: Mesos `src/launcher/executor.cpp`. */
+/**
+ * Default grace period of Mesos's command executor.
+ * Source: Mesos `src/launcher/executor.cpp`.
+ */
 const DEFAULT_GRACE_SECONDS = 3;
 const MAX_GRACE_SECONDS = 86_400;
 
-/** The grace period of a kill policy, in whole seconds rounded up; the default without one; undefined when negative. */
+/**
+ * Returns a kill policy's grace period, rounded up to whole seconds. Returns the default if none is
+ * set, and undefined if it is negative.
+ */
 export function graceSecondsOf(policy: KillPolicy | undefined): number | undefined {
   const nanoseconds = policy?.grace_period?.nanoseconds;
   if (nanoseconds === undefined) return DEFAULT_GRACE_SECONDS;

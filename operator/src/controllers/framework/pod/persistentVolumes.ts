@@ -28,12 +28,14 @@ export function persistentVolumesOf(
 ): Translated<PersistentVolumes> {
   const held: HeldVolume[] = [];
   const mounts: VolumeMount[] = [];
-  for (const one of info.resources) {
-    const { disk, shared } = one;
+  for (const resource of info.resources) {
+    const { disk, shared } = resource;
     if (shared !== undefined && disk?.persistence === undefined)
-      return refuse(`resources: '${printable(one.name)}': only persistent volumes can be shared`);
+      return refuse(
+        `resources: '${printable(resource.name)}': only persistent volumes can be shared`,
+      );
     if (disk?.persistence === undefined) continue;
-    const found = heldVolume(one, disk.persistence.id, context);
+    const found = heldVolume(resource, disk.persistence.id, context);
     if (!found.ok)
       return refuse(`resources: volume '${printable(disk.persistence.id)}' ${found.refusal}`);
     const { name } = found.value;
@@ -47,7 +49,7 @@ export function persistentVolumesOf(
   }
   return ok({
     names: held.map(({ name }) => name),
-    ownBytes: held.reduce((sum, one) => sum + (one.shared ? 0 : one.sizeBytes), 0),
+    ownBytes: held.reduce((sum, volume) => sum + (volume.shared ? 0 : volume.sizeBytes), 0),
     volumes: held.map(({ name }) => ({
       name,
       persistentVolumeClaim: { claimName: claimName(name) },
@@ -63,7 +65,7 @@ function heldVolume(
   { volumes = [] }: PodContext,
 ): Translated<HeldVolume> {
   const role = resource.reservations.at(-1)?.role ?? resource.role;
-  const found = volumes.find((one) => one.id === id && one.role === role);
+  const found = volumes.find((volume) => volume.id === id && volume.role === role);
   if (found === undefined)
     return refuse(`is not among the accepted offers for role ${printable(role ?? '*')}`);
   if (amountFromScalar('disk', resource.scalar?.value ?? 0) !== found.sizeBytes)

@@ -8,17 +8,19 @@ export interface PortRange {
 export interface FetcherConfig {
   /** Image with the fetcher, `/app/fetcher.mjs`. */
   readonly image: string;
-  /** Secrets with which it is pulled, in the namespaces of frameworks. */
+  /** Image pull Secrets for the fetcher image, in the frameworks' namespaces. */
   readonly pullSecrets?: readonly string[];
-  /** Most bytes that all URIs of one task may download; archives count with their unpacked size. */
+  /**
+   * Maximum bytes that all URIs of one task may download. Archives count with their unpacked size.
+   */
   readonly maxBytes: number;
-  /** Hosts from which files may be downloaded; undefined: any. */
+  /** Hosts from which files may be downloaded. If undefined, any host is allowed. */
   readonly allowedHosts?: readonly string[];
 }
 
 /** A persistent volume that a launch may use. */
 export interface HeldVolume {
-  /** Name of the Reservation that is the volume. */
+  /** Name of the Reservation object that represents the volume. */
   readonly name: string;
   /** Persistence id; unique within a role. */
   readonly id: string;

@@ -12,7 +12,7 @@ export interface PodContext {
   readonly podTemplate: FrameworkObject['spec']['podTemplate'];
   readonly defaultImage: string;
   readonly runAsUser: number;
-  /** Absent: tasks with URIs are refused. */
+  /** Fetcher settings. Without them, tasks with URIs are rejected. */
   readonly fetcher?: FetcherConfig;
   /** Ports of the accepted offers; absent: none. */
   readonly offeredPorts?: readonly PortRange[];

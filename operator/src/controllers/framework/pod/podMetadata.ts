@@ -15,7 +15,7 @@ import type { PodContext } from './podContext.ts';
 const TASK_LABEL_PREFIX = 'task.mezzo.dev/';
 const LABEL_NAME = /^[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
 const MAX_LABELS = 64;
-/** Longest JSON of labels and discovery information on a Pod. */
+/** Maximum length of the JSON for labels and discovery information on a Pod. */
 const MAX_TASK_INFO = 65_536;
 
 /** Metadata that identify a Pod: its framework, and the exact ids of its tasks. */
@@ -102,9 +102,9 @@ export function podTasks(pod: Pod): readonly PodTask[] {
     const name = annotations[ANNOTATION.taskName] ?? '';
     return [{ task: taskId(single), name, container: TASK_CONTAINER }];
   }
-  return parsedGroup(annotations[ANNOTATION.taskGroup]).map((one, index) => ({
-    task: taskId(one.id),
-    name: one.name,
+  return parsedGroup(annotations[ANNOTATION.taskGroup]).map((stored, index) => ({
+    task: taskId(stored.id),
+    name: stored.name,
     container: groupContainer(index),
   }));
 }

@@ -8,16 +8,17 @@ import type { PodContext, Translated } from './podContext.ts';
 
 /** Name of the resource for ports. */
 export const PORTS = 'ports';
-/** Most ports of one task; each becomes a firewall rule on the node. */
+/** Maximum number of ports per task. Each port becomes a firewall rule on the node. */
 const MAX_PORTS = 256;
-const HIGHEST_PORT = 65_535;
+const MAX_PORT_NUMBER = 65_535;
 const PROTOCOLS: ReadonlySet<string> = new Set(['TCP', 'UDP', 'SCTP']);
 
 type ContainerPort = NonNullable<Container['ports']>[number];
 
 /**
- * The container ports of a task. Each host port is one of the task's `ports` resources and reachable at the offer's
- * hostname; the container port is that of its mapping, or else the same number.
+ * Returns the container ports of a task. Each host port is one of the task's `ports` resources and
+ * is reachable at the offer's hostname. The container port comes from the port mapping, or equals
+ * the host port if there is no mapping.
  * Source: Mesos `src/docker/docker.cpp`: each mapped host port must be among the task's resources.
  */
 export function portsOf(info: TaskInfo, context: PodContext): Translated<readonly ContainerPort[]> {
@@ -45,11 +46,11 @@ export function portsFromOffers(
 /** All ports in the `ports` resources, in order. */
 export function takenPorts(resources: readonly MesosResource[]): Translated<readonly number[]> {
   const ports = new Set<number>();
-  for (const one of resources.filter(({ name }) => name === PORTS)) {
-    if (one.type !== 'RANGES' || one.ranges === undefined)
+  for (const resource of resources.filter(({ name }) => name === PORTS)) {
+    if (resource.type !== 'RANGES' || resource.ranges === undefined)
       return refuse("resources: 'ports' must be of type RANGES with ranges");
-    for (const { begin, end } of one.ranges.range) {
-      if (begin < 1 || end > HIGHEST_PORT || begin > end)
+    for (const { begin, end } of resource.ranges.range) {
+      if (begin < 1 || end > MAX_PORT_NUMBER || begin > end)
         return refuse(`resources: 'ports' has the range ${begin}-${end}; expected 1 to 65535`);
       if (end - begin >= MAX_PORTS || ports.size >= MAX_PORTS)
         return refuse(`resources: 'ports' contains more than ${MAX_PORTS} ports; use fewer`);
@@ -73,8 +74,8 @@ function mappingsOf(
   const fields: readonly (readonly [string, readonly PortMapping[]])[] = [
     ['container.docker.port_mappings', docker?.port_mappings ?? []],
     ...(info.container?.network_infos ?? []).map(
-      (one, index) =>
-        [`container.network_infos[${index}].port_mappings`, one.port_mappings] as const,
+      (network, index) =>
+        [`container.network_infos[${index}].port_mappings`, network.port_mappings] as const,
     ),
   ];
   const ports: ContainerPort[] = [];
@@ -97,7 +98,7 @@ function mappedPort(
 ): Translated<ContainerPort> {
   if (!taken.has(host_port))
     return refuse(`${field}.host_port: ${host_port} is not among the task's 'ports' resources`);
-  if (container_port < 1 || container_port > HIGHEST_PORT)
+  if (container_port < 1 || container_port > MAX_PORT_NUMBER)
     return refuse(`${field}.container_port: ${container_port} is not a valid port`);
   const upper = (protocol ?? 'tcp').toUpperCase();
   if (!PROTOCOLS.has(upper))

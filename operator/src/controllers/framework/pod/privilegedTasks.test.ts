@@ -25,7 +25,7 @@ function accept(who: Subscription, ...tasks: readonly object[]): void {
   all.call(who, 'ACCEPT', launchOf([id], tasks));
 }
 
-test('a task that asks for the node is refused, its permission named, and its neighbour runs', async () => {
+test('an unauthorized privileged task is rejected with the missing permission, and another task of the call still runs', async () => {
   const who = await all.subscribe();
   accept(who, taskInfo('bad', PRIVILEGED), taskInfo('good'));
   await clock.settle();
@@ -40,7 +40,7 @@ test('a task that asks for the node is refused, its permission named, and its ne
   expect(all.pods()).toHaveLength(1);
 });
 
-test('one whose principal holds the permission is created as that principal', async () => {
+test('a privileged task is created if its principal has the permission', async () => {
   all.authorizer.granted.add('alice use privileged tenants');
   const who = await all.subscribe();
   accept(who, taskInfo('p', PRIVILEGED));
@@ -57,7 +57,7 @@ test('a permission that cannot be reviewed is denied', async () => {
   expect(who.sink.updates('p')).toMatchObject([{ state: 'TASK_ERROR' }]);
 });
 
-test('a framework that is gone when the answer comes launches nothing', async () => {
+test('a framework torn down during the permission check launches nothing', async () => {
   all.authorizer.granted.add('alice use privileged tenants');
   const who = await all.subscribe();
   accept(who, taskInfo('p', PRIVILEGED));
@@ -66,7 +66,7 @@ test('a framework that is gone when the answer comes launches nothing', async ()
   expect(all.pods()).toHaveLength(0);
 });
 
-test('a service account is asked about with its groups', () => {
+test("a service account's permission check includes its groups", () => {
   expect(principalNamed('system:serviceaccount:team:runner').groups).toEqual([
     'system:authenticated',
     'system:serviceaccounts',
@@ -75,7 +75,7 @@ test('a service account is asked about with its groups', () => {
   expect(principalNamed('alice').groups).toEqual(['system:authenticated']);
 });
 
-test('what a task holds of its offers does not keep it from being asked about', () => {
+test('privileges are detected even for a task that uses offered ports and volumes', () => {
   const { resources } = withPorts([31_000, 31_000]) as { resources: object[] };
   const volume = { container_path: 'data', mode: 'RW' };
   const disk = { persistence: { id: 'data' }, volume };

@@ -1,6 +1,6 @@
 /**
- * Privileges of a task beyond the restricted Pod Security level. Each requires a permission of the framework's principal,
- * and the API server must admit the Pod when that principal creates it.
+ * Privileges that exceed the restricted Pod Security level. The framework's principal needs a
+ * permission for each, and the API server must admit the Pod when that principal creates it.
  */
 export const PRIVILEGES = ['privileged', 'host-path', 'host-network', 'capabilities'] as const;
 export type Privilege = (typeof PRIVILEGES)[number];

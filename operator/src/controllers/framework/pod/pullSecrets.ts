@@ -1,6 +1,9 @@
 import type { Pod } from '../../../schema/kubeObjects.ts';
 
-/** Each name once. Without any the field is absent: then Kubernetes adds those of the service account. */
+/**
+ * Returns the image pull Secrets without duplicates. If there are none, the field is omitted so
+ * that Kubernetes adds the service account's Secrets.
+ */
 export function pullSecretsOf(
   names: readonly (string | undefined)[],
 ): Pick<Pod['spec'], 'imagePullSecrets'> {

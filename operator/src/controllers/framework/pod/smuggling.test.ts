@@ -21,12 +21,20 @@ const sourceVolume = {
   source: { type: 'HOST_PATH', host_path: { path: '/etc' } },
 };
 
-/** Every way to ask for the node, the permission it takes, and the field the refusal names. */
-const ASKED: readonly (readonly [string, object, Privilege, string])[] = [
+/**
+ * Every way to request access to the node, with the permission it requires and the field that the
+ * error names.
+ */
+const PRIVILEGED_REQUESTS: readonly (readonly [string, object, Privilege, string])[] = [
   ['privileged', dockerImage('x', { privileged: true }), 'privileged', 'docker.privileged'],
   ['the host network', dockerImage('x', { network: 'HOST' }), 'host-network', 'docker.network'],
   ['a path of the host', { container: { volumes: [hostVolume] } }, 'host-path', 'volumes[0]'],
-  ['a source on the host', { container: { volumes: [sourceVolume] } }, 'host-path', 'volumes[0]'],
+  [
+    'a HOST_PATH volume source',
+    { container: { volumes: [sourceVolume] } },
+    'host-path',
+    'volumes[0]',
+  ],
   ['cap-add', parameter('cap-add', 'SYS_ADMIN'), 'capabilities', 'parameters[0]'],
   [
     'bounding capabilities',
@@ -43,18 +51,24 @@ const ASKED: readonly (readonly [string, object, Privilege, string])[] = [
 ];
 
 describe('without the permission', () => {
-  test.each(ASKED)('%s is refused, and the refusal says which one is missing', (...row) => {
-    const [, more, privilege, field] = row;
-    const refusal = refusalOf(more);
-    expect(refusal).toContain(`"${privilege}" in namespace "tenants"`);
-    expect(refusal).toContain('verb use on taskprivileges.mezzo.dev');
-    expect(refusal).toContain(field);
-  });
+  test.each(PRIVILEGED_REQUESTS)(
+    '%s is rejected, and the error names the missing permission',
+    (...row) => {
+      const [, more, privilege, field] = row;
+      const refusal = refusalOf(more);
+      expect(refusal).toContain(`"${privilege}" in namespace "tenants"`);
+      expect(refusal).toContain('verb use on taskprivileges.mezzo.dev');
+      expect(refusal).toContain(field);
+    },
+  );
 
-  test.each(ASKED)('%s is refused with every other permission', (_name, more, privilege) => {
-    const others = PRIVILEGES.filter((one) => one !== privilege);
-    expect(refusalOf(more, holding(...others))).toContain(`"${privilege}"`);
-  });
+  test.each(PRIVILEGED_REQUESTS)(
+    '%s is rejected even if all other permissions are granted',
+    (_name, more, privilege) => {
+      const others = PRIVILEGES.filter((other) => other !== privilege);
+      expect(refusalOf(more, holding(...others))).toContain(`"${privilege}"`);
+    },
+  );
 
   test.each([
     ['privileged', parameter('privileged', 'true'), '"privileged"'],
@@ -65,20 +79,20 @@ describe('without the permission', () => {
     ['a mount', parameter('mount', 'type=bind,src=/,dst=/host'), '"host-path"'],
     ['the host’s network', parameter('net', 'host'), 'docker.network'],
     ['a flag with dashes', parameter('--privileged', 'true'), 'is not supported'],
-  ])('%s as a flag of docker run is refused for all principals', (_name, more, said) => {
-    expect(refusalOf(more, holding(...PRIVILEGES))).toContain(said);
+  ])('%s as a flag of docker run is refused for all principals', (_name, more, expectedText) => {
+    expect(refusalOf(more, holding(...PRIVILEGES))).toContain(expectedText);
   });
 
   test.each([
     ['unconfined seccomp', { seccomp: { unconfined: true } }, 'seccomp'],
-    ['the processes of its parent', { share_pid_namespace: true }, 'share_pid_namespace'],
-    ['the memory of its parent', { ipc_mode: 'SHARE_PARENT' }, 'ipc_mode'],
+    ['sharing the parent PID namespace', { share_pid_namespace: true }, 'share_pid_namespace'],
+    ['sharing the parent IPC namespace', { ipc_mode: 'SHARE_PARENT' }, 'ipc_mode'],
   ])('%s is refused for all principals', (_name, linux_info, field) => {
     expect(refusalOf({ container: { linux_info } }, holding(...PRIVILEGES))).toContain(field);
   });
 });
 
-describe('no field leads elsewhere', () => {
+describe('a task cannot choose its namespace or identity', () => {
   const foreign = {
     metadata: { namespace: 'kube-system' },
     namespace: 'kube-system',
@@ -94,7 +108,7 @@ describe('no field leads elsewhere', () => {
     command: { value: 'x', user: 'root' },
   };
 
-  test('another namespace or service account cannot be named', () => {
+  test('fields that name another namespace or service account are ignored', () => {
     const pod = translatedPod(foreign);
     expect(pod.metadata.namespace).toBe('tenants');
     expect(pod.spec.serviceAccountName).toBeUndefined();
@@ -103,19 +117,19 @@ describe('no field leads elsewhere', () => {
     expect(pod.spec.securityContext).toMatchObject({ runAsNonRoot: true, runAsUser: 65534 });
   });
 
-  test('the service account is that of the Framework object', () => {
+  test('the service account comes from the Framework object', () => {
     const context = { ...POD_CONTEXT, podTemplate: { serviceAccountName: 'workers' } };
     expect(translatedPod(foreign, context).spec.serviceAccountName).toBe('workers');
   });
 
-  test('user 0 by number stays the operator’s choice', () => {
+  test("user 0 is ignored, so the operator's default user applies", () => {
     const pod = translatedPod({ command: { value: 'x', user: '0' } });
     expect(pod.spec.containers[0]?.securityContext).not.toHaveProperty('runAsUser');
   });
 });
 
-describe('with the permission the Pod asks the API server for exactly that', () => {
-  test('privileged', () => {
+describe('with the permission, the Pod requests only that privilege', () => {
+  test('a privileged container', () => {
     const pod = translatedPod(dockerImage('x', { privileged: true }), holding('privileged'));
     expect(pod.spec.containers[0]?.securityContext).toEqual({
       privileged: true,
@@ -129,7 +143,7 @@ describe('with the permission the Pod asks the API server for exactly that', () 
     expect(pod.spec.hostNetwork).toBe(true);
   });
 
-  test('a path of the host', () => {
+  test('a host path', () => {
     const more = { container: { volumes: [{ ...hostVolume, mode: 'RO' }] } };
     const pod = translatedPod(more, holding('host-path'));
     expect(pod.spec.volumes).toContainEqual({ name: 'sandbox-0', hostPath: { path: '/etc' } });
@@ -140,7 +154,7 @@ describe('with the permission the Pod asks the API server for exactly that', () 
     });
   });
 
-  test('capabilities, with every other one still dropped', () => {
+  test('an added capability, with all others still dropped', () => {
     const pod = translatedPod(parameter('cap-add', 'NET_ADMIN'), holding('capabilities'));
     expect(pod.spec.containers[0]?.securityContext).toMatchObject({
       capabilities: { drop: ['ALL'], add: ['NET_ADMIN'] },

@@ -30,21 +30,25 @@ describe('environment', () => {
   });
 
   test.each([
-    ['a secret without a secret', { name: 'S', type: 'SECRET' }, /must have a secret set/],
+    ['a SECRET variable without a secret', { name: 'S', type: 'SECRET' }, /must have a secret set/],
     [
-      'a secret with a value beside it',
+      'a SECRET variable that also has a value',
       { name: 'S', type: 'SECRET', value: 'v', secret: {} },
       /must not have a value set/,
     ],
-    ['a value without a value', { name: 'S' }, /must have a value set/],
-    ['a value with a secret', { name: 'S', value: 'v', secret: {} }, /must not have a secret set/],
+    ['a VALUE variable without a value', { name: 'S' }, /must have a value set/],
     [
-      'a secret sent along',
+      'a VALUE variable with a secret',
+      { name: 'S', value: 'v', secret: {} },
+      /must not have a secret set/,
+    ],
+    [
+      'an inline secret',
       { name: 'S', type: 'SECRET', secret: { type: 'VALUE', value: { data: 'cw==' } } },
       /secret\.value: would be visible to everyone who can read the Pod/,
     ],
     [
-      'a secret of type VALUE that also refers to one',
+      'a secret of type VALUE that also has a reference',
       { name: 'S', type: 'SECRET', secret: { type: 'VALUE', reference: { name: 'a', key: 'k' } } },
       /secret\.value: would be visible/,
     ],
@@ -54,7 +58,7 @@ describe('environment', () => {
       /reference\.key/,
     ],
     [
-      'a reference with a path for a name',
+      'a reference whose name is a path',
       { name: 'S', type: 'SECRET', secret: { reference: { name: '../x', key: 'k' } } },
       /reference\.name/,
     ],
@@ -66,7 +70,7 @@ describe('environment', () => {
 });
 
 describe('images and parameters', () => {
-  test('a forced pull, and a Mesos image that may not come from the cache, are pulled each time', () => {
+  test('force_pull_image, or a Mesos image with cached: false, sets imagePullPolicy to Always', () => {
     expect(
       translatedContainer(dockerImage('a:1', { force_pull_image: true })).imagePullPolicy,
     ).toBe('Always');
@@ -75,14 +79,14 @@ describe('images and parameters', () => {
     expect(container).toMatchObject({ image: 'b:1', imagePullPolicy: 'Always' });
   });
 
-  test('credentials of a registry are a Secret of the namespace', () => {
+  test('registry credentials come from a Secret in the namespace', () => {
     const docker = { name: 'b:1', config: { type: 'REFERENCE', reference: { name: 'pull' } } };
     const image = { type: 'DOCKER', docker };
     const pod = translatedPod({ container: { type: 'MESOS', mesos: { image } } });
     expect(pod.spec.imagePullSecrets).toEqual([{ name: 'pull' }]);
   });
 
-  test('flags of docker run that have a counterpart are translated', () => {
+  test('docker run flags that have a Kubernetes equivalent are translated', () => {
     const parameters = [
       { key: 'env', value: 'A=b=$(c)' },
       { key: 'w', value: '/srv' },
@@ -129,7 +133,7 @@ describe('images and parameters', () => {
     expect(refusalOf(dockerImage('x', { parameters: [parameter] }))).toMatch(message);
   });
 
-  test('shared memory of a given size', () => {
+  test('shm_size mounts a memory-backed volume of that size at /dev/shm', () => {
     const pod = translatedPod({ container: { linux_info: { shm_size: 64 } } });
     expect(pod.spec.volumes).toContainEqual({
       name: 'sandbox-shm',
@@ -143,7 +147,7 @@ describe('images and parameters', () => {
 });
 
 describe('ports', () => {
-  test('an offered port is reachable at the host under its own number', () => {
+  test('an offered port becomes a host port and a container port with the same number', () => {
     expect(translatedContainer(withPorts([31_000, 31_001])).ports).toEqual([
       { containerPort: 31_000, hostPort: 31_000, protocol: 'TCP' },
       { containerPort: 31_001, hostPort: 31_001, protocol: 'TCP' },
@@ -168,11 +172,11 @@ describe('ports', () => {
   test.each([
     ['a port that was not offered', withPorts([31_011, 31_011]), /port 31011 is not among/],
     ['port 0', withPorts([0, 1]), /0-1/],
-    ['a range backwards', withPorts([31_001, 31_000]), /31001-31000/],
+    ['a reversed port range', withPorts([31_001, 31_000]), /31001-31000/],
     ['too many', withPorts([1, 65_535]), /more than 256/],
-    ['one port twice', withPorts([31_000, 31_001], [31_001, 31_002]), /31001 twice/],
+    ['a duplicate port', withPorts([31_000, 31_001], [31_001, 31_002]), /31001 twice/],
     [
-      'a mapping of a port the task does not take',
+      'a mapping of a port that is not in the task resources',
       dockerImage('x', { port_mappings: [{ host_port: 31_000, container_port: 80 }] }),
       /port_mappings\[0\]\.host_port: 31000/,
     ],
@@ -197,7 +201,7 @@ describe('ports', () => {
 });
 
 describe('resources and limits', () => {
-  test('limits may lie above the requests, and Infinity is none', () => {
+  test('limits may exceed the requests, and Infinity means no limit', () => {
     const container = translatedContainer({
       ...scalars({ cpus: 0.5, mem: 64 }),
       limits: { cpus: { value: 'Infinity' }, mem: { value: 128 } },
@@ -208,7 +212,7 @@ describe('resources and limits', () => {
     });
   });
 
-  test('disk is what the sandbox may hold', () => {
+  test('the disk resource limits the size of the sandbox', () => {
     const pod = translatedPod(scalars({ cpus: 0.1, disk: 10 }));
     expect(pod.spec.volumes).toEqual([{ name: 'sandbox', emptyDir: { sizeLimit: '10Mi' } }]);
     expect(pod.spec.containers[0]?.resources?.limits).toMatchObject({
@@ -278,17 +282,25 @@ describe('URIs', () => {
     ['a file of the host', { value: 'file:///etc/passwd' }, /uris\[0\]\.value: 'file:'/],
     ['a path of the host', { value: '/etc/passwd' }, /copying files of the agent's host/],
     ['hdfs', { value: 'hdfs://a/b' }, /'hdfs:' is not supported/],
-    ['a name outside', { value: 'http://a/b', output_file: '../x' }, /output_file/],
-    ['an absolute name', { value: 'http://a/b', output_file: '/x' }, /output_file/],
-    ['a hidden way up', { value: 'http://a/b', output_file: 'a/../../x' }, /output_file/],
-    ['no name at all', { value: 'http://a/' }, /output_file/],
+    [
+      'an output file outside the sandbox',
+      { value: 'http://a/b', output_file: '../x' },
+      /output_file/,
+    ],
+    ['an absolute output file', { value: 'http://a/b', output_file: '/x' }, /output_file/],
+    [
+      'an output file with nested .. segments',
+      { value: 'http://a/b', output_file: 'a/../../x' },
+      /output_file/,
+    ],
+    ['a URI without a file name', { value: 'http://a/' }, /output_file/],
     ['a path encoded in the name', { value: 'http://a/..%2fx' }, /output_file/],
     ['xz', { value: 'http://a/b.tar.xz' }, /bzip2 and xz/],
   ])('%s is refused', (_name, uri, message) => {
     expect(refusalOf(uris(uri))).toMatch(message);
   });
 
-  test('in the Pod of a revocable task nothing requests CPU or memory: it stays BestEffort', () => {
+  test('no container of a revocable task requests CPU or memory, so the Pod stays BestEffort', () => {
     const resources = [
       { name: 'cpus', type: 'SCALAR', scalar: { value: 1 }, revocable: {} },
       { name: 'mem', type: 'SCALAR', scalar: { value: 64 } },
@@ -302,7 +314,7 @@ describe('URIs', () => {
     ]);
   });
 
-  test('the fetcher is pulled with the Secrets that the operator names; other tasks need none of them', () => {
+  test("the operator's pull Secrets are added only to Pods that use the fetcher", () => {
     const fetcher = { image: 'mezzo:1', maxBytes: 1, pullSecrets: ['own'] };
     const secretsOf = (more: object): unknown =>
       translatedPod(more, { ...POD_CONTEXT, fetcher }).spec.imagePullSecrets;
@@ -310,7 +322,7 @@ describe('URIs', () => {
     expect(secretsOf({})).toBeUndefined();
   });
 
-  test('hosts that are not allowed, and any without a fetcher, are refused', () => {
+  test('rejects URIs on hosts that are not allowed, and all URIs if no fetcher is configured', () => {
     const fetcher = { image: 'mezzo:1', maxBytes: 1, allowedHosts: ['files.test'] };
     const bounded = { ...POD_CONTEXT, fetcher };
     expect(refusalOf(uris({ value: 'http://files.test/a' }), bounded)).toBe('accepted');
@@ -325,7 +337,7 @@ describe('volumes', () => {
     container: { type: 'MESOS', volumes: list },
   });
 
-  test('folders of the sandbox and entries of Secrets', () => {
+  test('mounts sandbox directories and Secret entries', () => {
     const pod = translatedPod(
       volumes(
         {
@@ -366,13 +378,13 @@ describe('volumes', () => {
 
   const at = (more: object): object => ({ mode: 'RW', container_path: '/data', ...more });
   test.each([
-    ['nothing to mount', at({}), /volumes\[0\]: exactly one of/],
+    ['a volume without a source', at({}), /volumes\[0\]: exactly one of/],
     ['two things', at({ host_path: 'a', image: {} }), /exactly one of/],
     ['an image', at({ image: {} }), /volumes\[0\]\.image/],
     ['both paths relative', { container_path: 'a', host_path: 'b' }, /both relative/],
-    ['a way out of the sandbox', at({ host_path: '../x' }), /host_path/],
+    ['a path that leaves the sandbox', at({ host_path: '../x' }), /host_path/],
     [
-      'a folder of the group outside of one',
+      'a PARENT sandbox path outside a task group',
       at({ source: { type: 'SANDBOX_PATH', sandbox_path: { type: 'PARENT', path: 'a' } } }),
       /sandbox_path\.type/,
     ],
@@ -381,12 +393,12 @@ describe('volumes', () => {
     ['a CSI volume', at({ source: { type: 'CSI_VOLUME' } }), /csi_volume/],
     ['the root', { container_path: '/', host_path: 'a' }, /container_path/],
     ['the sandbox', { container_path: '/mnt/mesos/sandbox', host_path: 'a' }, /container_path/],
-    ['a way up', { container_path: '/a/../etc', host_path: 'a' }, /container_path/],
+    ['a container path with ..', { container_path: '/a/../etc', host_path: 'a' }, /container_path/],
   ])('%s is refused', (_name, volume, message) => {
     expect(refusalOf(volumes(volume))).toMatch(message);
   });
 
-  test('two volumes at one place are refused', () => {
+  test('two volumes with the same container path are rejected', () => {
     const twice = at({ host_path: 'a' });
     expect(refusalOf(volumes(twice, twice))).toMatch(/volumes\[1\]\.container_path/);
   });

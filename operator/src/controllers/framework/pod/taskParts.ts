@@ -16,14 +16,14 @@ import { amountsOf, requirementsOf } from './taskResources.ts';
 import { fetcherOf } from './uris.ts';
 import { volumesOf } from './volumes.ts';
 
-/** What one task contributes to its Pod. */
+/** The parts that one task contributes to its Pod. */
 export interface TaskParts {
   readonly amounts: TaskAmounts;
   readonly container: Container;
-  /** Init container that downloads its URIs. */
+  /** Init container that downloads the task's URIs. */
   readonly fetcher: Container | undefined;
   readonly volumes: readonly PodVolume[];
-  /** Names of its persistent volumes. */
+  /** Names of the task's persistent volumes. */
   readonly persistent: readonly string[];
   readonly pod: Pick<
     Pod['spec'],
@@ -71,7 +71,7 @@ export function partsOf(
   const volumes = volumesOf(info, context, names);
   if (!volumes.ok) return volumes;
   const twice = persistent.value.mounts.find(({ mountPath }) =>
-    volumes.value.mounts.some((one) => one.mountPath === mountPath),
+    volumes.value.mounts.some((mount) => mount.mountPath === mountPath),
   );
   if (twice !== undefined)
     return refuse(`container.volumes: '${twice.mountPath}' is already used by a persistent volume`);

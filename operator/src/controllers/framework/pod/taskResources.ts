@@ -18,7 +18,7 @@ export function amountsOf(info: TaskInfo): Translated<TaskAmounts> {
     return refuse('resources: the task uses no resources; name at least one');
   // Shared volumes do not count, since several tasks may use them.
   return amountsFromMesos(
-    info.resources.filter((one) => one.name !== PORTS && one.shared === undefined),
+    info.resources.filter((resource) => resource.name !== PORTS && resource.shared === undefined),
   );
 }
 
@@ -42,7 +42,7 @@ export function requirementsOf(
     if (!isLimited(name))
       return refuse(`limits: '${name}' cannot be limited; only cpus and mem can`);
     const request = amountOf(amounts.resources, name);
-    if (!info.resources.some((one) => one.name === name))
+    if (!info.resources.some((resource) => resource.name === name))
       return refuse(`limits.${name}: requires '${name}' in the task's resources`);
     if (value === Number.POSITIVE_INFINITY) {
       delete limits[LIMITED[name]];

@@ -14,7 +14,7 @@ import { TaskInfo } from '../../../schema/mesos/task.ts';
 import { frameworkObjectName, taskPodName, updateUuid } from '../names.ts';
 import { taskToPod } from './taskToPod.ts';
 
-test('the whole Pod of a plain shell task', () => {
+test('a plain shell task translates to the expected Pod', () => {
   expect(podOf()).toEqual({
     apiVersion: 'v1',
     kind: 'Pod',
@@ -92,7 +92,7 @@ describe('commands', () => {
       { command: ['/bin/echo'], args: ['x'] },
     ],
     [
-      'no shell, one argument that is no list',
+      'no shell, with a single argument instead of a list',
       { command: { shell: false, value: '/bin/true', arguments: 'true' } },
       { command: ['/bin/true'] },
     ],
@@ -103,12 +103,12 @@ describe('commands', () => {
     ],
     ['the image’s own entrypoint', { command: { shell: false }, ...docker('x') }, {}],
     [
-      'what the kubelet would expand is kept literal',
+      'variable references that the kubelet would expand are escaped',
       { command: { value: 'echo $(date) $$ $HOME' } },
       { command: ['/bin/sh', '-c', 'echo $$(date) $$$$ $$HOME'] },
     ],
     [
-      'a lone dollar needs no care',
+      'a lone dollar sign is not escaped',
       { command: { value: 'echo $HOME' } },
       { command: ['/bin/sh', '-c', 'echo $HOME'] },
     ],
@@ -117,7 +117,7 @@ describe('commands', () => {
     expect({ ...(command && { command }), ...(args && { args }) }).toEqual(expected);
   });
 
-  test('a later variable of the same name wins, and none can pose as Mezzo’s', () => {
+  test('the last variable with a given name wins, and variables that Mezzo sets cannot be overridden', () => {
     const variables = [
       { name: 'A', value: '1' },
       { name: 'A', value: '$(B)' },
@@ -125,22 +125,24 @@ describe('commands', () => {
     ];
     const env = podOf({ command: { value: 'x', environment: { variables } } }).spec.containers[0]
       ?.env;
-    expect(env?.filter((one) => one.name === 'A')).toEqual([{ name: 'A', value: '$$(B)' }]);
-    expect(env?.filter((one) => one.name === 'MESOS_TASK_ID')).toEqual([
+    expect(env?.filter((variable) => variable.name === 'A')).toEqual([
+      { name: 'A', value: '$$(B)' },
+    ]);
+    expect(env?.filter((variable) => variable.name === 'MESOS_TASK_ID')).toEqual([
       { name: 'MESOS_TASK_ID', value: 'My.Task_1' },
     ]);
   });
 });
 
-describe('what else is translated', () => {
-  test('image of the task, of the Framework object, of the operator, in this order', () => {
+describe('other translated fields', () => {
+  test("the image comes from the task, then the Framework object, then the operator's default", () => {
     const context = { ...CONTEXT, podTemplate: { image: 'own:1' } };
     expect(podOf(docker('theirs:1'), context).spec.containers[0]?.image).toBe('theirs:1');
     expect(podOf({}, context).spec.containers[0]?.image).toBe('own:1');
     expect(podOf().spec.containers[0]?.image).toBe('busybox:1');
   });
 
-  test('revocable tasks ask for extended resources alone and keep the rest in an annotation', () => {
+  test('revocable tasks request only extended resources and record the rest in an annotation', () => {
     const pod = podOf({
       resources: [
         { name: 'cpus', type: 'SCALAR', scalar: { value: 0.5 }, revocable: {} },
@@ -155,7 +157,7 @@ describe('what else is translated', () => {
     expect(pod.metadata.labels?.['mezzo.dev/tier']).toBe('revocable');
   });
 
-  test('kill policy, completion time, labels', () => {
+  test('the kill policy, completion time and labels are applied to the Pod', () => {
     const pod = podOf({
       kill_policy: { grace_period: { nanoseconds: 1_500_000_000 } },
       max_completion_time: { nanoseconds: '60000000000' },
@@ -173,7 +175,7 @@ describe('what else is translated', () => {
   });
 });
 
-describe('refusals name the field', () => {
+describe('errors name the invalid field', () => {
   test.each([
     ['no command', { command: null }, /command and executor/],
     ['an empty shell command', { command: { value: '' } }, /command\.value/],
@@ -197,8 +199,16 @@ describe('refusals name the field', () => {
       /mesos\.image/,
     ],
     ['no resources', { resources: [] }, /^resources/],
-    ['a negative grace', { kill_policy: { grace_period: { nanoseconds: -1 } } }, /kill_policy/],
-    ['a negative time', { max_completion_time: { nanoseconds: -1 } }, /max_completion_time/],
+    [
+      'a negative grace period',
+      { kill_policy: { grace_period: { nanoseconds: -1 } } },
+      /kill_policy/,
+    ],
+    [
+      'a negative completion time',
+      { max_completion_time: { nanoseconds: -1 } },
+      /max_completion_time/,
+    ],
     ['rlimits', { container: { rlimit_info: {} } }, /rlimit_info/],
     ['no network', docker('x', { network: 'NONE' }), /docker\.network/],
     [
@@ -216,17 +226,17 @@ describe('refusals name the field', () => {
     expect(refusalOf(more)).toMatch(message);
   });
 
-  test('zero resources are no fault', () => {
+  test('a resource amount of zero is accepted', () => {
     const zero = { resources: [{ name: 'cpus', type: 'SCALAR', scalar: { value: 0 } }] };
     expect(refusalOf(zero)).toBe('accepted');
   });
 });
 
-/** Every path of a JSON value, list positions as `[]`. */
+/** Lists every path in a JSON value, with array indexes written as `[]`. */
 function pathsOf(value: unknown, prefix = ''): string[] {
-  if (Array.isArray(value)) return value.flatMap((one) => pathsOf(one, `${prefix}[]`));
+  if (Array.isArray(value)) return value.flatMap((item) => pathsOf(item, `${prefix}[]`));
   if (value === null || typeof value !== 'object') return [prefix];
-  return Object.entries(value).flatMap(([key, one]) => pathsOf(one, `${prefix}.${key}`));
+  return Object.entries(value).flatMap(([key, child]) => pathsOf(child, `${prefix}.${key}`));
 }
 
 test('no requested privilege reaches the Pod, whatever fields a task has', () => {
@@ -310,7 +320,7 @@ describe('names', () => {
   test.each([
     ['case', 'Task', 'task'],
     ['punctuation', 'a_b', 'a.b'],
-    ['a long common start', `${'x'.repeat(200)}1`, `${'x'.repeat(200)}2`],
+    ['the last character after a long common prefix', `${'x'.repeat(200)}1`, `${'x'.repeat(200)}2`],
   ])('ids that differ in %s have different names', (_name, left, right) => {
     expect(taskPodName(frameworkId('f'), taskId(left))).not.toBe(
       taskPodName(frameworkId('f'), taskId(right)),
@@ -326,7 +336,7 @@ describe('names', () => {
     );
   });
 
-  test('an update has one uuid for ever', () => {
+  test("an update's uuid is deterministic and differs for each step", () => {
     expect(updateUuid('pod', 'running')).toBe(updateUuid('pod', 'running'));
     expect(updateUuid('pod', 'running')).not.toBe(updateUuid('pod', 'ended'));
     expect(updateUuid('pod', 'running')).toMatch(

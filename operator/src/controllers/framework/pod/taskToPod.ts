@@ -15,7 +15,10 @@ import { partsOf, type TaskParts } from './taskParts.ts';
 export interface TranslatedTask extends TaskAmounts {
   readonly task: TaskId;
   readonly pod: Pod;
-  /** Names of its persistent volumes; those that are not shared are also counted in the amounts. */
+  /**
+   * Names of the task's persistent volumes. Volumes that are not shared are also counted in the
+   * amounts.
+   */
   readonly volumes?: readonly string[];
 }
 

@@ -19,12 +19,15 @@ interface FetchItem {
 interface FetcherPlace {
   readonly container: string;
   readonly sandbox: string;
-  /** True when its task runs on revocable resources. */
+  /** True if the task runs on revocable resources. */
   readonly borrows: boolean;
 }
 
 const MAX_URIS = 64;
-/** The fetcher unpacks streams, so it stays far below this for files of any size. */
+/**
+ * Memory limit of the fetcher. It unpacks files as streams, so it stays far below this limit for
+ * files of any size.
+ */
 const FETCHER_MEMORY = '256Mi';
 /** Archives that Mesos unpacks but the fetcher does not, since its image has no tool for them. */
 const NOT_UNPACKED = /\.(tar\.bz2|tbz2|tar\.xz|txz)$/i;
@@ -110,8 +113,8 @@ function containerOf(
     imagePullPolicy: 'IfNotPresent',
     command: ['node', '/app/fetcher.mjs'],
     env: [{ name: 'MEZZO_FETCH', value: literal(spec) }],
-    // It ends before its task starts, and uses the task's resources. A limit would make a revocable task's Pod more than
-    // BestEffort.
+    // The fetcher ends before its task starts, and uses the task's resources. With a limit, a
+    // revocable task's Pod would no longer be BestEffort.
     resources: place.borrows
       ? OWNS_NOTHING
       : { limits: { memory: FETCHER_MEMORY }, requests: { cpu: '0', memory: '0' } },

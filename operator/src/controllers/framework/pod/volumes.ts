@@ -38,7 +38,7 @@ export function volumesOf(
     const field = `container.volumes[${index}]`;
     const mountPath = mountPathOf(volume.container_path);
     if (!mountPath.ok) return refuse(`${field}.container_path: ${mountPath.refusal}`);
-    if (mounts.some((one) => one.mountPath === mountPath.value))
+    if (mounts.some((mount) => mount.mountPath === mountPath.value))
       return refuse(
         `${field}.container_path: '${mountPath.value}' is already used by another volume`,
       );
@@ -59,16 +59,16 @@ interface Content {
   readonly mount: Pick<VolumeMount, 'name' | 'subPath' | 'readOnly'>;
 }
 
-interface Around {
+interface VolumeContext {
   readonly context: PodContext;
   readonly names: SandboxNames;
   /** Name for the volume, if a new one is needed. */
   readonly name: string;
 }
 
-function contentOf(volume: Volume, field: string, around: Around): Translated<Content> {
+function contentOf(volume: Volume, field: string, around: VolumeContext): Translated<Content> {
   const given = [volume.host_path, volume.image, volume.source];
-  if (given.filter((one) => one !== undefined).length !== 1)
+  if (given.filter((value) => value !== undefined).length !== 1)
     return refuse(`${field}: exactly one of host_path, image and source must be set`);
   if (volume.image !== undefined)
     return refuse(`${field}.image: images as volumes are not supported`);
@@ -85,7 +85,7 @@ function contentOf(volume: Volume, field: string, around: Around): Translated<Co
 function sourceContent(
   source: NonNullable<Volume['source']>,
   field: string,
-  around: Around,
+  around: VolumeContext,
 ): Translated<Content> {
   switch (source.type) {
     case undefined:
@@ -117,7 +117,11 @@ function sourceContent(
   }
 }
 
-function hostContent(path: string, field: string, { context, name }: Around): Translated<Content> {
+function hostContent(
+  path: string,
+  field: string,
+  { context, name }: VolumeContext,
+): Translated<Content> {
   const { privileges, place } = context;
   const fault = privilegeFault(privileges, 'host-path', place.namespace, field);
   if (fault !== undefined) return refuse(fault);
@@ -133,7 +137,7 @@ function sandboxContent(path: string, field: string, name: string): Translated<C
   return ok({ mount: { name, subPath } });
 }
 
-/** The entry as a single file, as Mesos mounts a secret. */
+/** Mounts the Secret entry as a single file, as Mesos does. */
 function secretContent(
   secret: { readonly name: string; readonly key: string },
   name: string,

@@ -10,10 +10,16 @@ export interface CompletedFrameworksOptions {
   readonly log: Logger;
 }
 
-/** Completed frameworks whose ids are remembered. Source: Mesos `src/master/constants.hpp`, `DEFAULT_MAX_COMPLETED_FRAMEWORKS`. */
+/**
+ * Maximum number of completed frameworks whose ids are remembered.
+ * Source: Mesos `src/master/constants.hpp`, `DEFAULT_MAX_COMPLETED_FRAMEWORKS`.
+ */
 const MAX_COMPLETED = 50;
 
-/** Deletes the objects of all but the newest completed frameworks; never those that were created by hand. */
+/**
+ * Deletes the objects of all but the newest completed frameworks. Objects created by hand are never
+ * deleted.
+ */
 export class CompletedFrameworks {
   readonly #options: CompletedFrameworksOptions;
   /** Frameworks that completed during this process, in order. */
@@ -37,7 +43,9 @@ export class CompletedFrameworks {
   forgetOldest(): void {
     const { frameworks, objects, log } = this.#options;
     const completed = latestFirst(
-      frameworks.list().filter((one) => one.status?.completed === true && isManaged(one)),
+      frameworks
+        .list()
+        .filter((framework) => framework.status?.completed === true && isManaged(framework)),
       [...this.#order],
     );
     for (const object of completed.slice(MAX_COMPLETED)) {
@@ -59,8 +67,8 @@ function latestFirst(
   order: readonly FrameworkId[],
 ): readonly FrameworkObject[] {
   const places = new Map<string, number>(order.map((id, at) => [id, at]));
-  const rank = (one: FrameworkObject): number => places.get(one.spec.frameworkId ?? '') ?? -1;
-  const subscribedAt = (one: FrameworkObject): string => one.status?.subscribedAt ?? '';
+  const rank = (object: FrameworkObject): number => places.get(object.spec.frameworkId ?? '') ?? -1;
+  const subscribedAt = (object: FrameworkObject): string => object.status?.subscribedAt ?? '';
   return objects.toSorted(
     (left, right) =>
       rank(right) - rank(left) || subscribedAt(right).localeCompare(subscribedAt(left)),

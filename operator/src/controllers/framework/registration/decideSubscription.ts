@@ -13,7 +13,7 @@ import { type OfferRules, offerRulesOf } from './offerRules.ts';
 
 /** The part of a Role object that matters to a subscription. */
 export interface RoleRule {
-  /** Namespaces whose frameworks may use the role; empty: all. */
+  /** Namespaces whose frameworks may use the role. An empty list allows all namespaces. */
   readonly namespaces: readonly string[];
 }
 
@@ -32,9 +32,9 @@ export interface SubscriptionInput {
 
 export type SubscriptionVerdict =
   | { readonly kind: 'refused'; readonly message: string }
-  /** Without an id: the master assigns one. */
+  /** The framework sent no id, so the master assigns one. */
   | { readonly kind: 'new'; readonly profile: FrameworkProfile }
-  /** An unknown id: accepted as a framework that registered with an earlier master. */
+  /** The id is unknown, so the framework is treated as having registered with an earlier master. */
   | { readonly kind: 'recovered'; readonly profile: FrameworkProfile }
   | { readonly kind: 'returning'; readonly profile: FrameworkProfile };
 
@@ -84,17 +84,17 @@ function refusalOf(input: SubscriptionInput): string | undefined {
   const fault = frameworkInfoFault(info);
   if (fault !== undefined) return fault;
   const roles = rolesOf(info);
-  const stray = input.suppressedRoles.find((role) => !roles.some((one) => one === role));
+  const stray = input.suppressedRoles.find((role) => !roles.some((ownRole) => ownRole === role));
   if (stray !== undefined)
     return `Suppressed role '${printable(stray)}' is not contained in the list of roles`;
   if (info.principal !== undefined && info.principal !== principal)
     return `Framework principal '${printable(info.principal)}' does not match authenticated principal '${principal}'`;
   if (known?.completed === true) return 'Framework has been removed';
   if (known !== undefined && known.principal !== principal)
-    return `Changing framework's principal is not allowed: it is not the caller, '${principal}'`;
+    return `Changing framework's principal is not allowed: the framework does not belong to the caller '${principal}'`;
   if (input.namespaceForbidden)
     return `Frameworks may not run in namespace '${input.namespace}': subscribe with a principal of another namespace`;
-  return roles.map((role) => roleRefusal(role, input)).find((one) => one !== undefined);
+  return roles.map((role) => roleRefusal(role, input)).find((refusal) => refusal !== undefined);
 }
 
 /** The namespace of a framework, and the Role objects. */
@@ -116,7 +116,10 @@ function roleRefusal(role: RolePath, input: RoleAccess): string | undefined {
   return undefined;
 }
 
-/** Longest values that an object can store; longer ones are omitted, since they are informational. */
+/**
+ * Maximum lengths that a Framework object can store. Longer values are omitted, because they are
+ * only informational.
+ */
 const MAX_HOSTNAME_LENGTH = 255;
 const MAX_URL_LENGTH = 2048;
 

@@ -41,9 +41,12 @@ export type CreateOutcome =
 
 const CONCURRENT_WRITES = 4;
 const MAX_WRITES_PER_RUN = 6;
-/** Longest failover time-out that an object can store: one year. */
+/** Maximum failover timeout that a Framework object can store: one year. */
 const MAX_FAILOVER_SECONDS = 31_536_000;
-/** Marks objects created by the operator; only those are deleted by it. */
+/**
+ * Label on the objects that the operator created. The operator only deletes objects with this
+ * label.
+ */
 export const MANAGED_BY = { 'app.kubernetes.io/managed-by': 'mezzo' } as const;
 
 /** Stores registrations in Framework objects, so that they survive a restart of the operator. */
@@ -66,13 +69,19 @@ export class FrameworkObjects {
     void this.#queue.stop();
   }
 
-  /** An object that was created for this framework in advance, or one whose framework is completed. */
+  /**
+   * Finds an object that the framework can claim: an object created for it in advance, or a
+   * hand-made object whose framework has completed.
+   */
   findPremade(profile: FrameworkProfile, namespace: string): FrameworkObject | undefined {
     return this.#options.frameworks
       .list()
-      .filter((one) => one.metadata.namespace === namespace && isClaimable(one))
-      .filter((one) => (one.spec.frameworkName ?? one.metadata.name) === profile.name)
-      .find((one) => one.spec.principal === undefined || one.spec.principal === profile.principal);
+      .filter((object) => object.metadata.namespace === namespace && isClaimable(object))
+      .filter((object) => (object.spec.frameworkName ?? object.metadata.name) === profile.name)
+      .find(
+        (object) =>
+          object.spec.principal === undefined || object.spec.principal === profile.principal,
+      );
   }
 
   async claim(
@@ -170,7 +179,7 @@ export class FrameworkObjects {
         object = await this.#read(where);
       }
     }
-    // Another writer reverts the changes, so back off.
+    // Another writer keeps reverting the changes, so back off.
     throw new OperatorError(
       'conflict',
       `Framework object ${key}: another writer keeps reverting its changes`,
@@ -195,11 +204,11 @@ function nextWrite(
   | { readonly object: FrameworkObject; readonly options?: { readonly subresource: 'status' } }
   | undefined {
   const { askedFailoverTimeoutSeconds: asked } = desired.status;
-  const isSaidAnew = object.status?.askedFailoverTimeoutSeconds !== asked;
+  const hasRequestChanged = object.status?.askedFailoverTimeoutSeconds !== asked;
   const spec = {
     ...withoutOptionalFields(object.spec),
     ...specOf(desired.place.id, desired.profile),
-    ...(isSaidAnew ? {} : failoverIn(object)),
+    ...(hasRequestChanged ? {} : failoverIn(object)),
   };
   if (stableJson(spec) !== stableJson(object.spec)) return { object: { ...object, spec } };
   const generation = object.metadata.generation ?? 0;
@@ -277,7 +286,7 @@ const optionalFieldsOf = ({
   ...(webuiUrl === undefined ? {} : { webuiUrl }),
 });
 
-/** Without optional fields, which the framework may have omitted this time. */
+/** Removes the optional fields, which the framework may have omitted in this subscription. */
 function withoutOptionalFields({
   hostname: _hostname,
   webuiUrl: _webuiUrl,
@@ -306,7 +315,9 @@ export function storedProfile(object: FrameworkObject): FrameworkProfile {
     principal: spec.principal ?? '',
     roles: (spec.roles ?? ['*']).map(rolePath),
     capabilities: new Set(
-      (spec.capabilities ?? []).filter((one): one is MesosCapability => known.has(one)),
+      (spec.capabilities ?? []).filter((capability): capability is MesosCapability =>
+        known.has(capability),
+      ),
     ),
     failoverTimeoutMs: asked * 1000,
     ...optionalFieldsOf(spec),

@@ -38,7 +38,7 @@ export class FrameworkSaves {
     });
   }
 
-  /** A counter has changed; the status follows within seconds. */
+  /** Schedules a status write within a few seconds. Call it when a counter has changed. */
   soon(id: FrameworkId): void {
     this.#spaced.touch(id);
   }

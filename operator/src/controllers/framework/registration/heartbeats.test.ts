@@ -12,14 +12,14 @@ function stream(clock: FakeClock): { readonly sink: EventSink; readonly beatsAtM
 }
 
 describe('Heartbeats', () => {
-  test('whenever a stream opens, it never waits longer than the interval', async () => {
+  test('a stream never waits longer than the interval for a heartbeat, whenever it was opened', async () => {
     const clock = new FakeClock();
     const heartbeats = new Heartbeats(clock, INTERVAL_MS);
     const opened = [];
     for (let index = 0; index < 300; index += 1) {
-      const one = stream(clock);
-      opened.push({ ...one, sinceMs: clock.monotonicMs() });
-      heartbeats.add(one.sink);
+      const subscriber = stream(clock);
+      opened.push({ ...subscriber, sinceMs: clock.monotonicMs() });
+      heartbeats.add(subscriber.sink);
       await clock.advance(37);
     }
     await clock.advance(3 * INTERVAL_MS);
@@ -31,7 +31,7 @@ describe('Heartbeats', () => {
     }
   });
 
-  test('a thousand streams opened at once wake the process once per interval', async () => {
+  test('a thousand streams opened at the same time wake the process once per interval', async () => {
     const clock = new FakeClock();
     const heartbeats = new Heartbeats(clock, INTERVAL_MS);
     const ends = Array.from({ length: 1_000 }, () => heartbeats.add(stream(clock).sink));
@@ -42,7 +42,7 @@ describe('Heartbeats', () => {
     expect(clock.firedCount).toBe(2);
   });
 
-  test('a stream that has ended is beaten no more, its neighbours are', async () => {
+  test('stops heartbeats to an ended stream and continues them for the other streams', async () => {
     const clock = new FakeClock();
     const heartbeats = new Heartbeats(clock, INTERVAL_MS);
     const [first, second] = [stream(clock), stream(clock)];

@@ -1,7 +1,7 @@
 import { type CancelTimer, type Clock, repeat } from '../../../ports/clock.ts';
 import type { EventSink } from '../types.ts';
 
-/** Rounds per interval. */
+/** Number of rounds (groups of streams that share a timer) per heartbeat interval. */
 const ROUNDS = 50;
 
 interface Round {
@@ -25,7 +25,7 @@ export class Heartbeats {
     this.#intervalMs = intervalMs;
   }
 
-  /** Returns a function that stops them. */
+  /** Starts sending heartbeats to the stream. Returns a function that stops them. */
   add(sink: EventSink): CancelTimer {
     const number = Math.floor((this.#clock.monotonicMs() * ROUNDS) / this.#intervalMs) % ROUNDS;
     const round = this.#rounds.get(number) ?? this.#begin(number);

@@ -33,7 +33,7 @@ export class Lifecycle {
     this.#options = options;
   }
 
-  /** The stream has closed: stops offers and starts the failover time-out. */
+  /** Handles a closed stream: stops offers and starts the failover timeout. */
   disconnect(id: FrameworkId): void {
     const { registry, scheduling, tasks, log, saves } = this.#options;
     const registration = registry.live(id);
@@ -47,8 +47,8 @@ export class Lifecycle {
   }
 
   /**
-   * Completes a framework: closes its stream, stores that, and then ends its tasks. `message`: sent as an ERROR event
-   * before the stream closes.
+   * Completes a framework: closes its stream, stores the completion, and then ends its tasks. If
+   * `message` is given, it is sent as an ERROR event before the stream closes.
    */
   complete(id: FrameworkId, message: string | undefined): void {
     const { registry, scheduling, tasks, operations, completed, saves } = this.#options;
@@ -109,11 +109,13 @@ export class Lifecycle {
     else if (ours) {
       registration.podTemplate = object.spec.podTemplate;
       scheduling.tolerate(place.id, registration.podTemplate?.tolerations ?? []);
-      this.#keepFor(registration, editedFailoverMs(registration, object));
+      this.#applyFailoverTimeout(registration, editedFailoverMs(registration, object));
     }
   }
 
-  /** The master stops: cuts all streams, so that the frameworks reconnect to the next master. */
+  /**
+   * Cuts all streams when the master stops, so that the frameworks reconnect to the next master.
+   */
   stop(): void {
     const { registry, scheduling } = this.#options;
     for (const { presence, place } of registry.all()) {
@@ -126,8 +128,8 @@ export class Lifecycle {
     }
   }
 
-  /** A user has changed the failover time-out; it also applies to the current disconnection. */
-  #keepFor(registration: Registration, failoverTimeoutMs: number | undefined): void {
+  /** Applies a failover timeout that a user has edited, also to a disconnection in progress. */
+  #applyFailoverTimeout(registration: Registration, failoverTimeoutMs: number | undefined): void {
     if (failoverTimeoutMs === undefined) return;
     registration.failoverTimeoutMs = failoverTimeoutMs;
     const { presence } = registration;

@@ -79,9 +79,9 @@ function groupsOf(
   const read: (readonly AttributeConstraint[])[] = [];
   for (const [index, { attribute_constraints: wire }] of groups.entries()) {
     const group: AttributeConstraint[] = [];
-    for (const [place, one] of wire.entries()) {
-      const selector = selectorOf(one.selector);
-      const predicate = predicateOf(one.predicate);
+    for (const [place, constraint] of wire.entries()) {
+      const selector = selectorOf(constraint.selector);
+      const predicate = predicateOf(constraint.predicate);
       const where = `groups[${index}].attribute_constraints[${place}]`;
       if (selector === undefined)
         return refuse(

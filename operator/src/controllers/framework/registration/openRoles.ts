@@ -14,7 +14,7 @@ export interface OpenRolesOptions {
 
 const NO_QUOTAS: readonly QuotaObject[] = [];
 
-/** Stops offers for roles that Role objects no longer open to a framework's namespace. */
+/** Stops offers for roles whose Role objects no longer allow the framework's namespace. */
 export class OpenRoles {
   readonly #options: OpenRolesOptions;
   readonly #unsubscribe: () => void;
@@ -23,7 +23,8 @@ export class OpenRoles {
     this.#options = options;
     this.#unsubscribe = options.roles.subscribe(({ object }) => {
       const path = object.spec.path as RolePath;
-      for (const one of options.connected()) if (one.profile.roles.includes(path)) this.apply(one);
+      for (const registration of options.connected())
+        if (registration.profile.roles.includes(path)) this.apply(registration);
     });
   }
 

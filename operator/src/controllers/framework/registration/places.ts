@@ -6,7 +6,7 @@ import type { Lifecycle } from './lifecycle.ts';
 import type { Registry } from './registry.ts';
 
 export interface PlacesOptions {
-  /** Count of lease transitions; part of new ids. */
+  /** Number of lease transitions so far. It is part of every new framework id. */
   readonly epoch: number;
   readonly registry: Pick<Registry, 'find' | 'live'>;
   readonly objects: Pick<FrameworkObjects, 'findPremade' | 'claim' | 'create'>;
@@ -22,7 +22,10 @@ export class Places {
     this.#options = options;
   }
 
-  /** The object with its id, one created in advance, or a new one; undefined if the name belongs to another framework. */
+  /**
+   * Uses the Framework object with this id, else a pre-created object, else creates a new object.
+   * Returns undefined if the object's name belongs to another framework.
+   */
   async placeFor(
     id: FrameworkId | undefined,
     profile: FrameworkProfile,
@@ -43,7 +46,7 @@ export class Places {
     return undefined;
   }
 
-  /** Does nothing if the watch has already reported the object. */
+  /** Registers the framework of the object, unless the watch has already reported it. */
   #remember(object: FrameworkObject): FrameworkPlace | undefined {
     const { lifecycle, registry } = this.#options;
     lifecycle.recover(object);

@@ -21,7 +21,7 @@ export interface OfferCounts {
   rescinded: number;
 }
 
-/** Connected, disconnected, or completed (`completing` until that is stored). */
+/** Connection state of a framework. It is `completing` until the completion has been stored. */
 export type Presence =
   | { readonly kind: 'connected'; readonly session: Session }
   | { readonly kind: 'disconnected'; readonly sinceMs: number; readonly cancelTimer: CancelTimer }
@@ -62,8 +62,11 @@ export function newRegistration(
   };
 }
 
-/** Applies a new description. An edited failover time-out stays until the framework requests a different one. */
-export function describeAnew(registration: Registration, profile: FrameworkProfile): void {
+/**
+ * Applies a new framework profile. A failover timeout edited by a user is kept until the framework
+ * requests a different timeout.
+ */
+export function applyProfile(registration: Registration, profile: FrameworkProfile): void {
   const asked = failoverSeconds(registration.profile.failoverTimeoutMs);
   const isEdited = failoverSeconds(registration.failoverTimeoutMs) !== asked;
   if (!isEdited || failoverSeconds(profile.failoverTimeoutMs) !== asked)
@@ -84,16 +87,18 @@ export function editedFailoverMs(
 
 /** Counters that change often and are saved periodically. */
 export interface FrameworkFigures {
-  /** Tasks by state. */
+  /** Number of tasks in each state. */
   readonly tasks: { readonly [state: string]: number };
   readonly outstanding: number;
   readonly allocated: Resources;
   readonly failures: ReturnType<OperationStatuses['failures']>;
 }
 
-/** Most failures in a status (the newest), and the longest message of each. */
-const MOST_FAILURES = 100;
-const LONGEST_MESSAGE = 500;
+/**
+ * Maximum number of failures in a status (the newest are kept), and maximum length of each message.
+ */
+const MAX_FAILURES = 100;
+const MAX_MESSAGE_LENGTH = 500;
 
 /** The status fields of a registration. */
 export function statusOf(
@@ -118,11 +123,11 @@ export function statusOf(
 const failedIn = (
   failures: FrameworkFigures['failures'],
 ): NonNullable<StatusFields['failedOperations']> =>
-  failures.slice(-MOST_FAILURES).map(({ operation, id, agent, message }) => ({
+  failures.slice(-MAX_FAILURES).map(({ operation, id, agent, message }) => ({
     operation,
     id,
     agent,
-    ...(message === undefined ? {} : { message: message.slice(0, LONGEST_MESSAGE) }),
+    ...(message === undefined ? {} : { message: message.slice(0, MAX_MESSAGE_LENGTH) }),
   }));
 
 /**

@@ -31,7 +31,7 @@ export class Registry {
   }
 
   connected(): readonly Registration[] {
-    return this.all().filter((one) => one.presence.kind === 'connected');
+    return this.all().filter((registration) => registration.presence.kind === 'connected');
   }
 
   add(registration: Registration): void {

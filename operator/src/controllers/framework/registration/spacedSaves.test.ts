@@ -17,7 +17,7 @@ function subject() {
 }
 
 describe('SpacedSaves', () => {
-  test('saves once for all changes of an interval', async () => {
+  test('saves once for all changes within an interval', async () => {
     const { clock, saved, saves } = subject();
     saves.touch(1);
     await clock.advance(INTERVAL_MS - 1);
@@ -27,22 +27,22 @@ describe('SpacedSaves', () => {
     expect(saved).toEqual([{ id: 1, atMs: INTERVAL_MS }]);
   });
 
-  test('does a large round in slices, each of them small, all within a second', async () => {
+  test('splits a large round of saves into small batches that all run within a second', async () => {
     const { clock, saved, saves } = subject();
     for (let id = 0; id < 1_000; id += 1) saves.touch(id);
     await clock.advance(INTERVAL_MS + 1_000);
-    expect(new Set(saved.map((one) => one.id)).size).toBe(1_000);
-    const atOnce = Map.groupBy(saved, (one) => one.atMs);
-    expect(Math.max(...[...atOnce.values()].map((one) => one.length))).toBe(20);
+    expect(new Set(saved.map((save) => save.id)).size).toBe(1_000);
+    const atOnce = Map.groupBy(saved, (save) => save.atMs);
+    expect(Math.max(...[...atOnce.values()].map((batch) => batch.length))).toBe(20);
   });
 
-  test('what changes in every moment is saved once per interval, not once per slice', async () => {
+  test('saves a constantly changing id once per interval, not once per batch', async () => {
     const { clock, saved, saves } = subject();
     for (let atMs = 0; atMs < 4 * INTERVAL_MS; atMs += 100) {
       for (let id = 0; id < 100; id += 1) saves.touch(id);
       await clock.advance(100);
     }
-    const times = saved.filter((one) => one.id === 50).map((one) => one.atMs);
+    const times = saved.filter((save) => save.id === 50).map((save) => save.atMs);
     expect(times.length).toBe(3);
     for (const [index, atMs] of times.entries())
       expect(atMs - (times[index - 1] ?? 0)).toBeGreaterThanOrEqual(INTERVAL_MS);
@@ -54,10 +54,10 @@ describe('SpacedSaves', () => {
     await clock.advance(INTERVAL_MS);
     saves.touch(2);
     await clock.advance(INTERVAL_MS);
-    expect(saved.map((one) => one.id)).toEqual([1, 2]);
+    expect(saved.map((save) => save.id)).toEqual([1, 2]);
   });
 
-  test('stops for good', async () => {
+  test('saves nothing after it is stopped', async () => {
     const { clock, saved, saves } = subject();
     saves.touch(1);
     saves.stop();

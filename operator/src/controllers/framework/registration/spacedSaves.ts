@@ -7,13 +7,14 @@ export interface SpacedSavesOptions<Id> {
   readonly save: (id: Id) => void;
 }
 
-/** Pause between the slices of a round, and the most slices per round. */
+/** Pause between the slices (batches) of a round, and maximum number of slices per round. */
 const SLICE_MS = 20;
 const MAX_SLICES = 50;
-const LEAST_AT_ONCE = 8;
+const MIN_SLICE_SIZE = 8;
 
 /**
- * Saves changed ids in rounds. Each round is split into slices, since hundreds of saves at once would delay all calls.
+ * Saves changed ids in rounds. Each round is split into slices, because hundreds of simultaneous
+ * saves would delay all calls.
  */
 export class SpacedSaves<Id> {
   readonly #options: SpacedSavesOptions<Id>;
@@ -38,7 +39,7 @@ export class SpacedSaves<Id> {
   #startRound(): void {
     const due = [...this.#changed];
     this.#changed.clear();
-    this.#saveSlice(due, 0, Math.max(LEAST_AT_ONCE, Math.ceil(due.length / MAX_SLICES)));
+    this.#saveSlice(due, 0, Math.max(MIN_SLICE_SIZE, Math.ceil(due.length / MAX_SLICES)));
   }
 
   #saveSlice(due: readonly Id[], from: number, count: number): void {

@@ -11,7 +11,7 @@ import type { FrameworkSaves } from './frameworkSaves.ts';
 import { Heartbeats } from './heartbeats.ts';
 import type { OpenRoles } from './openRoles.ts';
 import type { Places } from './places.ts';
-import { describeAnew, type Registration, type Session } from './registration.ts';
+import { applyProfile, type Registration, type Session } from './registration.ts';
 import type { Registry } from './registry.ts';
 
 export type SubscribeOutcome =
@@ -21,11 +21,14 @@ export type SubscribeOutcome =
       /** Opens the session on a stream whose headers have been sent; returns a function to call when the stream closes. */
       readonly attach: (sink: EventSink) => () => void;
     }
-  /** Sent as one ERROR event on a stream that is then closed. */
+  /** The refusal is sent as a single ERROR event, and the stream is then closed. */
   | { readonly kind: 'refused'; readonly streamId: string; readonly message: string }
   | { readonly kind: 'unavailable'; readonly message: string };
 
-/** Answer to an UPDATE_FRAMEWORK, which, like SUBSCRIBE, is answered only after it is done. */
+/**
+ * Response to UPDATE_FRAMEWORK. As with SUBSCRIBE, the response is sent only after the call has
+ * been processed.
+ */
 export type UpdateOutcome =
   | { readonly kind: 'updated' }
   | { readonly kind: 'badRequest'; readonly message: string }
@@ -128,7 +131,7 @@ export class Subscriptions {
     if (denied !== undefined) return denied;
     if (registration.presence.kind !== 'connected' || registration.presence.session !== session)
       return OVERTAKEN;
-    describeAnew(registration, verdict.profile);
+    applyProfile(registration, verdict.profile);
     this.#options.scheduling.update(
       membershipOf(id, verdict.profile, suppressedRoles.map(rolePath)),
     );
@@ -165,7 +168,7 @@ export class Subscriptions {
     const { clock, config, scheduling, log, offerEvents, resume } = this.#options;
     const { id } = registration.place;
     this.#closeFormer(registration);
-    describeAnew(registration, profile);
+    applyProfile(registration, profile);
     registration.subscribedAtMs = clock.nowMs();
     const session: Session = { streamId, sink, cancelHeartbeat: this.#heartbeats.add(sink) };
     registration.presence = { kind: 'connected', session };
@@ -191,7 +194,10 @@ export class Subscriptions {
     };
   }
 
-  /** A new scheduler of the framework takes over: sends an ERROR to the old one and closes its stream. */
+  /**
+   * Handles a failover to a new scheduler: sends an ERROR to the previous scheduler and closes its
+   * stream.
+   */
   #closeFormer(registration: Registration): void {
     const { presence, place } = registration;
     if (presence.kind === 'disconnected') presence.cancelTimer();
@@ -234,7 +240,10 @@ export class Subscriptions {
       : { kind: 'unavailable', message: 'The framework could not be recorded; try again' };
   }
 
-  /** Tasks of a service account run in its namespace; those of other principals in the default namespace. */
+  /**
+   * Returns the namespace for a principal's tasks: a service account's own namespace, or the
+   * default namespace for other principals.
+   */
   #namespaceOf(principal: Principal): string {
     const [system, kind, namespace] = principal.name.split(':');
     const own = system === 'system' && kind === 'serviceaccount' ? namespace : undefined;

@@ -25,7 +25,8 @@ export interface TaskEnd {
 export const LAUNCH_FAILED_PREFIX = 'launch failed: ';
 
 /**
- * How the task in this container ended; undefined while it has not. `gone`: the Pod has been removed from the cluster.
+ * Returns how the task in this container ended, or undefined if it has not ended. `gone` means that
+ * the Pod has been removed from the cluster.
  */
 export function endOf(pod: Pod, container: string, gone: boolean): TaskEnd | undefined {
   const lostAt = pod.metadata.annotations?.[ANNOTATION.lost];
@@ -46,13 +47,17 @@ export function endOf(pod: Pod, container: string, gone: boolean): TaskEnd | und
 const textOf = (reason: string, message: string): string =>
   message === '' ? reason : `${reason}: ${message}`;
 
-/** Longest time from the end of a container to the kubelet's final update, which resets grace period and deletion time. */
+/**
+ * Maximum time from the end of a container to the kubelet's final update, which resets the grace
+ * period and deletion time.
+ */
 const FINAL_STEP_MS = 3_000;
 
 /**
- * True when the container ended because its Pod was deleted. Before Mezzo deletes a Pod, it writes an annotation under a
- * precondition on the version, so that no clocks are compared. For other deletions only the times are known, unless the end was seen
- * before.
+ * Returns true if the container ended because its Pod was deleted. Before Mezzo deletes a Pod, it
+ * writes an annotation with a resourceVersion precondition, so no timestamps need to be compared.
+ * For deletions by others, timestamps are compared, unless the end was observed before the
+ * deletion.
  */
 function wasStopped(
   pod: Pod,
@@ -76,7 +81,10 @@ function wasStopped(
   return finishedMs >= deletionMs - graceSeconds * 1000 - FINAL_STEP_MS;
 }
 
-/** Disruptions that end a Pod without its framework. Source: Kubernetes `DisruptionTarget` condition, KEP-3329. */
+/**
+ * End causes for disruptions, which end a Pod without a request from its framework.
+ * Source: Kubernetes `DisruptionTarget` condition, KEP-3329.
+ */
 const DISRUPTIONS: { readonly [reason: string]: EndCause } = {
   DeletionByPodGC: 'agentRemoved',
   DeletionByTaintManager: 'agentRemoved',
@@ -94,7 +102,7 @@ function stopOf(pod: Pod, state: ContainerState | undefined): TaskEnd {
   if (intent === 'preempt') return { cause: 'preempted', message: why ?? 'preempted' };
   if (intent === 'drain') return { cause: 'drained', message: why ?? 'the agent is being drained' };
   const disruption = pod.status?.conditions?.find(
-    (one) => one.type === 'DisruptionTarget' && one.status === 'True',
+    (condition) => condition.type === 'DisruptionTarget' && condition.status === 'True',
   );
   const reason = disruption?.reason ?? '';
   const cause = Object.hasOwn(DISRUPTIONS, reason) ? DISRUPTIONS[reason] : undefined;
@@ -142,7 +150,7 @@ function containerEnd(pod: Pod, container: string, state: ContainerState | undef
   return { cause: 'failed', message: `${how}${detail}` };
 }
 
-/** The message of the failed init container, if any. */
+/** Returns a launch failure, with the message of the failed init container if there is any. */
 function neverStarted(pod: Pod): TaskEnd {
   const init = pod.status?.initContainerStatuses?.find(
     ({ state }) => (state?.terminated?.exitCode ?? 0) !== 0,

@@ -28,7 +28,7 @@ export const END_CAUSES = [
 export type EndCause = (typeof END_CAUSES)[number];
 
 export interface EndingRule {
-  /** As sent to partition-aware frameworks. */
+  /** The state as it is sent to partition-aware frameworks. */
   readonly state: MesosTaskState;
   readonly source: MesosStatusSource;
   readonly reason?: MesosReason;
@@ -38,8 +38,10 @@ export interface EndingRule {
 }
 
 /**
- * The status sent for each cause. Frameworks that are not partition-aware get TASK_LOST for the finer states.
- * Source: Mesos `docs/task-state-reasons.md`; `src/launcher/executor.cpp` for statuses from the executor.
+ * The status sent for each cause. Frameworks that are not partition-aware get TASK_LOST in place of
+ * the more specific states.
+ * Source: Mesos `docs/task-state-reasons.md`; `src/launcher/executor.cpp` for statuses from the
+ * executor.
  */
 export const ENDINGS = {
   finished: { state: 'TASK_FINISHED', source: 'SOURCE_EXECUTOR' },
@@ -100,12 +102,15 @@ export const ENDINGS = {
   },
 } as const satisfies Record<EndCause, EndingRule>;
 
-/** The state for this framework: without PARTITION_AWARE, all finer states of a lost task become TASK_LOST. */
+/**
+ * Returns the state to send to a framework. Without PARTITION_AWARE, all specific states of a lost
+ * task become TASK_LOST.
+ */
 export function stateFor(state: MesosTaskState, partitionAware: boolean): MesosTaskState {
-  return partitionAware || !FINER_LOSSES.has(state) ? state : 'TASK_LOST';
+  return partitionAware || !SPECIFIC_LOST_STATES.has(state) ? state : 'TASK_LOST';
 }
 
-const FINER_LOSSES: ReadonlySet<MesosTaskState> = new Set([
+const SPECIFIC_LOST_STATES: ReadonlySet<MesosTaskState> = new Set([
   'TASK_DROPPED',
   'TASK_UNREACHABLE',
   'TASK_GONE',

@@ -12,7 +12,10 @@ export interface MasterUpdatesOptions {
   readonly counts?: Pick<CallCounts, 'refused'>;
 }
 
-/** Sends task updates that come from the master itself: once, without a uuid to acknowledge. */
+/**
+ * Sends task updates that originate in the master. They are sent once and have no uuid, so they are
+ * not acknowledged.
+ */
 export class MasterUpdates {
   readonly #options: MasterUpdatesOptions;
 
@@ -20,7 +23,10 @@ export class MasterUpdates {
     this.#options = options;
   }
 
-  /** `state`: as for partition-aware frameworks; converted for others. */
+  /**
+   * Sends an update. Pass the state for partition-aware frameworks; it is converted for other
+   * frameworks.
+   */
   send(
     id: FrameworkId,
     status: Pick<WireTaskStatus, 'task_id' | 'state' | 'reason' | 'message' | 'agent_id'>,

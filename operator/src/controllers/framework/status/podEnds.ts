@@ -3,7 +3,7 @@ import { launchFailureOf } from '../../task/containerFacts.ts';
 import { LAUNCH_FAILED_PREFIX } from './endCause.ts';
 import type { PodWriter } from './podWriter.ts';
 
-/** Deletes a Pod whose updates nobody needs; one that still runs gets its grace period. */
+/** Deletes a Pod whose updates are no longer needed. A running Pod gets its grace period. */
 export function releasePod(writer: Pick<PodWriter, 'request'>, pod: Pod): void {
   const { finalizers, deletionTimestamp } = pod.metadata;
   if (deletionTimestamp === undefined || (finalizers?.length ?? 0) > 0)

@@ -11,7 +11,7 @@ interface PodFacts {
   readonly state?: ContainerState;
   readonly reason?: string;
   readonly message?: string;
-  /** Time the deletion was asked for. */
+  /** Time at which the deletion was requested. */
   readonly killedAt?: string;
   readonly annotations?: { readonly [key: string]: string };
   /** Reason of the DisruptionTarget condition. */
@@ -38,7 +38,7 @@ function podWith({
       ...(killedAt === undefined
         ? {}
         : {
-            // The API server gives an ended Pod no grace.
+            // The API server gives an ended Pod no grace period.
             deletionTimestamp: new Date(Date.parse(killedAt) + graceMs).toISOString(),
             deletionGracePeriodSeconds: graceMs / 1000,
           }),
@@ -78,9 +78,9 @@ const UNKNOWN: ContainerState = {
   terminated: { exitCode: 137, reason: 'ContainerStatusUnknown' },
 };
 const stepsOf = (facts: PodFacts, gone = false): string[] =>
-  updatesOf(podWith(facts), gone).map((one) => one.state);
+  updatesOf(podWith(facts), gone).map((update) => update.state);
 
-describe('steps a Pod has gone through', () => {
+describe('task states derived from a Pod', () => {
   test.each([
     ['just created', {}, ['TASK_STARTING']],
     [
@@ -129,7 +129,7 @@ describe('how a task ended', () => {
       'StartError',
     ],
     [
-      'too long',
+      'completion time exceeded',
       { phase: 'Failed', reason: 'DeadlineExceeded', state: ended(137) },
       'TASK_FAILED',
       'REASON_MAX_COMPLETION_TIME_REACHED',
@@ -154,7 +154,7 @@ describe('how a task ended', () => {
       'ephemeral',
     ],
     [
-      'gone without a trace after it was reported as running',
+      'container status lost after it was reported as running',
       {
         phase: 'Failed',
         state: UNKNOWN,
@@ -165,7 +165,7 @@ describe('how a task ended', () => {
       'lost the container',
     ],
     [
-      'gone without a trace before it ran',
+      'container status lost before it ran',
       { phase: 'Failed', state: UNKNOWN, annotations: { 'mezzo.dev/acknowledged': 'starting' } },
       'TASK_FAILED',
       'REASON_CONTAINER_LAUNCH_FAILED',
@@ -179,7 +179,7 @@ describe('how a task ended', () => {
       'OutOfmemory',
     ],
     [
-      'its node went',
+      'its node was removed',
       { phase: 'Failed', reason: 'NodeLost' },
       'TASK_GONE',
       'REASON_AGENT_REMOVED',
@@ -224,7 +224,7 @@ describe('how a task ended', () => {
       'drained',
     ],
     [
-      'drowned in its own files',
+      'evicted for exceeding its disk space',
       {
         phase: 'Failed',
         reason: 'Evicted',
@@ -277,7 +277,7 @@ describe('how a task ended', () => {
       'before its command',
     ],
     [
-      'asked to end, whatever the clocks say',
+      'kill requested, regardless of timestamps',
       {
         phase: 'Succeeded',
         state: ended(0),
@@ -289,7 +289,7 @@ describe('how a task ended', () => {
       'terminated',
     ],
     [
-      'ended before it was decided to end it, whatever the clocks say',
+      'ended before the kill was requested, regardless of timestamps',
       {
         phase: 'Failed',
         state: ended(3),
@@ -301,7 +301,7 @@ describe('how a task ended', () => {
       'status 3',
     ],
     [
-      'seen to have ended before its Pod was deleted, whatever the clocks say',
+      'observed as ended before its Pod was deleted, regardless of timestamps',
       {
         phase: 'Failed',
         state: ended(3),
@@ -313,7 +313,7 @@ describe('how a task ended', () => {
       'status 3',
     ],
     [
-      'asked to end, and its image was never there',
+      'killed because its image could not be pulled',
       {
         phase: 'Failed',
         killedAt: BEFORE,
@@ -358,7 +358,7 @@ test.each([
   expect([ending?.state, ending?.reason]).toEqual([state, reason]);
 });
 
-test('a Pod is lost with its node already when Kubernetes marks it as failed, before it deletes it', () => {
+test('reports TASK_GONE as soon as Kubernetes marks the Pod of a lost node as failed, before it is deleted', () => {
   const state = { running: { startedAt: BEFORE } };
   const marked = podWith({ phase: 'Failed', state, disruption: 'DeletionByPodGC' });
   expect(updatesOf(marked, false).at(-1)).toMatchObject({
@@ -367,7 +367,7 @@ test('a Pod is lost with its node already when Kubernetes marks it as failed, be
   });
 });
 
-test('an end for want of memory names the limit that was passed, in MB', () => {
+test('an out-of-memory failure reports the exceeded limit in MB', () => {
   const pod = podWith({
     phase: 'Failed',
     state: ended(137, 'OOMKilled'),
@@ -384,7 +384,7 @@ test('every cause has a valid wire status', () => {
   for (const cause of END_CAUSES) expect(ENDINGS[cause].state).toMatch(terminal);
 });
 
-describe('in a group each task has an end of its own', () => {
+describe('each task in a group has its own end state', () => {
   const pod: Pod = {
     metadata: {
       name: 'g',
@@ -410,11 +410,11 @@ describe('in a group each task has an end of its own', () => {
     ['task-1', ['TASK_STARTING', 'TASK_RUNNING', 'TASK_KILLING', 'TASK_KILLED']],
     ['task-2', ['TASK_STARTING', 'TASK_RUNNING', 'TASK_KILLING', 'TASK_KILLED']],
   ])('%s', (container, states) => {
-    expect(updatesOf(pod, false, container).map((one) => one.state)).toEqual(states);
+    expect(updatesOf(pod, false, container).map((update) => update.state)).toEqual(states);
   });
 });
 
-test('frameworks that are not partition-aware know one kind of loss', () => {
+test('frameworks that are not partition-aware get TASK_LOST for every kind of lost task', () => {
   for (const state of ['TASK_DROPPED', 'TASK_GONE', 'TASK_UNREACHABLE', 'TASK_UNKNOWN'] as const) {
     expect(stateFor(state, false)).toBe('TASK_LOST');
     expect(stateFor(state, true)).toBe(state);

@@ -30,7 +30,10 @@ export interface TaskUpdate {
   readonly step: UpdateStep;
   /** Identifies the update within its task: the step, or the result for `health`. */
   readonly key: string;
-  /** As for partition-aware frameworks; others get TASK_LOST for the finer states. */
+  /**
+   * The state for partition-aware frameworks. Other frameworks get TASK_LOST in place of the more
+   * specific states.
+   */
   readonly state: MesosTaskState;
   readonly source: MesosStatusSource;
   readonly reason?: MesosReason;
@@ -44,7 +47,10 @@ export interface TaskUpdate {
 export const stepRank = (step: UpdateStep | undefined): number =>
   step === undefined ? -1 : UPDATE_STEPS.indexOf(step);
 
-/** `gone`: the Pod has been removed from the cluster. */
+/**
+ * Returns all updates of a task so far, in order. `gone` means that the Pod has been removed from
+ * the cluster.
+ */
 export function updatesOf(pod: Pod, gone: boolean, container = TASK_CONTAINER): TaskUpdate[] {
   const state = stateOf(pod, container);
   const end = endOf(pod, container, gone);

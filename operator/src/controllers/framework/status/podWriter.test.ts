@@ -48,7 +48,7 @@ const cached = (): Pod => cache.get(KEY) as Pod;
 const stored = (): Pod => api.get(PODS, KEY) as Pod;
 
 describe('PodWriter', () => {
-  test('removes only its own finalizer, even when its copy of the Pod is old', async () => {
+  test('removes only its own finalizer, even when its copy of the Pod is stale', async () => {
     const old = cached();
     const second = 'example.com/second';
     api.update(PODS, {
@@ -65,17 +65,20 @@ describe('PodWriter', () => {
   test.each<[string, (busyMs: number) => boolean, number]>([
     ['until the last launch is under way', (atMs) => atMs < 5_000, 5_200],
     ['for half a minute at most', () => true, 30_100],
-  ])('lets launches pass before an acknowledgement, %s', async (_until, isBusy, writtenMs) => {
-    const startMs = clock.monotonicMs();
-    const writer = writerOver({}, () => isBusy(clock.monotonicMs() - startMs));
-    writer.request(cached(), { acknowledged: { task: 'running' } });
-    await clock.advance(writtenMs - 300);
-    expect(stored().metadata.annotations).toBeUndefined();
-    await clock.advance(300);
-    expect(stored().metadata.annotations).toEqual({ [ACKNOWLEDGED]: 'running' });
-  });
+  ])(
+    'delays writing an acknowledgement while launches are waiting, %s',
+    async (_until, isBusy, writtenMs) => {
+      const startMs = clock.monotonicMs();
+      const writer = writerOver({}, () => isBusy(clock.monotonicMs() - startMs));
+      writer.request(cached(), { acknowledged: { task: 'running' } });
+      await clock.advance(writtenMs - 300);
+      expect(stored().metadata.annotations).toBeUndefined();
+      await clock.advance(300);
+      expect(stored().metadata.annotations).toEqual({ [ACKNOWLEDGED]: 'running' });
+    },
+  );
 
-  test('kills a task although launches wait, and writes the acknowledgement at the same time', async () => {
+  test('kills a task even while launches are waiting, and writes the acknowledgement at the same time', async () => {
     const writer = writerOver({}, () => true);
     writer.request(cached(), { acknowledged: { task: 'running' } });
     writer.request(cached(), { kill: { graceSeconds: 1 } });
@@ -93,7 +96,7 @@ describe('PodWriter', () => {
     expect(stored().metadata.annotations).toEqual({ 'mezzo.dev/acknowledged': 'running' });
   });
 
-  test('writes acknowledgements together, a quarter of a second after the first', async () => {
+  test('batches acknowledgements and writes them 250 ms after the first', async () => {
     const versions: (string | undefined)[] = [];
     cache.subscribe(({ object }) => versions.push(object.metadata.annotations?.[ACKNOWLEDGED]));
     api.onCommit(({ change }) => cache.observe(change.object));
@@ -127,7 +130,7 @@ describe('PodWriter', () => {
     expect(patches).toBe(1);
   });
 
-  test('remembers by container what has been acknowledged', async () => {
+  test('records acknowledgements per container', async () => {
     const writer = writerOver();
     writer.request(cached(), { acknowledged: { 'task-0': 'running' } });
     writer.request(cached(), { acknowledged: { 'task-1': 'starting' } });
@@ -140,7 +143,7 @@ describe('PodWriter', () => {
     });
   });
 
-  test('records before a kill which tasks had not ended, and never changes that', async () => {
+  test('records which tasks had not ended before a kill, and never changes that record', async () => {
     const tasks = [
       { id: 'a', name: 'a' },
       { id: 'b', name: 'b' },
@@ -167,7 +170,7 @@ describe('PodWriter', () => {
     });
   });
 
-  test('does not kill what has ended', async () => {
+  test('does not kill a Pod that has ended', async () => {
     const old = cached();
     api.update(PODS, { ...old, status: { phase: 'Succeeded' } } as Pod, { subresource: 'status' });
     writerOver().request(old, { kill: { graceSeconds: 0 } });
@@ -193,11 +196,13 @@ describe('PodWriter', () => {
     await clock.advance(10_000);
     expect(stored().metadata.deletionGracePeriodSeconds).toBe(7);
     expect(deletions).toHaveLength(4);
-    expect(new Set(deletions.map((one) => one.uid))).toEqual(new Set([cached().metadata.uid]));
+    expect(new Set(deletions.map((deletion) => deletion.uid))).toEqual(
+      new Set([cached().metadata.uid]),
+    );
     expect(writer.size).toBe(0);
   });
 
-  test('does not write in a loop to a server that stores nothing', async () => {
+  test('backs off when the API server accepts patches but does not store them', async () => {
     let patches = 0;
     const writer = writerOver({
       patch: () => {
@@ -224,7 +229,7 @@ describe('PodWriter', () => {
     expect(writer.size).toBe(0);
   });
 
-  test('deletes an ended Pod without a kubelet at once', async () => {
+  test('deletes an ended Pod immediately, without waiting for a kubelet', async () => {
     api.delete(PODS, KEY, { gracePeriodSeconds: 30 });
     api.update(PODS, { ...stored(), status: { phase: 'Failed' } } as Pod, {
       subresource: 'status',

@@ -16,9 +16,9 @@ import { stepRank, type UpdateStep } from './podUpdates.ts';
 /** The desired state of one Pod; it accumulates changes and is dropped once reached. */
 export interface DesiredPod {
   readonly uid: string;
-  /** By container: the step whose update has been acknowledged. */
+  /** The last acknowledged step of each container. */
   readonly acknowledged?: { readonly [container: string]: UpdateStep };
-  /** By container: the last acknowledged health result. */
+  /** The last acknowledged health result of each container. */
   readonly acknowledgedHealth?: { readonly [container: string]: string };
   readonly kill?: { readonly graceSeconds: number | undefined; readonly reason?: string };
   /** The Pod is no longer needed: remove its finalizer and delete it. */
@@ -32,11 +32,11 @@ export type PodWrite =
 
 /** The next write towards the desired state: first annotations and finalizer, then the deletion. */
 export function nextPodWrite(pod: Pod, desired: DesiredPod): PodWrite {
-  const annotations = annotationsOwed(pod, desired);
-  const isReleased = desired.release === true && isHeld(pod);
+  const annotations = annotationsToWrite(pod, desired);
+  const isReleased = desired.release === true && hasTaskFinalizer(pod);
   if (!isReleased && Object.keys(annotations).length === 0) return deletionOf(pod, desired);
   const { uid, resourceVersion, finalizers = [] } = pod.metadata;
-  const left = finalizers.filter((one) => one !== TASK_FINALIZER);
+  const left = finalizers.filter((finalizer) => finalizer !== TASK_FINALIZER);
   const metadata = {
     uid,
     resourceVersion,
@@ -46,10 +46,11 @@ export function nextPodWrite(pod: Pod, desired: DesiredPod): PodWrite {
   return { kind: 'patch', body: { metadata } };
 }
 
-const isHeld = (pod: Pod): boolean => pod.metadata.finalizers?.includes(TASK_FINALIZER) ?? false;
+const hasTaskFinalizer = (pod: Pod): boolean =>
+  pod.metadata.finalizers?.includes(TASK_FINALIZER) ?? false;
 const isDeleting = (pod: Pod): boolean => pod.metadata.deletionTimestamp !== undefined;
 
-function annotationsOwed(pod: Pod, desired: DesiredPod): { readonly [key: string]: string } {
+function annotationsToWrite(pod: Pod, desired: DesiredPod): { readonly [key: string]: string } {
   const owed: { [key: string]: string } = {};
   const stored = pod.metadata.annotations ?? {};
   for (const [container, step] of Object.entries(desired.acknowledged ?? {}))
@@ -66,7 +67,7 @@ function annotationsOwed(pod: Pod, desired: DesiredPod): { readonly [key: string
   // The patch has a precondition on the version, so it proves which containers had not ended yet.
   if (stored[ANNOTATION.killing] === undefined)
     owed[ANNOTATION.killing] = podTasks(pod)
-      .map((one) => one.container)
+      .map((task) => task.container)
       .filter((container) => !hasEnded(pod, container))
       .join(',');
   return owed;
@@ -99,29 +100,39 @@ export interface PodWriterOptions {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly log: Logger;
-  /** While true, writes of mere acknowledgements are delayed, since launches wait for the API server. Absent: never. */
+  /**
+   * Returns true while launches are waiting for the API server. Writes that only record
+   * acknowledgements are then delayed. Default: never busy.
+   */
   readonly isBusy?: (() => boolean) | undefined;
 }
 
-/** Most concurrent writes to task Pods. */
+/** Maximum number of concurrent writes to task Pods. */
 const CONCURRENT_WRITES = 16;
-/** Most consecutive writes to one Pod; more means that another writer reverts them, so this one backs off. */
+/**
+ * Maximum number of consecutive writes to one Pod. Needing more means that another writer reverts
+ * them, so this writer backs off.
+ */
 const MAX_WRITES_PER_RUN = 6;
 
 /**
- * Delay that merges acknowledgements: a short task then costs one patch instead of three. If the operator stops
- * meanwhile, the update is sent again, which frameworks must expect anyway.
+ * Delay for batching acknowledgements, so that a short task costs one patch instead of three. If
+ * the operator stops during the delay, the update is sent again, which frameworks must expect
+ * anyway.
  */
 const GATHER_MS = 250;
-/** Longest delay of acknowledgements while launches wait. */
-const LONGEST_GATHER_MS = 30_000;
+/** Maximum delay of acknowledgements while launches are waiting. */
+const MAX_GATHER_MS = 30_000;
 
 /** Brings Pods to their desired state; retries through lost replies, conflicts and outages of the API server. */
 export class PodWriter {
   readonly #options: PodWriterOptions;
   readonly #desired = new Map<string, DesiredPod>();
   readonly #queue: WorkQueue;
-  /** Pods that only need acknowledgements written, with the time of each, oldest first. */
+  /**
+   * Pods that only need acknowledgements written, each with the time its write is due, oldest
+   * first.
+   */
   readonly #gathering = new Map<string, number>();
   #timer: CancelTimer | undefined;
 
@@ -149,7 +160,7 @@ export class PodWriter {
     }
   }
 
-  /** Pods that have not reached their desired state. */
+  /** Number of Pods that have not reached their desired state. */
   get size(): number {
     return this.#desired.size;
   }
@@ -170,7 +181,7 @@ export class PodWriter {
     this.#timer = undefined;
     const { clock, isBusy } = this.#options;
     const nowMs = clock.monotonicMs();
-    const patienceMs = isBusy?.() === true ? LONGEST_GATHER_MS - GATHER_MS : 0;
+    const patienceMs = isBusy?.() === true ? MAX_GATHER_MS - GATHER_MS : 0;
     for (const [key, dueMs] of this.#gathering) {
       if (dueMs + patienceMs > nowMs) {
         const waitMs = Math.max(dueMs - nowMs, GATHER_MS);

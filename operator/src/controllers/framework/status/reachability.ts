@@ -47,7 +47,10 @@ export class Reachability {
     return this.#agents.sinceMs(agent) === undefined ? state : 'TASK_UNREACHABLE';
   }
 
-  /** Reports a task of an agent that is unreachable or back; without a uuid, so there is nothing to acknowledge. */
+  /**
+   * Reports a task whose agent has become unreachable or reachable again. The update has no uuid,
+   * so it is not acknowledged.
+   */
   report({ framework, task, agent, pod }: PlacedTask, state: MesosTaskState): void {
     const { audience, clock, deliver, writer } = this.#options;
     const who = audience(framework, pod.metadata.namespace ?? '');

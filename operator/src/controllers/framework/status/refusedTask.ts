@@ -4,10 +4,10 @@ import type { LaunchVerdict } from '../../scheduling/types.ts';
 import type { LaunchFailure } from '../../task/launcher.ts';
 import { limitRangeFault } from '../../task/podRefusal.ts';
 
-/** A task that will not run, and the status for its framework. */
+/** A task that will not run, with the status to send to its framework. */
 export interface RefusedTask {
   readonly task: string;
-  /** As for partition-aware frameworks. */
+  /** The state as it is sent to partition-aware frameworks. */
   readonly state: MesosTaskState;
   readonly reason: MesosReason;
   readonly message: string;
@@ -66,7 +66,8 @@ const GROUP_REASONS: { readonly [reason: string]: MesosReason } = {
 
 export function failedLaunch(task: TaskId, failure: LaunchFailure, isGroup: boolean): RefusedTask {
   const { reason, message } = failure;
-  // The API server calls that forbidden too, though no right is missing.
+  // The API server also reports a LimitRange violation as Forbidden, although no permission is
+  // missing.
   const fault = limitRangeFault(message);
   const refused =
     fault === undefined ? { task, ...FAILURES[reason], message } : invalidTask(task, fault);

@@ -59,17 +59,17 @@ const exits = (name: string, exitCode: number): ContainerStatus => ({
     },
   },
 });
-/** Acknowledges everything that is owed, until nothing more comes. */
+/** Acknowledges every pending update until no more updates arrive. */
 async function acknowledgeAll(who: Subscription): Promise<void> {
   for (let seen = 0; seen < who.sink.updates().length; ) {
     const updates = who.sink.updates().slice(seen);
     seen += updates.length;
-    for (const one of updates) if (one.uuid !== undefined) all.acknowledge(who, one);
+    for (const update of updates) if (update.uuid !== undefined) all.acknowledge(who, update);
     await clock.settle();
   }
 }
 const statesOf = (who: Subscription, task: string): string[] =>
-  who.sink.updates(task).map((one) => one.state);
+  who.sink.updates(task).map((update) => update.state);
 const lastOf = (who: Subscription, task: string): WireTaskStatus | undefined =>
   who.sink.updates(task).at(-1);
 
@@ -86,13 +86,13 @@ describe('health', () => {
     });
   };
 
-  test('each change is sent after the previous one is acknowledged, also across a restart', async () => {
+  test('each health change is sent after the previous change is acknowledged, also across a restart', async () => {
     let who = await all.subscribe({ capabilities: [{ type: 'PARTITION_AWARE' }] });
     create(taskToPod(parsedTask('web', { health_check }), contextOf(who)));
     await clock.advance(5_000);
     is(true);
     await acknowledgeAll(who);
-    expect(who.sink.updates('web').map((one) => [one.state, one.healthy])).toEqual([
+    expect(who.sink.updates('web').map((update) => [update.state, update.healthy])).toEqual([
       ['TASK_STARTING', undefined],
       ['TASK_RUNNING', undefined],
       ['TASK_RUNNING', true],
@@ -106,7 +106,8 @@ describe('health', () => {
       reason: 'REASON_TASK_HEALTH_CHECK_STATUS_UPDATED',
       container_status: { container_id: { value: 'task' } },
     });
-    // Healthy again before the failure was acknowledged: that comes second, not instead.
+    // The task recovers before the failure is acknowledged. The recovery is sent after the failure,
+    // not instead of it.
     await clock.advance(60_000);
     is(true);
     await clock.settle();
@@ -117,8 +118,8 @@ describe('health', () => {
       capabilities: [{ type: 'PARTITION_AWARE' }],
     });
     await acknowledgeAll(who);
-    // What was owed is derived anew: the state of now, which had not been acknowledged.
-    expect(who.sink.updates('web').map((one) => one.healthy)).toEqual([true]);
+    // After the restart, the unacknowledged update is derived again from the Pod's current state.
+    expect(who.sink.updates('web').map((update) => update.healthy)).toEqual([true]);
     await clock.advance(250);
     all.restart();
     who = await all.subscribe({ id: { value: who.id } });
@@ -127,7 +128,7 @@ describe('health', () => {
   });
 });
 
-describe('groups', () => {
+describe('task groups', () => {
   const executor = ExecutorInfo.parse({ type: 'DEFAULT', executor_id: { value: 'E' } });
   async function group(): Promise<Subscription> {
     const who = await all.subscribe({ failover_timeout: 600 });
@@ -138,11 +139,11 @@ describe('groups', () => {
     return who;
   }
 
-  test('each task has updates of its own, and the Pod stays until the last is acknowledged', async () => {
+  test('each task gets its own updates, and the Pod stays until the last update is acknowledged', async () => {
     const who = await group();
     expect(statesOf(who, 'A.1')).toEqual(['TASK_STARTING', 'TASK_RUNNING']);
     expect(statesOf(who, 'b_2')).toEqual(['TASK_STARTING', 'TASK_RUNNING']);
-    expect(new Set(who.sink.updates().map((one) => one.uuid)).size).toBe(4);
+    expect(new Set(who.sink.updates().map((update) => update.uuid)).size).toBe(4);
     report({ phase: 'Running', containerStatuses: [exits('task-0', 0), runs('task-1')] });
     await acknowledgeAll(who);
     expect(lastOf(who, 'A.1')?.state).toBe('TASK_FINISHED');
@@ -155,7 +156,7 @@ describe('groups', () => {
     expect(all.api.peek(PODS, keyOf())).toBeUndefined();
   });
 
-  test('when one fails the others are killed, and each gets its own final state', async () => {
+  test('when one task fails the others are killed, and each gets its own final state', async () => {
     const who = await group();
     report({ phase: 'Running', containerStatuses: [exits('task-0', 3), runs('task-1')] });
     await acknowledgeAll(who);
@@ -174,7 +175,7 @@ describe('groups', () => {
     });
   });
 
-  test('a restart sends the unacknowledged update of one task again, and nothing of the other', async () => {
+  test('after a restart, resends only the update of the task that was not acknowledged', async () => {
     const who = await group();
     report({ phase: 'Succeeded', containerStatuses: [exits('task-0', 0), exits('task-1', 0)] });
     await clock.settle();
@@ -188,7 +189,7 @@ describe('groups', () => {
     expect(again.sink.updates('b_2')).toMatchObject([{ state: 'TASK_FINISHED', uuid: owed?.uuid }]);
   });
 
-  test('a kill of one ends all, as the default executor does', async () => {
+  test('killing one task kills the whole group, as the default executor does', async () => {
     const who = await group();
     all.call(who, 'KILL', { task_id: { value: 'b_2' } });
     await clock.settle();
@@ -197,7 +198,7 @@ describe('groups', () => {
   });
 });
 
-describe('an agent that does not answer', () => {
+describe('an unreachable agent', () => {
   const node = (status: string): void => {
     const found = all.api.get(NODES, { name: 'node-1' });
     const lastTransitionTime = timestamp(clock.nowMs());
@@ -214,7 +215,7 @@ describe('an agent that does not answer', () => {
     return who;
   }
 
-  test('partition-aware: unreachable, and running again when it is back', async () => {
+  test('a partition-aware framework gets TASK_UNREACHABLE, then TASK_RUNNING when the agent returns', async () => {
     const who = await running([{ type: 'PARTITION_AWARE' }]);
     node('Unknown');
     await clock.settle();
@@ -239,7 +240,7 @@ describe('an agent that does not answer', () => {
     expect(stored().metadata.deletionTimestamp).toBeUndefined();
   });
 
-  test('without partition awareness it is lost, and so it is made to end', async () => {
+  test('a framework that is not partition-aware gets TASK_LOST, and the task is killed', async () => {
     const who = await running([]);
     node('Unknown');
     await clock.settle();
@@ -251,7 +252,7 @@ describe('an agent that does not answer', () => {
     expect(who.sink.updates('t')).toHaveLength(sent);
   });
 
-  test('one that is merely not ready is there', async () => {
+  test('an agent with Ready=False is not treated as unreachable', async () => {
     const who = await running([{ type: 'PARTITION_AWARE' }]);
     node('False');
     await clock.settle();
@@ -259,7 +260,7 @@ describe('an agent that does not answer', () => {
   });
 });
 
-test('a fetcher whose image is not there ends its task', async () => {
+test('a task ends when the image of its fetcher cannot be pulled', async () => {
   const who = await all.subscribe();
   const command = { value: 'x', uris: [{ value: 'http://files.test/a' }] };
   create(taskToPod(parsedTask('t', { command }), contextOf(who)));

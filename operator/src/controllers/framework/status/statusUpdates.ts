@@ -19,10 +19,10 @@ import {
   ENDED_RANK,
   frameworkOf,
   isFormerOf,
-  isOwed,
   latestSent,
+  needsSending,
   newRecord,
-  type Pending,
+  type PendingTaskUpdate,
   refresh,
   type TaskRecord,
   updatesFor,
@@ -36,7 +36,7 @@ export interface StatusUpdatesOptions {
   readonly audience: (framework: FrameworkId, namespace: string) => Audience;
   /** Sends one update; false when the framework is not connected. */
   readonly deliver: (framework: FrameworkId, status: WireTaskStatus) => boolean;
-  /** The Pod of a task is in the cache for the first time. */
+  /** Called when the Pod of a task first appears in the cache. */
   readonly onTaskSeen: (framework: FrameworkId, task: TaskId) => void;
 }
 
@@ -61,14 +61,14 @@ export class StatusUpdates implements PodFollower {
     const tasks = this.#frameworks.get(framework) ?? new Map<TaskId, TaskRecord>();
     this.#frameworks.set(framework, tasks);
     const records: TaskRecord[] = [];
-    for (const one of all) {
-      let record = tasks.get(one.task);
+    for (const podTask of all) {
+      let record = tasks.get(podTask.task);
       if (record === undefined || record.pod.metadata.uid !== pod.metadata.uid) {
         if (isGone || (record !== undefined && isFormerOf(pod, record))) continue;
         stopResending(record?.pending);
-        record = newRecord(framework, one, pod, record);
-        tasks.set(one.task, record);
-        this.#options.onTaskSeen(framework, one.task);
+        record = newRecord(framework, podTask, pod, record);
+        tasks.set(podTask.task, record);
+        this.#options.onTaskSeen(framework, podTask.task);
       }
       refresh(record, pod, isGone);
       records.push(record);
@@ -203,7 +203,8 @@ export class StatusUpdates implements PodFollower {
     if (!record.gone) killIfUnstartable(this.#options.writer, record.pod);
     this.#endGroup(record);
     if (audience.kind === 'unknown') {
-      // Its owner, the Framework object, has been deleted, so the deletion waits only for our finalizer.
+      // The Pod's owner, the Framework object, has been deleted, so only our finalizer blocks the
+      // Pod's deletion.
       if (record.pod.metadata.deletionTimestamp !== undefined)
         releasePod(this.#options.writer, record.pod);
       return;
@@ -211,9 +212,9 @@ export class StatusUpdates implements PodFollower {
     // Updates stay in order: the next one waits for the acknowledgement of the previous one.
     if (record.pending !== undefined) return;
     const next = updates.find(
-      (one) =>
-        isOwed(one, record) &&
-        (one.step !== 'killing' || audience.capabilities.has('TASK_KILLING_STATE')),
+      (update) =>
+        needsSending(update, record) &&
+        (update.step !== 'killing' || audience.capabilities.has('TASK_KILLING_STATE')),
     );
     if (next === undefined) return;
     record.pending = {
@@ -230,7 +231,7 @@ export class StatusUpdates implements PodFollower {
     const tasks = this.#frameworks.get(framework);
     return podTasks(pod).every(({ task }) => {
       const sibling = tasks?.get(task);
-      // The id is in use by a newer Pod, so the task in this one has ended.
+      // If a newer Pod uses the task id, the task in this Pod has ended.
       const isOther = sibling?.pod.metadata.uid !== pod.metadata.uid;
       return sibling === undefined || isOther || sibling.ackedRank >= ENDED_RANK;
     });
@@ -243,12 +244,12 @@ export class StatusUpdates implements PodFollower {
   #endGroup({ pod, gone, container, task, ended }: TaskRecord): void {
     if (isSingle(container) || ended === undefined || ended.state === 'TASK_FINISHED') return;
     if (gone || pod.metadata.deletionTimestamp !== undefined) return;
-    if (podTasks(pod).every((one) => hasEnded(pod, one.container))) return;
+    if (podTasks(pod).every((podTask) => hasEnded(pod, podTask.container))) return;
     const reason = `task '${task}' of its group ended: ${ended.message}`.slice(0, 1024);
     this.#options.writer.request(pod, { kill: { graceSeconds: undefined, reason } });
   }
 
-  #send(record: TaskRecord, pending: Pending): void {
+  #send(record: TaskRecord, pending: PendingTaskUpdate): void {
     const { audience, clock, deliver } = this.#options;
     resendUntilAcknowledged(clock, pending, () => {
       const who = audience(record.framework, record.pod.metadata.namespace ?? '');
@@ -267,7 +268,10 @@ export class StatusUpdates implements PodFollower {
   }
 }
 
-/** Derived from the Pod and the update only, so that an acknowledgement is still valid after a restart. */
+/**
+ * Derives the uuid from the Pod and the update only, so that an acknowledgement is still valid
+ * after a restart.
+ */
 function uuidOf({ pod, container }: TaskRecord, { key }: TaskUpdate): string {
   const name = isSingle(container) ? key : `${container}/${key}`;
   return updateUuid(pod.metadata.uid ?? '', name);

@@ -15,7 +15,7 @@ export interface TaskCallsOptions extends Pick<FrameworkHubOptions, 'counts'> {
   readonly isThere: (agent: string) => boolean;
   /** True shortly after a restart, when Pods that the previous master launched may not be in the cache yet. */
   readonly isQuiet: () => boolean;
-  /** A counter in the framework's status has changed. */
+  /** Called when a counter in the framework's status has changed. */
   readonly onCounted: (id: FrameworkId) => void;
 }
 
@@ -27,7 +27,7 @@ interface TaskQuestion {
   readonly agent_id?: { readonly value: string } | undefined;
 }
 
-/** Calls of subscribed frameworks about tasks. */
+/** Handles task-related calls from subscribed frameworks. */
 export class TaskCalls {
   readonly #options: TaskCallsOptions;
 
@@ -35,7 +35,10 @@ export class TaskCalls {
     this.#options = options;
   }
 
-  /** For an unknown task, the answer is that of a reconciliation. Source: Mesos `Master::kill`. */
+  /**
+   * Kills a task. For an unknown task, responds as if it were a reconciliation request.
+   * Source: Mesos `Master::kill`.
+   */
   kill(id: FrameworkId, body: CallOf<'KILL'>['body']): void {
     const { tasks } = this.#options;
     const task = taskId(body.task_id.value);
@@ -45,7 +48,10 @@ export class TaskCalls {
       tasks.kill(id, task, body.kill_policy?.grace_period?.nanoseconds);
   }
 
-  /** Ends all tasks of an executor. A task without an executor has its own, whose id is the task id. */
+  /**
+   * Ends all tasks of an executor. A task launched without an executor has an implicit executor
+   * whose id is the task id.
+   */
   shutdown(id: FrameworkId, { executor_id, agent_id }: CallOf<'SHUTDOWN'>['body']): void {
     const { executors, pods } = this.#options;
     if (!executors.shutdown(id, executor_id.value, agent_id.value))
@@ -62,10 +68,10 @@ export class TaskCalls {
     if (isValid) onCounted(id);
   }
 
-  /** An empty list means all tasks. */
+  /** Sends the latest state of the listed tasks. An empty list means all tasks. */
   reconcile(id: FrameworkId, questions: readonly TaskQuestion[]): void {
-    if (questions.length > 0) for (const one of questions) this.#answer(id, one);
-    else for (const one of this.#options.tasks.statusesOf(id)) this.#sendState(id, one);
+    if (questions.length > 0) for (const question of questions) this.#answer(id, question);
+    else for (const status of this.#options.tasks.statusesOf(id)) this.#sendState(id, status);
   }
 
   #answer(id: FrameworkId, { task_id, agent_id }: TaskQuestion): void {

@@ -6,11 +6,14 @@ import type { MesosTaskState } from '../../../schema/mesos/event.ts';
 export interface TaskStatus {
   readonly task: TaskId;
   readonly agent: AgentId;
-  /** The state last sent to its framework, or about to be sent, as for partition-aware frameworks. */
+  /**
+   * The state last sent (or about to be sent) to the framework, in the form for partition-aware
+   * frameworks.
+   */
   readonly state: MesosTaskState;
 }
 
-/** Tracks a part of the frameworks' tasks, each until its terminal update is acknowledged. */
+/** Tracks a subset of the frameworks' tasks, each until its terminal update is acknowledged. */
 export interface TaskFollower {
   statusOf(framework: FrameworkId, task: TaskId): TaskStatus | undefined;
   statusesOf(framework: FrameworkId): readonly TaskStatus[];
@@ -22,14 +25,17 @@ export interface TaskFollower {
 export interface PodFollower extends TaskFollower {
   /** Processes a change of a Pod; returns the framework of its tasks if they are tracked here. */
   observe(change: Pick<CacheEvent<Pod>, 'kind' | 'object'>): FrameworkId | undefined;
-  /** The agent has become unreachable, or reachable again. */
+  /** Called when the agent has become unreachable, or reachable again. */
   onReachability(agent: AgentId): void;
-  /** True when the acknowledgement matches the pending update; others are ignored, as in Mesos. */
+  /**
+   * Returns true if the acknowledgement matches the pending update. Other acknowledgements are
+   * ignored, as in Mesos.
+   */
   acknowledge(framework: FrameworkId, task: TaskId, agent: AgentId, uuid: string): boolean;
-  /** The framework has connected: sends all unacknowledged updates. */
+  /** Sends all unacknowledged updates. Called when the framework has connected. */
   resume(framework: FrameworkId): void;
-  /** The framework is disconnected: nothing is sent until `resume`. */
+  /** Stops sending updates until `resume`. Called when the framework has disconnected. */
   pause(framework: FrameworkId): void;
-  /** The framework is completed: deletes all its Pods. */
+  /** Deletes all Pods of the framework. Called when the framework has completed. */
   abandon(framework: FrameworkId): void;
 }

@@ -15,7 +15,7 @@ import type { PendingUpdate } from '../resend.ts';
 import { stepRank, type TaskUpdate, updatesOf } from './podUpdates.ts';
 import { stepIn } from './podWriter.ts';
 
-export interface Pending extends PendingUpdate {
+export interface PendingTaskUpdate extends PendingUpdate {
   readonly update: TaskUpdate;
   readonly uuid: string;
 }
@@ -24,7 +24,7 @@ export interface Pending extends PendingUpdate {
 export interface TaskRecord {
   readonly framework: FrameworkId;
   readonly task: TaskId;
-  /** Its container in the Pod. */
+  /** Name of the task's container in the Pod. */
   readonly container: string;
   readonly agent: AgentId;
   /** Uids of earlier Pods with a task of this id. */
@@ -36,7 +36,7 @@ export interface TaskRecord {
   ackedRank: number;
   /** Key of the last acknowledged health result. */
   ackedHealth: string | undefined;
-  pending: Pending | undefined;
+  pending: PendingTaskUpdate | undefined;
   /** The updates of the current Pod version, computed once. */
   read: { readonly pod: Pod; readonly gone: boolean; readonly updates: TaskUpdate[] } | undefined;
 }
@@ -66,11 +66,14 @@ export function newRecord(
   };
 }
 
-/** True when the task in this Pod is over, so that its id may belong to a newer Pod; the rest of its group may still run. */
+/**
+ * Returns true if the task in this Pod has ended, so its id may belong to a newer Pod. The rest of
+ * its group may still be running.
+ */
 export function isFormerOf(pod: Pod, { task, formerPods }: TaskRecord): boolean {
   const { uid = '', annotations = {} } = pod.metadata;
   if (formerPods.has(uid)) return true;
-  const own = podTasks(pod).find((one) => one.task === task);
+  const own = podTasks(pod).find((podTask) => podTask.task === task);
   return own !== undefined && stepIn(annotations, own.container) === 'ended';
 }
 
@@ -94,14 +97,14 @@ export function updatesFor(record: TaskRecord): readonly TaskUpdate[] {
 
 function readUpdates(record: TaskRecord): TaskUpdate[] {
   const updates = updatesOf(record.pod, record.gone, record.container);
-  record.ended ??= updates.find((one) => one.step === 'ended');
+  record.ended ??= updates.find((update) => update.step === 'ended');
   const { ended } = record;
   if (ended === undefined) return updates;
-  return [...updates.filter((one) => one.step !== 'ended'), ended];
+  return [...updates.filter((update) => update.step !== 'ended'), ended];
 }
 
 /** True when the update is not acknowledged and not outdated. */
-export function isOwed(update: TaskUpdate, record: TaskRecord): boolean {
+export function needsSending(update: TaskUpdate, record: TaskRecord): boolean {
   if (update.step !== 'health') return stepRank(update.step) > record.ackedRank;
   return record.ackedRank < stepRank('killing') && update.key !== record.ackedHealth;
 }
@@ -109,10 +112,10 @@ export function isOwed(update: TaskUpdate, record: TaskRecord): boolean {
 /** The update last sent to its framework, or about to be sent. */
 export function latestSent(record: TaskRecord): TaskUpdate | undefined {
   if (record.pending !== undefined) return record.pending.update;
-  return updatesFor(record).findLast((one) => stepRank(one.step) <= record.ackedRank);
+  return updatesFor(record).findLast((update) => stepRank(update.step) <= record.ackedRank);
 }
 
-/** Framework of a Pod made for an external framework. */
+/** Returns the framework of a Pod that was created for an external framework. */
 export function frameworkOf(pod: Pod): FrameworkId | undefined {
   const framework = pod.metadata.annotations?.[ANNOTATION.frameworkId];
   if (framework === undefined) return undefined;

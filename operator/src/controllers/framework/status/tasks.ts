@@ -7,7 +7,7 @@ import type { PodFollower, TaskFollower, TaskStatus } from './taskFollower.ts';
 export interface TasksOptions {
   /** Tasks whose Pod is not in the cache yet. */
   readonly launching: TaskFollower;
-  /** Tasks in Pods of their own and in executors. */
+  /** Trackers of tasks that run in their own Pods and of tasks that run in executors. */
   readonly inPods: readonly PodFollower[];
   readonly reachability: Reachability;
 }
@@ -23,29 +23,31 @@ export class Tasks {
   }
 
   statusOf(framework: FrameworkId, task: TaskId): TaskStatus | undefined {
-    for (const one of this.#all) {
-      const status = one.statusOf(framework, task);
+    for (const follower of this.#all) {
+      const status = follower.statusOf(framework, task);
       if (status !== undefined) return status;
     }
     return undefined;
   }
 
   statusesOf(framework: FrameworkId): readonly TaskStatus[] {
-    return this.#all.flatMap((one) => one.statusesOf(framework));
+    return this.#all.flatMap((follower) => follower.statusesOf(framework));
   }
 
   kill(framework: FrameworkId, task: TaskId, graceNanoseconds: number | undefined): void {
-    this.#all.some((one) => one.kill(framework, task, graceNanoseconds));
+    this.#all.some((follower) => follower.kill(framework, task, graceNanoseconds));
   }
 
   acknowledge(framework: FrameworkId, task: TaskId, agent: AgentId, uuid: string): boolean {
-    return this.#options.inPods.some((one) => one.acknowledge(framework, task, agent, uuid));
+    return this.#options.inPods.some((follower) =>
+      follower.acknowledge(framework, task, agent, uuid),
+    );
   }
 
   /** Returns the framework whose tasks are in the Pod, if any. */
   observe(change: Pick<CacheEvent<Pod>, 'kind' | 'object'>): FrameworkId | undefined {
-    for (const one of this.#options.inPods) {
-      const framework = one.observe(change);
+    for (const follower of this.#options.inPods) {
+      const framework = follower.observe(change);
       if (framework !== undefined) return framework;
     }
     return undefined;
@@ -54,18 +56,19 @@ export class Tasks {
   /** Reports the tasks of a node when it becomes unreachable and when it returns. */
   observeNode(change: Pick<CacheEvent<Node>, 'kind' | 'object'>): void {
     const agent = this.#options.reachability.observe(change);
-    if (agent !== undefined) for (const one of this.#options.inPods) one.onReachability(agent);
+    if (agent !== undefined)
+      for (const follower of this.#options.inPods) follower.onReachability(agent);
   }
 
   resume(framework: FrameworkId): void {
-    for (const one of this.#options.inPods) one.resume(framework);
+    for (const follower of this.#options.inPods) follower.resume(framework);
   }
 
   pause(framework: FrameworkId): void {
-    for (const one of this.#options.inPods) one.pause(framework);
+    for (const follower of this.#options.inPods) follower.pause(framework);
   }
 
   abandon(framework: FrameworkId): void {
-    for (const one of this.#options.inPods) one.abandon(framework);
+    for (const follower of this.#options.inPods) follower.abandon(framework);
   }
 }

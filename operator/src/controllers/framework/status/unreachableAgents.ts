@@ -3,7 +3,7 @@ import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Node } from '../../../schema/kubeObjects.ts';
 import { timeOf } from '../../task/taskView.ts';
 
-/** Nodes whose condition Ready is Unknown, since their kubelet has stopped reporting. */
+/** Tracks nodes whose Ready condition is Unknown because their kubelet has stopped reporting. */
 export class UnreachableAgents {
   readonly #sinceMs = new Map<AgentId, number>();
 
@@ -22,6 +22,6 @@ export class UnreachableAgents {
 }
 
 function unreachableSince(node: Node): number | undefined {
-  const ready = node.status?.conditions?.find((one) => one.type === 'Ready');
+  const ready = node.status?.conditions?.find((condition) => condition.type === 'Ready');
   return ready?.status === 'Unknown' ? (timeOf(ready.lastTransitionTime) ?? 0) : undefined;
 }

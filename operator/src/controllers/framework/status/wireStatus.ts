@@ -3,12 +3,12 @@ import { uuidToBase64 } from '../../../schema/mesos/call.ts';
 import type { WireTaskStatus } from '../../../schema/mesos/event.ts';
 import { statusOf } from '../../task/containerFacts.ts';
 import { stateFor } from './endings.ts';
-import type { Pending, TaskRecord } from './taskRecord.ts';
+import type { PendingTaskUpdate, TaskRecord } from './taskRecord.ts';
 
 /** The wire form of an update. */
 export function wireStatus(
   record: TaskRecord,
-  { update, uuid }: Pending,
+  { update, uuid }: PendingTaskUpdate,
   partitionAware: boolean,
   nowMs: number,
 ): WireTaskStatus {
@@ -41,7 +41,10 @@ export function containerStatus(pod: Pod, container: string): WireTaskStatus['co
   };
 }
 
-/** The container id of the node's runtime; undefined before the container exists. */
+/**
+ * Returns the id that the node's container runtime gave the container, or undefined before the
+ * container exists.
+ */
 export function containerIdOf(pod: Pod, container: string): string | undefined {
   const id = statusOf(pod, container)?.containerID?.replace(/^[a-z-]+:\/\//, '');
   return id === '' ? undefined : id;

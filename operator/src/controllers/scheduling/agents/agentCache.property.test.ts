@@ -63,8 +63,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ kind: kind('back'), ms: fc.nat(100_000) }),
 ) as fc.Arbitrary<Step>;
 
-/** A cluster that changes, and the cache of it. */
-class Changing {
+/** A changing cluster together with its agent cache. */
+class ChangingCluster {
   readonly #clock = new FakeClock();
   readonly #all = new OperatorWorld(this.#clock);
   readonly #assumed: Pod[] = [];
@@ -79,57 +79,58 @@ class Changing {
     holds: () => this.#holds,
     reservations: () => this.#reservations,
     inMaintenance: () => this.#maintained,
-    offersOn: (agent) => this.#offers.filter((one) => one.agent === agent),
+    offersOn: (agent) => this.#offers.filter((offer) => offer.agent === agent),
   });
   #made = 0;
 
-  async play(one: Step): Promise<void> {
+  async play(action: Step): Promise<void> {
     const { api } = this.#all;
-    switch (one.kind) {
+    switch (action.kind) {
       case 'node':
-        this.#changeNode(one.node, one.how);
+        this.#changeNode(action.node, action.how);
         break;
       case 'pod':
-        this.#changePod(one.node, one.job, one.how);
+        this.#changePod(action.node, action.job, action.how);
         break;
       case 'foreign':
-        api.create(PODS, foreignPod(`dns-${this.#made++}`, one.node));
+        api.create(PODS, foreignPod(`dns-${this.#made++}`, action.node));
         break;
       case 'assume':
-        this.#assume(taskPod({ job: one.job, agent: one.node, cpus: '500m' }));
+        this.#assume(taskPod({ job: action.job, agent: action.node, cpus: '500m' }));
         break;
       case 'forget':
-        this.#assumed.splice(one.pick, 1);
+        this.#assumed.splice(action.pick, 1);
         break;
       case 'offer':
-        this.#offers.push(offerOn(one.node, this.#made++));
-        this.#cache.invalidate(agentId(one.node));
+        this.#offers.push(offerOn(action.node, this.#made++));
+        this.#cache.invalidate(agentId(action.node));
         break;
       case 'end':
-        for (const ended of this.#offers.splice(one.pick, 1)) this.#cache.invalidate(ended.agent);
+        for (const ended of this.#offers.splice(action.pick, 1))
+          this.#cache.invalidate(ended.agent);
         break;
       case 'hold':
-        this.#holds = [...this.#holds, holdOn(one.node, one.job)];
+        this.#holds = [...this.#holds, holdOn(action.node, action.job)];
         break;
       case 'unhold':
         this.#holds = this.#holds.slice(1);
         break;
       case 'reserve':
-        this.#reservations.set(one.node, [
-          { role: rolePath('web'), resources: { cpus: one.cpus }, reservationId: 'r' },
+        this.#reservations.set(action.node, [
+          { role: rolePath('web'), resources: { cpus: action.cpus }, reservationId: 'r' },
         ]);
         break;
       case 'maintain':
-        if (!this.#maintained.delete(one.node)) this.#maintained.add(one.node);
+        if (!this.#maintained.delete(action.node)) this.#maintained.add(action.node);
         break;
       case 'estimate':
-        this.#estimate(one.node);
+        this.#estimate(action.node);
         break;
       case 'wait':
-        await this.#clock.advance(one.ms);
+        await this.#clock.advance(action.ms);
         break;
       case 'back':
-        this.#clock.stepWall(-one.ms);
+        this.#clock.stepWall(-action.ms);
     }
   }
 
@@ -152,17 +153,17 @@ class Changing {
     const { agents, allocations } = gathered.snapshot;
     const byId = (left: { readonly id: string }, right: { readonly id: string }): number =>
       left.id < right.id ? -1 : 1;
-    expect(records.flatMap((one) => one.facts.agent ?? []).toSorted(byId)).toEqual(
+    expect(records.flatMap((entry) => entry.facts.agent ?? []).toSorted(byId)).toEqual(
       agents.toSorted(byId),
     );
-    const taken = records.flatMap((one) => one.facts.allocations);
-    const words = (list: readonly unknown[]) => list.map((one) => JSON.stringify(one)).toSorted();
+    const taken = records.flatMap((entry) => entry.facts.allocations);
+    const words = (list: readonly unknown[]) => list.map((item) => JSON.stringify(item)).toSorted();
     expect(words(taken)).toEqual(words(allocations));
   }
 
-  /** A name is on its way once. */
+  /** Keeps at most one assumed Pod per name. */
   #assume(pod: Pod): void {
-    const known = this.#assumed.findIndex((one) => one.metadata.name === pod.metadata.name);
+    const known = this.#assumed.findIndex((assumed) => assumed.metadata.name === pod.metadata.name);
     if (known >= 0) this.#assumed.splice(known, 1);
     this.#assumed.push(pod);
   }
@@ -234,15 +235,15 @@ const holdOn = (agent: string, name: string): CapacityHold => ({
   resources: { cpus: 500 },
 });
 
-describe('the cache of the agents', () => {
-  test('equals a complete snapshot after any history', async () => {
+describe('the agent cache', () => {
+  test('equals a full snapshot after any sequence of changes', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(fc.array(step, { minLength: 1, maxLength: 4 }), { maxLength: 12 }),
         async (history) => {
-          const changing = new Changing();
+          const changing = new ChangingCluster();
           for (const steps of history) {
-            for (const one of steps) await changing.play(one);
+            for (const action of steps) await changing.play(action);
             changing.check();
           }
         },

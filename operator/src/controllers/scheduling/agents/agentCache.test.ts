@@ -27,7 +27,7 @@ const offerOn = (agent: string): OutstandingOffer => ({
   issuedAtMs: 0,
 });
 
-test('says of each agent what a complete snapshot does', () => {
+test('gives the same facts for each agent as a full snapshot', () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   for (const name of NAMES) all.node(name, { cpu: '4', memory: '4Gi', pods: '10' });
@@ -44,7 +44,7 @@ test('says of each agent what a complete snapshot does', () => {
   const made = taskPod({ job: 'made', cpus: '2' });
   const input: SnapshotInput = {
     world: all.world,
-    // The first is known already and must not count twice.
+    // The first Pod is already in the cache and must not count twice.
     assumed: [shop, { ...made, spec: { ...made.spec, nodeName: 'node-3' } }],
     offers: NAMES.slice(1).map(offerOn),
     holds: [],
@@ -65,7 +65,7 @@ test('says of each agent what a complete snapshot does', () => {
     holds: () => [],
     reservations: () => input.reservations,
     inMaintenance: () => input.inMaintenance,
-    offersOn: (agent) => [...input.offers].filter((one) => one.agent === agent),
+    offersOn: (agent) => [...input.offers].filter((offer) => offer.agent === agent),
   });
   cache.detectChanges();
   for (const _ of cache.refresh());
@@ -73,20 +73,20 @@ test('says of each agent what a complete snapshot does', () => {
   expect(nodes).toHaveLength(NAMES.length);
   for (const node of nodes) {
     const id = agentId(node.metadata.name);
-    const one = cache.record(id);
-    expect(one?.facts.agent).toEqual(snapshot.agents.find((agent) => agent.id === id));
-    expect(one?.facts.allocations).toEqual(
+    const record = cache.record(id);
+    expect(record?.facts.agent).toEqual(snapshot.agents.find((agent) => agent.id === id));
+    expect(record?.facts.allocations).toEqual(
       snapshot.allocations.filter((taken) => taken.agent === id),
     );
-    expect(one?.ledger.tasks).toEqual(ledger.tasks.filter((task) => task.agent === id));
-    expect(one?.ledger.foreign.get(id)).toEqual(ledger.foreign.get(id));
-    expect(cache.figures(node).agent).toEqual(one?.facts.agent);
+    expect(record?.ledger.tasks).toEqual(ledger.tasks.filter((task) => task.agent === id));
+    expect(record?.ledger.foreign.get(id)).toEqual(ledger.foreign.get(id));
+    expect(cache.figures(node).agent).toEqual(record?.facts.agent);
   }
   const counts = nodes.map((node) => cache.figures(node).ledger.tasks.length);
   expect(counts).toEqual([1, 0, 1]);
 });
 
-/** Three agents with nothing but Pods. */
+/** Three agents with only Pods: no offers, holds or reservations. */
 function plainCache(): { readonly all: OperatorWorld; readonly cache: AgentCache } {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
@@ -104,7 +104,7 @@ function plainCache(): { readonly all: OperatorWorld; readonly cache: AgentCache
   return { all, cache };
 }
 
-test('gives the ledger another agent only when the agent itself has changed', () => {
+test('creates a new agent object only when the agent itself has changed', () => {
   const { all, cache } = plainCache();
   const facts = () => cache.record(agentId('node-1'))?.facts;
   const before = facts()?.agent;
@@ -117,7 +117,7 @@ test('gives the ledger another agent only when the agent itself has changed', ()
   expect(facts()?.agent).toMatchObject({ schedulable: false });
 });
 
-test('names the agents there are to a follower, then those that change', () => {
+test('calls a follower for all existing agents, then for each agent that changes', () => {
   const { all, cache } = plainCache();
   const heard: string[] = [];
   const stop = cache.follow((agent) => heard.push(agent));
@@ -130,7 +130,7 @@ test('names the agents there are to a follower, then those that change', () => {
   const changes = [
     () => all.report(key.name, RUNNING),
     () => all.report(key.name, ended(0)),
-    // What has ended counts for nothing already.
+    // An ended Pod already counts for no resources.
     () => all.api.patch(PODS, key, 'merge', { metadata: { finalizers: null } }),
     () => all.api.delete(PODS, key),
   ];

@@ -27,24 +27,26 @@ export interface AgentCacheSources {
   readonly holds: () => readonly CapacityHold[];
   readonly reservations: () => ReadonlyMap<string, readonly AgentReservation[]>;
   readonly inMaintenance: () => ReadonlySet<string>;
-  /** Agents whose nodes may be down; absent: none. */
+  /** Returns the agents whose nodes may be down. Default: none. */
   readonly suspects?: () => ReadonlySet<string>;
   readonly offersOn: (agent: AgentId) => Iterable<OutstandingOffer>;
 }
 
-/** What one agent has, and what is allocated on it. */
+/** The capacity and allocations of one agent. */
 export interface AgentRecord {
-  /** The same object until something changes for the allocator. */
+  /** Stays the same object until something changes that matters to the allocator. */
   readonly facts: AgentFacts;
-  /** Counts only this agent. */
+  /** A ledger that covers only this agent. */
   readonly ledger: Ledger;
 }
 
 /**
- * The operator's cache of what each agent has, and what is allocated on it. Reads an agent again only after a change.
+ * The operator's cache of each agent's capacity and allocations. An agent is read again only after
+ * a change.
  *
- * Events of Pods, Nodes and Agents invalidate a record, and so does the end of an offer (`invalidate`). `detectChanges`
- * compares what has no events with its former state: assumed Pods, holds, reservations, maintenance, suspects, estimates.
+ * Events of Pods, Nodes and Agents invalidate a record, and so does the end of an offer
+ * (`invalidate`). For sources without events, `detectChanges` compares the current state with the
+ * previous state: assumed Pods, holds, reservations, maintenance, suspect agents and estimates.
  * Does not: ever unsubscribe; it lives as long as the caches.
  */
 export class AgentCache {
@@ -60,7 +62,7 @@ export class AgentCache {
   #suspects: ReadonlySet<string> = new Set();
   /** When the revocable estimate of each agent was made. */
   readonly #estimates = new Map<AgentId, number>();
-  /** When the next of them expires, or counts from. */
+  /** Time at which the next estimate expires or becomes valid. */
   #nextChangeMs = Number.POSITIVE_INFINITY;
   #checkedAtMs = Number.NEGATIVE_INFINITY;
   #version = 0;
@@ -71,7 +73,7 @@ export class AgentCache {
     const { pods, nodes, agents } = sources.world;
     pods.subscribe((event) => {
       // A launch whose outcome is unknown counts again once its Pod is gone.
-      if (isPastItsEnd(event) && sources.launcher.assumed().length === 0) return;
+      if (isAfterPodEnd(event) && sources.launcher.assumed().length === 0) return;
       this.#invalidateName(agentOfPod(event.object));
       if (event.kind === 'modified') this.#invalidateName(agentOfPod(event.previous));
     });
@@ -107,7 +109,10 @@ export class AgentCache {
     this.#checkedAtMs = nowMs;
   }
 
-  /** Reads invalid records again, one agent a step; those invalidated meanwhile wait for the next call. */
+  /**
+   * Re-reads invalid records, one agent per step. Records invalidated in the meantime wait for the
+   * next call.
+   */
   *refresh(): Generator<void, void> {
     for (const agent of Array.from(this.#invalid)) {
       if (this.#invalid.delete(agent)) this.#read(agent);
@@ -137,8 +142,8 @@ export class AgentCache {
   }
 
   /**
-   * Adds offers made of free resources to the record, which saves reading the agent again.
-   * Output: the new facts; undefined when the record has to be read again for other reasons.
+   * Adds offers of free resources to the record, which avoids reading the agent again.
+   * Output: the new facts, or undefined if the record has to be read again for other reasons.
    */
   addOffers(agent: AgentId, offers: readonly Allocation[]): AgentFacts | undefined {
     const record = this.#records.get(agent);
@@ -150,7 +155,7 @@ export class AgentCache {
     return facts;
   }
 
-  /** Agents with a record, and nodes without one. */
+  /** Returns the ids of all agents that have a record, and of all nodes that have no record yet. */
   ids(): ReadonlySet<AgentId> {
     const names = this.#sources.world.nodes.list().map((node) => agentId(node.metadata.name));
     return new Set([...this.#records.keys(), ...names]);
@@ -159,7 +164,7 @@ export class AgentCache {
   /** True when a change of the agent was missed: its record is outdated, and was not invalidated. */
   isWrong(agent: AgentId): boolean {
     const nowMs = this.#sources.clock.nowMs();
-    // Changes by time alone are detected by the next `detectChanges`.
+    // Changes caused only by the passage of time are detected by the next `detectChanges`.
     const isLate = nowMs < this.#checkedAtMs || this.#hasAged(this.#estimates.get(agent), nowMs);
     if (this.#invalid.has(agent) || isLate) return false;
     const record = this.#records.get(agent);
@@ -192,7 +197,7 @@ export class AgentCache {
   }
 
   #suspectsNow(): ReadonlySet<string> {
-    return this.#sources.suspects?.() ?? NOBODY;
+    return this.#sources.suspects?.() ?? NO_AGENTS;
   }
 
   #agentOf(id: AgentId, node: Node, ledger: Ledger, suspects: ReadonlySet<string>): AllocatorAgent {
@@ -223,7 +228,7 @@ export class AgentCache {
     if (facts !== before?.facts) this.#changed.add(agent);
   }
 
-  /** Followers read the record later: it is not complete yet. */
+  /** Notifies the followers. They must read the record later, because it is not complete yet. */
   #noteChange(agent: AgentId): void {
     this.#version += 1;
     for (const follower of this.#followers) follower(agent);
@@ -233,7 +238,10 @@ export class AgentCache {
     if (name !== undefined && name !== '') this.#invalid.add(agentId(name));
   }
 
-  /** Once the cache has the Pod of a launch, that one counts. */
+  /**
+   * True once the cache has the launched Pod. The cached Pod then counts instead of the assumed
+   * Pod.
+   */
   #isCached(pod: Pod): boolean {
     const { namespace = '', name } = pod.metadata;
     const cached = this.#sources.world.pods.get({ namespace, name });
@@ -273,7 +281,7 @@ export class AgentCache {
     this.#reservations = now;
   }
 
-  /** Returns a copy of `now`. */
+  /** Invalidates the agents that are in only one of the two sets. Returns a copy of `now`. */
   #compareNames(before: ReadonlySet<string>, now: ReadonlySet<string>): ReadonlySet<string> {
     for (const name of now) if (!before.has(name)) this.#invalidateName(name);
     for (const name of before) if (!now.has(name)) this.#invalidateName(name);
@@ -307,7 +315,7 @@ export class AgentCache {
     }
   }
 
-  /** True if an estimate has expired since the last check, or counts only now. */
+  /** True if an estimate has expired or become valid since the last check. */
   #hasAged(observedMs: number | undefined, nowMs: number): boolean {
     return (
       observedMs !== undefined &&
@@ -316,7 +324,7 @@ export class AgentCache {
   }
 }
 
-/** When an estimate next starts or ceases to count. */
+/** Returns the next time at which an estimate becomes valid or expires. */
 function changeAfter(observedMs: number, nowMs: number): number {
   const startMs = observedMs - REVOCABLE_MAX_AGE_MS;
   if (nowMs < startMs) return startMs;
@@ -325,17 +333,23 @@ function changeAfter(observedMs: number, nowMs: number): number {
     : Number.POSITIVE_INFINITY;
 }
 
-/** True for what happens to a Pod after it has ended, its removal included: it counted for nothing before (`ledgerOf`). */
-function isPastItsEnd(event: CacheEvent<Pod>): boolean {
+/**
+ * True for events of a Pod that had already ended, including its removal. Such a Pod no longer
+ * counts in `ledgerOf`.
+ */
+function isAfterPodEnd(event: CacheEvent<Pod>): boolean {
   if (event.kind === 'added' || !hasEnded(event.object)) return false;
   return event.kind === 'deleted' || hasEnded(event.previous);
 }
 
-/** Keeps the former objects where nothing changed: the ledger enters an agent again only when it gets another object. */
+/**
+ * Reuses the previous objects where nothing changed, because the ledger re-enters an agent only
+ * when it gets a different object.
+ */
 function withFormer(before: AgentFacts, now: AgentFacts): AgentFacts {
   if (!equalJson(before.agent, now.agent)) return now;
   return equalJson(before.allocations, now.allocations) ? before : { ...now, agent: before.agent };
 }
 
-const NOBODY: ReadonlySet<string> = new Set();
+const NO_AGENTS: ReadonlySet<string> = new Set();
 const NO_FACTS: AgentFacts = { agent: undefined, allocations: [] };

@@ -13,7 +13,10 @@ export class SnapshotCache {
     this.#cache = cache;
   }
 
-  /** Without refusals and allocation counts, which only the allocator has. */
+  /**
+   * Returns the current snapshot, without the filters and allocation counts that only the allocator
+   * has.
+   */
   now(roles: readonly RoleSpec[], frameworks: readonly AllocatorFramework[]): GatheredSnapshot {
     const cache = this.#cache;
     cache.detectChanges();
@@ -36,12 +39,12 @@ function assemble(cache: AgentCache): GatheredSnapshot {
     for (const [agent, count] of ledger.podCount) podCount.set(agent, count);
   }
   return {
-    ledger: { tasks: records.flatMap((one) => one.ledger.tasks), foreign, podCount },
+    ledger: { tasks: records.flatMap((record) => record.ledger.tasks), foreign, podCount },
     snapshot: {
       agents,
       roles: [],
       frameworks: [],
-      allocations: records.flatMap((one) => one.facts.allocations),
+      allocations: records.flatMap((record) => record.facts.allocations),
       filters: [],
     },
   };
