@@ -145,7 +145,7 @@ export const STEPS: readonly Step[] = [
     '--include=optional',
     '--loglevel=error',
   ),
-  gate('generated files', 'node', 'operator/src/schema/generate/cli.ts', '--check'),
+  gate('generated files', 'node', 'tools/generate/cli.ts', '--check'),
   gate("chart's copies of the CRDs", 'node', 'charts/sync.ts', '--check'),
   jest({
     tier: 'slow',

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { rootSchemaOf } from '../../../operator/src/schema/generate/customResourceDefinition.ts';
-import type { StructuralSchema } from '../../../operator/src/schema/generate/structuralSchema.ts';
+import { rootSchemaOf } from '../../../tools/generate/customResourceDefinition.ts';
+import type { StructuralSchema } from '../../../tools/generate/structuralSchema.ts';
 import { KIND_TABLE, type KindEntry } from '../../../operator/src/schema/kindTable.ts';
 import { LIMITS, PARTS, withinLimits } from './limits.ts';
 

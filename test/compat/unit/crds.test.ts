@@ -6,7 +6,7 @@ import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { celString } from '../../../operator/src/schema/crd/fields.ts';
 import { PULLABLE } from '../../../operator/src/schema/crd/image.ts';
 import { templateRules } from '../../../operator/src/schema/crd/jobFields.ts';
-import type { StructuralSchema } from '../../../operator/src/schema/generate/structuralSchema.ts';
+import type { StructuralSchema } from '../../../tools/generate/structuralSchema.ts';
 import { type Crd, crdLosses } from '../crdLosses.ts';
 import { RELEASES, type Release, releasedChartFiles } from '../release.ts';
 

@@ -1,6 +1,6 @@
 import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
-import { applyDefaults } from '../../../operator/src/schema/generate/applyDefaults.ts';
-import { rootSchemaOf } from '../../../operator/src/schema/generate/customResourceDefinition.ts';
+import { applyDefaults } from '../../../tools/generate/applyDefaults.ts';
+import { rootSchemaOf } from '../../../tools/generate/customResourceDefinition.ts';
 import { KIND_TABLE, type KindEntry } from '../../../operator/src/schema/kindTable.ts';
 import { schemaFaultOf } from '../../../operator/src/schema/schemaFault.ts';
 import { frozenCopy, valueAt } from './json.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { rootSchemaOf } from '../../schema/generate/customResourceDefinition.ts';
-import type { StructuralSchema } from '../../schema/generate/structuralSchema.ts';
+import { rootSchemaOf } from '../../../../tools/generate/customResourceDefinition.ts';
+import type { StructuralSchema } from '../../../../tools/generate/structuralSchema.ts';
 import { KIND_TABLE } from '../../schema/kindTable.ts';
 import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
 import { isSameTemplate, LATER_DEFAULTS, templateHashOf } from './revision.ts';

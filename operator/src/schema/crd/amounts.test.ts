@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { rootSchemaOf } from '../generate/customResourceDefinition.ts';
-import type { StructuralSchema } from '../generate/structuralSchema.ts';
+import { rootSchemaOf } from '../../../../tools/generate/customResourceDefinition.ts';
+import type { StructuralSchema } from '../../../../tools/generate/structuralSchema.ts';
 import { KIND_TABLE, type KindEntry } from '../kindTable.ts';
 
 const POLICY = join(import.meta.dirname, '../../../../charts/mezzo/files/fractions.yaml');

@@ -1,6 +1,6 @@
-import { KUBECTL_OPTIONS } from '../../../../cli/src/cluster.ts';
-import type { CommandEntry } from '../../../../cli/src/command.ts';
-import { COMMANDS } from '../../../../cli/src/commands.ts';
+import { KUBECTL_OPTIONS } from '../../cli/src/cluster.ts';
+import type { CommandEntry } from '../../cli/src/command.ts';
+import { COMMANDS } from '../../cli/src/commands.ts';
 
 const INTRODUCTION = `# The command \`mezzo\`
 
