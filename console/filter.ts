@@ -1,4 +1,4 @@
-import { isWithin } from '../operator/src/model/rolePaths.ts';
+import { isWithin } from '../common/model/rolePaths.ts';
 import { amountIn } from './amountIn.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { type Resources, sumOf } from '../operator/src/model/resources.ts';
+import { type Resources, sumOf } from '../common/model/resources.ts';
 
 const MEASURED: ReadonlySet<string> = new Set(['cpus', 'mem']);
 

@@ -1,5 +1,5 @@
-import { amountOf, type Resources } from '../operator/src/model/resources.ts';
-import { pathAndAncestors } from '../operator/src/model/rolePaths.ts';
+import { amountOf, type Resources } from '../common/model/resources.ts';
+import { pathAndAncestors } from '../common/model/rolePaths.ts';
 import type { FeedRows } from '../operator/src/schema/http/feed.ts';
 import { orderedResources } from './words/amounts.ts';
 

@@ -1,4 +1,4 @@
-import { TERMINAL_STATES } from '../operator/src/state/taskState.ts';
+import { TERMINAL_STATES } from '../common/model/taskState.ts';
 
 /** Terminal states of a task. */
 export const TASK_ENDS: ReadonlySet<string> = new Set(TERMINAL_STATES);

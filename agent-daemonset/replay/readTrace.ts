@@ -1,4 +1,4 @@
-import { type Result, refuse } from '../../operator/src/model/result.ts';
+import { type Result, refuse } from '../../common/model/result.ts';
 import { type Amount, isAmount, numberIn, scaleOf } from './traceAmount.ts';
 import { traceTime } from './traceTime.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { createSeededRng } from '../../operator/src/model/seededRng.ts';
+import { createSeededRng } from '../../common/model/seededRng.ts';
 import { POLICIES } from './policies.ts';
 import { type PodUse, readTrace, type Trace } from './readTrace.ts';
 import { replay, stepOf } from './replay.ts';

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import type { Result } from '../../operator/src/model/result.ts';
+import type { Result } from '../../common/model/result.ts';
 import { LOG_LEVELS, type LogLevel } from './adapters/jsonLogger.ts';
 import { DEFAULT_MEMORY_CONFIG, type MemoryConfig } from './estimator/estimateMemory.ts';
 import { DEFAULT_ESTIMATOR_CONFIG, type EstimatorConfig } from './estimator/types.ts';

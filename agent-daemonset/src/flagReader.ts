@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { type Result, refuse } from '../../operator/src/model/result.ts';
+import { type Result, refuse } from '../../common/model/result.ts';
 
 export interface Flag {
   readonly default?: string;

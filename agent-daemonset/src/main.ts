@@ -1,4 +1,4 @@
-import { createSeededRng } from '../../operator/src/model/seededRng.ts';
+import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { Clock } from '../../operator/src/ports/clock.ts';
 import type { Logger } from '../../operator/src/ports/logger.ts';
 import { programVersion } from '../../operator/src/store/system/programVersion.ts';

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { createSeededRng } from '../../operator/src/model/seededRng.ts';
+import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { AgentReport } from '../../operator/src/schema/http/agentReport.ts';
 import { AGENTS, type AgentObject } from '../../operator/src/schema/mezzoKinds.ts';
 import { directClient } from '../../test/support/fakeApi/directTransport.ts';

@@ -1,4 +1,4 @@
-import { histogramOf, textOfHistogram } from '../../operator/src/model/histogram.ts';
+import { histogramOf, textOfHistogram } from '../../common/model/histogram.ts';
 import { type Clock, sleep } from '../../operator/src/ports/clock.ts';
 import type { Logger } from '../../operator/src/ports/logger.ts';
 import type { LendingLimit } from '../../operator/src/schema/lendingLimit.ts';

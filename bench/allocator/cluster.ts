@@ -7,8 +7,8 @@ import type {
   AllocatorFramework,
   PlannedOffer,
 } from '../../operator/src/allocator/types.ts';
-import { type AgentId, agentId, frameworkId, type RolePath } from '../../operator/src/model/ids.ts';
-import type { Resources } from '../../operator/src/model/resources.ts';
+import { type AgentId, agentId, frameworkId, type RolePath } from '../../common/model/ids.ts';
+import type { Resources } from '../../common/model/resources.ts';
 
 const MB = 1024 * 1024;
 

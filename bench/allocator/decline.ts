@@ -1,4 +1,4 @@
-import { frameworkId, rolePath } from '../../operator/src/model/ids.ts';
+import { frameworkId, rolePath } from '../../common/model/ids.ts';
 import { amounts, BenchCluster, quantile, stopwatch, timed } from './cluster.ts';
 import { ExplainMeter } from './explain.ts';
 import { type BenchResult, emptyResult, round, rssMb, spread } from './result.ts';

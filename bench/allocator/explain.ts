@@ -1,4 +1,4 @@
-import { frameworkId } from '../../operator/src/model/ids.ts';
+import { frameworkId } from '../../common/model/ids.ts';
 import { type BenchCluster, quantile, timed } from './cluster.ts';
 import { type ExplainCost, round } from './result.ts';
 

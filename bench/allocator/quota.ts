@@ -1,4 +1,4 @@
-import { rolePath } from '../../operator/src/model/ids.ts';
+import { rolePath } from '../../common/model/ids.ts';
 import { amounts, BenchCluster, quantile, timed } from './cluster.ts';
 import { type BenchResult, emptyResult, round, rssMb, spread } from './result.ts';
 

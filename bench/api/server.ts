@@ -5,7 +5,7 @@ import { schedulerEndpoint } from '../../operator/src/api/routes/scheduler.ts';
 import { startServer } from '../../operator/src/api/server.ts';
 import { createOperator } from '../../operator/src/manager/operator.ts';
 import { DEFAULT_CONFIG } from '../../operator/src/manager/operatorConfig.ts';
-import { LABEL } from '../../operator/src/model/labels.ts';
+import { LABEL } from '../../common/model/labels.ts';
 import { NODES } from '../../operator/src/schema/kubeKinds.ts';
 import { createSystemClock } from '../../operator/src/store/system/systemClock.ts';
 import { createSystemIds } from '../../operator/src/store/system/systemIds.ts';

@@ -1,4 +1,4 @@
-import { frameworkId, rolePath } from '../../operator/src/model/ids.ts';
+import { frameworkId, rolePath } from '../../common/model/ids.ts';
 import type { Clock } from '../../operator/src/ports/clock.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';
 import { ROLES, SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';

@@ -1,7 +1,7 @@
 import { Agent } from 'node:https';
 import { adminAccess } from '../../local-cluster/apiProbe.ts';
 import { describeEnd } from '../../local-cluster/support/managedProcess.ts';
-import { LABEL } from '../../operator/src/model/labels.ts';
+import { LABEL } from '../../common/model/labels.ts';
 import { ROLES, SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
 import {
   NAMESPACE,

@@ -2,7 +2,7 @@ import { createAll } from '../../local-cluster/apiProbe.ts';
 import { tryEach } from '../../operator/src/controllers/shared/tryEach.ts';
 import { CONCURRENT_CREATIONS } from '../../operator/src/controllers/task/launcher.ts';
 import { MAX_DELETE_BATCH } from '../../operator/src/controllers/task/stopOrphans.ts';
-import { LABEL } from '../../operator/src/model/labels.ts';
+import { LABEL } from '../../common/model/labels.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { copyOf, countOf, firstPending, type PodObject, podPath } from '../launch/benchPods.ts';

@@ -10,7 +10,7 @@ import { readPodCpu } from '../../agent-daemonset/src/usage/podCounters.ts';
 import { BUSYBOX_IMAGE } from '../../local-cluster/images/baseImages.ts';
 import { cgroupProcesses } from '../../local-cluster/nodes/cgroups.ts';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
-import { LABEL } from '../../operator/src/model/labels.ts';
+import { LABEL } from '../../common/model/labels.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
 import {

@@ -1,4 +1,4 @@
-import { LABEL } from '../../operator/src/model/labels.ts';
+import { LABEL } from '../../common/model/labels.ts';
 import { API_VERSION } from '../../operator/src/schema/apiGroup.ts';
 import { MESSAGE_OPTION, madeWithCause, withCause } from './cause.ts';
 import type { Cluster } from './cluster.ts';

@@ -1,4 +1,4 @@
-import { CHANGE_CAUSE, CHANGE_CAUSE_AT } from '../../operator/src/model/labels.ts';
+import { CHANGE_CAUSE, CHANGE_CAUSE_AT } from '../../common/model/labels.ts';
 import type { Cluster, Manifest } from './cluster.ts';
 import type { Call, OptionEntry } from './command.ts';
 import type { KubeObject } from './objects.ts';

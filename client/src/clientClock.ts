@@ -1,4 +1,4 @@
-import { type BackOff, backOffMs } from '../../operator/src/model/backOff.ts';
+import { type BackOff, backOffMs } from '../../common/model/backOff.ts';
 /** The client's clock; tests pass their own. */
 export interface ClientClock {
   /** Calls `fire` once after `delayMs`; the returned function cancels it. */

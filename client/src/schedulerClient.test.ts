@@ -1,7 +1,7 @@
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { resources } from '../../operator/src/model/resources.ts';
+import { resources } from '../../common/model/resources.ts';
 import { ApiHarness, until } from '../../test/support/apiHarness.ts';
 import { jsonCodec } from './codec.ts';
 import { createMemoryIdStore, type FrameworkIdStore } from './idStore.ts';

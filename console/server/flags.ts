@@ -7,7 +7,7 @@ import {
   readFlags,
   WrongFlag,
 } from '../../operator/src/givenFlags.ts';
-import type { Result } from '../../operator/src/model/result.ts';
+import type { Result } from '../../common/model/result.ts';
 
 /** Flags of the console. */
 export interface Flags {

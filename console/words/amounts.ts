@@ -1,4 +1,4 @@
-import { amountOf, type Resources } from '../../operator/src/model/resources.ts';
+import { amountOf, type Resources } from '../../common/model/resources.ts';
 import { numberText } from './numbers.ts';
 
 interface Unit {

@@ -1,6 +1,6 @@
-import { readCronFields } from '../../operator/src/state/cronFields.ts';
-import { nextFire } from '../../operator/src/state/cronSchedule.ts';
-import { zoneClockOf } from '../../operator/src/state/zoneClock.ts';
+import { readCronFields } from '../../common/model/cronFields.ts';
+import { nextFire } from '../../common/model/cronSchedule.ts';
+import { zoneClockOf } from '../../common/model/zoneClock.ts';
 
 const MINUTE = 60_000;
 

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { FeedRows } from '../../operator/src/schema/http/feed.ts';
-import { TASK_STATES } from '../../operator/src/state/taskState.ts';
+import { TASK_STATES } from '../../common/model/taskState.ts';
 import { jobRank, jobShown, taskRank, taskShown } from './states.ts';
 
 const job = (more: Partial<FeedRows['jobs']>): FeedRows['jobs'] =>

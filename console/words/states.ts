@@ -1,5 +1,5 @@
 import type { FeedRows } from '../../operator/src/schema/http/feed.ts';
-import type { TaskState } from '../../operator/src/state/taskState.ts';
+import type { TaskState } from '../../common/model/taskState.ts';
 import type { Mark } from '../wire.ts';
 import { isCronJob } from './jobKey.ts';
 import { countText } from './numbers.ts';

@@ -10,8 +10,8 @@ import {
 } from './givenFlags.ts';
 import { journalOf } from './journalFlag.ts';
 import { LIMIT_USAGE, limitsOf } from './limitFlags.ts';
-import type { PriorityClasses } from './model/job.ts';
-import type { Result } from './model/result.ts';
+import type { PriorityClasses } from '../../common/model/job.ts';
+import type { Result } from '../../common/model/result.ts';
 import { priorityClassesOf } from './priorityClassFlag.ts';
 import type { JournalPlace } from './store/journal/journalPlace.ts';
 

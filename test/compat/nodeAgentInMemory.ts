@@ -10,7 +10,7 @@ import { Backoff } from '../../agent-daemonset/src/report/backoff.ts';
 import { StatusPublisher } from '../../agent-daemonset/src/report/statusPublisher.ts';
 import { AgentMetrics } from '../../agent-daemonset/src/telemetry/metrics.ts';
 import { UsageSampler } from '../../agent-daemonset/src/usage/usageSampler.ts';
-import { createSeededRng } from '../../operator/src/model/seededRng.ts';
+import { createSeededRng } from '../../common/model/seededRng.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import type { FakeApiServer } from '../support/fakeApiServer.ts';
 import type { FakeClock } from '../support/fakeClock.ts';

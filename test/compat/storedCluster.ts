@@ -1,5 +1,5 @@
 import type { Operator } from '../../operator/src/manager/operator.ts';
-import { LABEL } from '../../operator/src/model/labels.ts';
+import { LABEL } from '../../common/model/labels.ts';
 import type { Journal } from '../../operator/src/ports/journal.ts';
 import type { KubeObject, ResourceRef } from '../../operator/src/ports/kubeApi.ts';
 import { JournalBuffer } from '../../operator/src/runtime/journalBuffer.ts';

@@ -1,4 +1,4 @@
-import { createSeededRng } from '../../operator/src/model/seededRng.ts';
+import { createSeededRng } from '../../common/model/seededRng.ts';
 import { FAIR_WEATHER } from '../support/fakeApi/conditions.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import { FakeKubeClient } from '../support/fakeApi/fakeKubeClient.ts';

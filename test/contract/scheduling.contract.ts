@@ -16,8 +16,8 @@ import {
   offerId,
   rolePath,
   taskId,
-} from '../../operator/src/model/ids.ts';
-import type { Resources } from '../../operator/src/model/resources.ts';
+} from '../../common/model/ids.ts';
+import type { Resources } from '../../common/model/resources.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';
 import { QUOTAS } from '../../operator/src/schema/mezzoKinds.ts';
 import { FakeClock } from '../support/fakeClock.ts';

@@ -6,7 +6,7 @@ import { LendingNode } from '../../bench/lending/lendingNode.ts';
 import { BUSYBOX_IMAGE } from '../../local-cluster/images/baseImages.ts';
 import { startPostgres } from '../../local-cluster/postgres.ts';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
-import { LABEL } from '../../operator/src/model/labels.ts';
+import { LABEL } from '../../common/model/labels.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';
 import {
   ADHOC_JOBS,

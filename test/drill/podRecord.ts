@@ -1,5 +1,5 @@
-import { ANNOTATION, LABEL } from '../../operator/src/model/labels.ts';
-import { createSeededRng } from '../../operator/src/model/seededRng.ts';
+import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
+import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { KubeApi } from '../../operator/src/ports/kubeApi.ts';
 import { Cache } from '../../operator/src/runtime/cache.ts';
 import { Reflector } from '../../operator/src/runtime/reflector.ts';

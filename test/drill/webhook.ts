@@ -1,4 +1,4 @@
-import { LABEL } from '../../operator/src/model/labels.ts';
+import { LABEL } from '../../common/model/labels.ts';
 import type { KubeApi, KubeObject } from '../../operator/src/ports/kubeApi.ts';
 import { NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../operator/src/schema/kubeObjects.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Resources } from '../../operator/src/model/resources.ts';
+import type { Resources } from '../../common/model/resources.ts';
 
 const BYTES_PER_MB = 1024 * 1024;
 

@@ -4,7 +4,7 @@ import {
   frameworkId,
   type RolePath,
   rolePath,
-} from '../../operator/src/model/ids.ts';
+} from '../../common/model/ids.ts';
 import type { ClusterEvent, Holder, MesosOffer } from '../support/mesosMaster/events.ts';
 import { MesosMaster } from '../support/mesosMaster/mesosMaster.ts';
 import {

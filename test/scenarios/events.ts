@@ -1,6 +1,6 @@
-import { agentId, frameworkId, rolePath } from '../../operator/src/model/ids.ts';
-import type { Tier } from '../../operator/src/model/job.ts';
-import { add, type Resources } from '../../operator/src/model/resources.ts';
+import { agentId, frameworkId, rolePath } from '../../common/model/ids.ts';
+import type { Tier } from '../../common/model/job.ts';
+import { add, type Resources } from '../../common/model/resources.ts';
 import type {
   AgentUse,
   ClusterEvent,

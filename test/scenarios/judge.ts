@@ -1,4 +1,4 @@
-import { frameworkId, rolePath } from '../../operator/src/model/ids.ts';
+import { frameworkId, rolePath } from '../../common/model/ids.ts';
 import type { Condition } from '../support/mesosMaster/figures.ts';
 import type { MesosMaster } from '../support/mesosMaster/mesosMaster.ts';
 import { describeAmounts, NO_AMOUNTS } from './amounts.ts';

@@ -1,4 +1,4 @@
-import { add, type Resources } from '../../operator/src/model/resources.ts';
+import { add, type Resources } from '../../common/model/resources.ts';
 import type { MesosOffer, PortRanges } from '../support/mesosMaster/events.ts';
 import {
   type Amounts,

@@ -1,4 +1,4 @@
-import { ANNOTATION, LABEL } from '../../operator/src/model/labels.ts';
+import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
 import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../operator/src/schema/mezzoKinds.ts';
 import type { Commit } from '../support/fakeApiServer.ts';

@@ -1,4 +1,4 @@
-import { ANNOTATION, LABEL } from '../../operator/src/model/labels.ts';
+import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
 import type { KubeObject } from '../../operator/src/ports/kubeApi.ts';
 import { NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../operator/src/schema/kubeObjects.ts';

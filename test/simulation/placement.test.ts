@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { Operator } from '../../operator/src/manager/operator.ts';
-import type { Taint } from '../../operator/src/model/taints.ts';
+import type { Taint } from '../../common/model/taints.ts';
 import { NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
 import {

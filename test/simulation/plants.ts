@@ -1,5 +1,5 @@
-import { TASK_FINALIZER } from '../../operator/src/model/labels.ts';
-import { createSeededRng } from '../../operator/src/model/seededRng.ts';
+import { TASK_FINALIZER } from '../../common/model/labels.ts';
+import { createSeededRng } from '../../common/model/seededRng.ts';
 import type {
   KubeApi,
   KubeObject,

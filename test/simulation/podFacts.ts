@@ -1,4 +1,4 @@
-import { ANNOTATION, LABEL } from '../../operator/src/model/labels.ts';
+import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
 import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
 import { parseQuantity } from '../../operator/src/schema/quantity.ts';
 

@@ -1,4 +1,4 @@
-import { createSeededRng } from '../../operator/src/model/seededRng.ts';
+import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { KubeApi } from '../../operator/src/ports/kubeApi.ts';
 import type { Logger } from '../../operator/src/ports/logger.ts';
 import type { Rng } from '../../operator/src/ports/rng.ts';

@@ -1,4 +1,4 @@
-import { createSeededRng } from '../../operator/src/model/seededRng.ts';
+import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { KubeObject, ResourceRef } from '../../operator/src/ports/kubeApi.ts';
 import type { Webhook, WebhookAnswer } from '../../operator/src/ports/webhook.ts';
 import { CONTROLLER_REVISIONS, PODS, SERVICES } from '../../operator/src/schema/kubeKinds.ts';

@@ -10,7 +10,7 @@ import {
   createControllerSet,
 } from '../../operator/src/manager/controllerSet.ts';
 import { DEFAULT_CONFIG, type OperatorConfig } from '../../operator/src/manager/operatorConfig.ts';
-import { frameworkId, rolePath } from '../../operator/src/model/ids.ts';
+import { frameworkId, rolePath } from '../../common/model/ids.ts';
 import type { Clock } from '../../operator/src/ports/clock.ts';
 import type { KubeApi } from '../../operator/src/ports/kubeApi.ts';
 import type { Metrics } from '../../operator/src/ports/metrics.ts';

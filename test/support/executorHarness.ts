@@ -1,4 +1,4 @@
-import { frameworkId } from '../../operator/src/model/ids.ts';
+import { frameworkId } from '../../common/model/ids.ts';
 import type { KubeObject } from '../../operator/src/ports/kubeApi.ts';
 import type { RelayCommand, RelayReply } from '../../operator/src/schema/http/executorRelay.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';

@@ -13,7 +13,7 @@ import type {
 } from '../../operator/src/controllers/framework/types.ts';
 import type { World } from '../../operator/src/controllers/shared/world.ts';
 import { POD_INDEXERS } from '../../operator/src/manager/watches.ts';
-import { createSeededRng } from '../../operator/src/model/seededRng.ts';
+import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { Clock } from '../../operator/src/ports/clock.ts';
 import type { IdSource } from '../../operator/src/ports/idSource.ts';
 import type {

@@ -33,9 +33,9 @@ import {
   type OfferId,
   offerId,
   type RolePath,
-} from '../../operator/src/model/ids.ts';
-import { NO_RESOURCES, type Resources } from '../../operator/src/model/resources.ts';
-import type { Toleration } from '../../operator/src/model/taints.ts';
+} from '../../common/model/ids.ts';
+import { NO_RESOURCES, type Resources } from '../../common/model/resources.ts';
+import type { Toleration } from '../../common/model/taints.ts';
 import type { KubeApi } from '../../operator/src/ports/kubeApi.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../operator/src/schema/kubeObjects.ts';

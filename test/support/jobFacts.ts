@@ -1,8 +1,8 @@
 import type { JobFacts } from '../../operator/src/controllers/job/types.ts';
 import { isoTime } from '../../operator/src/controllers/shared/conditions.ts';
 import { taskViewOf } from '../../operator/src/controllers/task/taskView.ts';
-import { rolePath } from '../../operator/src/model/ids.ts';
-import { jobKeyOf } from '../../operator/src/model/job.ts';
+import { rolePath } from '../../common/model/ids.ts';
+import { jobKeyOf } from '../../common/model/job.ts';
 import { type TaskShape, taskPod } from './operatorWorld.ts';
 
 /** Half an hour after the Pods of `taskPod` were made. */

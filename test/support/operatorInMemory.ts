@@ -4,7 +4,7 @@ import {
   type OperatorOptions,
 } from '../../operator/src/manager/operator.ts';
 import type { OperatorConfig } from '../../operator/src/manager/operatorConfig.ts';
-import { createSeededRng } from '../../operator/src/model/seededRng.ts';
+import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { KubeApi } from '../../operator/src/ports/kubeApi.ts';
 import { seededIds } from '../simulation/process.ts';
 import { directClient } from './fakeApi/directTransport.ts';

@@ -1,7 +1,7 @@
 import type { Recorder } from '../../operator/src/controllers/shared/recorder.ts';
 import type { World } from '../../operator/src/controllers/shared/world.ts';
 import { POD_CACHE } from '../../operator/src/manager/watches.ts';
-import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../operator/src/model/labels.ts';
+import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../common/model/labels.ts';
 import type { Clock } from '../../operator/src/ports/clock.ts';
 import type { KubeApi, KubeObject, ResourceRef } from '../../operator/src/ports/kubeApi.ts';
 import type { Metrics } from '../../operator/src/ports/metrics.ts';

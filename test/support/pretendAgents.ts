@@ -6,7 +6,7 @@ import { startExecutorServer } from '../../agent-daemonset/src/adapters/httpExec
 import { HttpOperatorLink } from '../../agent-daemonset/src/adapters/httpOperatorLink.ts';
 import { systemClock } from '../../agent-daemonset/src/adapters/systemClock.ts';
 import { ExecutorRelay } from '../../agent-daemonset/src/executor/executorRelay.ts';
-import { ANNOTATION } from '../../operator/src/model/labels.ts';
+import { ANNOTATION } from '../../common/model/labels.ts';
 import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
 import { silentLog } from './frameworkHarness.ts';
 import type { PodProcess } from './pretendKubelet.ts';

@@ -1,6 +1,6 @@
 import type { PodContext } from '../../operator/src/controllers/framework/pod/podContext.ts';
 import { taskToPod } from '../../operator/src/controllers/framework/pod/taskToPod.ts';
-import { frameworkId, rolePath } from '../../operator/src/model/ids.ts';
+import { frameworkId, rolePath } from '../../common/model/ids.ts';
 import type { Container, Pod } from '../../operator/src/schema/kubeObjects.ts';
 import { withoutNulls } from '../../operator/src/schema/mesos/lenient.ts';
 import { TaskInfo } from '../../operator/src/schema/mesos/task.ts';

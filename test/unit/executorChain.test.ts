@@ -7,7 +7,7 @@ import { startExecutorServer } from '../../agent-daemonset/src/adapters/httpExec
 import { HttpOperatorLink } from '../../agent-daemonset/src/adapters/httpOperatorLink.ts';
 import { ExecutorRelay } from '../../agent-daemonset/src/executor/executorRelay.ts';
 import { createAuthority, issue } from '../../local-cluster/pki/certificate.ts';
-import { frameworkId } from '../../operator/src/model/ids.ts';
+import { frameworkId } from '../../common/model/ids.ts';
 import type { KubeObject } from '../../operator/src/ports/kubeApi.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';
 import { AGENT_ACCOUNT, ApiHarness, until } from '../support/apiHarness.ts';

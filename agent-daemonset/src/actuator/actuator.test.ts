@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { createSeededRng } from '../../../operator/src/model/seededRng.ts';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
 import {
   FakeCgroupfs,
   type FakeCgroupfsOptions,

@@ -1,4 +1,4 @@
-import type { Result } from '../../../operator/src/model/result.ts';
+import type { Result } from '../../../common/model/result.ts';
 import { LOG_LEVELS, type LogLevel } from '../adapters/jsonLogger.ts';
 import {
   BadFlag,

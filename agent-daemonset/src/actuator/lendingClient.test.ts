@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { createSeededRng } from '../../../operator/src/model/seededRng.ts';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { RecordingLogger } from '../fixtures/recordingLogger.ts';
 import type { SendOutcome } from '../ports/reportSender.ts';

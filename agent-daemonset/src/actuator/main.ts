@@ -1,5 +1,5 @@
 import { renameSync, writeFileSync } from 'node:fs';
-import { createSeededRng } from '../../../operator/src/model/seededRng.ts';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
 import {
   LENDING_REPORT_PATH,
   type LendingReport,

@@ -1,4 +1,4 @@
-import { type Histogram, quantileOf, withValue } from '../../../operator/src/model/histogram.ts';
+import { type Histogram, quantileOf, withValue } from '../../../common/model/histogram.ts';
 import type { MemoryShares } from '../../../operator/src/schema/http/agentReport.ts';
 import type { MemoryReading } from '../usage/memoryReading.ts';
 import { followTarget, type Loan } from './followTarget.ts';

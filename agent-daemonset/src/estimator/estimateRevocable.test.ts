@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { quantileOf } from '../../../operator/src/model/histogram.ts';
+import { quantileOf } from '../../../common/model/histogram.ts';
 import type { PodUsage, UsageSample } from '../usage/usageSample.ts';
 import { estimateRevocable } from './estimateRevocable.ts';
 import {

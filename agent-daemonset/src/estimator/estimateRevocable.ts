@@ -1,4 +1,4 @@
-import { deviationOf, quantileOf, withValue } from '../../../operator/src/model/histogram.ts';
+import { deviationOf, quantileOf, withValue } from '../../../common/model/histogram.ts';
 import type { PodUsage, UsageSample } from '../usage/usageSample.ts';
 import { followTarget } from './followTarget.ts';
 import {

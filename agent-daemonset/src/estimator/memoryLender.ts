@@ -1,4 +1,4 @@
-import { histogramOf, textOfHistogram } from '../../../operator/src/model/histogram.ts';
+import { histogramOf, textOfHistogram } from '../../../common/model/histogram.ts';
 import type { Clock } from '../../../operator/src/ports/clock.ts';
 import type {
   AgentReportAnswer,

@@ -1,4 +1,4 @@
-import type { Histogram } from '../../../operator/src/model/histogram.ts';
+import type { Histogram } from '../../../common/model/histogram.ts';
 
 /** Percentages are whole; times are of the monotonic clock. */
 export interface EstimatorConfig {

@@ -1,4 +1,4 @@
-import { type BackOff, backOffMs } from '../../../operator/src/model/backOff.ts';
+import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
 import { type Clock, sleep } from '../../../operator/src/ports/clock.ts';
 import type { Logger } from '../../../operator/src/ports/logger.ts';
 import type { RelayCommand, RelayHello } from '../../../operator/src/schema/http/executorRelay.ts';

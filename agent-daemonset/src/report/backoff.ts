@@ -1,4 +1,4 @@
-import { type BackOff, backOffMs } from '../../../operator/src/model/backOff.ts';
+import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
 import type { Clock } from '../../../operator/src/ports/clock.ts';
 import type { Rng } from '../../../operator/src/ports/rng.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { createSeededRng } from '../../../operator/src/model/seededRng.ts';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { AgentReport } from '../../../operator/src/schema/http/agentReport.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { RecordingLogger } from '../fixtures/recordingLogger.ts';

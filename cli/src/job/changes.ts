@@ -1,4 +1,4 @@
-import { isUnderWay, revisionBefore } from '../../../operator/src/model/revisions.ts';
+import { isUnderWay, revisionBefore } from '../../../common/model/revisions.ts';
 import { UsageError } from '../command.ts';
 import type { JobObject } from '../objects.ts';
 

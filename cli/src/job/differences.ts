@@ -1,4 +1,4 @@
-import { equalJson } from '../../../operator/src/model/hash.ts';
+import { equalJson } from '../../../common/model/hash.ts';
 
 /** A changed field; `before` or `after` is undefined if the field is absent there. */
 export interface Difference {

@@ -1,4 +1,4 @@
-import { equalJson } from '../../../operator/src/model/hash.ts';
+import { equalJson } from '../../../common/model/hash.ts';
 import type { JobObject } from '../objects.ts';
 
 type Spec = JobObject['spec'] & { readonly [field: string]: unknown };

@@ -1,4 +1,4 @@
-import { LABEL } from '../../../operator/src/model/labels.ts';
+import { LABEL } from '../../../common/model/labels.ts';
 import { runIn } from '../../../operator/src/schema/cronRun.ts';
 import type { Cluster } from '../cluster.ts';
 import { type Call, type CommandEntry, type Options, UsageError } from '../command.ts';

@@ -1,4 +1,4 @@
-import { LABEL } from '../../../operator/src/model/labels.ts';
+import { LABEL } from '../../../common/model/labels.ts';
 import { type CommandEntry, listOf } from '../command.ts';
 import { findJob } from '../job/findJob.ts';
 import { podsOf } from '../job/podsOf.ts';

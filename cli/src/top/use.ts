@@ -1,4 +1,4 @@
-import { add, amountOf, type Resources } from '../../../operator/src/model/resources.ts';
+import { add, amountOf, type Resources } from '../../../common/model/resources.ts';
 import { formatQuantity, parseResources } from '../../../operator/src/schema/quantity.ts';
 import { type Column, formatTable } from '../table.ts';
 

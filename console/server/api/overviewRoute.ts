@@ -1,4 +1,4 @@
-import { sumOf } from '../../../operator/src/model/resources.ts';
+import { sumOf } from '../../../common/model/resources.ts';
 import { ExpiringCache } from '../../../operator/src/runtime/expiringCache.ts';
 import type { FeedRows, FeedTable } from '../../../operator/src/schema/http/feed.ts';
 import type { OperatorHealth } from '../../../operator/src/schema/http/operatorHealth.ts';

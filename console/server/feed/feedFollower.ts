@@ -1,6 +1,6 @@
 import { reasonOf } from '../../../client/src/reasons.ts';
 import { RecordReader } from '../../../client/src/recordReader.ts';
-import { type BackOff, backOffMs } from '../../../operator/src/model/backOff.ts';
+import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
 import { type CancelTimer, type Clock, sleep } from '../../../operator/src/ports/clock.ts';
 import type { Logger } from '../../../operator/src/ports/logger.ts';
 import { FEED_PATH, type FeedRecord } from '../../../operator/src/schema/http/feed.ts';

@@ -1,4 +1,4 @@
-import { equalJson } from '../../../operator/src/model/hash.ts';
+import { equalJson } from '../../../common/model/hash.ts';
 import {
   FEED_COLUMNS,
   FEED_TABLES,

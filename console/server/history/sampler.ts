@@ -1,4 +1,4 @@
-import { type Resources, sumOf } from '../../../operator/src/model/resources.ts';
+import { type Resources, sumOf } from '../../../common/model/resources.ts';
 import { type CancelTimer, type Clock, repeat } from '../../../operator/src/ports/clock.ts';
 import { usedOf, usedTogether } from '../../resources.ts';
 import type { FeedFollower } from '../feed/feedFollower.ts';

@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { BodyFault } from '../../../operator/src/api/jsonBody.ts';
-import type { Result } from '../../../operator/src/model/result.ts';
+import type { Result } from '../../../common/model/result.ts';
 import type { Refusal } from '../../wire.ts';
 
 const zipped = promisify(gzip);

@@ -1,4 +1,4 @@
-import { ok, type Result, refuse } from '../../../operator/src/model/result.ts';
+import { ok, type Result, refuse } from '../../../common/model/result.ts';
 import {
   ADHOC_JOBS,
   AGENTS,

@@ -1,4 +1,4 @@
-import { shortHash } from '../../../operator/src/model/hash.ts';
+import { shortHash } from '../../../common/model/hash.ts';
 import { type CancelTimer, type Clock, repeat } from '../../../operator/src/ports/clock.ts';
 import type { FeedTable } from '../../../operator/src/schema/http/feed.ts';
 import { type Filter, matcherOf } from '../../filter.ts';

@@ -1,4 +1,4 @@
-import { pathAndAncestors } from '../../../operator/src/model/rolePaths.ts';
+import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { FeedRows } from '../../../operator/src/schema/http/feed.ts';
 import type { Link, OperatorState, Problem } from '../../wire.ts';
 import { jobName } from '../../words/jobKey.ts';

@@ -1,4 +1,4 @@
-import { amountOf, type Resources, sumOf } from '../../../operator/src/model/resources.ts';
+import { amountOf, type Resources, sumOf } from '../../../common/model/resources.ts';
 import type { FeedRows } from '../../../operator/src/schema/http/feed.ts';
 import { usedOf, usedTogether } from '../../resources.ts';
 import { dominantOf, duesOf, waitsByRole } from '../../roleShares.ts';

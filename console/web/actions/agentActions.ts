@@ -1,4 +1,4 @@
-import { LABEL } from '../../../operator/src/model/labels.ts';
+import { LABEL } from '../../../common/model/labels.ts';
 import { countText } from '../../words/numbers.ts';
 import type { Action, Field, Plan, Values } from './plan.ts';
 import { created, MESSAGE, rightTo } from './writes.ts';

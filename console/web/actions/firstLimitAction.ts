@@ -1,5 +1,5 @@
-import { objectNameFor } from '../../../operator/src/model/objectName.ts';
-import { max } from '../../../operator/src/model/resources.ts';
+import { objectNameFor } from '../../../common/model/objectName.ts';
+import { max } from '../../../common/model/resources.ts';
 import type { FeedRows } from '../../../operator/src/schema/http/feed.ts';
 import { parseQuantity } from '../../../operator/src/schema/quantity.ts';
 import { amountText, resourceName } from '../../words/amounts.ts';

@@ -1,4 +1,4 @@
-import { isUnderWay, revisionBefore } from '../../../operator/src/model/revisions.ts';
+import { isUnderWay, revisionBefore } from '../../../common/model/revisions.ts';
 import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../operator/src/schema/mezzoKinds.ts';
 import { countText, numberText } from '../../words/numbers.ts';

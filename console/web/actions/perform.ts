@@ -1,4 +1,4 @@
-import { CHANGE_CAUSE } from '../../../operator/src/model/labels.ts';
+import { CHANGE_CAUSE } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
 import { callKube, messageOf } from '../data/api.ts';
 import { unchanged, writeBesideStatus } from './besideStatus.ts';

@@ -1,4 +1,4 @@
-import { CHANGE_CAUSE, CHANGE_CAUSE_AT } from '../../../operator/src/model/labels.ts';
+import { CHANGE_CAUSE, CHANGE_CAUSE_AT } from '../../../common/model/labels.ts';
 import { session } from '../data/api.ts';
 
 /** The limit of Kubernetes. */

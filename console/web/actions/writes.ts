@@ -1,4 +1,4 @@
-import { CHANGE_CAUSE } from '../../../operator/src/model/labels.ts';
+import { CHANGE_CAUSE } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
 import { API_VERSION } from '../../../operator/src/schema/mezzoKinds.ts';
 import { KINDS, type Kind, kubectlKind, kubePath } from '../data/kinds.ts';

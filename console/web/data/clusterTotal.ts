@@ -1,4 +1,4 @@
-import type { Resources } from '../../../operator/src/model/resources.ts';
+import type { Resources } from '../../../common/model/resources.ts';
 import { useOverview } from './overview.ts';
 
 /** Total capacity of all agents that the person may see. */

@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import type { Resources } from '../../../operator/src/model/resources.ts';
+import type { Resources } from '../../../common/model/resources.ts';
 import type { TaskUsage } from '../../wire.ts';
 import { call } from './api.ts';
 import { VisibleUsage } from './visibleUsage.ts';

@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import type { Resources } from '../../../operator/src/model/resources.ts';
+import type { Resources } from '../../../common/model/resources.ts';
 import type { TaskUsage } from '../../wire.ts';
 import { VisibleUsage } from './visibleUsage.ts';
 

@@ -1,4 +1,4 @@
-import type { Resources } from '../../../operator/src/model/resources.ts';
+import type { Resources } from '../../../common/model/resources.ts';
 import { parseResources } from '../../../operator/src/schema/quantity.ts';
 import type { TaskUsage } from '../../wire.ts';
 

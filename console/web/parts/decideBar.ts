@@ -1,4 +1,4 @@
-import type { Resources } from '../../../operator/src/model/resources.ts';
+import type { Resources } from '../../../common/model/resources.ts';
 import { usedOf } from '../../resources.ts';
 import { amountText, resourceName } from '../../words/amounts.ts';
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import * as fc from '../../../test/support/fastCheck.ts';
 import { slowAllocate } from '../../../test/support/slowAllocator/slowAllocate.ts';
 import { allocate } from '../../../test/support/snapshotAllocator/allocate.ts';
-import { agentId, frameworkId, rolePath } from '../model/ids.ts';
+import { agentId, frameworkId, rolePath } from '../../../common/model/ids.ts';
 import {
   add,
   fits,
@@ -12,8 +12,8 @@ import {
   resources,
   subtract,
   sumOf,
-} from '../model/resources.ts';
-import { isAllocatableTo, pathAndAncestors } from '../model/rolePaths.ts';
+} from '../../../common/model/resources.ts';
+import { isAllocatableTo, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { consumptionOf, wouldExceed } from './quotaCheck.ts';
 import type {
   AllocateOptions,

@@ -1,4 +1,4 @@
-import { add, amountOf, type Resources, sumOf } from '../model/resources.ts';
+import { add, amountOf, type Resources, sumOf } from '../../../common/model/resources.ts';
 import { PoolKind } from './engine/agentTable.ts';
 import type { Core } from './engine/core.ts';
 import { NONE } from './engine/roleTree.ts';

@@ -1,5 +1,5 @@
-import { add, isEmpty, min, type Resources, subtract, sumOf } from '../model/resources.ts';
-import { isAllocatableTo } from '../model/rolePaths.ts';
+import { add, isEmpty, min, type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
+import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
 import type { AgentReservation, Allocation, AllocatorAgent } from './types.ts';
 
 /**

@@ -1,6 +1,6 @@
-import type { FrameworkId, RolePath } from '../model/ids.ts';
-import { add, type Resources } from '../model/resources.ts';
-import { comparePaths, pathAndAncestors } from '../model/rolePaths.ts';
+import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import { add, type Resources } from '../../../common/model/resources.ts';
+import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Core } from './engine/core.ts';
 import { rolesOf } from './engine/figures.ts';
 import { whyNot } from './engine/why.ts';

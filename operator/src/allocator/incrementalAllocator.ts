@@ -1,6 +1,6 @@
-import type { AgentId, FrameworkId, RolePath } from '../model/ids.ts';
-import type { Resources } from '../model/resources.ts';
-import { invariant } from '../model/result.ts';
+import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import type { Resources } from '../../../common/model/resources.ts';
+import { invariant } from '../../../common/model/result.ts';
 import { faultOnAgent, faultsOfClients } from './auditFacts.ts';
 import { countsOf, reasonsOf, sharesOf } from './describePlan.ts';
 import { isPlain } from './engine/changeHoldings.ts';

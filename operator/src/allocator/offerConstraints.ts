@@ -1,4 +1,4 @@
-import { type LinearPattern, linearPattern } from '../model/linearPattern.ts';
+import { type LinearPattern, linearPattern } from '../../../common/model/linearPattern.ts';
 
 /** What a constraint checks: an attribute of the agent (the first of that name), or its location. */
 export type ConstraintSelector =

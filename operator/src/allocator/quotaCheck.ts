@@ -1,6 +1,6 @@
-import type { RolePath } from '../model/ids.ts';
-import { amountOf, type Resources } from '../model/resources.ts';
-import { comparePaths, pathAndAncestors } from '../model/rolePaths.ts';
+import type { RolePath } from '../../../common/model/ids.ts';
+import { amountOf, type Resources } from '../../../common/model/resources.ts';
+import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { chargeReservations } from './chargeReservations.ts';
 import { RoleSums } from './roleSums.ts';
 import { hasTierLimits, type TierUse, tierUseOf } from './tierCheck.ts';

@@ -1,5 +1,5 @@
-import type { Resources } from '../model/resources.ts';
-import { pathAndAncestors } from '../model/rolePaths.ts';
+import type { Resources } from '../../../common/model/resources.ts';
+import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 
 type Sum = { [name: string]: number };
 

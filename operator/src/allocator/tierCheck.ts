@@ -1,6 +1,6 @@
-import type { Tier } from '../model/job.ts';
-import { add, amountOf, type Resources } from '../model/resources.ts';
-import { comparePaths, pathAndAncestors } from '../model/rolePaths.ts';
+import type { Tier } from '../../../common/model/job.ts';
+import { add, amountOf, type Resources } from '../../../common/model/resources.ts';
+import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { RoleSpec, TierAmounts } from './types.ts';
 
 /** What counts against tier limits: all resources of a task, reserved and revocable ones too. */

@@ -1,7 +1,7 @@
-import type { AgentId, FrameworkId, RolePath } from '../model/ids.ts';
-import type { Tier } from '../model/job.ts';
-import type { Resources } from '../model/resources.ts';
-import type { Taint, Toleration } from '../model/taints.ts';
+import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import type { Tier } from '../../../common/model/job.ts';
+import type { Resources } from '../../../common/model/resources.ts';
+import type { Taint, Toleration } from '../../../common/model/taints.ts';
 import type { RoleConstraints } from './offerConstraints.ts';
 
 /** Capacity of one agent set aside for one role (and its sub-roles). */

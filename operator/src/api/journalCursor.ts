@@ -1,4 +1,4 @@
-import { shortHash } from '../model/hash.ts';
+import { shortHash } from '../../../common/model/hash.ts';
 import type { Journal, JournalPosition, JournalQuery } from '../ports/journal.ts';
 
 /**

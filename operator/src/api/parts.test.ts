@@ -3,7 +3,7 @@ import { anyCodePoint } from '../../../test/support/anyCodePoint.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import * as fc from '../../../test/support/fastCheck.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
-import { rolePath } from '../model/ids.ts';
+import { rolePath } from '../../../common/model/ids.ts';
 import { type KubeApi, KubeApiError } from '../ports/kubeApi.ts';
 import { ExpiringCache } from '../runtime/expiringCache.ts';
 import { createAccessReview } from './auth/accessReview.ts';

@@ -4,7 +4,7 @@ import { ApiHarness, until } from '../../../test/support/apiHarness.ts';
 import * as fc from '../../../test/support/fastCheck.ts';
 import { launchOf, taskInfo } from '../../../test/support/frameworkHarness.ts';
 import { mutatedBytes, mutatedJson } from '../../../test/support/mutations.ts';
-import { frameworkId } from '../model/ids.ts';
+import { frameworkId } from '../../../common/model/ids.ts';
 import type { WireObject } from '../schema/mesos/proto/types.ts';
 import { CALL_CODEC, EVENT_CODEC } from '../schema/mesos/schedulerCodec.ts';
 

@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { type Result, refuse } from '../model/result.ts';
+import { type Result, refuse } from '../../../common/model/result.ts';
 import { sendError } from './errors.ts';
 import { type BodyFault, parseJson, readBody } from './jsonBody.ts';
 import { JSON_TYPE, PROTOBUF_TYPE, type WireType, wireTypeOf } from './mediaType.ts';

@@ -3,7 +3,7 @@ import { createAuthenticator } from '../api/auth/authenticator.ts';
 import { createTokenReview } from '../api/auth/tokenReview.ts';
 import { createJournalStoreApp } from '../api/journalStore.ts';
 import { startServer } from '../api/server.ts';
-import { ok, type Result, refuse } from '../model/result.ts';
+import { ok, type Result, refuse } from '../../../common/model/result.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Journal } from '../ports/journal.ts';
 import type { KubeApi } from '../ports/kubeApi.ts';

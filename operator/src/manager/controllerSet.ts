@@ -48,7 +48,7 @@ import { roleViews, type ViewInput } from '../controllers/views/gatherViews.ts';
 import { createVolumeController } from '../controllers/volume/volumeController.ts';
 import type { ImaginedJob, WhatIf } from '../controllers/whatIf/types.ts';
 import { whatIf } from '../controllers/whatIf/whatIf.ts';
-import { resources, sumOf } from '../model/resources.ts';
+import { resources, sumOf } from '../../../common/model/resources.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { KubeApi } from '../ports/kubeApi.ts';
 import type { Logger } from '../ports/logger.ts';

@@ -6,9 +6,9 @@ import type { World } from '../controllers/shared/world.ts';
 import { jobOfPod } from '../controllers/task/jobOfPod.ts';
 import { isAmbiguousEnd, isTaskPod, taskViewOf } from '../controllers/task/taskView.ts';
 import { VOLUME_LABEL } from '../controllers/volume/volumeNames.ts';
-import { equalJson, stableJson } from '../model/hash.ts';
-import { jobKeyOf } from '../model/job.ts';
-import { ANNOTATION, LABEL } from '../model/labels.ts';
+import { equalJson, stableJson } from '../../../common/model/hash.ts';
+import { jobKeyOf } from '../../../common/model/job.ts';
+import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../ports/kubeApi.ts';
 import type { Pod } from '../schema/kubeObjects.ts';
 import type {
@@ -19,7 +19,7 @@ import type {
   ServiceJobObject,
 } from '../schema/mezzoKinds.ts';
 import { isReachable } from '../state/taskLifecycle.ts';
-import type { TaskState } from '../state/taskState.ts';
+import type { TaskState } from '../../../common/model/taskState.ts';
 import type { ControllerName } from './controllerSet.ts';
 
 export interface RoutingTargets {

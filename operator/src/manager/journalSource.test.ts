@@ -4,7 +4,7 @@ import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { ended, OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import { ChangeCauses } from '../controllers/shared/changeCauses.ts';
 import { mezzoCaches } from '../controllers/shared/world.ts';
-import { frameworkId } from '../model/ids.ts';
+import { frameworkId } from '../../../common/model/ids.ts';
 import type { JournalEntry } from '../ports/journal.ts';
 import type { KubeObject } from '../ports/kubeApi.ts';
 import type { EventInput } from '../runtime/eventSeries.ts';

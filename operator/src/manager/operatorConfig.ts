@@ -1,6 +1,6 @@
 import type { FrameworkHubConfig } from '../controllers/framework/types.ts';
 import type { VolumeConfig } from '../controllers/volume/folderPod.ts';
-import type { PriorityClasses } from '../model/job.ts';
+import type { PriorityClasses } from '../../../common/model/job.ts';
 
 /** Every setting of the operator; times in milliseconds. */
 export interface OperatorConfig {

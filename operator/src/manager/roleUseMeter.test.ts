@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
-import type { Resources } from '../model/resources.ts';
+import type { Resources } from '../../../common/model/resources.ts';
 import type { JournalEntry } from '../ports/journal.ts';
 import { RoleUseMeter } from './roleUseMeter.ts';
 

@@ -1,5 +1,5 @@
 import type { RoleView } from '../controllers/capacity/roleView.ts';
-import { amountOf, type Resources } from '../model/resources.ts';
+import { amountOf, type Resources } from '../../../common/model/resources.ts';
 import { type CancelTimer, type Clock, repeat } from '../ports/clock.ts';
 import type { JournalEntry } from '../ports/journal.ts';
 

@@ -12,7 +12,7 @@ import {
 } from '../controllers/views/gatherViews.ts';
 import { podScope } from '../controllers/views/podScope.ts';
 import type { ProcessHealth, Views } from '../controllers/views/types.ts';
-import { frameworkId } from '../model/ids.ts';
+import { frameworkId } from '../../../common/model/ids.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { LeaderElection } from '../runtime/leaderElection.ts';
 import type { Quarantine } from '../runtime/quarantine.ts';

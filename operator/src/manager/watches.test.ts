@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { NO_METRICS, OperatorWorld } from '../../../test/support/operatorWorld.ts';
-import { createSeededRng } from '../model/seededRng.ts';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
 import type { KubeApi } from '../ports/kubeApi.ts';
 import { readBackApi } from '../runtime/readBack.ts';
 import { QUOTAS } from '../schema/mezzoKinds.ts';

@@ -4,7 +4,7 @@ import { mezzoCaches, type World } from '../controllers/shared/world.ts';
 import { agentOfPod, WAITS_FOR_DEVICES, waitsForDevices } from '../controllers/task/agentOfPod.ts';
 import { withEarlierEnds } from '../controllers/task/endedFirst.ts';
 import { jobOfPod } from '../controllers/task/jobOfPod.ts';
-import { LABEL } from '../model/labels.ts';
+import { LABEL } from '../../../common/model/labels.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { KubeApi, KubeObject, ObjectKey, ResourceRef } from '../ports/kubeApi.ts';
 import type { Logger } from '../ports/logger.ts';

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { directClient } from '../../../test/support/fakeApi/directTransport.ts';
 import { FakeApiServer } from '../../../test/support/fakeApiServer.ts';
 import { FakeClock, type ProcessClock } from '../../../test/support/fakeClock.ts';
-import { createSeededRng } from '../model/seededRng.ts';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { type KubeApi, KubeApiError, type KubeObject } from '../ports/kubeApi.ts';
 import type { Logger } from '../ports/logger.ts';
 import { LEASES, PODS } from '../schema/kubeKinds.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { createSeededRng } from '../model/seededRng.ts';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
 import {
   KubeApiError,
   type KubeObject,

@@ -1,4 +1,4 @@
-import { type BackOff, backOffMs } from '../model/backOff.ts';
+import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
 import { type CancelTimer, type Clock, sleep } from '../ports/clock.ts';
 import {
   isKubeError,

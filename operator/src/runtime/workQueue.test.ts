@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { createSeededRng } from '../model/seededRng.ts';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { KubeApiError } from '../ports/kubeApi.ts';
 import type { Logger } from '../ports/logger.ts';
 import { OperatorError } from './errors.ts';

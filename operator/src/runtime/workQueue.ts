@@ -1,4 +1,4 @@
-import { type BackOff, backOffMs } from '../model/backOff.ts';
+import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
 import type { CancelTimer, Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { Rng } from '../ports/rng.ts';

@@ -1,5 +1,5 @@
-import type { BackOff } from '../model/backOff.ts';
-import type { TerminalState } from './taskState.ts';
+import type { BackOff } from '../../../common/model/backOff.ts';
+import type { TerminalState } from '../../../common/model/taskState.ts';
 
 /** The delays after consecutive flaps. */
 export interface BackoffPolicy extends BackOff {

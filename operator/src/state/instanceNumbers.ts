@@ -1,4 +1,4 @@
-import type { TaskState } from './taskState.ts';
+import type { TaskState } from '../../../common/model/taskState.ts';
 
 /** A live Pod of one instance. */
 export interface NumberedPod {

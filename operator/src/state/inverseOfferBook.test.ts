@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { agentId, frameworkId, offerId } from '../model/ids.ts';
+import { agentId, frameworkId, offerId } from '../../../common/model/ids.ts';
 import {
   answerInverseOffers,
   emptyInverseOfferBook,

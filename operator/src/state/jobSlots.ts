@@ -1,6 +1,6 @@
-import { backOffMs } from '../model/backOff.ts';
+import { backOffMs } from '../../../common/model/backOff.ts';
 import { isFlap } from './flapping.ts';
-import { decodeIndexRanges, encodeIndexRanges } from './indexRanges.ts';
+import { decodeIndexRanges, encodeIndexRanges } from '../../../common/model/indexRanges.ts';
 import { firstNumbers } from './instanceNumbers.ts';
 import { releaseAtMs } from './slotRelease.ts';
 import {
@@ -11,7 +11,7 @@ import {
   type SlotPod,
   type SlotsInput,
 } from './slots.ts';
-import { isTerminal } from './taskState.ts';
+import { isTerminal } from '../../../common/model/taskState.ts';
 
 export interface PendingSlot {
   readonly instance: number;

@@ -1,4 +1,4 @@
-import type { TaskState } from './taskState.ts';
+import type { TaskState } from '../../../common/model/taskState.ts';
 
 /** The live Pod of one instance. Instances without one start from the target template. */
 export interface UpdateInstance {

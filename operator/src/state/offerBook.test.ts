@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import * as fc from '../../../test/support/fastCheck.ts';
-import { agentId, frameworkId, type OfferId, offerId, rolePath } from '../model/ids.ts';
+import { agentId, frameworkId, type OfferId, offerId, rolePath } from '../../../common/model/ids.ts';
 import {
   emptyOfferBook,
   type OfferBook,

@@ -4,9 +4,9 @@ import {
   type OfferId,
   offerId,
   type RolePath,
-} from '../model/ids.ts';
-import type { Resources } from '../model/resources.ts';
-import { invariant } from '../model/result.ts';
+} from '../../../common/model/ids.ts';
+import type { Resources } from '../../../common/model/resources.ts';
+import { invariant } from '../../../common/model/result.ts';
 
 /** An offer that its framework has not answered yet. */
 export interface OutstandingOffer {

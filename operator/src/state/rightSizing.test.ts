@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Resources } from '../model/resources.ts';
+import type { Resources } from '../../../common/model/resources.ts';
 import { decideSuggestion } from './rightSizing.ts';
 import { PERIODS } from './useHistory.ts';
 

@@ -1,4 +1,4 @@
-import { max, type Resources, resources, subtract } from '../model/resources.ts';
+import { max, type Resources, resources, subtract } from '../../../common/model/resources.ts';
 import { type Highs, highestOf, PERIODS, type Peak, roundedUp, SIZED } from './useHistory.ts';
 
 /** The requests that suit an instance, from the usage of all. */

@@ -6,7 +6,7 @@ import {
   type SlotPod,
   type SlotsInput,
 } from './slots.ts';
-import { isTerminal } from './taskState.ts';
+import { isTerminal } from '../../../common/model/taskState.ts';
 
 /**
  * When a dead Pod may be deleted with its finalizer; undefined while an event must come first.

@@ -1,5 +1,5 @@
 import type { BackoffPolicy } from './flapping.ts';
-import type { TaskState } from './taskState.ts';
+import type { TaskState } from '../../../common/model/taskState.ts';
 
 /** One Pod of a job, seen as the occupant of a slot. */
 export interface SlotPod {

@@ -7,7 +7,7 @@ import {
   step,
   type Target,
 } from './taskLifecycle.ts';
-import { TASK_STATES, type TaskState } from './taskState.ts';
+import { TASK_STATES, type TaskState } from '../../../common/model/taskState.ts';
 
 // The whole table once more, by hand: from > targets. "X>Y" means asked for X, entered Y.
 const ALLOWED: Readonly<Record<TaskState, string>> = {

@@ -1,4 +1,4 @@
-import { TASK_STATES, type TaskState } from './taskState.ts';
+import { TASK_STATES, type TaskState } from '../../../common/model/taskState.ts';
 
 /** The side effects of a transition, in the order in which they must happen: record first, notify last. */
 export const EFFECT_ORDER = [

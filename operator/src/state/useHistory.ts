@@ -1,5 +1,5 @@
-import { type Histogram, quantileOf, withValue } from '../model/histogram.ts';
-import { isEmpty, max, type Resources, resources } from '../model/resources.ts';
+import { type Histogram, quantileOf, withValue } from '../../../common/model/histogram.ts';
+import { isEmpty, max, type Resources, resources } from '../../../common/model/resources.ts';
 
 /** The highest usage of one instance in one period. */
 export interface Peak {

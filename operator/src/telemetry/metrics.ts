@@ -1,6 +1,6 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { JobView, Views } from '../controllers/views/types.ts';
-import { type Resources, times } from '../model/resources.ts';
+import { type Resources, times } from '../../../common/model/resources.ts';
 import type { Metrics } from '../ports/metrics.ts';
 import { OPERATOR_METRICS, type OperatorMetric } from '../ports/metricTable.ts';
 import { processFigures } from './processFigures.ts';

@@ -3,7 +3,7 @@ import { directClient } from '../../../test/support/fakeApi/directTransport.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
-import { AGENT_GATE } from '../model/labels.ts';
+import { AGENT_GATE } from '../../../common/model/labels.ts';
 import { PODS } from '../schema/kubeKinds.ts';
 import type { Pod } from '../schema/kubeObjects.ts';
 import { parseUninstallFlags } from './command.ts';

@@ -1,4 +1,4 @@
-import { LABEL } from '../model/labels.ts';
+import { LABEL } from '../../../common/model/labels.ts';
 import { sleep } from '../ports/clock.ts';
 import { isKubeError, type KubeApi, type KubeObject, type ResourceRef } from '../ports/kubeApi.ts';
 import type { Lease } from '../runtime/lease.ts';

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { histogramOf } from '../../../operator/src/model/histogram.ts';
-import { LABEL } from '../../../operator/src/model/labels.ts';
+import { histogramOf } from '../../../common/model/histogram.ts';
+import { LABEL } from '../../../common/model/labels.ts';
 import type { KubeObject, ResourceRef } from '../../../operator/src/ports/kubeApi.ts';
 import {
   CONFIG_MAPS,

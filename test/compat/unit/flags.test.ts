@@ -4,7 +4,7 @@ import { parseConfig } from '../../../agent-daemonset/src/config.ts';
 import { parseFlags as parseConsoleFlags } from '../../../console/server/flags.ts';
 import { parseFlags } from '../../../operator/src/flags.ts';
 import { parseServeFlags } from '../../../operator/src/journal/serve.ts';
-import type { Result } from '../../../operator/src/model/result.ts';
+import type { Result } from '../../../common/model/result.ts';
 import { parseUninstallFlags } from '../../../operator/src/uninstall/command.ts';
 
 // Every flag and variable of the releases, with a value that is not the default, and what it sets. The operator serves these

@@ -1,5 +1,5 @@
 import { expect } from '@jest/globals';
-import { ANNOTATION } from '../../../operator/src/model/labels.ts';
+import { ANNOTATION } from '../../../common/model/labels.ts';
 import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
 import { SERVICE_JOBS } from '../../../operator/src/schema/mezzoKinds.ts';

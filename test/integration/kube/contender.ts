@@ -2,7 +2,7 @@
  * One process that wants to lead and, while it leads, stamps its epoch on a ConfigMap again and again.
  * Arguments: kubeconfig, namespace, identity. Prints one JSON line per thing that happens.
  */
-import { createSeededRng } from '../../../operator/src/model/seededRng.ts';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
 import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
 import { createGuardedApi } from '../../../operator/src/runtime/guardedApi.ts';
 import { LeaderElection } from '../../../operator/src/runtime/leaderElection.ts';

@@ -1,5 +1,5 @@
 import type { TestCluster } from '../../../local-cluster/testCluster.ts';
-import { createSeededRng } from '../../../operator/src/model/seededRng.ts';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
 import type { KubeApi, KubeObject, ResourceRef } from '../../../operator/src/ports/kubeApi.ts';
 import type { LogFields, Logger } from '../../../operator/src/ports/logger.ts';
 import { Cache } from '../../../operator/src/runtime/cache.ts';

@@ -11,7 +11,7 @@ import {
   type TestCluster,
   type TestClusterOptions,
 } from '../../../local-cluster/testCluster.ts';
-import { LABEL } from '../../../operator/src/model/labels.ts';
+import { LABEL } from '../../../common/model/labels.ts';
 import {
   isKubeError,
   type KubeObject,

@@ -1,5 +1,5 @@
-import { agentId, frameworkId, rolePath } from '../../../operator/src/model/ids.ts';
-import type { Resources } from '../../../operator/src/model/resources.ts';
+import { agentId, frameworkId, rolePath } from '../../../common/model/ids.ts';
+import type { Resources } from '../../../common/model/resources.ts';
 import * as fc from '../../support/fastCheck.ts';
 import type { ClusterEvent, PortRanges } from '../../support/mesosMaster/events.ts';
 import type { Move } from './replay.ts';

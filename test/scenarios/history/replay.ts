@@ -1,4 +1,4 @@
-import { agentId, frameworkId, rolePath } from '../../../operator/src/model/ids.ts';
+import { agentId, frameworkId, rolePath } from '../../../common/model/ids.ts';
 import type { ClusterEvent, MesosOffer } from '../../support/mesosMaster/events.ts';
 import type { MesosMaster } from '../../support/mesosMaster/mesosMaster.ts';
 import { Books, flatten, type Holding, partsOfFlat } from './books.ts';

@@ -1,4 +1,4 @@
-import { LABEL, TASK_FINALIZER } from '../../../operator/src/model/labels.ts';
+import { LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
 import { sleep } from '../../../operator/src/ports/clock.ts';
 import { isKubeError, type KubeObject } from '../../../operator/src/ports/kubeApi.ts';
 import { LEASES, NODES, PODS, } from '../../../operator/src/schema/kubeKinds.ts';

@@ -3,8 +3,8 @@ import type {
   Allocation,
   PlannedOffer,
 } from '../../../operator/src/allocator/types.ts';
-import type { AgentId, FrameworkId, RolePath } from '../../../operator/src/model/ids.ts';
-import { TIERS, type Tier } from '../../../operator/src/model/job.ts';
+import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import { TIERS, type Tier } from '../../../common/model/job.ts';
 import {
   add,
   isEmpty,
@@ -13,7 +13,7 @@ import {
   type Resources,
   subtract,
   sumOf,
-} from '../../../operator/src/model/resources.ts';
+} from '../../../common/model/resources.ts';
 import { counted, splitPorts, uncounted } from './amounts.ts';
 import type { AgentFields, Holder, MesosOffer, Parts, Unavailability } from './events.ts';
 import { marks } from './notText.ts';

@@ -1,5 +1,5 @@
-import type { AgentId } from '../../../operator/src/model/ids.ts';
-import { add, type Resources, sumOf } from '../../../operator/src/model/resources.ts';
+import type { AgentId } from '../../../common/model/ids.ts';
+import { add, type Resources, sumOf } from '../../../common/model/resources.ts';
 import { AgentBook, REVOCABLE, reservedId, UNRESERVED, volumeId } from './agentBook.ts';
 import { splitPorts, withPorts } from './amounts.ts';
 import { type Piece, piecesOf } from './answers.ts';

@@ -4,7 +4,7 @@ import {
   isEmpty,
   type Resources,
   resources,
-} from '../../../operator/src/model/resources.ts';
+} from '../../../common/model/resources.ts';
 import type { PortRanges } from './events.ts';
 
 const BYTES_PER_MB = 1024 * 1024;

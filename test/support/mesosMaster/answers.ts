@@ -1,5 +1,5 @@
 import type { OfferFilter } from '../../../operator/src/allocator/types.ts';
-import { TIERS, type Tier } from '../../../operator/src/model/job.ts';
+import { TIERS, type Tier } from '../../../common/model/job.ts';
 import {
   add,
   fits,
@@ -8,7 +8,7 @@ import {
   type Resources,
   subtract,
   sumOf,
-} from '../../../operator/src/model/resources.ts';
+} from '../../../common/model/resources.ts';
 import {
   type AgentBook,
   type Holding,

@@ -2,7 +2,7 @@ import {
   constraintsFault,
   type RoleConstraints,
 } from '../../../operator/src/allocator/offerConstraints.ts';
-import { linearPattern } from '../../../operator/src/model/linearPattern.ts';
+import { linearPattern } from '../../../common/model/linearPattern.ts';
 import { amountsFault } from './amounts.ts';
 import type { AgentFields, FrameworkFields } from './events.ts';
 

@@ -1,15 +1,15 @@
 import { unmetGuarantees } from '../../../operator/src/allocator/guaranteeCheck.ts';
 import { tierUseOf } from '../../../operator/src/allocator/tierCheck.ts';
 import type { AllocatorSnapshot, RoleShare } from '../../../operator/src/allocator/types.ts';
-import type { AgentId, RolePath } from '../../../operator/src/model/ids.ts';
-import { TIERS, type Tier } from '../../../operator/src/model/job.ts';
+import type { AgentId, RolePath } from '../../../common/model/ids.ts';
+import { TIERS, type Tier } from '../../../common/model/job.ts';
 import {
   amountOf,
   isEmpty,
   type Resources,
   subtract,
   sumOf,
-} from '../../../operator/src/model/resources.ts';
+} from '../../../common/model/resources.ts';
 import type { AgentBook } from './agentBook.ts';
 import { counted, inUnits } from './amounts.ts';
 import { tierTasksOf } from './policies.ts';

@@ -1,5 +1,5 @@
-import type { FrameworkId, RolePath } from '../../../operator/src/model/ids.ts';
-import { isEmpty } from '../../../operator/src/model/resources.ts';
+import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import { isEmpty } from '../../../common/model/resources.ts';
 import type { AgentBook } from './agentBook.ts';
 
 /** Frameworks that hold an unanswered offer for too long, with the roles in which they do. */

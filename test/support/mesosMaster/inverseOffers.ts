@@ -1,4 +1,4 @@
-import type { FrameworkId } from '../../../operator/src/model/ids.ts';
+import type { FrameworkId } from '../../../common/model/ids.ts';
 import type { AgentBook } from './agentBook.ts';
 
 export interface InverseOffer {

@@ -9,8 +9,8 @@ import {
 } from '../../../operator/src/controllers/scheduling/decideRescinds.ts';
 import { OfferBackOffs } from '../../../operator/src/controllers/scheduling/offerBackOffs.ts';
 import { offersToMeetLimits } from '../../../operator/src/controllers/scheduling/rescindRules.ts';
-import type { FrameworkId, RolePath } from '../../../operator/src/model/ids.ts';
-import { isEmpty, sumOf } from '../../../operator/src/model/resources.ts';
+import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import { isEmpty, sumOf } from '../../../common/model/resources.ts';
 import type { OutstandingOffer } from '../../../operator/src/state/offerBook.ts';
 import { type AgentBook, REVOCABLE } from './agentBook.ts';
 import { Agents } from './agents.ts';

@@ -6,7 +6,7 @@ import {
   type Resources,
   subtract,
   sumOf,
-} from '../../../operator/src/model/resources.ts';
+} from '../../../common/model/resources.ts';
 import {
   type AgentBook,
   type Pool,

@@ -1,4 +1,4 @@
-import type { PodRules } from '../../../operator/src/model/podRules.ts';
+import type { PodRules } from '../../../common/model/podRules.ts';
 import * as fc from '../fastCheck.ts';
 import type { HandNode, HandPod } from './handCluster.ts';
 

@@ -1,4 +1,4 @@
-import type { Taint } from '../../../operator/src/model/taints.ts';
+import type { Taint } from '../../../common/model/taints.ts';
 import { type PodLike, readPlacement } from '../../../operator/src/state/placement/placementOf.ts';
 import type { SeenCluster, SeenPod } from '../../../operator/src/state/placement/seen.ts';
 

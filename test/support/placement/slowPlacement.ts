@@ -1,6 +1,6 @@
-import type { LabelSelector, NodeRequirement } from '../../../operator/src/model/podPlacement.ts';
-import type { PodAffinityTerm, SpreadConstraint } from '../../../operator/src/model/podRules.ts';
-import type { Taint, Toleration } from '../../../operator/src/model/taints.ts';
+import type { LabelSelector, NodeRequirement } from '../../../common/model/podPlacement.ts';
+import type { PodAffinityTerm, SpreadConstraint } from '../../../common/model/podRules.ts';
+import type { Taint, Toleration } from '../../../common/model/taints.ts';
 import type { HandNamespaces, HandNode, HandPod } from './handCluster.ts';
 
 type Labels = Readonly<Record<string, string>>;

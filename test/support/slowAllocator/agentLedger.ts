@@ -3,7 +3,7 @@ import type {
   Allocation,
   AllocatorAgent,
 } from '../../../operator/src/allocator/types.ts';
-import type { FrameworkId, RolePath } from '../../../operator/src/model/ids.ts';
+import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import {
   add,
   amountOf,
@@ -12,8 +12,8 @@ import {
   type Resources,
   subtract,
   sumOf,
-} from '../../../operator/src/model/resources.ts';
-import { isAllocatableTo } from '../../../operator/src/model/rolePaths.ts';
+} from '../../../common/model/resources.ts';
+import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
 
 /** What one framework could be offered in one role on one agent, by the rules that apply to each part. */
 export interface Draft {

@@ -1,13 +1,13 @@
 import { meetsConstraints } from '../../../operator/src/allocator/offerConstraints.ts';
 import type { AllocatorFramework, HoldBackCheck } from '../../../operator/src/allocator/types.ts';
-import type { RolePath } from '../../../operator/src/model/ids.ts';
+import type { RolePath } from '../../../common/model/ids.ts';
 import {
   capTo,
   fits,
   isEmpty,
   type Resources,
   shortfall,
-} from '../../../operator/src/model/resources.ts';
+} from '../../../common/model/resources.ts';
 import {
   type AgentLedger,
   type Draft,

@@ -7,16 +7,16 @@ import type {
   OfferFilter,
   PlannedOffer,
 } from '../../../operator/src/allocator/types.ts';
-import type { AgentId, FrameworkId, RolePath } from '../../../operator/src/model/ids.ts';
+import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import {
   add,
   amountOf,
   type Resources,
   subtract,
   sumOf,
-} from '../../../operator/src/model/resources.ts';
-import { comparePaths } from '../../../operator/src/model/rolePaths.ts';
-import { createSeededRng } from '../../../operator/src/model/seededRng.ts';
+} from '../../../common/model/resources.ts';
+import { comparePaths } from '../../../common/model/rolePaths.ts';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { AgentLedger, type Draft, nonRevocableOf } from './agentLedger.ts';
 import { QuotaTree } from './quotaTree.ts';
 import { DrfSorter } from './sorter.ts';

@@ -5,8 +5,8 @@ import type {
   AllocatorSnapshot,
   PlannedOffer,
 } from '../../../operator/src/allocator/types.ts';
-import type { FrameworkId, RolePath } from '../../../operator/src/model/ids.ts';
-import { comparePaths } from '../../../operator/src/model/rolePaths.ts';
+import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import { comparePaths } from '../../../common/model/rolePaths.ts';
 import { type Cycle, countKey, openCycle } from './cycle.ts';
 import { Funnel } from './funnel.ts';
 import { satisfyGuarantees } from './guarantees.ts';

@@ -1,5 +1,5 @@
-import type { Resources } from '../../../operator/src/model/resources.ts';
-import { comparePaths, parentPath } from '../../../operator/src/model/rolePaths.ts';
+import type { Resources } from '../../../common/model/resources.ts';
+import { comparePaths, parentPath } from '../../../common/model/rolePaths.ts';
 
 interface SorterNode {
   readonly path: string;

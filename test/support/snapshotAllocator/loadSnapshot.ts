@@ -11,7 +11,7 @@ import {
 import { admitRole, putRole } from '../../../operator/src/allocator/engine/enterRole.ts';
 import { engineOptionsOf } from '../../../operator/src/allocator/engine/options.ts';
 import type { AllocateOptions, AllocatorSnapshot } from '../../../operator/src/allocator/types.ts';
-import { comparePaths } from '../../../operator/src/model/rolePaths.ts';
+import { comparePaths } from '../../../common/model/rolePaths.ts';
 
 /**
  * Loads a ledger from a snapshot; the order of the snapshot's lists does not matter.

@@ -1,4 +1,4 @@
-import { invariant } from '../../../operator/src/model/result.ts';
+import { invariant } from '../../../common/model/result.ts';
 import { createCodecs } from '../../../operator/src/schema/mesos/proto/codec.ts';
 
 /** What the tables need of protobuf's own descriptors. Source: protobuf `google/protobuf/descriptor.proto`. */

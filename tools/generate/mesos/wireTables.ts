@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { invariant } from '../../../operator/src/model/result.ts';
+import { invariant } from '../../../common/model/result.ts';
 import type { FieldLine } from '../../../operator/src/schema/mesos/proto/types.ts';
 import {
   type EnumDescriptor,

@@ -1,4 +1,4 @@
-import { ANNOTATION } from '../../../../operator/src/model/labels.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { JobObject } from '../../objects.ts';
 import type { JobManifest } from '../types.ts';
 import type { DeploymentObject, Template } from './decide.ts';

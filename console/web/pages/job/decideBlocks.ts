@@ -1,4 +1,4 @@
-import { decodeIndexRanges } from '../../../../operator/src/state/indexRanges.ts';
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { Mark } from '../../../wire.ts';
 import { taskShown } from '../../../words/states.ts';
 import type { TaskRow } from '../../data/taskList.ts';

@@ -1,4 +1,4 @@
-import { isWithin } from '../../../../operator/src/model/rolePaths.ts';
+import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { FeedRows } from '../../../../operator/src/schema/http/feed.ts';
 
 type JobRow = FeedRows['jobs'];

@@ -1,4 +1,4 @@
-import { equalJson } from '../../../../operator/src/model/hash.ts';
+import { equalJson } from '../../../../common/model/hash.ts';
 import type { KeptRevision } from '../../parts/yaml/keptRevision.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type { ServiceJobObject } from '../../../../operator/src/schema/mezzoKinds.ts';
-import { decodeIndexRanges } from '../../../../operator/src/state/indexRanges.ts';
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
 import { updateShown } from '../../../words/states.ts';
 

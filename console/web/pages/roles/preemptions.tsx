@@ -1,4 +1,4 @@
-import { isWithin } from '../../../../operator/src/model/rolePaths.ts';
+import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { Activity } from '../../../wire.ts';
 import { useRows } from '../../data/live.ts';
 import { useLoaded } from '../../data/loaded.ts';

@@ -1,4 +1,4 @@
-import { isWithin, pathAndAncestors } from '../../../../operator/src/model/rolePaths.ts';
+import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { FeedRows } from '../../../../operator/src/schema/http/feed.ts';
 import type {
   QuotaObject,

@@ -1,5 +1,5 @@
-import { isEmpty, type Resources } from '../../../../operator/src/model/resources.ts';
-import { pathAndAncestors } from '../../../../operator/src/model/rolePaths.ts';
+import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
+import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { FeedRows } from '../../../../operator/src/schema/http/feed.ts';
 import { dominantOf, duesOf, waitsByRole } from '../../../roleShares.ts';
 

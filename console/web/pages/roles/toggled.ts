@@ -1,4 +1,4 @@
-import { isWithin } from '../../../../operator/src/model/rolePaths.ts';
+import { isWithin } from '../../../../common/model/rolePaths.ts';
 
 /** Adds a name to a list in the address, such as `eng,ml`, or removes it with all names below it. */
 export function toggled(list: string, name: string): string {

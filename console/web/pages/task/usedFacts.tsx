@@ -1,5 +1,5 @@
 import { useEffect, useRef } from 'preact/hooks';
-import type { Resources } from '../../../../operator/src/model/resources.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import { parseResources } from '../../../../operator/src/schema/quantity.ts';
 import type { PodUsage } from '../../../wire.ts';
 import { partText } from '../../../words/amounts.ts';

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { Resources } from '../../../../operator/src/model/resources.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import { HISTORY_RANGES, type History, type HistoryRange } from '../../../wire.ts';
 import { amountText, resourceName } from '../../../words/amounts.ts';
 import { theme } from '../../app/theme.ts';

@@ -1,4 +1,4 @@
-import { CHANGE_CAUSE, CHANGE_CAUSE_AT } from '../../../../operator/src/model/labels.ts';
+import { CHANGE_CAUSE, CHANGE_CAUSE_AT } from '../../../../common/model/labels.ts';
 
 type Open = { readonly [field: string]: unknown };
 type Metadata = Open & { readonly annotations?: { readonly [name: string]: string } };

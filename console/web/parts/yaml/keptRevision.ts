@@ -1,4 +1,4 @@
-import { LABEL } from '../../../../operator/src/model/labels.ts';
+import { LABEL } from '../../../../common/model/labels.ts';
 import type { KubeObject } from '../../../../operator/src/ports/kubeApi.ts';
 import { KUBE_PREFIX } from '../../../wire.ts';
 

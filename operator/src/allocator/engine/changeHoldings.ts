@@ -1,5 +1,5 @@
-import { TIERS } from '../../model/job.ts';
-import { equal, isEmpty, type Resources } from '../../model/resources.ts';
+import { TIERS } from '../../../../common/model/job.ts';
+import { equal, isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import type { AgentFacts, Allocation } from '../types.ts';
 import { hasAny } from './columns.ts';
 import type { Core } from './core.ts';

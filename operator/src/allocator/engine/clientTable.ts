@@ -1,5 +1,5 @@
-import type { Tier } from '../../model/job.ts';
-import type { Toleration } from '../../model/taints.ts';
+import type { Tier } from '../../../../common/model/job.ts';
+import type { Toleration } from '../../../../common/model/taints.ts';
 import type { RoleConstraints } from '../offerConstraints.ts';
 import type { AllocatorFramework } from '../types.ts';
 import { grownBytes, grownInts, RowNumbers } from './columns.ts';

@@ -1,4 +1,4 @@
-import type { Resources } from '../../model/resources.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 
 /** Names every cluster has; they come first in every vector. */
 const COMMON_NAMES = ['cpus', 'mem', 'disk', 'gpus'];

@@ -1,5 +1,5 @@
-import { TIERS } from '../../model/job.ts';
-import type { Resources } from '../../model/resources.ts';
+import { TIERS } from '../../../../common/model/job.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import { Need, PoolKind, type PoolSpec } from './agentTable.ts';
 import type { FrameworkRecord } from './clientTable.ts';
 import type { VectorColumn } from './columns.ts';

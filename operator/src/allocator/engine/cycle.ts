@@ -1,4 +1,4 @@
-import { tolerates } from '../../model/taints.ts';
+import { tolerates } from '../../../../common/model/taints.ts';
 import { Openness } from './agentTable.ts';
 import type { FrameworkRecord } from './clientTable.ts';
 import { hasAny, type VectorColumn } from './columns.ts';

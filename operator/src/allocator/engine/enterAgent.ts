@@ -1,5 +1,5 @@
-import { TIERS } from '../../model/job.ts';
-import { isEmpty, type Resources } from '../../model/resources.ts';
+import { TIERS } from '../../../../common/model/job.ts';
+import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import { type ChargedAllocation, chargeReservations } from '../chargeReservations.ts';
 import type { AgentFacts, AgentReservation, Allocation, AllocatorAgent } from '../types.ts';
 import { Need, Openness, PoolKind } from './agentTable.ts';

@@ -1,4 +1,4 @@
-import { TIERS } from '../../model/job.ts';
+import { TIERS } from '../../../../common/model/job.ts';
 import type { AllocatorFramework, OfferFilter } from '../types.ts';
 import type { FrameworkRecord } from './clientTable.ts';
 import type { Core } from './core.ts';

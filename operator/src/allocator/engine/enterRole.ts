@@ -1,5 +1,5 @@
-import { TIERS } from '../../model/job.ts';
-import { parentPath } from '../../model/rolePaths.ts';
+import { TIERS } from '../../../../common/model/job.ts';
+import { parentPath } from '../../../../common/model/rolePaths.ts';
 import type { RoleSpec } from '../types.ts';
 import type { Core } from './core.ts';
 

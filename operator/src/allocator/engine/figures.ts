@@ -1,5 +1,5 @@
-import type { RolePath } from '../../model/ids.ts';
-import { comparePaths } from '../../model/rolePaths.ts';
+import type { RolePath } from '../../../../common/model/ids.ts';
+import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { RoleShare } from '../types.ts';
 import { PoolKind } from './agentTable.ts';
 import type { VectorColumn } from './columns.ts';

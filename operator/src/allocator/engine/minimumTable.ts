@@ -1,4 +1,4 @@
-import type { Resources } from '../../model/resources.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import type { VectorColumn, VectorSpace } from './columns.ts';
 
 /** The number of different lists that a mask can distinguish. */

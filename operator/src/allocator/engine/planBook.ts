@@ -1,5 +1,5 @@
-import type { AgentId, FrameworkId, RolePath } from '../../model/ids.ts';
-import { add, NO_RESOURCES, type Resources, sumOf } from '../../model/resources.ts';
+import type { AgentId, FrameworkId, RolePath } from '../../../../common/model/ids.ts';
+import { add, NO_RESOURCES, type Resources, sumOf } from '../../../../common/model/resources.ts';
 import type { AgentReservation, PlannedOffer } from '../types.ts';
 import { PoolKind, type PoolSpec } from './agentTable.ts';
 import { grownInts, type VectorColumn } from './columns.ts';

@@ -1,4 +1,4 @@
-import type { Resources } from '../../model/resources.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import { PoolKind, type PoolTable } from './agentTable.ts';
 import { grownInts, RowNumbers, type VectorColumn, type VectorSpace } from './columns.ts';
 import type { Pieces } from './pieces.ts';

@@ -1,4 +1,4 @@
-import { parentPath } from '../../model/rolePaths.ts';
+import { parentPath } from '../../../../common/model/rolePaths.ts';
 import { grownBytes, grownInts, RowNumbers } from './columns.ts';
 import { OrderedGroup } from './orderedGroup.ts';
 import { type ClusterTotals, ShareTable } from './shareTable.ts';

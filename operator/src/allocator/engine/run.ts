@@ -1,5 +1,5 @@
-import { comparePaths } from '../../model/rolePaths.ts';
-import { createSeededRng } from '../../model/seededRng.ts';
+import { comparePaths } from '../../../../common/model/rolePaths.ts';
+import { createSeededRng } from '../../../../common/model/seededRng.ts';
 import type { AllocateOptions, PlannedOffer } from '../types.ts';
 import { Openness } from './agentTable.ts';
 import type { Core } from './core.ts';

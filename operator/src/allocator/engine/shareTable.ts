@@ -1,4 +1,4 @@
-import { comparePaths } from '../../model/rolePaths.ts';
+import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import {
   grownBytes,
   grownFloats,

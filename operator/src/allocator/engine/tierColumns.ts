@@ -1,4 +1,4 @@
-import { TIERS, type Tier } from '../../model/job.ts';
+import { TIERS, type Tier } from '../../../../common/model/job.ts';
 import type { VectorColumn, VectorSpace } from './columns.ts';
 import type { HoldingTable } from './holdingTable.ts';
 import { NONE, ROOT, type RoleTree } from './roleTree.ts';

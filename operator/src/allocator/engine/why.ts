@@ -1,6 +1,6 @@
-import type { AgentId } from '../../model/ids.ts';
-import { type Resources, shortfall } from '../../model/resources.ts';
-import { comparePaths } from '../../model/rolePaths.ts';
+import type { AgentId } from '../../../../common/model/ids.ts';
+import { type Resources, shortfall } from '../../../../common/model/resources.ts';
+import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { type HeldBack, HOLD_BACK_CHECKS, type HoldBackCheck } from '../types.ts';
 import { Need } from './agentTable.ts';
 import type { FrameworkRecord } from './clientTable.ts';

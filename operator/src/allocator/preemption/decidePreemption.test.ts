@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { agentId, offerId, rolePath } from '../../model/ids.ts';
+import { agentId, offerId, rolePath } from '../../../../common/model/ids.ts';
 import type { RoleConsumption } from '../quotaCheck.ts';
 import { decidePreemption } from './decidePreemption.ts';
 import type {

@@ -1,4 +1,4 @@
-import type { OfferId } from '../../model/ids.ts';
+import type { OfferId } from '../../../../common/model/ids.ts';
 import {
   add,
   amountOf,
@@ -7,8 +7,8 @@ import {
   shortfall,
   subtract,
   sumOf,
-} from '../../model/resources.ts';
-import { comparePaths, isAllocatableTo, pathAndAncestors } from '../../model/rolePaths.ts';
+} from '../../../../common/model/resources.ts';
+import { comparePaths, isAllocatableTo, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { guaranteeInTheWay } from '../guaranteeCheck.ts';
 import type { RoleSpec } from '../types.ts';
 import { compareDamage, type Damage } from './damage.ts';

@@ -1,5 +1,5 @@
-import type { Tier } from '../../model/job.ts';
-import { type Resources, subtract } from '../../model/resources.ts';
+import type { Tier } from '../../../../common/model/job.ts';
+import { type Resources, subtract } from '../../../../common/model/resources.ts';
 import type { PreemptionCandidate, PreemptionRule, RunningTask } from './types.ts';
 
 /** A preemption goes strictly downwards in (tier rank, priority), so no chain of preemptions can close a loop. */

@@ -1,4 +1,4 @@
-import { amountOf, equal, type Resources, sumOf } from '../../model/resources.ts';
+import { amountOf, equal, type Resources, sumOf } from '../../../../common/model/resources.ts';
 import { compareVictims, type Damage } from './damage.ts';
 import type { RunningTask } from './types.ts';
 

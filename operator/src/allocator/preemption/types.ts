@@ -1,6 +1,6 @@
-import type { AgentId, OfferId, RolePath } from '../../model/ids.ts';
-import type { Tier } from '../../model/job.ts';
-import type { Resources } from '../../model/resources.ts';
+import type { AgentId, OfferId, RolePath } from '../../../../common/model/ids.ts';
+import type { Tier } from '../../../../common/model/job.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import type { ClusterRoom } from '../guaranteeCheck.ts';
 import type { RoleConsumption } from '../quotaCheck.ts';
 

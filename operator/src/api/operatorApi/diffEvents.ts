@@ -5,7 +5,7 @@ import {
   type ViewedFramework,
   type ViewedTask,
 } from '../../controllers/clusterView/types.ts';
-import { equalJson } from '../../model/hash.ts';
+import { equalJson } from '../../../../common/model/hash.ts';
 
 /** A change between two views of the cluster, as a Mesos event. */
 export type ClusterEvent =

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { viewedExecutors } from '../../controllers/clusterView/gatherExecutors.ts';
 import type { ClusterView } from '../../controllers/clusterView/types.ts';
-import { ANNOTATION } from '../../model/labels.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import type { AccessReviewer } from '../auth/accessReview.ts';
 import { getExecutors } from './v1.ts';

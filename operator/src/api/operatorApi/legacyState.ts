@@ -7,7 +7,7 @@ import {
   type ViewedTask,
 } from '../../controllers/clusterView/types.ts';
 import { indexOf } from '../../controllers/clusterView/viewIndex.ts';
-import { subtract, sumOf } from '../../model/resources.ts';
+import { subtract, sumOf } from '../../../../common/model/resources.ts';
 import type { MesosTaskState } from '../../schema/mesos/event.ts';
 import { MESOS_VERSION } from '../../schema/mesos/version.ts';
 import { quantities, scalars, together, written } from './legacyResources.ts';

@@ -6,7 +6,7 @@ import {
   type ViewedFramework,
   type ViewedRole,
 } from '../../controllers/clusterView/types.ts';
-import { add, type Resources, sumOf } from '../../model/resources.ts';
+import { add, type Resources, sumOf } from '../../../../common/model/resources.ts';
 import { scalarFromAmount } from '../../schema/mesos/resource.ts';
 import { systemFigures } from './systemFigures.ts';
 

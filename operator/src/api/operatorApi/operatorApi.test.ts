@@ -11,7 +11,7 @@ import type {
   ViewedTask,
 } from '../../controllers/clusterView/types.ts';
 import type { AccessVerdict } from '../../controllers/framework/types.ts';
-import { frameworkId } from '../../model/ids.ts';
+import { frameworkId } from '../../../../common/model/ids.ts';
 import type { KubeObject, ResourceRef } from '../../ports/kubeApi.ts';
 import { Cache } from '../../runtime/cache.ts';
 import { NODES, PODS } from '../../schema/kubeKinds.ts';

@@ -1,5 +1,5 @@
 import type { ClusterView } from '../../controllers/clusterView/types.ts';
-import type { Resources } from '../../model/resources.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import { quantities } from './legacyResources.ts';
 
 const scalarMap = (of: Resources): object =>

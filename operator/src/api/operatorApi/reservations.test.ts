@@ -7,7 +7,7 @@ import {
 } from '../../../../test/support/operatorApiHarness.ts';
 import { RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { planCall, type WriteCall } from '../../controllers/operatorCalls/planCall.ts';
-import { ANNOTATION } from '../../model/labels.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { ResourceRef } from '../../ports/kubeApi.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';

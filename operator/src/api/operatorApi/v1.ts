@@ -8,7 +8,7 @@ import {
   type ViewedTask,
 } from '../../controllers/clusterView/types.ts';
 import { indexOf } from '../../controllers/clusterView/viewIndex.ts';
-import { sumOf } from '../../model/resources.ts';
+import { sumOf } from '../../../../common/model/resources.ts';
 import { ipToMesosInt } from '../../schema/mesos/event.ts';
 import type { WireObject } from '../../schema/mesos/proto/types.ts';
 import { MESOS_VERSION } from '../../schema/mesos/version.ts';

@@ -3,7 +3,7 @@ import { clusterOf } from '../../../../test/support/clusterOf.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { FrameworkHarness, launchOf, taskInfo } from '../../../../test/support/frameworkHarness.ts';
 import type { ViewedAgent } from '../../controllers/clusterView/types.ts';
-import { frameworkId } from '../../model/ids.ts';
+import { frameworkId } from '../../../../common/model/ids.ts';
 import { RESERVATIONS } from '../../schema/mezzoKinds.ts';
 import { legacyState } from './legacyState.ts';
 import type { MasterFacts } from './masterFacts.ts';

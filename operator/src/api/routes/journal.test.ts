@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { ApiHarness } from '../../../../test/support/apiHarness.ts';
-import { shortHash } from '../../model/hash.ts';
+import { shortHash } from '../../../../common/model/hash.ts';
 import type { JournalEntry } from '../../ports/journal.ts';
 import { createSqlJournal } from '../../store/journal/sqlJournal.ts';
 

@@ -2,7 +2,7 @@ import { type RequestHandler, Router } from 'express';
 import type { Amounts, RoleView } from '../../controllers/capacity/roleView.ts';
 import type { JobSizing } from '../../controllers/sizing/sizingBook.ts';
 import type { AgentView, JobView, TaskRow } from '../../controllers/views/types.ts';
-import { times } from '../../model/resources.ts';
+import { times } from '../../../../common/model/resources.ts';
 import { AGENTS, ROLES } from '../../schema/mezzoKinds.ts';
 import { formatResources } from '../../schema/quantity.ts';
 import type { RouteContext } from '../context.ts';

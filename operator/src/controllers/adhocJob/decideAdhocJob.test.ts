@@ -6,7 +6,7 @@ import {
   RUNNING,
   type TaskShape,
 } from '../../../../test/support/operatorWorld.ts';
-import { ANNOTATION } from '../../model/labels.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { isoTime } from '../shared/conditions.ts';
 import { taskViewOf } from '../task/taskView.ts';
 import { type AdhocJobFacts, decideAdhocJob, expiryOf } from './decideAdhocJob.ts';

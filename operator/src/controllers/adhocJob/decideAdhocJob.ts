@@ -1,5 +1,5 @@
 import type { AdhocJobObject } from '../../schema/mezzoKinds.ts';
-import { decodeIndexRanges } from '../../state/indexRanges.ts';
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { countStates, decideCommon, faultCondition, findProblemTask } from '../job/decideCommon.ts';
 import { describeTrouble, describeUnready } from '../job/describeTask.ts';
 import { recentFailures } from '../job/recentFailures.ts';

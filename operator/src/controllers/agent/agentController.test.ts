@@ -3,7 +3,7 @@ import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { nodeOf, OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { DEFAULT_CONFIG } from '../../manager/operatorConfig.ts';
-import { ANNOTATION } from '../../model/labels.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { KubeObject } from '../../ports/kubeApi.ts';
 import { NODES } from '../../schema/kubeKinds.ts';
 import type { Node, Pod } from '../../schema/kubeObjects.ts';

@@ -1,4 +1,4 @@
-import { agentId } from '../../model/ids.ts';
+import { agentId } from '../../../../common/model/ids.ts';
 import {
   amountOf,
   max,
@@ -6,7 +6,7 @@ import {
   type Resources,
   resources,
   sumOf,
-} from '../../model/resources.ts';
+} from '../../../../common/model/resources.ts';
 import { isKubeError, type KubeApi } from '../../ports/kubeApi.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import { NODES } from '../../schema/kubeKinds.ts';

@@ -1,4 +1,4 @@
-import { amountOf, type Resources } from '../../model/resources.ts';
+import { amountOf, type Resources } from '../../../../common/model/resources.ts';
 import type { Node } from '../../schema/kubeObjects.ts';
 import { isLendingLimit, type LendingLimit } from '../../schema/lendingLimit.ts';
 import type { AgentObject } from '../../schema/mezzoKinds.ts';

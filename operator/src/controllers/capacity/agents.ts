@@ -1,13 +1,13 @@
 import type { AgentReservation, AllocatorAgent } from '../../allocator/types.ts';
-import { type AgentId, agentId } from '../../model/ids.ts';
+import { type AgentId, agentId } from '../../../../common/model/ids.ts';
 import {
   amountOf,
   NO_RESOURCES,
   type Resources,
   resources,
   subtract,
-} from '../../model/resources.ts';
-import { type Taint, type Toleration, tolerates } from '../../model/taints.ts';
+} from '../../../../common/model/resources.ts';
+import { type Taint, type Toleration, tolerates } from '../../../../common/model/taints.ts';
 import type { Node } from '../../schema/kubeObjects.ts';
 import type { AgentObject } from '../../schema/mezzoKinds.ts';
 import { parseCount, resourcesFromKube } from '../../schema/quantity.ts';

@@ -1,6 +1,6 @@
 import type { RoleConsumption } from '../../allocator/quotaCheck.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
-import { type RolePath, rolePath } from '../../model/ids.ts';
+import { type RolePath, rolePath } from '../../../../common/model/ids.ts';
 import {
   add,
   isEmpty,
@@ -8,8 +8,8 @@ import {
   type Resources,
   shortfall,
   sumOf,
-} from '../../model/resources.ts';
-import { pathAndAncestors } from '../../model/rolePaths.ts';
+} from '../../../../common/model/resources.ts';
+import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
 import { parseResources } from '../../schema/quantity.ts';
 import type { World } from '../shared/world.ts';

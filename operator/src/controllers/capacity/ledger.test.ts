@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { ended, nodeOf, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { agentId } from '../../model/ids.ts';
-import { ANNOTATION } from '../../model/labels.ts';
-import type { Taint } from '../../model/taints.ts';
+import { agentId } from '../../../../common/model/ids.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
+import type { Taint } from '../../../../common/model/taints.ts';
 import type { Node, Pod } from '../../schema/kubeObjects.ts';
 import type { AgentObject } from '../../schema/mezzoKinds.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../task/taskView.ts';

@@ -1,7 +1,7 @@
-import type { AgentId } from '../../model/ids.ts';
-import { agentId } from '../../model/ids.ts';
-import { ANNOTATION } from '../../model/labels.ts';
-import { add, NO_RESOURCES, type Resources } from '../../model/resources.ts';
+import type { AgentId } from '../../../../common/model/ids.ts';
+import { agentId } from '../../../../common/model/ids.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { add, NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { agentOfPod, neverRuns } from '../task/agentOfPod.ts';
 import { podRequests } from '../task/podRequests.ts';

@@ -1,4 +1,4 @@
-import type { AgentId } from '../../model/ids.ts';
+import type { AgentId } from '../../../../common/model/ids.ts';
 import type { Node, Pod } from '../../schema/kubeObjects.ts';
 import { parseCount } from '../../schema/quantity.ts';
 import type { World } from '../shared/world.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { rolePath } from '../../model/ids.ts';
+import { rolePath } from '../../../../common/model/ids.ts';
 import type { QuotaObject, RoleObject } from '../../schema/mezzoKinds.ts';
 import { roleTableOf } from './roleTable.ts';
 

@@ -1,7 +1,7 @@
 import type { RoleSpec, TierAmounts } from '../../allocator/types.ts';
-import { type RolePath, rolePath } from '../../model/ids.ts';
-import type { Resources } from '../../model/resources.ts';
-import { isWithin } from '../../model/rolePaths.ts';
+import { type RolePath, rolePath } from '../../../../common/model/ids.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
+import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { QuotaObject, RoleObject } from '../../schema/mezzoKinds.ts';
 import { parseQuantity, parseResources } from '../../schema/quantity.ts';
 import type { ConditionValue } from '../shared/conditions.ts';

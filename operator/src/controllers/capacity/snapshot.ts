@@ -7,8 +7,8 @@ import type {
   AllocatorSnapshot,
   OfferFilter,
 } from '../../allocator/types.ts';
-import { agentId, JOBS_FRAMEWORK } from '../../model/ids.ts';
-import { isEmpty, NO_RESOURCES } from '../../model/resources.ts';
+import { agentId, JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
+import { isEmpty, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { Node, Pod } from '../../schema/kubeObjects.ts';
 import type { OutstandingOffer } from '../../state/offerBook.ts';
 import type { World } from '../shared/world.ts';

@@ -1,4 +1,4 @@
-import type { Taint } from '../../model/taints.ts';
+import type { Taint } from '../../../../common/model/taints.ts';
 import type { Node } from '../../schema/kubeObjects.ts';
 
 /** The taint that Kubernetes adds to a cordoned node with a short delay. */

@@ -1,7 +1,7 @@
 import { type TierExcess, TierMeter } from '../../allocator/tierCheck.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
-import { rolePath } from '../../model/ids.ts';
-import { pathAndAncestors } from '../../model/rolePaths.ts';
+import { rolePath } from '../../../../common/model/ids.ts';
+import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { formatQuantity } from '../../schema/quantity.ts';
 import type { World } from '../shared/world.ts';

@@ -1,5 +1,5 @@
-import type { Resources } from '../../model/resources.ts';
-import { resources } from '../../model/resources.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
+import { resources } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../ports/clock.ts';
 
 export interface PodUsage {

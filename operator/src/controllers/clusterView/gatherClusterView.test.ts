@@ -2,9 +2,9 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { frameworkId } from '../../model/ids.ts';
-import { ANNOTATION, LABEL } from '../../model/labels.ts';
-import { sumOf } from '../../model/resources.ts';
+import { frameworkId } from '../../../../common/model/ids.ts';
+import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
+import { sumOf } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import {
   AGENTS,
@@ -14,7 +14,7 @@ import {
   RESERVATIONS,
   ROLES,
 } from '../../schema/mezzoKinds.ts';
-import { TASK_STATES } from '../../state/taskState.ts';
+import { TASK_STATES } from '../../../../common/model/taskState.ts';
 import { frameworkObjectName } from '../framework/names.ts';
 import type { FrameworkSummary } from '../framework/types.ts';
 import { gatherClusterView } from './gatherClusterView.ts';

@@ -1,6 +1,6 @@
-import { frameworkId, JOBS_FRAMEWORK, type OfferId } from '../../model/ids.ts';
-import { LABEL } from '../../model/labels.ts';
-import { type Resources, sumOf } from '../../model/resources.ts';
+import { frameworkId, JOBS_FRAMEWORK, type OfferId } from '../../../../common/model/ids.ts';
+import { LABEL } from '../../../../common/model/labels.ts';
+import { type Resources, sumOf } from '../../../../common/model/resources.ts';
 import type { FrameworkObject, ReservationObject } from '../../schema/mezzoKinds.ts';
 import { parseResources } from '../../schema/quantity.ts';
 import { attributesOf } from '../capacity/agents.ts';

@@ -1,6 +1,6 @@
-import { JOBS_FRAMEWORK } from '../../model/ids.ts';
-import { ANNOTATION } from '../../model/labels.ts';
-import { isEmpty, NO_RESOURCES } from '../../model/resources.ts';
+import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { isEmpty, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import type { MesosTaskState } from '../../schema/mesos/event.ts';
 import { resourcesFromKube } from '../../schema/quantity.ts';

@@ -1,4 +1,4 @@
-import type { Resources } from '../../model/resources.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import type { MesosTaskState } from '../../schema/mesos/event.ts';
 import type { ReservationObject } from '../../schema/mezzoKinds.ts';
 import type { PortRange } from '../framework/pod/podConfig.ts';

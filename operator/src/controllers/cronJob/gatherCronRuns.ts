@@ -1,9 +1,9 @@
-import { equalJson, shortHash } from '../../model/hash.ts';
-import { jobKeyOf } from '../../model/job.ts';
+import { equalJson, shortHash } from '../../../../common/model/hash.ts';
+import { jobKeyOf } from '../../../../common/model/job.ts';
 import type { AdhocJobObject, CronJobObject } from '../../schema/mezzoKinds.ts';
 import type { CronRun, CronRunState } from '../../state/cron.ts';
 import { DEFAULT_BACKOFF } from '../../state/flapping.ts';
-import { decodeIndexRanges } from '../../state/indexRanges.ts';
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { decideSlots } from '../../state/jobSlots.ts';
 import { deadlineOf } from '../adhocJob/decideAdhocJob.ts';
 import { STUCK_REASONS } from '../job/decideCommon.ts';

@@ -1,7 +1,7 @@
-import { ok, type Result, refuse } from '../../model/result.ts';
-import { readCronFields } from '../../state/cronFields.ts';
-import { nextFire } from '../../state/cronSchedule.ts';
-import { zoneClockOf } from '../../state/zoneClock.ts';
+import { ok, type Result, refuse } from '../../../../common/model/result.ts';
+import { readCronFields } from '../../../../common/model/cronFields.ts';
+import { nextFire } from '../../../../common/model/cronSchedule.ts';
+import { zoneClockOf } from '../../../../common/model/zoneClock.ts';
 
 /** The first time after `afterMs` (exclusive) at which a schedule fires; undefined if there is none. */
 export type NextRun = (afterMs: number) => number | undefined;

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { createSeededRng } from '../../model/seededRng.ts';
+import { createSeededRng } from '../../../../common/model/seededRng.ts';
 import { parseSchedule } from './nextRun.ts';
 
 const MINUTE_MS = 60_000;

@@ -1,5 +1,5 @@
-import { type AgentId, JOBS_FRAMEWORK, type OfferId } from '../../model/ids.ts';
-import { sumOf } from '../../model/resources.ts';
+import { type AgentId, JOBS_FRAMEWORK, type OfferId } from '../../../../common/model/ids.ts';
+import { sumOf } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { AGENTS, FRAMEWORKS } from '../../schema/mezzoKinds.ts';
 import type { UsageBoard } from '../capacity/usage.ts';

@@ -1,5 +1,5 @@
 import type { RoleSpec } from '../../allocator/types.ts';
-import { type Resources, resources, sumOf } from '../../model/resources.ts';
+import { type Resources, resources, sumOf } from '../../../../common/model/resources.ts';
 import type { FeedRows, FeedSums } from '../../schema/http/feed.ts';
 import type {
   AdhocJobObject,

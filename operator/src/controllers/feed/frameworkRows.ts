@@ -1,4 +1,4 @@
-import { JOBS_FRAMEWORK } from '../../model/ids.ts';
+import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
 import { AGENTS, FRAMEWORKS, type FrameworkObject } from '../../schema/mezzoKinds.ts';
 import { frameworkIdOf } from '../clusterView/gatherClusterView.ts';
 import type { World } from '../shared/world.ts';

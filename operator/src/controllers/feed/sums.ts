@@ -1,5 +1,5 @@
-import { type Resources, resources } from '../../model/resources.ts';
-import { pathAndAncestors } from '../../model/rolePaths.ts';
+import { type Resources, resources } from '../../../../common/model/resources.ts';
+import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { FeedSums } from '../../schema/http/feed.ts';
 import { roundedUse } from './decideRows.ts';
 

@@ -7,7 +7,7 @@ import {
   type Subscription,
   taskInfo,
 } from '../../../../test/support/frameworkHarness.ts';
-import { type FrameworkId, frameworkId } from '../../model/ids.ts';
+import { type FrameworkId, frameworkId } from '../../../../common/model/ids.ts';
 import type { AccessVerdict } from './types.ts';
 
 let clock: FakeClock;

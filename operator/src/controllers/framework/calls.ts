@@ -1,5 +1,5 @@
-import type { FrameworkId } from '../../model/ids.ts';
-import { frameworkId } from '../../model/ids.ts';
+import type { FrameworkId } from '../../../../common/model/ids.ts';
+import { frameworkId } from '../../../../common/model/ids.ts';
 import type { Call } from '../../schema/mesos/call.ts';
 import type { OfferCalls } from './accept/offerCalls.ts';
 import type { OperationCalls } from './accept/operationCalls.ts';

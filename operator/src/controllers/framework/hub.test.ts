@@ -7,7 +7,7 @@ import {
   type Subscription,
   taskInfo,
 } from '../../../../test/support/frameworkHarness.ts';
-import { frameworkId } from '../../model/ids.ts';
+import { frameworkId } from '../../../../common/model/ids.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import { FRAMEWORKS, ROLES } from '../../schema/mezzoKinds.ts';
 

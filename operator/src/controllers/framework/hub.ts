@@ -1,4 +1,4 @@
-import { type FrameworkId, frameworkId, type OfferId } from '../../model/ids.ts';
+import { type FrameworkId, frameworkId, type OfferId } from '../../../../common/model/ids.ts';
 import type { RelayedCall, RelayHello, RelayReply } from '../../schema/http/executorRelay.ts';
 import type { CallOf } from '../../schema/mesos/call.ts';
 import type { OperationRecord } from '../reservation/operationRecords.ts';

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { FrameworkHarness, launchOf, taskInfo } from '../../../../test/support/frameworkHarness.ts';
 import { nodeOf } from '../../../../test/support/operatorWorld.ts';
-import { frameworkId } from '../../model/ids.ts';
+import { frameworkId } from '../../../../common/model/ids.ts';
 import { MasterCounts } from './masterCounts.ts';
 
 const above0 = (counts: MasterCounts): object =>

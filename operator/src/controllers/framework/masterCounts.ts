@@ -1,4 +1,4 @@
-import { agentId } from '../../model/ids.ts';
+import { agentId } from '../../../../common/model/ids.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import type { Node } from '../../schema/kubeObjects.ts';
 import type { Call } from '../../schema/mesos/call.ts';

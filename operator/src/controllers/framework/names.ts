@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import type { FrameworkId, TaskId } from '../../model/ids.ts';
+import type { FrameworkId, TaskId } from '../../../../common/model/ids.ts';
 
 /**
  * Names of Kubernetes objects for Mesos ids. Ids may contain upper case, `_`, `.`, spaces and 255 characters; names may

@@ -1,4 +1,4 @@
-import { type BackOff, backOffMs } from '../../model/backOff.ts';
+import { type BackOff, backOffMs } from '../../../../common/model/backOff.ts';
 import type { CancelTimer, Clock } from '../../ports/clock.ts';
 
 /** Time to wait for an acknowledgement before an update is sent again. Source: Mesos `src/slave/constants.hpp`. */

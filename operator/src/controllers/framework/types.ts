@@ -1,4 +1,4 @@
-import type { FrameworkId, RolePath } from '../../model/ids.ts';
+import type { FrameworkId, RolePath } from '../../../../common/model/ids.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { IdSource } from '../../ports/idSource.ts';
 import type { KubeApi } from '../../ports/kubeApi.ts';

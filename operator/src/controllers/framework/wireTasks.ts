@@ -1,4 +1,4 @@
-import { type FrameworkId, type TaskId, taskId } from '../../model/ids.ts';
+import { type FrameworkId, type TaskId, taskId } from '../../../../common/model/ids.ts';
 import { Launches } from './accept/launches.ts';
 import type { OperationStatuses } from './accept/operationStatuses.ts';
 import { PortBook } from './accept/portBook.ts';

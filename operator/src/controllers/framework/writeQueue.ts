@@ -1,4 +1,4 @@
-import type { BackOff } from '../../model/backOff.ts';
+import type { BackOff } from '../../../../common/model/backOff.ts';
 import { REQUEUE_RULES } from '../../runtime/errors.ts';
 import { WorkQueue, type WorkQueueOptions } from '../../runtime/workQueue.ts';
 

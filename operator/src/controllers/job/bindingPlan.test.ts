@@ -1,8 +1,8 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { nodeOf, OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { AGENT_GATE, ANNOTATION } from '../../model/labels.ts';
-import type { Toleration } from '../../model/taints.ts';
+import { AGENT_GATE, ANNOTATION } from '../../../../common/model/labels.ts';
+import type { Toleration } from '../../../../common/model/taints.ts';
 import { NODES } from '../../schema/kubeKinds.ts';
 import type { Node } from '../../schema/kubeObjects.ts';
 import { API_VERSION } from '../../schema/mezzoKinds.ts';

@@ -1,4 +1,4 @@
-import { ANNOTATION } from '../../model/labels.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { nodeFault } from '../capacity/agents.ts';
 import type { World } from '../shared/world.ts';
 import { isUnbound } from '../task/agentOfPod.ts';

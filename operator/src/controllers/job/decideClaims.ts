@@ -1,4 +1,4 @@
-import type { PlacementConstraint, TaskGroup } from '../../model/job.ts';
+import type { PlacementConstraint, TaskGroup } from '../../../../common/model/job.ts';
 import {
   type ClaimUse,
   type EphemeralClaim,

@@ -1,4 +1,4 @@
-import { ANNOTATION } from '../../model/labels.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { DEFAULT_BACKOFF } from '../../state/flapping.ts';
 import { decideSlots, type KillWhy, type SlotsDecision } from '../../state/jobSlots.ts';
 import { podFailureOf } from '../../state/podFailure.ts';

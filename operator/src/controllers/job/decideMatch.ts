@@ -1,5 +1,5 @@
-import type { AgentId, OfferId } from '../../model/ids.ts';
-import type { PendingTask, TaskGroup } from '../../model/job.ts';
+import type { AgentId, OfferId } from '../../../../common/model/ids.ts';
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { PlacementPass } from '../../state/placement/placementPass.ts';
 import { groupPlacement } from './groupPlacement.ts';
 import { JobPlaces, JobSpread } from './jobPlaces.ts';

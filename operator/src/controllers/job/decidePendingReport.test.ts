@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 import { type HandPod, handCluster } from '../../../../test/support/placement/handCluster.ts';
 import type { AllocatorAgent, TierAmounts } from '../../allocator/types.ts';
-import { agentId, rolePath } from '../../model/ids.ts';
-import type { TaskGroup } from '../../model/job.ts';
-import type { PodRules } from '../../model/podRules.ts';
-import type { Resources } from '../../model/resources.ts';
+import { agentId, rolePath } from '../../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import type { PodRules } from '../../../../common/model/podRules.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import { formatResources } from '../../schema/quantity.ts';
 import { readPlacement } from '../../state/placement/placementOf.ts';
 import { PlacementRules } from '../../state/placement/placementRules.ts';

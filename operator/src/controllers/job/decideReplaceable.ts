@@ -2,8 +2,8 @@ import { guaranteeInTheWay } from '../../allocator/guaranteeCheck.ts';
 import { type RoleConsumption, wouldExceed } from '../../allocator/quotaCheck.ts';
 import { tierExcess } from '../../allocator/tierCheck.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
-import type { AgentId } from '../../model/ids.ts';
-import type { Tier } from '../../model/job.ts';
+import type { AgentId } from '../../../../common/model/ids.ts';
+import type { Tier } from '../../../../common/model/job.ts';
 import {
   add,
   isEmpty,
@@ -11,8 +11,8 @@ import {
   type Resources,
   subtract,
   sumOf,
-} from '../../model/resources.ts';
-import { pathAndAncestors } from '../../model/rolePaths.ts';
+} from '../../../../common/model/resources.ts';
+import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import type { PlacementRules } from '../../state/placement/placementRules.ts';
 import { seenPodOf } from '../capacity/seenCluster.ts';

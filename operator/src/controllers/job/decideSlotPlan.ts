@@ -1,4 +1,4 @@
-import type { TaskGroup } from '../../model/job.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { PendingSlot } from '../../state/jobSlots.ts';
 import type { SlotPod } from '../../state/slots.ts';
 import { wasNotBound } from '../task/agentOfPod.ts';

@@ -1,4 +1,4 @@
-import { shortHash } from '../../model/hash.ts';
+import { shortHash } from '../../../../common/model/hash.ts';
 import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
 import type { ConditionValue } from '../shared/conditions.ts';
 import { type JobTemplateFields, podTemplateOf } from '../task/podTemplateOf.ts';

@@ -1,5 +1,5 @@
-import { rolePath } from '../../model/ids.ts';
-import { type JobKind, jobKeyOf, type TaskGroup } from '../../model/job.ts';
+import { rolePath } from '../../../../common/model/ids.ts';
+import { type JobKind, jobKeyOf, type TaskGroup } from '../../../../common/model/job.ts';
 import type { KubeObject } from '../../ports/kubeApi.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../schema/mezzoKinds.ts';
 import { placementOf } from '../../state/placement/placementOf.ts';

@@ -1,5 +1,5 @@
-import type { TaskGroup } from '../../model/job.ts';
-import type { PodPlacement } from '../../model/podPlacement.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import type { PodPlacement } from '../../../../common/model/podPlacement.ts';
 import { readPlacement } from '../../state/placement/placementOf.ts';
 import { groupLabels } from '../task/buildTaskPod.ts';
 

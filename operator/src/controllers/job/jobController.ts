@@ -1,4 +1,4 @@
-import { type JobKind, jobKeyOf } from '../../model/job.ts';
+import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { isKubeError, type KubeApi, type ResourceRef } from '../../ports/kubeApi.ts';
 import type { CacheReader } from '../../runtime/cache.ts';

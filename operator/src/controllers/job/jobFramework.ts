@@ -1,4 +1,4 @@
-import { backOffMs } from '../../model/backOff.ts';
+import { backOffMs } from '../../../../common/model/backOff.ts';
 import {
   type AgentId,
   agentId,
@@ -6,10 +6,10 @@ import {
   type OfferId,
   type RolePath,
   taskId,
-} from '../../model/ids.ts';
-import { isWritten, type PendingTask, type TaskGroup } from '../../model/job.ts';
-import { isEmpty, subtract } from '../../model/resources.ts';
-import type { Toleration } from '../../model/taints.ts';
+} from '../../../../common/model/ids.ts';
+import { isWritten, type PendingTask, type TaskGroup } from '../../../../common/model/job.ts';
+import { isEmpty, subtract } from '../../../../common/model/resources.ts';
+import type { Toleration } from '../../../../common/model/taints.ts';
 import type { CancelTimer, Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';

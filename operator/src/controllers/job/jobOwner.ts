@@ -1,4 +1,4 @@
-import type { JobKind } from '../../model/job.ts';
+import type { JobKind } from '../../../../common/model/job.ts';
 import type { OwnerReference } from '../../ports/kubeApi.ts';
 import { API_VERSION } from '../../schema/mezzoKinds.ts';
 

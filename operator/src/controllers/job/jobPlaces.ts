@@ -1,6 +1,6 @@
-import type { AgentId } from '../../model/ids.ts';
-import type { PendingTask, TaskGroup } from '../../model/job.ts';
-import { amountOf, fits, type Resources, subtract } from '../../model/resources.ts';
+import type { AgentId } from '../../../../common/model/ids.ts';
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import { amountOf, fits, type Resources, subtract } from '../../../../common/model/resources.ts';
 import type { PlacementRules } from '../../state/placement/placementRules.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import { brokenConstraint } from './constraints.ts';

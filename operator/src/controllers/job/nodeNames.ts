@@ -1,4 +1,4 @@
-import { AGENT_GATE } from '../../model/labels.ts';
+import { AGENT_GATE } from '../../../../common/model/labels.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { ExpiringCache } from '../../runtime/expiringCache.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';

@@ -1,4 +1,4 @@
-import type { RolePath } from '../../model/ids.ts';
+import type { RolePath } from '../../../../common/model/ids.ts';
 import type { Clock } from '../../ports/clock.ts';
 
 /** Pause per offer. Making and declining an offer takes less than 0.1 ms. */

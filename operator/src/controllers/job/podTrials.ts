@@ -1,4 +1,4 @@
-import { LABEL } from '../../model/labels.ts';
+import { LABEL } from '../../../../common/model/labels.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { isKubeError, type KubeApi, type KubeApiError } from '../../ports/kubeApi.ts';
 import { ExpiringCache } from '../../runtime/expiringCache.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { taskPod } from '../../../../test/support/operatorWorld.ts';
-import { ANNOTATION } from '../../model/labels.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { API_VERSION } from '../../schema/mezzoKinds.ts';
 import type { PendingSlot } from '../../state/jobSlots.ts';
 import { type TaskView, taskViewOf } from '../task/taskView.ts';

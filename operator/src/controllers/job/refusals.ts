@@ -1,4 +1,4 @@
-import type { AgentId } from '../../model/ids.ts';
+import type { AgentId } from '../../../../common/model/ids.ts';
 import type { PendingSlot } from '../../state/jobSlots.ts';
 import { isOfTemplate, podFailureOf } from '../../state/podFailure.ts';
 import { wasNotBound } from '../task/agentOfPod.ts';

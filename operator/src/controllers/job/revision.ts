@@ -1,5 +1,5 @@
-import { equalJson, shortHash, stableJson } from '../../model/hash.ts';
-import { hashWithConfig } from '../../model/templateHash.ts';
+import { equalJson, shortHash, stableJson } from '../../../../common/model/hash.ts';
+import { hashWithConfig } from '../../../../common/model/templateHash.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../schema/mezzoKinds.ts';
 import { podTemplateOf } from '../task/podTemplateOf.ts';
 import { configMarkOf } from './followedConfig.ts';

@@ -1,6 +1,6 @@
-import { shortHash } from '../../model/hash.ts';
-import { CHANGE_CAUSE, LABEL } from '../../model/labels.ts';
-import { isSameButConfig } from '../../model/templateHash.ts';
+import { shortHash } from '../../../../common/model/hash.ts';
+import { CHANGE_CAUSE, LABEL } from '../../../../common/model/labels.ts';
+import { isSameButConfig } from '../../../../common/model/templateHash.ts';
 import { isKubeError, type KubeApi, type KubeObject } from '../../ports/kubeApi.ts';
 import type { Logger } from '../../ports/logger.ts';
 import { CONTROLLER_REVISIONS } from '../../schema/kubeKinds.ts';

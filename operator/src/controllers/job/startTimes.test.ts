@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { ended, PULL_FAILS, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { rolePath } from '../../model/ids.ts';
-import type { PendingTask } from '../../model/job.ts';
+import { rolePath } from '../../../../common/model/ids.ts';
+import type { PendingTask } from '../../../../common/model/job.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { StartTimes } from './startTimes.ts';
 

@@ -1,4 +1,4 @@
-import type { PendingTask } from '../../model/job.ts';
+import type { PendingTask } from '../../../../common/model/job.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Metrics } from '../../ports/metrics.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';

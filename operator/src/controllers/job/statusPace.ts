@@ -1,6 +1,6 @@
-import { equalJson } from '../../model/hash.ts';
+import { equalJson } from '../../../../common/model/hash.ts';
 import type { Clock } from '../../ports/clock.ts';
-import { decodeIndexRanges } from '../../state/indexRanges.ts';
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { WAITING_FOR_OFFER } from './decidePendingReport.ts';
 
 /** The status fields that ServiceJob and AdhocJob share. */

@@ -1,4 +1,4 @@
-import type { JobKind } from '../../model/job.ts';
+import type { JobKind } from '../../../../common/model/job.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../schema/mezzoKinds.ts';
 import type { World } from '../shared/world.ts';
 import { buildTaskPod } from '../task/buildTaskPod.ts';

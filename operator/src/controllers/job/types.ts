@@ -1,4 +1,4 @@
-import type { JobKind, PendingTask, TaskGroup } from '../../model/job.ts';
+import type { JobKind, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import type { Intent } from '../../state/podState.ts';
 import type { ComingPod } from '../../state/slots.ts';
 import type { ConditionValue } from '../shared/conditions.ts';

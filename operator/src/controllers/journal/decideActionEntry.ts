@@ -1,4 +1,4 @@
-import type { Resources } from '../../model/resources.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import type { JournalEntry } from '../../ports/journal.ts';
 import { MAX_ID_LENGTH } from '../../schema/mesos/framework.ts';
 import { formatResources } from '../../schema/quantity.ts';

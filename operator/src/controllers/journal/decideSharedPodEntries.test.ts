@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { ended, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { ANNOTATION, EXECUTOR_TASK_PREFIX, LABEL } from '../../model/labels.ts';
+import { ANNOTATION, EXECUTOR_TASK_PREFIX, LABEL } from '../../../../common/model/labels.ts';
 import type { ContainerState, Pod } from '../../schema/kubeObjects.ts';
 import { decideSharedPodEntries } from './decideSharedPodEntries.ts';
 

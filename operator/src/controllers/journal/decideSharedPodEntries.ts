@@ -1,5 +1,5 @@
-import type { TaskId } from '../../model/ids.ts';
-import { ANNOTATION } from '../../model/labels.ts';
+import type { TaskId } from '../../../../common/model/ids.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { JournalEntry } from '../../ports/journal.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import type { MesosTaskState } from '../../schema/mesos/event.ts';

@@ -1,7 +1,7 @@
 import type { JournalEntry } from '../../ports/journal.ts';
 import { INTENT_STATES, type PodTaskState, UNEXPLAINED } from '../../state/podState.ts';
 import { isReachable } from '../../state/taskLifecycle.ts';
-import type { TaskState } from '../../state/taskState.ts';
+import type { TaskState } from '../../../../common/model/taskState.ts';
 import {
   DELETED_BY_OTHERS,
   isUnexplainedDeletion,

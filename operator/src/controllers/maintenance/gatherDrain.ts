@@ -1,5 +1,5 @@
-import { jobKeyOf } from '../../model/job.ts';
-import { ANNOTATION } from '../../model/labels.ts';
+import { jobKeyOf } from '../../../../common/model/job.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import type { MaintenanceWindowObject } from '../../schema/mezzoKinds.ts';
 import type { World } from '../shared/world.ts';

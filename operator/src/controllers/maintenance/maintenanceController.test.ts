@@ -6,7 +6,7 @@ import {
   OperatorWorld,
   taskPod,
 } from '../../../../test/support/operatorWorld.ts';
-import { agentId, frameworkId } from '../../model/ids.ts';
+import { agentId, frameworkId } from '../../../../common/model/ids.ts';
 import type { KubeObject } from '../../ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS, NODES, PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';

@@ -1,5 +1,5 @@
 import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
-import { decodeIndexRanges } from '../../state/indexRanges.ts';
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 
 /** A job that cannot lose an instance on an agent that is being drained, and what happens next. */
 export interface WaitingJob {

@@ -1,6 +1,6 @@
-import { LABEL } from '../../model/labels.ts';
-import { objectNameFor } from '../../model/objectName.ts';
-import { ok } from '../../model/result.ts';
+import { LABEL } from '../../../../common/model/labels.ts';
+import { objectNameFor } from '../../../../common/model/objectName.ts';
+import { ok } from '../../../../common/model/result.ts';
 import { NODES } from '../../schema/kubeKinds.ts';
 import { printable } from '../../schema/mesos/framework.ts';
 import type { OperatorCallOf } from '../../schema/mesos/operatorCall.ts';

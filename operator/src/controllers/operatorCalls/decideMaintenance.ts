@@ -1,5 +1,5 @@
-import { shortHash } from '../../model/hash.ts';
-import { ok, type Result } from '../../model/result.ts';
+import { shortHash } from '../../../../common/model/hash.ts';
+import { ok, type Result } from '../../../../common/model/result.ts';
 import { printable } from '../../schema/mesos/framework.ts';
 import type { Machine, OperatorCallOf, Schedule } from '../../schema/mesos/operatorCall.ts';
 import { MAINTENANCE_WINDOWS } from '../../schema/mezzoKinds.ts';

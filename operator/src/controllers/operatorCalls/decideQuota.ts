@@ -1,6 +1,6 @@
-import { objectNameFor } from '../../model/objectName.ts';
-import { amountOf, type Resources, sumOf } from '../../model/resources.ts';
-import { ok, type Result } from '../../model/result.ts';
+import { objectNameFor } from '../../../../common/model/objectName.ts';
+import { amountOf, type Resources, sumOf } from '../../../../common/model/resources.ts';
+import { ok, type Result } from '../../../../common/model/result.ts';
 import { printable, roleFault } from '../../schema/mesos/framework.ts';
 import type { OperatorCallOf, QuotaConfig } from '../../schema/mesos/operatorCall.ts';
 import { amountFromScalar } from '../../schema/mesos/resource.ts';

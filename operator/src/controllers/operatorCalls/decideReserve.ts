@@ -1,5 +1,5 @@
-import { shortHash } from '../../model/hash.ts';
-import { objectNameFor } from '../../model/objectName.ts';
+import { shortHash } from '../../../../common/model/hash.ts';
+import { objectNameFor } from '../../../../common/model/objectName.ts';
 import {
   add,
   amountOf,
@@ -7,8 +7,8 @@ import {
   shortfall,
   subtract,
   sumOf,
-} from '../../model/resources.ts';
-import { ok, type Result } from '../../model/result.ts';
+} from '../../../../common/model/resources.ts';
+import { ok, type Result } from '../../../../common/model/result.ts';
 import { printable, roleFault } from '../../schema/mesos/framework.ts';
 import type { OperatorCallOf, OperatorResource } from '../../schema/mesos/operatorCall.ts';
 import { amountFromScalar } from '../../schema/mesos/resource.ts';

@@ -1,6 +1,6 @@
-import { type AgentId, agentId, frameworkId, type RolePath } from '../../model/ids.ts';
-import { isEmpty, type Resources, subtract } from '../../model/resources.ts';
-import { ok } from '../../model/result.ts';
+import { type AgentId, agentId, frameworkId, type RolePath } from '../../../../common/model/ids.ts';
+import { isEmpty, type Resources, subtract } from '../../../../common/model/resources.ts';
+import { ok } from '../../../../common/model/result.ts';
 import type { OfferOperation } from '../../schema/mesos/operation.ts';
 import type { OperatorCallOf } from '../../schema/mesos/operatorCall.ts';
 import { RESERVATIONS } from '../../schema/mezzoKinds.ts';

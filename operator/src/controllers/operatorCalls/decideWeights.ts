@@ -1,5 +1,5 @@
-import { objectNameFor } from '../../model/objectName.ts';
-import { ok } from '../../model/result.ts';
+import { objectNameFor } from '../../../../common/model/objectName.ts';
+import { ok } from '../../../../common/model/result.ts';
 import { isWholeThousandths, MAX_WEIGHT, MIN_WEIGHT } from '../../schema/crd/role.ts';
 import { printable, roleFault } from '../../schema/mesos/framework.ts';
 import type { OperatorCallOf } from '../../schema/mesos/operatorCall.ts';

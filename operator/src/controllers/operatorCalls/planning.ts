@@ -1,4 +1,4 @@
-import { refuse } from '../../model/result.ts';
+import { refuse } from '../../../../common/model/result.ts';
 import type { KubeObject, ResourceRef } from '../../ports/kubeApi.ts';
 import type { CallRefusal, PlannedWrite } from './types.ts';
 

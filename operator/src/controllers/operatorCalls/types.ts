@@ -1,4 +1,4 @@
-import type { Result } from '../../model/result.ts';
+import type { Result } from '../../../../common/model/result.ts';
 import type { KubeObject, ResourceRef } from '../../ports/kubeApi.ts';
 
 /** One write to the API server that carries out an operator call, as `kubectl` would send it. */

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { rolePath } from '../../model/ids.ts';
-import type { TaskGroup } from '../../model/job.ts';
+import { rolePath } from '../../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
 import { type Contender, decideBudget, decideTurns, queuesOf } from './decideTurns.ts';
 
 function contender(job: string, more: Partial<TaskGroup> = {}, mayEvict = true): Contender {

@@ -1,5 +1,5 @@
-import { shortHash } from '../../model/hash.ts';
-import type { PendingTask, TaskGroup } from '../../model/job.ts';
+import { shortHash } from '../../../../common/model/hash.ts';
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { byUrgency } from '../job/decideMatch.ts';
 
 /**

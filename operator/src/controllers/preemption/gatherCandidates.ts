@@ -1,4 +1,4 @@
-import type { PendingTask, TaskGroup } from '../../model/job.ts';
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';

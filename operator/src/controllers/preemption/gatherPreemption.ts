@@ -7,8 +7,8 @@ import type {
 } from '../../allocator/preemption/types.ts';
 import { consumptionWithoutOffers } from '../../allocator/quotaCheck.ts';
 import type { Allocation, AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
-import type { PendingTask, TaskGroup } from '../../model/job.ts';
-import { isEmpty, type Resources, subtract, sumOf } from '../../model/resources.ts';
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import { isEmpty, type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
 import type { OutstandingOffer } from '../../state/offerBook.ts';
 import { PlacementRules } from '../../state/placement/placementRules.ts';
 import type { SeenCluster } from '../../state/placement/seen.ts';

@@ -1,15 +1,15 @@
 import { decidePreemption } from '../../allocator/preemption/decidePreemption.ts';
 import type { NoPreemption, PreemptionPlan } from '../../allocator/preemption/types.ts';
 import type { Allocation } from '../../allocator/types.ts';
-import type { PendingTask, TaskGroup } from '../../model/job.ts';
-import { ANNOTATION } from '../../model/labels.ts';
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { KubeApi } from '../../ports/kubeApi.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { Metrics } from '../../ports/metrics.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import { formatResources } from '../../schema/quantity.ts';
-import { decodeIndexRanges } from '../../state/indexRanges.ts';
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { type CapacityHold } from '../capacity/capacityHold.ts';
 import type { Ledger } from '../capacity/ledger.ts';
 import { type PodPlaces, podLimitOf } from '../capacity/podPlaces.ts';

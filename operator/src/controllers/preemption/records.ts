@@ -1,8 +1,8 @@
 import type { z } from 'zod';
-import { agentId, rolePath } from '../../model/ids.ts';
-import type { JobKind } from '../../model/job.ts';
-import { jobKeyOf } from '../../model/job.ts';
-import { subtract, sumOf } from '../../model/resources.ts';
+import { agentId, rolePath } from '../../../../common/model/ids.ts';
+import type { JobKind } from '../../../../common/model/job.ts';
+import { jobKeyOf } from '../../../../common/model/job.ts';
+import { subtract, sumOf } from '../../../../common/model/resources.ts';
 import type { ResourceRef } from '../../ports/kubeApi.ts';
 import type { PreemptedRecord, PreemptionRecord } from '../../schema/crd/common.ts';
 import {

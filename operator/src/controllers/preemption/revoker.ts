@@ -1,5 +1,5 @@
-import { ANNOTATION } from '../../model/labels.ts';
-import { add, amountOf } from '../../model/resources.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { add, amountOf } from '../../../../common/model/resources.ts';
 import { type Clock, sleep } from '../../ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../ports/kubeApi.ts';
 import type { Logger } from '../../ports/logger.ts';

@@ -1,5 +1,5 @@
-import { amountOf, type Resources, sumOf } from '../../model/resources.ts';
-import { isWithin } from '../../model/rolePaths.ts';
+import { amountOf, type Resources, sumOf } from '../../../../common/model/resources.ts';
+import { isWithin } from '../../../../common/model/rolePaths.ts';
 
 interface Holding {
   readonly role: string;

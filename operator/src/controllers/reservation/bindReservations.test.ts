@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { resources as amounts } from '../../model/resources.ts';
+import { resources as amounts } from '../../../../common/model/resources.ts';
 import type { ReservationObject } from '../../schema/mezzoKinds.ts';
 import { type BindAgent, bindReservations } from './bindReservations.ts';
 import { reservedByAgent } from './reservedByAgent.ts';

@@ -9,8 +9,8 @@ import {
   shortfall,
   subtract,
   sumOf,
-} from '../../model/resources.ts';
-import { isAllocatableTo } from '../../model/rolePaths.ts';
+} from '../../../../common/model/resources.ts';
+import { isAllocatableTo } from '../../../../common/model/rolePaths.ts';
 import type { ReservationObject } from '../../schema/mezzoKinds.ts';
 import { formatQuantity, parseResources } from '../../schema/quantity.ts';
 import { isVolume, sourcesOf, type VolumeSource } from './volumeObjects.ts';

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { frameworkId, type OfferId, rolePath, taskId } from '../../model/ids.ts';
+import { frameworkId, type OfferId, rolePath, taskId } from '../../../../common/model/ids.ts';
 import { type KubeApi, KubeApiError } from '../../ports/kubeApi.ts';
 import { RESERVATIONS, type ReservationObject } from '../../schema/mezzoKinds.ts';
 import type { FrameworkCallbacks, Offer, OfferOperation } from '../scheduling/types.ts';

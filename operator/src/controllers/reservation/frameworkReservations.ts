@@ -1,5 +1,5 @@
-import type { Resources } from '../../model/resources.ts';
-import { equal, isEmpty } from '../../model/resources.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
+import { equal, isEmpty } from '../../../../common/model/resources.ts';
 import { type Clock, sleep } from '../../ports/clock.ts';
 import { isKubeError, type KubeApi, type KubeErrorCode } from '../../ports/kubeApi.ts';
 import type { Logger } from '../../ports/logger.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { agentId, frameworkId, rolePath } from '../../model/ids.ts';
-import type { Resources } from '../../model/resources.ts';
+import { agentId, frameworkId, rolePath } from '../../../../common/model/ids.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import type { ReservationObject } from '../../schema/mezzoKinds.ts';
 import {
   type OfferPool,

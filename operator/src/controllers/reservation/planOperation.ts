@@ -1,5 +1,5 @@
-import { shortHash } from '../../model/hash.ts';
-import type { AgentId, FrameworkId, RolePath } from '../../model/ids.ts';
+import { shortHash } from '../../../../common/model/hash.ts';
+import type { AgentId, FrameworkId, RolePath } from '../../../../common/model/ids.ts';
 import {
   add,
   equal,
@@ -9,8 +9,8 @@ import {
   type Resources,
   shortfall,
   subtract,
-} from '../../model/resources.ts';
-import { isAllocatableTo } from '../../model/rolePaths.ts';
+} from '../../../../common/model/resources.ts';
+import { isAllocatableTo } from '../../../../common/model/rolePaths.ts';
 import { API_VERSION, RESERVATIONS, type ReservationObject } from '../../schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../schema/quantity.ts';
 import type { ReservedPart } from '../../state/offerBook.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { agentId, frameworkId } from '../../model/ids.ts';
+import { agentId, frameworkId } from '../../../../common/model/ids.ts';
 import type { ReservationObject } from '../../schema/mezzoKinds.ts';
 import { parseResources } from '../../schema/quantity.ts';
 import { bindReservations } from './bindReservations.ts';

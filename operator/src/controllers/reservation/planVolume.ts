@@ -1,5 +1,5 @@
-import { shortHash } from '../../model/hash.ts';
-import { amountOf, type Resources } from '../../model/resources.ts';
+import { shortHash } from '../../../../common/model/hash.ts';
+import { amountOf, type Resources } from '../../../../common/model/resources.ts';
 import { API_VERSION, RESERVATIONS, type ReservationObject } from '../../schema/mezzoKinds.ts';
 import { formatResources } from '../../schema/quantity.ts';
 import type { ReservedPart } from '../../state/offerBook.ts';

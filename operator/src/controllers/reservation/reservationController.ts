@@ -1,5 +1,5 @@
-import { equalJson } from '../../model/hash.ts';
-import { type Resources, subtract, sumOf } from '../../model/resources.ts';
+import { equalJson } from '../../../../common/model/hash.ts';
+import { type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { KubeApi } from '../../ports/kubeApi.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';

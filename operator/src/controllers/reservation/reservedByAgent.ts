@@ -1,6 +1,6 @@
 import type { AgentReservation } from '../../allocator/types.ts';
-import { rolePath } from '../../model/ids.ts';
-import { add, isEmpty, type Resources, subtract } from '../../model/resources.ts';
+import { rolePath } from '../../../../common/model/ids.ts';
+import { add, isEmpty, type Resources, subtract } from '../../../../common/model/resources.ts';
 import type { ReservationObject } from '../../schema/mezzoKinds.ts';
 import { parseResources } from '../../schema/quantity.ts';
 import { reservesResources } from './operationRecords.ts';

@@ -1,4 +1,4 @@
-import type { Resources } from '../../model/resources.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import { formatQuantity, formatResources } from '../../schema/quantity.ts';
 import type { ConditionValue } from '../shared/conditions.ts';
 

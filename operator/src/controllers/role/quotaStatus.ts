@@ -1,7 +1,7 @@
 import type { TierUse } from '../../allocator/tierCheck.ts';
 import type { TierAmounts } from '../../allocator/types.ts';
-import { TIERS } from '../../model/job.ts';
-import { amountOf, type Resources, subtract } from '../../model/resources.ts';
+import { TIERS } from '../../../../common/model/job.ts';
+import { amountOf, type Resources, subtract } from '../../../../common/model/resources.ts';
 import type { QuotaObject } from '../../schema/mezzoKinds.ts';
 import { formatQuantity, formatResources } from '../../schema/quantity.ts';
 import {

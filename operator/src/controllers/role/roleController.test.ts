@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { NO_RESOURCES, type Resources } from '../../model/resources.ts';
+import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import { QUOTAS, type QuotaObject, ROLES, type RoleObject } from '../../schema/mezzoKinds.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';

@@ -1,5 +1,5 @@
 import { type TierUse, tierUseOf } from '../../allocator/tierCheck.ts';
-import type { Resources } from '../../model/resources.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { KubeApi } from '../../ports/kubeApi.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';

@@ -1,5 +1,5 @@
-import { amountOf, isEmpty, type Resources, subtract, sumOf } from '../../model/resources.ts';
-import { isWithin } from '../../model/rolePaths.ts';
+import { amountOf, isEmpty, type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
+import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { RoleObject } from '../../schema/mezzoKinds.ts';
 import { formatResources } from '../../schema/quantity.ts';
 import type { Amounts, RoleView } from '../capacity/roleView.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { agentId, frameworkId, offerId, rolePath } from '../../model/ids.ts';
+import { agentId, frameworkId, offerId, rolePath } from '../../../../common/model/ids.ts';
 import { AcceptedPool, type PartKind } from './acceptedPool.ts';
 
 const part = (reservationId: string, disk: number) => ({

@@ -1,4 +1,4 @@
-import { add, fits, isEmpty, min, type Resources, subtract, sumOf } from '../../model/resources.ts';
+import { add, fits, isEmpty, min, type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
 import type { OutstandingOffer, ReservedPart } from '../../state/offerBook.ts';
 import type { OfferPool } from '../reservation/planOperation.ts';
 

@@ -5,7 +5,7 @@ import type {
   AllocatorSnapshot,
   PlannedOffer,
 } from '../../allocator/types.ts';
-import type { AgentId } from '../../model/ids.ts';
+import type { AgentId } from '../../../../common/model/ids.ts';
 import type { OutstandingOffer, Unavailability } from '../../state/offerBook.ts';
 import type { AgentCache } from './agents/agentCache.ts';
 import type { ConnectedFrameworks } from './connectedFrameworks.ts';

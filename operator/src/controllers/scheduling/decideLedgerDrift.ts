@@ -1,4 +1,4 @@
-import { ANNOTATION } from '../../model/labels.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Container, ContainerStatus, Pod } from '../../schema/kubeObjects.ts';
 import { formatQuantity, parseQuantity } from '../../schema/quantity.ts';
 import type { Ledger } from '../capacity/ledger.ts';

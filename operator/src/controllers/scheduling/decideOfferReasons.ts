@@ -1,5 +1,5 @@
 import type { HeldBack, HoldBackCheck } from '../../allocator/types.ts';
-import type { FrameworkId, RolePath } from '../../model/ids.ts';
+import type { FrameworkId, RolePath } from '../../../../common/model/ids.ts';
 import type { OutstandingOffer } from '../../state/offerBook.ts';
 
 /** Why a framework gets no further offers in one of its roles. */

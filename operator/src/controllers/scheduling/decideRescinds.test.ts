@@ -5,8 +5,8 @@ import type {
   AllocatorSnapshot,
   RoleSpec,
 } from '../../allocator/types.ts';
-import { agentId, frameworkId, offerId, rolePath } from '../../model/ids.ts';
-import type { Resources } from '../../model/resources.ts';
+import { agentId, frameworkId, offerId, rolePath } from '../../../../common/model/ids.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import type { OutstandingOffer, Unavailability } from '../../state/offerBook.ts';
 import { decideRescinds } from './decideRescinds.ts';
 

@@ -1,7 +1,7 @@
 import type { AllocateOptions, AllocatorSnapshot, RoleSpec } from '../../allocator/types.ts';
-import type { RolePath } from '../../model/ids.ts';
-import { equal } from '../../model/resources.ts';
-import { isWithin, pathAndAncestors } from '../../model/rolePaths.ts';
+import type { RolePath } from '../../../../common/model/ids.ts';
+import { equal } from '../../../../common/model/resources.ts';
+import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { OutstandingOffer, Unavailability } from '../../state/offerBook.ts';
 import {
   blockingGuarantees,

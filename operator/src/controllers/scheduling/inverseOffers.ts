@@ -1,4 +1,4 @@
-import type { FrameworkId, OfferId } from '../../model/ids.ts';
+import type { FrameworkId, OfferId } from '../../../../common/model/ids.ts';
 import type { Clock } from '../../ports/clock.ts';
 import {
   answerInverseOffers,

@@ -14,8 +14,8 @@ import type {
   PlannedOffer,
   RoleSpec,
 } from '../../allocator/types.ts';
-import type { AgentId, FrameworkId, RolePath } from '../../model/ids.ts';
-import { isEmpty } from '../../model/resources.ts';
+import type { AgentId, FrameworkId, RolePath } from '../../../../common/model/ids.ts';
+import { isEmpty } from '../../../../common/model/resources.ts';
 import type { OutstandingOffer } from '../../state/offerBook.ts';
 import { offerAllocation } from '../capacity/snapshot.ts';
 import type { AgentCache } from './agents/agentCache.ts';

@@ -1,5 +1,5 @@
-import { backOffMs } from '../../model/backOff.ts';
-import type { FrameworkId } from '../../model/ids.ts';
+import { backOffMs } from '../../../../common/model/backOff.ts';
+import type { FrameworkId } from '../../../../common/model/ids.ts';
 
 /** A framework's history of answering offers; times are monotonic milliseconds. */
 interface Record {

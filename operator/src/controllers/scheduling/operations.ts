@@ -1,5 +1,5 @@
-import type { AgentId, FrameworkId } from '../../model/ids.ts';
-import type { Resources } from '../../model/resources.ts';
+import type { AgentId, FrameworkId } from '../../../../common/model/ids.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import type { Metrics } from '../../ports/metrics.ts';
 import type { OutstandingOffer } from '../../state/offerBook.ts';
 import { PodPlaces } from '../capacity/podPlaces.ts';

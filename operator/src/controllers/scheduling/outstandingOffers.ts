@@ -1,4 +1,4 @@
-import type { AgentId, FrameworkId, OfferId } from '../../model/ids.ts';
+import type { AgentId, FrameworkId, OfferId } from '../../../../common/model/ids.ts';
 import type { Metrics } from '../../ports/metrics.ts';
 import {
   emptyOfferBook,

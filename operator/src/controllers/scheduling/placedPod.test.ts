@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { agentId, taskId } from '../../model/ids.ts';
-import { AGENT_GATE, ANNOTATION, LABEL } from '../../model/labels.ts';
-import { NO_RESOURCES } from '../../model/resources.ts';
+import { agentId, taskId } from '../../../../common/model/ids.ts';
+import { AGENT_GATE, ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
+import { NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { matchesNode } from '../../state/placement/nodeSelector.ts';
 import { placedPod } from './placedPod.ts';

@@ -1,7 +1,7 @@
-import type { AgentId } from '../../model/ids.ts';
-import type { PriorityClasses, Tier } from '../../model/job.ts';
-import { ANNOTATION, LABEL } from '../../model/labels.ts';
-import { isEmpty, type Resources } from '../../model/resources.ts';
+import type { AgentId } from '../../../../common/model/ids.ts';
+import type { PriorityClasses, Tier } from '../../../../common/model/job.ts';
+import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
+import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { formatResources } from '../../schema/quantity.ts';
 import { isGated } from '../task/agentOfPod.ts';

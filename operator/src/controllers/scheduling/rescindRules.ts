@@ -10,9 +10,9 @@ import {
   type Resources,
   subtract,
   sumOf,
-} from '../../model/resources.ts';
-import { isWithin, pathAndAncestors } from '../../model/rolePaths.ts';
-import { tolerates } from '../../model/taints.ts';
+} from '../../../../common/model/resources.ts';
+import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import { tolerates } from '../../../../common/model/taints.ts';
 import type { OutstandingOffer } from '../../state/offerBook.ts';
 
 /**

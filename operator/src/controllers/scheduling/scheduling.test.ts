@@ -15,9 +15,9 @@ import {
   type RolePath,
   rolePath,
   taskId,
-} from '../../model/ids.ts';
-import { AGENT_GATE } from '../../model/labels.ts';
-import type { Resources } from '../../model/resources.ts';
+} from '../../../../common/model/ids.ts';
+import { AGENT_GATE } from '../../../../common/model/labels.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import { NODES, PODS } from '../../schema/kubeKinds.ts';
 import type { Node, Pod } from '../../schema/kubeObjects.ts';
 import { AGENTS, QUOTAS, type QuotaObject } from '../../schema/mezzoKinds.ts';

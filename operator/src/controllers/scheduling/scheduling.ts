@@ -6,9 +6,9 @@ import {
   type FrameworkId,
   type OfferId,
   type RolePath,
-} from '../../model/ids.ts';
-import { isEmpty, type Resources } from '../../model/resources.ts';
-import type { Toleration } from '../../model/taints.ts';
+} from '../../../../common/model/ids.ts';
+import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
+import type { Toleration } from '../../../../common/model/taints.ts';
 import { inSlices } from '../../runtime/inSlices.ts';
 import type { Node } from '../../schema/kubeObjects.ts';
 import type { ReservationObject } from '../../schema/mezzoKinds.ts';

@@ -1,5 +1,5 @@
 import type { AgentReservation, AllocateOptions } from '../../allocator/types.ts';
-import type { PriorityClasses } from '../../model/job.ts';
+import type { PriorityClasses } from '../../../../common/model/job.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Logger } from '../../ports/logger.ts';
 import type { Metrics } from '../../ports/metrics.ts';

@@ -1,8 +1,8 @@
 import type { RoleConstraints } from '../../allocator/offerConstraints.ts';
 import type { TierMeter } from '../../allocator/tierCheck.ts';
-import type { AgentId, FrameworkId, OfferId, RolePath, TaskId } from '../../model/ids.ts';
-import type { Resources } from '../../model/resources.ts';
-import type { Toleration } from '../../model/taints.ts';
+import type { AgentId, FrameworkId, OfferId, RolePath, TaskId } from '../../../../common/model/ids.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
+import type { Toleration } from '../../../../common/model/taints.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import type { ReservationObject } from '../../schema/mezzoKinds.ts';
 import type { InverseOffer } from '../../state/inverseOfferBook.ts';

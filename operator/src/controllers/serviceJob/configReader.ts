@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { stableJson } from '../../model/hash.ts';
-import { isSameButConfig } from '../../model/templateHash.ts';
+import { stableJson } from '../../../../common/model/hash.ts';
+import { isSameButConfig } from '../../../../common/model/templateHash.ts';
 import type { Clock } from '../../ports/clock.ts';
 import {
   isKubeError,

@@ -1,4 +1,4 @@
-import { decodeIndexRanges } from '../../state/indexRanges.ts';
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { decideInstanceNumbers, firstNumbers } from '../../state/instanceNumbers.ts';
 import { countStates, decideCommon, faultCondition, findProblemTask } from '../job/decideCommon.ts';
 import { describeUnready } from '../job/describeTask.ts';

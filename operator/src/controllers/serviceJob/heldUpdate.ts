@@ -1,4 +1,4 @@
-import { isSameButConfig } from '../../model/templateHash.ts';
+import { isSameButConfig } from '../../../../common/model/templateHash.ts';
 import { isAborted, isStopped } from './currentUpdate.ts';
 import { patchLine } from './patchLine.ts';
 import type { ServiceJobFacts, UpdateStatus } from './types.ts';

@@ -1,5 +1,5 @@
-import { isSameButConfig } from '../../model/templateHash.ts';
-import { decodeIndexRanges, encodeIndexRanges } from '../../state/indexRanges.ts';
+import { isSameButConfig } from '../../../../common/model/templateHash.ts';
+import { decodeIndexRanges, encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { type Attempt, decideUpdateVerdict, isOverBudget } from '../../state/updateVerdict.ts';
 import { TASK_CONTAINER } from '../task/containerFacts.ts';
 import { lastCrashOf } from '../task/crashes.ts';

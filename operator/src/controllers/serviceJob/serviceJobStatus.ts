@@ -1,5 +1,5 @@
-import type { Resources } from '../../model/resources.ts';
-import { encodeIndexRanges } from '../../state/indexRanges.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
+import { encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { recentFailures } from '../job/recentFailures.ts';
 import { pendingStatus, type WaitingInstances } from '../job/whyWaiting.ts';
 import { type ConditionValue, type StoredCondition, withCondition } from '../shared/conditions.ts';

@@ -1,4 +1,4 @@
-import { equalJson } from '../../model/hash.ts';
+import { equalJson } from '../../../../common/model/hash.ts';
 import type { Clock } from '../../ports/clock.ts';
 import { isKubeError, type KubeApi, type ObjectKey } from '../../ports/kubeApi.ts';
 import { SERVICES } from '../../schema/kubeKinds.ts';

@@ -1,4 +1,4 @@
-import { LABEL } from '../../model/labels.ts';
+import { LABEL } from '../../../../common/model/labels.ts';
 import type { Service } from '../../schema/kubeObjects.ts';
 import { API_VERSION, type ServiceJobObject } from '../../schema/mezzoKinds.ts';
 import type { RevisionSpec } from '../job/revision.ts';

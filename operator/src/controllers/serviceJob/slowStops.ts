@@ -1,4 +1,4 @@
-import { ANNOTATION } from '../../model/labels.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { podViewOf, type TaskView } from '../task/taskView.ts';
 import type { ServiceJobFacts } from './types.ts';
 

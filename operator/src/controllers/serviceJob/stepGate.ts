@@ -1,4 +1,4 @@
-import { backOffMs } from '../../model/backOff.ts';
+import { backOffMs } from '../../../../common/model/backOff.ts';
 import type { CancelTimer, Clock } from '../../ports/clock.ts';
 import type { Webhook, WebhookAnswer } from '../../ports/webhook.ts';
 import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';

@@ -1,4 +1,4 @@
-import { decodeIndexRanges } from '../../state/indexRanges.ts';
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { TaskView } from '../task/taskView.ts';
 import { isStopped, ownUpdate } from './currentUpdate.ts';
 import { maxExtraInstances } from './extraInstances.ts';

@@ -1,4 +1,4 @@
-import { isSameButConfig, isSameConfig } from '../../model/templateHash.ts';
+import { isSameButConfig, isSameConfig } from '../../../../common/model/templateHash.ts';
 import { lastConfigChange } from '../job/followedConfig.ts';
 import { looseImages, ranImages } from '../job/ranImages.ts';
 import type { RevisionSpec } from '../job/revision.ts';

@@ -1,4 +1,4 @@
-import { decodeIndexRanges } from '../../state/indexRanges.ts';
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { PendingSlot } from '../../state/jobSlots.ts';
 import { type Absences, decideJobUpdate, type UpdateDecision } from '../../state/jobUpdate.ts';
 import type { TaskView } from '../task/taskView.ts';

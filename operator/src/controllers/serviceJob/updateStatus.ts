@@ -1,7 +1,7 @@
-import { isEmpty, max, type Resources, resources, sumOf } from '../../model/resources.ts';
-import { isSameButConfig } from '../../model/templateHash.ts';
+import { isEmpty, max, type Resources, resources, sumOf } from '../../../../common/model/resources.ts';
+import { isSameButConfig } from '../../../../common/model/templateHash.ts';
 import { formatResources, parseResources } from '../../schema/quantity.ts';
-import { encodeIndexRanges } from '../../state/indexRanges.ts';
+import { encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { TaskView } from '../task/taskView.ts';
 import { askedHashOf, isPinned, isRollback, ownUpdate } from './currentUpdate.ts';
 import type { ServiceJobFacts, UpdateStatus } from './types.ts';

@@ -1,4 +1,4 @@
-import { CHANGE_CAUSE, CHANGE_CAUSE_AT } from '../../model/labels.ts';
+import { CHANGE_CAUSE, CHANGE_CAUSE_AT } from '../../../../common/model/labels.ts';
 import { type KubeObject, type ObjectMeta, WRITTEN_BY } from '../../ports/kubeApi.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 

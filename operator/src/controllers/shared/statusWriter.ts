@@ -1,4 +1,4 @@
-import { equalJson } from '../../model/hash.ts';
+import { equalJson } from '../../../../common/model/hash.ts';
 import type { KubeApi, KubeObject, ResourceRef } from '../../ports/kubeApi.ts';
 
 /**

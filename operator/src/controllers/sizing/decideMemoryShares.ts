@@ -1,4 +1,4 @@
-import { amountOf, NO_RESOURCES } from '../../model/resources.ts';
+import { amountOf, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { MemoryShares } from '../../schema/http/agentReport.ts';
 import type { Node, Pod } from '../../schema/kubeObjects.ts';
 import { nodeCapacity } from '../capacity/agents.ts';

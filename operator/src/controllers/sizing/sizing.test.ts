@@ -7,7 +7,7 @@ import {
   type TaskShape,
   taskPod,
 } from '../../../../test/support/operatorWorld.ts';
-import { LABEL } from '../../model/labels.ts';
+import { LABEL } from '../../../../common/model/labels.ts';
 import type { KubeApi, KubeObject } from '../../ports/kubeApi.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';

@@ -1,6 +1,6 @@
-import { equalJson, shortHash } from '../../model/hash.ts';
-import { LABEL } from '../../model/labels.ts';
-import { NO_RESOURCES, type Resources } from '../../model/resources.ts';
+import { equalJson, shortHash } from '../../../../common/model/hash.ts';
+import { LABEL } from '../../../../common/model/labels.ts';
+import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import type { CronJobObject, ServiceJobObject } from '../../schema/mezzoKinds.ts';

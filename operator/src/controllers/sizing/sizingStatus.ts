@@ -1,4 +1,4 @@
-import { type Resources, resources, times } from '../../model/resources.ts';
+import { type Resources, resources, times } from '../../../../common/model/resources.ts';
 import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
 import {
   formatQuantity,

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { taskPod } from '../../../../test/support/operatorWorld.ts';
 import { POD_INDEXERS } from '../../manager/watches.ts';
-import { ANNOTATION } from '../../model/labels.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { API_VERSION } from '../../schema/mezzoKinds.ts';
 import { ledgerOf } from '../capacity/ledger.ts';

@@ -1,4 +1,4 @@
-import { AGENT_GATE, ANNOTATION } from '../../model/labels.ts';
+import { AGENT_GATE, ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { ownerOf } from './jobOfPod.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { rolePath } from '../../model/ids.ts';
-import type { TaskGroup } from '../../model/job.ts';
-import { ANNOTATION, TASK_FINALIZER } from '../../model/labels.ts';
+import { rolePath } from '../../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { ANNOTATION, TASK_FINALIZER } from '../../../../common/model/labels.ts';
 import { buildTaskPod, type JobTaskInput, roleLabel } from './buildTaskPod.ts';
 import { type JobTemplateFields, podTemplateOf } from './podTemplateOf.ts';
 import { needsOf } from './shortTemplate.ts';

@@ -1,6 +1,6 @@
-import type { PendingTask, TaskGroup } from '../../model/job.ts';
-import { AGENT_GATE, ANNOTATION, LABEL, TASK_FINALIZER } from '../../model/labels.ts';
-import { amountOf, isEmpty, type Resources } from '../../model/resources.ts';
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import { AGENT_GATE, ANNOTATION, LABEL, TASK_FINALIZER } from '../../../../common/model/labels.ts';
+import { amountOf, isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import type { OwnerReference } from '../../ports/kubeApi.ts';
 import type { Container, EnvVar, Pod, PodTemplateSpec } from '../../schema/kubeObjects.ts';
 import { formatResources, resourcesToKube } from '../../schema/quantity.ts';

@@ -1,4 +1,4 @@
-import { ANNOTATION } from '../../model/labels.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Container, ContainerState, ContainerStatus, Pod } from '../../schema/kubeObjects.ts';
 import { CONTAINER_UNKNOWN } from '../../state/podFailure.ts';
 import { timeOf } from './taskView.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { AGENT_GATE, ANNOTATION } from '../../model/labels.ts';
+import { AGENT_GATE, ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { BIND_LIMIT_MS, decideBinding } from './decideBinding.ts';
 import { whyUnbound } from './whyUnbound.ts';

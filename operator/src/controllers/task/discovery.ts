@@ -1,4 +1,4 @@
-import { ANNOTATION, LABEL } from '../../model/labels.ts';
+import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
 import type { Container, Pod } from '../../schema/kubeObjects.ts';
 
 /** The headless Service that gives each instance of a job a DNS name: `web-0.web-instances`. */

@@ -1,4 +1,4 @@
-import { ANNOTATION, TASK_FINALIZER } from '../../model/labels.ts';
+import { ANNOTATION, TASK_FINALIZER } from '../../../../common/model/labels.ts';
 import type { KubeApi } from '../../ports/kubeApi.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import { PODS } from '../../schema/kubeKinds.ts';

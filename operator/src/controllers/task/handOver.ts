@@ -1,4 +1,4 @@
-import { AGENT_GATE } from '../../model/labels.ts';
+import { AGENT_GATE } from '../../../../common/model/labels.ts';
 import { isKubeError, type KubeApi } from '../../ports/kubeApi.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';

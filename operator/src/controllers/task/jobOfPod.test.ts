@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { taskPod } from '../../../../test/support/operatorWorld.ts';
-import { LABEL } from '../../model/labels.ts';
+import { LABEL } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { API_VERSION } from '../../schema/mezzoKinds.ts';
 import { jobOfPod } from './jobOfPod.ts';

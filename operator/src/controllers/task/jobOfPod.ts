@@ -1,5 +1,5 @@
-import { type JobKind, jobKeyOf } from '../../model/job.ts';
-import { ANNOTATION, LABEL } from '../../model/labels.ts';
+import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
+import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
 import type { OwnerReference } from '../../ports/kubeApi.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { API_VERSION } from '../../schema/mezzoKinds.ts';

@@ -1,7 +1,7 @@
-import { type BackOff, backOffMs } from '../../model/backOff.ts';
-import type { TaskId } from '../../model/ids.ts';
-import { ANNOTATION, LABEL } from '../../model/labels.ts';
-import type { Resources } from '../../model/resources.ts';
+import { type BackOff, backOffMs } from '../../../../common/model/backOff.ts';
+import type { TaskId } from '../../../../common/model/ids.ts';
+import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import { type Clock, sleep } from '../../ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../ports/kubeApi.ts';
 import type { Logger } from '../../ports/logger.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { rolePath } from '../../model/ids.ts';
-import { TASK_FINALIZER } from '../../model/labels.ts';
+import { rolePath } from '../../../../common/model/ids.ts';
+import { TASK_FINALIZER } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { buildTaskPod, graceSecondsOf, type JobTaskInput } from './buildTaskPod.ts';
 import { hashedTemplateOf, type JobTemplateFields, podTemplateOf } from './podTemplateOf.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Tier } from '../../model/job.ts';
+import type { Tier } from '../../../../common/model/job.ts';
 import { limitRangeFault, podRefusal } from './podRefusal.ts';
 
 const FORBIDDEN = 'pods "web-1-0-0" is forbidden: ';

@@ -1,4 +1,4 @@
-import type { Tier } from '../../model/job.ts';
+import type { Tier } from '../../../../common/model/job.ts';
 import { missingRight } from '../shared/missingRight.ts';
 
 /**

@@ -7,7 +7,7 @@ import {
   resources,
   subtract,
   sumOf,
-} from '../../model/resources.ts';
+} from '../../../../common/model/resources.ts';
 import type { Container, ContainerStatus, Pod } from '../../schema/kubeObjects.ts';
 import { resourcesFromKube } from '../../schema/quantity.ts';
 

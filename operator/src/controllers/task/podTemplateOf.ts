@@ -1,4 +1,4 @@
-import { invariant } from '../../model/result.ts';
+import { invariant } from '../../../../common/model/result.ts';
 import type { Pod, PodTemplateSpec } from '../../schema/kubeObjects.ts';
 import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
 import { podOfShortTemplate } from './shortTemplate.ts';

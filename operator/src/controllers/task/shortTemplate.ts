@@ -1,6 +1,6 @@
 import type { z } from 'zod';
-import type { Tier } from '../../model/job.ts';
-import { type Resources, resources } from '../../model/resources.ts';
+import type { Tier } from '../../../../common/model/job.ts';
+import { type Resources, resources } from '../../../../common/model/resources.ts';
 import type { TaskTemplate } from '../../schema/crd/common.ts';
 import type { Container, PodTemplateSpec, Probe } from '../../schema/kubeObjects.ts';
 import { parseResources } from '../../schema/quantity.ts';

@@ -1,4 +1,4 @@
-import { LABEL } from '../../model/labels.ts';
+import { LABEL } from '../../../../common/model/labels.ts';
 import { isKubeError, type KubeApi } from '../../ports/kubeApi.ts';
 import { newestVersion } from '../../runtime/resourceVersion.ts';
 import { PODS } from '../../schema/kubeKinds.ts';

@@ -1,4 +1,4 @@
-import { ANNOTATION } from '../../model/labels.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Container, Pod, Probe } from '../../schema/kubeObjects.ts';
 import type { WireCheckStatus } from '../../schema/mesos/event.ts';
 import {

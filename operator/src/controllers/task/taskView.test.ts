@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { ended, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { ANNOTATION, LABEL } from '../../model/labels.ts';
+import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY, taskViewOf } from './taskView.ts';
 

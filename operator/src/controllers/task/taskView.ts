@@ -8,15 +8,15 @@ import {
   rolePath,
   type TaskId,
   taskId,
-} from '../../model/ids.ts';
-import type { Tier } from '../../model/job.ts';
-import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../model/labels.ts';
-import { add, type Resources, resources } from '../../model/resources.ts';
+} from '../../../../common/model/ids.ts';
+import type { Tier } from '../../../../common/model/job.ts';
+import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../../common/model/labels.ts';
+import { add, type Resources, resources } from '../../../../common/model/resources.ts';
 import type { ContainerState, ContainerStatus, Pod } from '../../schema/kubeObjects.ts';
 import { parseResources } from '../../schema/quantity.ts';
 import { CONTAINER_UNKNOWN } from '../../state/podFailure.ts';
 import { CRASH_LOOP, type PodTaskState, type PodView, taskStateOf } from '../../state/podState.ts';
-import { isTerminal } from '../../state/taskState.ts';
+import { isTerminal } from '../../../../common/model/taskState.ts';
 import { agentOfPod, isUnbound, neverRuns } from './agentOfPod.ts';
 import { podReasonOf } from './collectedPod.ts';
 import { lastCrashOf } from './crashes.ts';

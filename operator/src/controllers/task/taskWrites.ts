@@ -1,4 +1,4 @@
-import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../model/labels.ts';
+import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../../common/model/labels.ts';
 import {
   type DeleteOptions,
   isKubeError,

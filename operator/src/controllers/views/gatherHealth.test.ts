@@ -2,7 +2,7 @@ import { beforeEach, expect, test } from '@jest/globals';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import type { RoleConsumption } from '../../allocator/quotaCheck.ts';
-import { rolePath } from '../../model/ids.ts';
+import { rolePath } from '../../../../common/model/ids.ts';
 import type { KubeObject, ResourceRef } from '../../ports/kubeApi.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import { ADHOC_JOBS, AGENTS, CRON_JOBS, QUOTAS, SERVICE_JOBS } from '../../schema/mezzoKinds.ts';

@@ -1,7 +1,7 @@
 import type { RoleConsumption } from '../../allocator/quotaCheck.ts';
-import { rolePath } from '../../model/ids.ts';
-import { TASK_FINALIZER } from '../../model/labels.ts';
-import type { Resources } from '../../model/resources.ts';
+import { rolePath } from '../../../../common/model/ids.ts';
+import { TASK_FINALIZER } from '../../../../common/model/labels.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import { SILENT_REASONS } from '../capacity/agents.ts';
 import { quotaInEffect, roleTableOf } from '../capacity/roleTable.ts';
 import { GuaranteeTree } from '../role/judgeQuotas.ts';

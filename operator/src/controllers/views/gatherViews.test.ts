@@ -3,7 +3,7 @@ import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { ReadCounter } from '../../../../test/support/readCounter.ts';
-import { LABEL } from '../../model/labels.ts';
+import { LABEL } from '../../../../common/model/labels.ts';
 import type { KubeObject } from '../../ports/kubeApi.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { FRAMEWORKS, QUOTAS, ROLES } from '../../schema/mezzoKinds.ts';

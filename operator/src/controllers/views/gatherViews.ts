@@ -1,8 +1,8 @@
 import { consumptionWithoutOffers } from '../../allocator/quotaCheck.ts';
 import { RoleSums } from '../../allocator/roleSums.ts';
 import type { AllocationPlan, AllocatorSnapshot, RoleShare } from '../../allocator/types.ts';
-import { JOBS_FRAMEWORK } from '../../model/ids.ts';
-import { NO_RESOURCES, type Resources, sumOf, times } from '../../model/resources.ts';
+import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
+import { NO_RESOURCES, type Resources, sumOf, times } from '../../../../common/model/resources.ts';
 import { AGENTS, FRAMEWORKS } from '../../schema/mezzoKinds.ts';
 import { nodeCapacity } from '../capacity/agents.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';

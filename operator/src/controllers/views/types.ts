@@ -1,4 +1,4 @@
-import type { Resources } from '../../model/resources.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import type { Amounts, RoleView } from '../capacity/roleView.ts';
 import type { FeedAccess } from '../feed/feedAccess.ts';
 import type { RoleReasons } from '../scheduling/decideOfferReasons.ts';

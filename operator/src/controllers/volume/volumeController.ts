@@ -1,5 +1,5 @@
 import { join } from 'node:path/posix';
-import { amountOf } from '../../model/resources.ts';
+import { amountOf } from '../../../../common/model/resources.ts';
 import {
   isKubeError,
   type KubeApi,

@@ -1,4 +1,4 @@
-import { shortHash } from '../../model/hash.ts';
+import { shortHash } from '../../../../common/model/hash.ts';
 
 /** Names derived from the name of a volume, so that repeated attempts create each object only once. */
 

@@ -1,4 +1,4 @@
-import type { JobKind } from '../../model/job.ts';
+import type { JobKind } from '../../../../common/model/job.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../schema/mezzoKinds.ts';
 import type { PendingReport } from '../job/decidePendingReport.ts';
 

@@ -1,6 +1,6 @@
 import type { Allocation, AllocatorAgent } from '../../allocator/types.ts';
-import { JOBS_FRAMEWORK } from '../../model/ids.ts';
-import type { PendingTask, TaskGroup } from '../../model/job.ts';
+import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import type { Clock } from '../../ports/clock.ts';
 import type { KubeApi } from '../../ports/kubeApi.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';

@@ -1,4 +1,4 @@
-import type { HostPort, PodPlacement } from '../../model/podPlacement.ts';
+import type { HostPort, PodPlacement } from '../../../../common/model/podPlacement.ts';
 import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';
 
 const EVERY_ADDRESS = '0.0.0.0';

@@ -1,4 +1,4 @@
-import type { LabelRequirement, LabelSelector } from '../../model/podPlacement.ts';
+import type { LabelRequirement, LabelSelector } from '../../../../common/model/podPlacement.ts';
 
 type Labels = Readonly<Record<string, string>>;
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { NodeSelectorTerm } from '../../model/podPlacement.ts';
+import type { NodeSelectorTerm } from '../../../../common/model/podPlacement.ts';
 import { matchesNode } from './nodeSelector.ts';
 
 const node = { name: 'node-1', labels: { zone: 'a', cores: '8', disks: 'two' } };

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { PodPlacement } from '../../model/podPlacement.ts';
+import type { PodPlacement } from '../../../../common/model/podPlacement.ts';
 import { type PodLike, placementOf } from './placementOf.ts';
 
 const labels = { app: 'web', 'pod-template-hash': 'a1' };

@@ -6,13 +6,13 @@ import type {
   PodTerm,
   SpreadRule,
   Weighted,
-} from '../../model/podPlacement.ts';
+} from '../../../../common/model/podPlacement.ts';
 import type {
   PodAffinity,
   PodAffinityTerm,
   PodRules,
   SpreadConstraint,
-} from '../../model/podRules.ts';
+} from '../../../../common/model/podRules.ts';
 
 type Labels = Readonly<Record<string, string>>;
 

@@ -1,4 +1,4 @@
-import type { PodPlacement } from '../../model/podPlacement.ts';
+import type { PodPlacement } from '../../../../common/model/podPlacement.ts';
 import { PlacementRules } from './placementRules.ts';
 import type { SeenCluster, SeenPod } from './seen.ts';
 

@@ -4,7 +4,7 @@ import {
   type HandPod,
   handCluster,
 } from '../../../../test/support/placement/handCluster.ts';
-import type { PodRules, SpreadConstraint } from '../../model/podRules.ts';
+import type { PodRules, SpreadConstraint } from '../../../../common/model/podRules.ts';
 import { readPlacement } from './placementOf.ts';
 import { PlacementRules } from './placementRules.ts';
 

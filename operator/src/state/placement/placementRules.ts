@@ -1,5 +1,5 @@
-import type { PodPlacement } from '../../model/podPlacement.ts';
-import { taintText, untolerated } from '../../model/taints.ts';
+import type { PodPlacement } from '../../../../common/model/podPlacement.ts';
+import { taintText, untolerated } from '../../../../common/model/taints.ts';
 import { HostPorts } from './hostPorts.ts';
 import { selectsNode } from './nodeSelector.ts';
 import { PodAffinity } from './podAffinity.ts';

@@ -1,4 +1,4 @@
-import type { PodPlacement, PodTerm } from '../../model/podPlacement.ts';
+import type { PodPlacement, PodTerm } from '../../../../common/model/podPlacement.ts';
 import { selects } from './labelSelector.ts';
 import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';
 import { TopologyCounts } from './topologyCounts.ts';

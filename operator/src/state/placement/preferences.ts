@@ -1,5 +1,5 @@
-import type { PodPlacement, PodTerm, Weighted } from '../../model/podPlacement.ts';
-import { countUntoleratedSoftTaints } from '../../model/taints.ts';
+import type { PodPlacement, PodTerm, Weighted } from '../../../../common/model/podPlacement.ts';
+import { countUntoleratedSoftTaints } from '../../../../common/model/taints.ts';
 import { matchesNode } from './nodeSelector.ts';
 import { meansPod } from './podAffinity.ts';
 import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';

@@ -1,5 +1,5 @@
-import type { PodPlacement } from '../../model/podPlacement.ts';
-import type { Taint } from '../../model/taints.ts';
+import type { PodPlacement } from '../../../../common/model/podPlacement.ts';
+import type { Taint } from '../../../../common/model/taints.ts';
 
 /** A node, as the placement rules need it. */
 export interface SeenNode {

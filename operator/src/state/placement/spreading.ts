@@ -1,5 +1,5 @@
-import type { PodPlacement, SpreadRule } from '../../model/podPlacement.ts';
-import { untolerated } from '../../model/taints.ts';
+import type { PodPlacement, SpreadRule } from '../../../../common/model/podPlacement.ts';
+import { untolerated } from '../../../../common/model/taints.ts';
 import { selects, selectsAll } from './labelSelector.ts';
 import { selectsNode } from './nodeSelector.ts';
 import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';

@@ -5,8 +5,8 @@ import {
   type Subscription,
   taskInfo,
 } from '../../../../../test/support/frameworkHarness.ts';
-import { frameworkId, rolePath } from '../../../model/ids.ts';
-import { ANNOTATION } from '../../../model/labels.ts';
+import { frameworkId, rolePath } from '../../../../../common/model/ids.ts';
+import { ANNOTATION } from '../../../../../common/model/labels.ts';
 import { PODS } from '../../../schema/kubeKinds.ts';
 import type { WireOperationStatus } from '../../../schema/mesos/event.ts';
 

@@ -1,5 +1,5 @@
-import { stableJson } from '../../../model/hash.ts';
-import { amountOf } from '../../../model/resources.ts';
+import { stableJson } from '../../../../../common/model/hash.ts';
+import { amountOf } from '../../../../../common/model/resources.ts';
 import { amountsFromMesos } from '../../../schema/mesos/resource.ts';
 import type { ExecutorInfo, TaskInfo } from '../../../schema/mesos/task.ts';
 

@@ -6,9 +6,9 @@ import {
   type RolePath,
   type TaskId,
   taskId,
-} from '../../../model/ids.ts';
-import { ANNOTATION } from '../../../model/labels.ts';
-import { ok, type Result, refuse } from '../../../model/result.ts';
+} from '../../../../../common/model/ids.ts';
+import { ANNOTATION } from '../../../../../common/model/labels.ts';
+import { ok, type Result, refuse } from '../../../../../common/model/result.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import { type CallOf, refuseMsOf } from '../../../schema/mesos/call.ts';
 import type { ExecutorInfo, TaskInfo } from '../../../schema/mesos/task.ts';

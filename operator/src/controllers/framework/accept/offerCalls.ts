@@ -1,4 +1,4 @@
-import { type FrameworkId, offerId, rolePath } from '../../../model/ids.ts';
+import { type FrameworkId, offerId, rolePath } from '../../../../../common/model/ids.ts';
 import { type CallOf, refuseMsOf } from '../../../schema/mesos/call.ts';
 import type { TaskInfo } from '../../../schema/mesos/task.ts';
 import { executorAsTask } from '../executor/executorPod.ts';

@@ -1,4 +1,4 @@
-import type { AgentId, FrameworkId } from '../../../model/ids.ts';
+import type { AgentId, FrameworkId } from '../../../../../common/model/ids.ts';
 import type { SchedulerEvent } from '../../../schema/mesos/event.ts';
 import type { FrameworkCallbacks } from '../../scheduling/types.ts';
 import type { Registration } from '../registration/registration.ts';

@@ -1,4 +1,4 @@
-import type { FrameworkId } from '../../../model/ids.ts';
+import type { FrameworkId } from '../../../../../common/model/ids.ts';
 import { type CallOf, uuidFromBase64 } from '../../../schema/mesos/call.ts';
 import type { SchedulerEvent } from '../../../schema/mesos/event.ts';
 import type { FrameworkHubOptions } from '../types.ts';

@@ -11,7 +11,7 @@ import {
   TEST_CONFIG,
 } from '../../../../../test/support/frameworkHarness.ts';
 import { OperatorWorld } from '../../../../../test/support/operatorWorld.ts';
-import { createSeededRng } from '../../../model/seededRng.ts';
+import { createSeededRng } from '../../../../../common/model/seededRng.ts';
 import { type KubeApi, KubeApiError } from '../../../ports/kubeApi.ts';
 import type { WireOffer, WireOperationStatus } from '../../../schema/mesos/event.ts';
 import {

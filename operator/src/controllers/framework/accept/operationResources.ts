@@ -1,6 +1,6 @@
-import type { Resources } from '../../../model/resources.ts';
-import { isEmpty } from '../../../model/resources.ts';
-import { ok, type Result, refuse } from '../../../model/result.ts';
+import type { Resources } from '../../../../../common/model/resources.ts';
+import { isEmpty } from '../../../../../common/model/resources.ts';
+import { ok, type Result, refuse } from '../../../../../common/model/result.ts';
 import { printable } from '../../../schema/mesos/framework.ts';
 import type { OfferOperation } from '../../../schema/mesos/operation.ts';
 import { amountsFromMesos, type MesosResource } from '../../../schema/mesos/resource.ts';

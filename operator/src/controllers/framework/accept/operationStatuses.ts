@@ -1,4 +1,4 @@
-import type { FrameworkId } from '../../../model/ids.ts';
+import type { FrameworkId } from '../../../../../common/model/ids.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { uuidToBase64 } from '../../../schema/mesos/call.ts';
 import type { MesosOperationState, WireOperationStatus } from '../../../schema/mesos/event.ts';

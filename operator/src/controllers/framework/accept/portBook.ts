@@ -1,4 +1,4 @@
-import type { AgentId, FrameworkId, OfferId } from '../../../model/ids.ts';
+import type { AgentId, FrameworkId, OfferId } from '../../../../../common/model/ids.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import type { WireOffer } from '../../../schema/mesos/event.ts';

@@ -7,7 +7,7 @@ import {
   taskInfo,
 } from '../../../../../test/support/frameworkHarness.ts';
 import { withPorts } from '../../../../../test/support/taskPods.ts';
-import { frameworkId } from '../../../model/ids.ts';
+import { frameworkId } from '../../../../../common/model/ids.ts';
 
 let clock: FakeClock;
 let all: FrameworkHarness;

@@ -1,4 +1,4 @@
-import { frameworkId } from '../../../model/ids.ts';
+import { frameworkId } from '../../../../../common/model/ids.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../ports/kubeApi.ts';
 import type { Logger } from '../../../ports/logger.ts';

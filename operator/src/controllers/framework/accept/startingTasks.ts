@@ -1,4 +1,4 @@
-import type { AgentId, FrameworkId, TaskId } from '../../../model/ids.ts';
+import type { AgentId, FrameworkId, TaskId } from '../../../../../common/model/ids.ts';
 import type { TaskFollower, TaskStatus } from '../status/taskFollower.ts';
 
 interface StartingTask {

@@ -1,4 +1,4 @@
-import { amountOf } from '../../../model/resources.ts';
+import { amountOf } from '../../../../../common/model/resources.ts';
 import type { ReservationObject } from '../../../schema/mezzoKinds.ts';
 import { volumeNames } from '../../reservation/planVolume.ts';
 import type { Offer } from '../../scheduling/types.ts';

@@ -1,5 +1,5 @@
-import { amountOf } from '../../../model/resources.ts';
-import { ok, type Result, refuse } from '../../../model/result.ts';
+import { amountOf } from '../../../../../common/model/resources.ts';
+import { ok, type Result, refuse } from '../../../../../common/model/result.ts';
 import { idFault, printable } from '../../../schema/mesos/framework.ts';
 import type { OfferOperation } from '../../../schema/mesos/operation.ts';
 import {

@@ -5,7 +5,7 @@ import {
   type Subscription,
   taskInfo,
 } from '../../../../../test/support/frameworkHarness.ts';
-import { frameworkId, rolePath } from '../../../model/ids.ts';
+import { frameworkId, rolePath } from '../../../../../common/model/ids.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import type { WireOffer, WireOperationStatus } from '../../../schema/mesos/event.ts';
 import type { ReservationObject } from '../../../schema/mezzoKinds.ts';

@@ -1,4 +1,4 @@
-import type { FrameworkId } from '../../../model/ids.ts';
+import type { FrameworkId } from '../../../../../common/model/ids.ts';
 import type { Node } from '../../../schema/kubeObjects.ts';
 import type {
   WireInverseOffer,

@@ -1,5 +1,5 @@
-import type { TaskId } from '../../../model/ids.ts';
-import { ANNOTATION } from '../../../model/labels.ts';
+import type { TaskId } from '../../../../../common/model/ids.ts';
+import { ANNOTATION } from '../../../../../common/model/labels.ts';
 import {
   add,
   amountOf,
@@ -7,7 +7,7 @@ import {
   min,
   NO_RESOURCES,
   type Resources,
-} from '../../../model/resources.ts';
+} from '../../../../../common/model/resources.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import { amountsFromMesos } from '../../../schema/mesos/resource.ts';
 import type { ExecutorInfo, TaskInfo } from '../../../schema/mesos/task.ts';

@@ -1,4 +1,4 @@
-import { type FrameworkId, frameworkId, type TaskId, taskId } from '../../../model/ids.ts';
+import { type FrameworkId, frameworkId, type TaskId, taskId } from '../../../../../common/model/ids.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { CacheReader } from '../../../runtime/cache.ts';
 import type { RelayedCall, RelayReply } from '../../../schema/http/executorRelay.ts';

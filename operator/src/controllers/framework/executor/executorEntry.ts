@@ -1,4 +1,4 @@
-import type { AgentId, FrameworkId, TaskId } from '../../../model/ids.ts';
+import type { AgentId, FrameworkId, TaskId } from '../../../../../common/model/ids.ts';
 import type { CancelTimer } from '../../../ports/clock.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import { uuidToBase64 } from '../../../schema/mesos/call.ts';

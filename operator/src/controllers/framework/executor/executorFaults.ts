@@ -1,5 +1,5 @@
-import { equalJson } from '../../../model/hash.ts';
-import type { FrameworkId } from '../../../model/ids.ts';
+import { equalJson } from '../../../../../common/model/hash.ts';
+import type { FrameworkId } from '../../../../../common/model/ids.ts';
 import { idFault } from '../../../schema/mesos/framework.ts';
 import type { ExecutorInfo, TaskInfo } from '../../../schema/mesos/task.ts';
 import { taskFault } from '../pod/taskToPod.ts';

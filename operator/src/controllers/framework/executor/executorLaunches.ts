@@ -1,5 +1,5 @@
-import { type FrameworkId, type TaskId, taskId } from '../../../model/ids.ts';
-import { ok, type Result, refuse } from '../../../model/result.ts';
+import { type FrameworkId, type TaskId, taskId } from '../../../../../common/model/ids.ts';
+import { ok, type Result, refuse } from '../../../../../common/model/result.ts';
 import type { CancelTimer, Clock } from '../../../ports/clock.ts';
 import type { IdSource } from '../../../ports/idSource.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { type TaskId, taskId } from '../../../model/ids.ts';
-import { ANNOTATION, LABEL } from '../../../model/labels.ts';
-import { ok } from '../../../model/result.ts';
+import { type TaskId, taskId } from '../../../../../common/model/ids.ts';
+import { ANNOTATION, LABEL } from '../../../../../common/model/labels.ts';
+import { ok } from '../../../../../common/model/result.ts';
 import type { Container, EnvVar, Pod } from '../../../schema/kubeObjects.ts';
 import type { ExecutorInfo, TaskInfo } from '../../../schema/mesos/task.ts';
 import { formatResources } from '../../../schema/quantity.ts';

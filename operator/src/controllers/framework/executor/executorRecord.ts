@@ -5,9 +5,9 @@ import {
   type FrameworkId,
   type TaskId,
   taskId,
-} from '../../../model/ids.ts';
-import { ANNOTATION, EXECUTOR_TASK_PREFIX } from '../../../model/labels.ts';
-import type { Resources } from '../../../model/resources.ts';
+} from '../../../../../common/model/ids.ts';
+import { ANNOTATION, EXECUTOR_TASK_PREFIX } from '../../../../../common/model/labels.ts';
+import type { Resources } from '../../../../../common/model/resources.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import { MESOS_TASK_STATES, type MesosTaskState } from '../../../schema/mesos/event.ts';
 import { TERMINAL_STATES } from '../../../schema/mesos/executorCall.ts';

@@ -5,7 +5,7 @@ import {
   inExecutor,
 } from '../../../../../test/support/executorHarness.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
-import { rolePath } from '../../../model/ids.ts';
+import { rolePath } from '../../../../../common/model/ids.ts';
 import type { ReservationObject } from '../../../schema/mezzoKinds.ts';
 import { taskViewOf } from '../../task/taskView.ts';
 

@@ -1,5 +1,5 @@
-import { type BackOff, backOffMs } from '../../../model/backOff.ts';
-import type { TaskId } from '../../../model/ids.ts';
+import { type BackOff, backOffMs } from '../../../../../common/model/backOff.ts';
+import type { TaskId } from '../../../../../common/model/ids.ts';
 import { type Clock, sleep } from '../../../ports/clock.ts';
 import { isKubeError, type KubeApi, type ObjectKey } from '../../../ports/kubeApi.ts';
 import type { Logger } from '../../../ports/logger.ts';

@@ -9,8 +9,8 @@ import {
 import { timestamp } from '../../../../../test/support/fakeApi/objectRules.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import { type FrameworkHarness, launchOf } from '../../../../../test/support/frameworkHarness.ts';
-import { frameworkId } from '../../../model/ids.ts';
-import { ANNOTATION } from '../../../model/labels.ts';
+import { frameworkId } from '../../../../../common/model/ids.ts';
+import { ANNOTATION } from '../../../../../common/model/labels.ts';
 import type { KubeObject } from '../../../ports/kubeApi.ts';
 import type { RelayReply } from '../../../schema/http/executorRelay.ts';
 import { PODS } from '../../../schema/kubeKinds.ts';

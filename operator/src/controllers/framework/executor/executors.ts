@@ -1,4 +1,4 @@
-import type { FrameworkId, TaskId } from '../../../model/ids.ts';
+import type { FrameworkId, TaskId } from '../../../../../common/model/ids.ts';
 import type { CancelTimer } from '../../../ports/clock.ts';
 import type { RelayedCall, RelayHello, RelayReply } from '../../../schema/http/executorRelay.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';

@@ -1,4 +1,4 @@
-import { amountOf } from '../../../model/resources.ts';
+import { amountOf } from '../../../../../common/model/resources.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import { amountsFromMesos } from '../../../schema/mesos/resource.ts';
 import type { TaskInfo } from '../../../schema/mesos/task.ts';

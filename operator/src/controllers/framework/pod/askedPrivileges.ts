@@ -1,4 +1,4 @@
-import { frameworkId, rolePath } from '../../../model/ids.ts';
+import { frameworkId, rolePath } from '../../../../../common/model/ids.ts';
 import type { TaskInfo } from '../../../schema/mesos/task.ts';
 import type { Principal } from '../types.ts';
 import type { PodContext } from './podContext.ts';

@@ -1,4 +1,4 @@
-import { ok, refuse } from '../../../model/result.ts';
+import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { Container, Probe } from '../../../schema/kubeObjects.ts';
 import type { CheckInfo, HealthCheck } from '../../../schema/mesos/check.ts';
 import type { TaskInfo } from '../../../schema/mesos/task.ts';

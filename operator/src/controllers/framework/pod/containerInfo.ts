@@ -1,4 +1,4 @@
-import { ok, refuse } from '../../../model/result.ts';
+import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { Container, Pod, PodVolume, VolumeMount } from '../../../schema/kubeObjects.ts';
 import type { ContainerInfo, LinuxInfo } from '../../../schema/mesos/container.ts';
 import type { TaskInfo } from '../../../schema/mesos/task.ts';

@@ -1,4 +1,4 @@
-import { ok, refuse } from '../../../model/result.ts';
+import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { EnvVar, Pod } from '../../../schema/kubeObjects.ts';
 import type { DockerParameter } from '../../../schema/mesos/container.ts';
 import { literal } from '../../task/literal.ts';

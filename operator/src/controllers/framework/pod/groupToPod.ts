@@ -1,6 +1,6 @@
-import { taskId } from '../../../model/ids.ts';
-import { add, isEmpty, NO_RESOURCES } from '../../../model/resources.ts';
-import { ok, refuse } from '../../../model/result.ts';
+import { taskId } from '../../../../../common/model/ids.ts';
+import { add, isEmpty, NO_RESOURCES } from '../../../../../common/model/resources.ts';
+import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import type { ExecutorInfo, TaskInfo } from '../../../schema/mesos/task.ts';
 import { groupPodName } from '../names.ts';

@@ -1,4 +1,4 @@
-import { ok, refuse } from '../../../model/result.ts';
+import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { PodVolume, VolumeMount } from '../../../schema/kubeObjects.ts';
 import { printable } from '../../../schema/mesos/framework.ts';
 import { amountFromScalar, type MesosResource } from '../../../schema/mesos/resource.ts';

@@ -1,5 +1,5 @@
-import type { RolePath } from '../../../model/ids.ts';
-import type { Result } from '../../../model/result.ts';
+import type { RolePath } from '../../../../../common/model/ids.ts';
+import type { Result } from '../../../../../common/model/result.ts';
 import type { FrameworkObject } from '../../../schema/mezzoKinds.ts';
 import type { FrameworkPlace } from '../types.ts';
 import type { FetcherConfig, HeldVolume, PortRange } from './podConfig.ts';

@@ -1,6 +1,6 @@
-import { type TaskId, taskId } from '../../../model/ids.ts';
-import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../model/labels.ts';
-import { isEmpty } from '../../../model/resources.ts';
+import { type TaskId, taskId } from '../../../../../common/model/ids.ts';
+import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../../../common/model/labels.ts';
+import { isEmpty } from '../../../../../common/model/resources.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import type { TaskAmounts } from '../../../schema/mesos/resource.ts';
 import type { TaskInfo } from '../../../schema/mesos/task.ts';

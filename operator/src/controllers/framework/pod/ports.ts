@@ -1,4 +1,4 @@
-import { ok, refuse } from '../../../model/result.ts';
+import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { Container } from '../../../schema/kubeObjects.ts';
 import type { PortMapping } from '../../../schema/mesos/container.ts';
 import type { MesosResource } from '../../../schema/mesos/resource.ts';

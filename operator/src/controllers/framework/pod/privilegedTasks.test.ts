@@ -7,7 +7,7 @@ import {
   taskInfo,
 } from '../../../../../test/support/frameworkHarness.ts';
 import { dockerImage, parsedTask, withPorts } from '../../../../../test/support/taskPods.ts';
-import { frameworkId } from '../../../model/ids.ts';
+import { frameworkId } from '../../../../../common/model/ids.ts';
 import { principalNamed, privilegesAsked } from './askedPrivileges.ts';
 
 let clock: FakeClock;

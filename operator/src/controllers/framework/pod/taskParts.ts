@@ -1,5 +1,5 @@
-import { amountOf, isEmpty } from '../../../model/resources.ts';
-import { ok, refuse } from '../../../model/result.ts';
+import { amountOf, isEmpty } from '../../../../../common/model/resources.ts';
+import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { Container, Pod, PodVolume } from '../../../schema/kubeObjects.ts';
 import type { TaskAmounts } from '../../../schema/mesos/resource.ts';
 import type { TaskInfo } from '../../../schema/mesos/task.ts';

@@ -8,7 +8,7 @@ import {
   translatedPod as podOf,
   refusalOf,
 } from '../../../../../test/support/taskPods.ts';
-import { frameworkId, taskId } from '../../../model/ids.ts';
+import { frameworkId, taskId } from '../../../../../common/model/ids.ts';
 import { withoutNulls } from '../../../schema/mesos/lenient.ts';
 import { TaskInfo } from '../../../schema/mesos/task.ts';
 import { frameworkObjectName, taskPodName, updateUuid } from '../names.ts';

@@ -1,5 +1,5 @@
-import { type TaskId, taskId } from '../../../model/ids.ts';
-import { ok, refuse } from '../../../model/result.ts';
+import { type TaskId, taskId } from '../../../../../common/model/ids.ts';
+import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import { idFault } from '../../../schema/mesos/framework.ts';
 import type { TaskAmounts } from '../../../schema/mesos/resource.ts';

@@ -1,4 +1,4 @@
-import { ok, refuse } from '../../../model/result.ts';
+import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { PodVolume, VolumeMount } from '../../../schema/kubeObjects.ts';
 import type { Volume } from '../../../schema/mesos/container.ts';
 import type { TaskInfo } from '../../../schema/mesos/task.ts';

@@ -1,4 +1,4 @@
-import type { FrameworkId } from '../../../model/ids.ts';
+import type { FrameworkId } from '../../../../../common/model/ids.ts';
 import type { Logger } from '../../../ports/logger.ts';
 import type { CacheReader } from '../../../runtime/cache.ts';
 import type { FrameworkObject } from '../../../schema/mezzoKinds.ts';

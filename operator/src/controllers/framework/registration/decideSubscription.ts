@@ -1,4 +1,4 @@
-import type { RolePath } from '../../../model/ids.ts';
+import type { RolePath } from '../../../../../common/model/ids.ts';
 import {
   capabilitiesOf,
   DEFAULT_ROLE,

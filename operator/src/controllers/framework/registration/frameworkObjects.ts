@@ -1,6 +1,6 @@
 import type { z } from 'zod';
-import { stableJson } from '../../../model/hash.ts';
-import { type FrameworkId, frameworkId, rolePath } from '../../../model/ids.ts';
+import { stableJson } from '../../../../../common/model/hash.ts';
+import { type FrameworkId, frameworkId, rolePath } from '../../../../../common/model/ids.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import { isKubeError, type KubeApi, type ObjectKey } from '../../../ports/kubeApi.ts';
 import type { Logger } from '../../../ports/logger.ts';

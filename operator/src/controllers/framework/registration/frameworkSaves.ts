@@ -1,4 +1,4 @@
-import type { FrameworkId } from '../../../model/ids.ts';
+import type { FrameworkId } from '../../../../../common/model/ids.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';

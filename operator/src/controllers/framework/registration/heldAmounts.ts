@@ -1,5 +1,5 @@
-import type { FrameworkId } from '../../../model/ids.ts';
-import { add, type Resources, sumOf } from '../../../model/resources.ts';
+import type { FrameworkId } from '../../../../../common/model/ids.ts';
+import { add, type Resources, sumOf } from '../../../../../common/model/resources.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import { taskViewOf } from '../../task/taskView.ts';

@@ -5,8 +5,8 @@ import {
   constraintsFault,
   type RoleConstraints,
 } from '../../../allocator/offerConstraints.ts';
-import { type Resources, resources } from '../../../model/resources.ts';
-import { ok, type Result, refuse } from '../../../model/result.ts';
+import { type Resources, resources } from '../../../../../common/model/resources.ts';
+import { ok, type Result, refuse } from '../../../../../common/model/result.ts';
 import { type FrameworkInfo, printable } from '../../../schema/mesos/framework.ts';
 import type {
   OfferConstraints,

@@ -1,4 +1,4 @@
-import type { RolePath } from '../../../model/ids.ts';
+import type { RolePath } from '../../../../../common/model/ids.ts';
 import type { CacheReader } from '../../../runtime/cache.ts';
 import type { QuotaObject, RoleObject } from '../../../schema/mezzoKinds.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';

@@ -1,4 +1,4 @@
-import { type FrameworkId, frameworkId } from '../../../model/ids.ts';
+import { type FrameworkId, frameworkId } from '../../../../../common/model/ids.ts';
 import type { FrameworkObject } from '../../../schema/mezzoKinds.ts';
 import type { FrameworkPlace, FrameworkProfile } from '../types.ts';
 import { type FrameworkObjects, placeOf } from './frameworkObjects.ts';

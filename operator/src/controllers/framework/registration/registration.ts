@@ -1,4 +1,4 @@
-import type { Resources } from '../../../model/resources.ts';
+import type { Resources } from '../../../../../common/model/resources.ts';
 import type { CancelTimer } from '../../../ports/clock.ts';
 import type { FrameworkObject } from '../../../schema/mezzoKinds.ts';
 import { formatResources } from '../../../schema/quantity.ts';

@@ -1,4 +1,4 @@
-import type { FrameworkId } from '../../../model/ids.ts';
+import type { FrameworkId } from '../../../../../common/model/ids.ts';
 import type { SchedulerEvent } from '../../../schema/mesos/event.ts';
 import type { Audience } from '../status/audience.ts';
 import type { CallCounts } from '../types.ts';

@@ -1,4 +1,4 @@
-import { type FrameworkId, frameworkId, type RolePath, rolePath } from '../../../model/ids.ts';
+import { type FrameworkId, frameworkId, type RolePath, rolePath } from '../../../../../common/model/ids.ts';
 import { isKubeError } from '../../../ports/kubeApi.ts';
 import type { CallOf } from '../../../schema/mesos/call.ts';
 import { ipToMesosInt, type WireMasterInfo } from '../../../schema/mesos/event.ts';

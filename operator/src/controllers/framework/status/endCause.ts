@@ -1,4 +1,4 @@
-import { ANNOTATION } from '../../../model/labels.ts';
+import { ANNOTATION } from '../../../../../common/model/labels.ts';
 import type { ContainerState, Pod } from '../../../schema/kubeObjects.ts';
 import { CONTAINER_UNKNOWN, type PodFailure, podFailureOf } from '../../../state/podFailure.ts';
 import { type PodReason, podReasonOf } from '../../task/collectedPod.ts';

@@ -1,5 +1,5 @@
-import { ANNOTATION } from '../../../model/labels.ts';
-import { amountOf } from '../../../model/resources.ts';
+import { ANNOTATION } from '../../../../../common/model/labels.ts';
+import { amountOf } from '../../../../../common/model/resources.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import type {
   MesosReason,

@@ -3,8 +3,8 @@ import { directClient } from '../../../../../test/support/fakeApi/directTranspor
 import { FakeApiServer } from '../../../../../test/support/fakeApiServer.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../../test/support/frameworkHarness.ts';
-import { TASK_FINALIZER } from '../../../model/labels.ts';
-import { createSeededRng } from '../../../model/seededRng.ts';
+import { TASK_FINALIZER } from '../../../../../common/model/labels.ts';
+import { createSeededRng } from '../../../../../common/model/seededRng.ts';
 import { type DeleteOptions, type KubeApi, KubeApiError } from '../../../ports/kubeApi.ts';
 import { Cache } from '../../../runtime/cache.ts';
 import { PODS } from '../../../schema/kubeKinds.ts';

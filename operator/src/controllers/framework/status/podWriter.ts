@@ -1,4 +1,4 @@
-import { ANNOTATION, TASK_FINALIZER } from '../../../model/labels.ts';
+import { ANNOTATION, TASK_FINALIZER } from '../../../../../common/model/labels.ts';
 import type { CancelTimer, Clock } from '../../../ports/clock.ts';
 import { isKubeError, type KubeApi, type ObjectKey } from '../../../ports/kubeApi.ts';
 import type { Logger } from '../../../ports/logger.ts';

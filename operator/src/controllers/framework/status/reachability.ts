@@ -1,4 +1,4 @@
-import { type AgentId, agentId, type FrameworkId, type TaskId } from '../../../model/ids.ts';
+import { type AgentId, agentId, type FrameworkId, type TaskId } from '../../../../../common/model/ids.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Node, Pod } from '../../../schema/kubeObjects.ts';

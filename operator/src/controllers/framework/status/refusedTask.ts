@@ -1,4 +1,4 @@
-import type { TaskId } from '../../../model/ids.ts';
+import type { TaskId } from '../../../../../common/model/ids.ts';
 import type { MesosReason, MesosTaskState } from '../../../schema/mesos/event.ts';
 import type { LaunchVerdict } from '../../scheduling/types.ts';
 import type { LaunchFailure } from '../../task/launcher.ts';

@@ -1,5 +1,5 @@
-import type { AgentId, FrameworkId, TaskId } from '../../../model/ids.ts';
-import { ANNOTATION } from '../../../model/labels.ts';
+import type { AgentId, FrameworkId, TaskId } from '../../../../../common/model/ids.ts';
+import { ANNOTATION } from '../../../../../common/model/labels.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';

@@ -1,4 +1,4 @@
-import { agentId, type FrameworkId, taskId } from '../../../model/ids.ts';
+import { agentId, type FrameworkId, taskId } from '../../../../../common/model/ids.ts';
 import { type CallOf, uuidFromBase64 } from '../../../schema/mesos/call.ts';
 import type { Executors } from '../executor/executors.ts';
 import type { FrameworkHubOptions } from '../types.ts';

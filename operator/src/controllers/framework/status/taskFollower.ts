@@ -1,4 +1,4 @@
-import type { AgentId, FrameworkId, TaskId } from '../../../model/ids.ts';
+import type { AgentId, FrameworkId, TaskId } from '../../../../../common/model/ids.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import type { MesosTaskState } from '../../../schema/mesos/event.ts';

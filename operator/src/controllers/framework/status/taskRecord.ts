@@ -4,8 +4,8 @@ import {
   type FrameworkId,
   frameworkId,
   type TaskId,
-} from '../../../model/ids.ts';
-import { ANNOTATION, LABEL } from '../../../model/labels.ts';
+} from '../../../../../common/model/ids.ts';
+import { ANNOTATION, LABEL } from '../../../../../common/model/labels.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import { annotationOf } from '../../task/containerFacts.ts';
 import { isOfFramework } from '../../task/jobOfPod.ts';

@@ -1,4 +1,4 @@
-import type { AgentId } from '../../../model/ids.ts';
+import type { AgentId } from '../../../../../common/model/ids.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Node } from '../../../schema/kubeObjects.ts';
 import { timeOf } from '../../task/taskView.ts';

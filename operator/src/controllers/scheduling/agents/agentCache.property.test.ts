@@ -3,7 +3,7 @@ import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import * as fc from '../../../../../test/support/fastCheck.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../../test/support/operatorWorld.ts';
 import type { AgentReservation } from '../../../allocator/types.ts';
-import { agentId, frameworkId, offerId, rolePath } from '../../../model/ids.ts';
+import { agentId, frameworkId, offerId, rolePath } from '../../../../../common/model/ids.ts';
 import { NODES, PODS } from '../../../schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../schema/kubeObjects.ts';
 import { AGENTS } from '../../../schema/mezzoKinds.ts';

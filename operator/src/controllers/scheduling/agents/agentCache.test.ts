@@ -6,7 +6,7 @@ import {
   RUNNING,
   taskPod,
 } from '../../../../../test/support/operatorWorld.ts';
-import { agentId, frameworkId, offerId, rolePath } from '../../../model/ids.ts';
+import { agentId, frameworkId, offerId, rolePath } from '../../../../../common/model/ids.ts';
 import { PODS } from '../../../schema/kubeKinds.ts';
 import { AGENTS } from '../../../schema/mezzoKinds.ts';
 import type { OutstandingOffer } from '../../../state/offerBook.ts';

@@ -4,8 +4,8 @@ import type {
   Allocation,
   AllocatorAgent,
 } from '../../../allocator/types.ts';
-import { equalJson } from '../../../model/hash.ts';
-import { type AgentId, agentId } from '../../../model/ids.ts';
+import { equalJson } from '../../../../../common/model/hash.ts';
+import { type AgentId, agentId } from '../../../../../common/model/ids.ts';
 import type { Clock } from '../../../ports/clock.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Node, Pod } from '../../../schema/kubeObjects.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import * as fc from '../../../test/support/fastCheck.ts';
+import * as fc from '../../test/support/fastCheck.ts';
 import { equalJson, stableJson } from './hash.ts';
 
 describe('equalJson', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import * as fc from '../../../test/support/fastCheck.ts';
+import * as fc from '../../test/support/fastCheck.ts';
 import { linearPattern } from './linearPattern.ts';
 
 function matches(pattern: string, text: string): boolean {

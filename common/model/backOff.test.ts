@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import * as fc from '../../../test/support/fastCheck.ts';
+import * as fc from '../../test/support/fastCheck.ts';
 import { backOffMs } from './backOff.ts';
 
 const RULE = { firstMs: 5, longestMs: 300_000 };

@@ -1,5 +1,5 @@
 import { CronExpressionParser } from 'cron-parser';
-import { ok, type Result, refuse } from '../model/result.ts';
+import { ok, type Result, refuse } from './result.ts';
 
 /** The values of a schedule's five fields. */
 export interface CronFields {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import * as fc from '../../../test/support/fastCheck.ts';
+import * as fc from '../../test/support/fastCheck.ts';
 import { decodeIndexRanges, encodeIndexRanges, MAX_INDEX } from './indexRanges.ts';
 
 describe('index ranges', () => {

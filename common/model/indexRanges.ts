@@ -1,4 +1,4 @@
-import { invariant } from '../model/result.ts';
+import { invariant } from './result.ts';
 
 /** The most ranges of an index set: more would not fit in an object's status. */
 export const MAX_RANGES = 50_000;
