@@ -1,6 +1,6 @@
 import { createSeededRng } from '../../common/model/seededRng.ts';
-import type { Clock } from '../../operator/src/ports/clock.ts';
-import type { Logger } from '../../operator/src/ports/logger.ts';
+import type { Clock } from '../../common/ports/clock.ts';
+import type { Logger } from '../../common/ports/logger.ts';
 import { programVersion } from '../../operator/src/store/system/programVersion.ts';
 import { readAccess } from './adapters/apiServerAccess.ts';
 import { HttpKubePatch } from './adapters/httpKubePatch.ts';

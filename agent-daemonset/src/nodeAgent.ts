@@ -1,6 +1,6 @@
 import { histogramOf, textOfHistogram } from '../../common/model/histogram.ts';
-import { type Clock, sleep } from '../../operator/src/ports/clock.ts';
-import type { Logger } from '../../operator/src/ports/logger.ts';
+import { type Clock, sleep } from '../../common/ports/clock.ts';
+import type { Logger } from '../../common/ports/logger.ts';
 import type { LendingLimit } from '../../operator/src/schema/lendingLimit.ts';
 import type { MemoryEstimate } from './estimator/estimateMemory.ts';
 import { estimateRevocable, withheld } from './estimator/estimateRevocable.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { ChangeCauses } from '../../operator/src/controllers/shared/changeCauses.ts';
 import { mezzoCaches, type World } from '../../operator/src/controllers/shared/world.ts';
 import { JournalSource } from '../../operator/src/manager/journalSource.ts';
-import type { Clock } from '../../operator/src/ports/clock.ts';
+import type { Clock } from '../../common/ports/clock.ts';
 import { JournalBuffer } from '../../operator/src/runtime/journalBuffer.ts';
 import { SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
 import { createThreadJournal } from '../../operator/src/store/journal/threadJournal.ts';

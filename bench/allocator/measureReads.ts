@@ -6,7 +6,7 @@ import {
   liveFrameworks,
   roleViews,
 } from '../../operator/src/controllers/views/gatherViews.ts';
-import type { Clock } from '../../operator/src/ports/clock.ts';
+import type { Clock } from '../../common/ports/clock.ts';
 import { QUOTAS, ROLES } from '../../operator/src/schema/mezzoKinds.ts';
 import { createMetrics, type ScrapedViews } from '../../operator/src/telemetry/metrics.ts';
 import { ControllersByHand } from '../../test/support/controllers.ts';

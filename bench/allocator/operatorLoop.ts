@@ -11,7 +11,7 @@ import type { LaunchQueue } from '../../operator/src/controllers/task/launcher.t
 import { DEFAULT_CONFIG } from '../../operator/src/manager/operatorConfig.ts';
 import { frameworkId, rolePath, taskId } from '../../common/model/ids.ts';
 import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
-import type { Clock } from '../../operator/src/ports/clock.ts';
+import type { Clock } from '../../common/ports/clock.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
 import { createSystemClock } from '../../operator/src/store/system/systemClock.ts';

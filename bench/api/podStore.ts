@@ -9,7 +9,7 @@ import {
   type WatchEvent,
   type WatchOptions,
   type WriteOptions,
-} from '../../operator/src/ports/kubeApi.ts';
+} from '../../common/ports/kubeApi.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
 

@@ -1,5 +1,5 @@
 import { frameworkId, rolePath } from '../../common/model/ids.ts';
-import type { Clock } from '../../operator/src/ports/clock.ts';
+import type { Clock } from '../../common/ports/clock.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';
 import { ROLES, SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../../test/support/controllers.ts';

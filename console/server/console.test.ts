@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { KubeObject } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../common/ports/kubeApi.ts';
 import { AGENT_REPORT_PATH, type AgentReport } from '../../operator/src/schema/http/agentReport.ts';
 import { API_VERSION, ROLES, SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
 import { until } from '../../test/support/apiHarness.ts';

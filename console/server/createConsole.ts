@@ -1,8 +1,8 @@
 import type { RequestListener } from 'node:http';
 import express, { type ErrorRequestHandler, type Response, Router } from 'express';
-import type { Clock } from '../../operator/src/ports/clock.ts';
-import type { IdSource } from '../../operator/src/ports/idSource.ts';
-import type { Logger } from '../../operator/src/ports/logger.ts';
+import type { Clock } from '../../common/ports/clock.ts';
+import type { IdSource } from '../../common/ports/idSource.ts';
+import type { Logger } from '../../common/ports/logger.ts';
 import { healthReader } from './about/operatorHealth.ts';
 import { aboutHandler } from './api/aboutRoute.ts';
 import { activityHandler } from './api/activityRoute.ts';

@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { startServer } from '../../operator/src/api/server.ts';
-import type { Logger } from '../../operator/src/ports/logger.ts';
+import type { Logger } from '../../common/ports/logger.ts';
 import { programVersion } from '../../operator/src/store/system/programVersion.ts';
 import { stopRequested } from '../../operator/src/store/system/stopRequested.ts';
 import { createSystemClock } from '../../operator/src/store/system/systemClock.ts';

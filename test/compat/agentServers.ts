@@ -8,7 +8,7 @@ import { startAgentServer } from '../../agent-daemonset/src/http/agentServer.ts'
 import { startMesosServer } from '../../agent-daemonset/src/http/mesosServer.ts';
 import { TaskSandbox } from '../../agent-daemonset/src/mesos/taskSandbox.ts';
 import { AgentMetrics } from '../../agent-daemonset/src/telemetry/metrics.ts';
-import type { Clock } from '../../operator/src/ports/clock.ts';
+import type { Clock } from '../../common/ports/clock.ts';
 import { silentLog } from '../support/frameworkHarness.ts';
 import { NODE, type StoredTask } from './requests.ts';
 

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../common/ports/kubeApi.ts';
 
 /** What a reader of an answer relies on: its status, its type, and which fields of which type are in it. */
 export interface Answer {

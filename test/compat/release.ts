@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { brotliDecompress, gunzip } from 'node:zlib';
 import { extract } from 'tar-stream';
 import type { Bundle, Program } from '../../images/bundle.ts';
-import type { KubeObject } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../common/ports/kubeApi.ts';
 import type { AllAnswers } from './asking.ts';
 
 /** The releases, oldest first. README.md says how to add the next. */

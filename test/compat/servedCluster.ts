@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import type { Journal } from '../../operator/src/ports/journal.ts';
+import type { Journal } from '../../common/ports/journal.ts';
 import { createSqlJournal } from '../../operator/src/store/journal/sqlJournal.ts';
 import { serveOperator } from '../support/wholeOperator.ts';
 import { isSince, type Release, storedObjects, writeStoredJournal } from './release.ts';

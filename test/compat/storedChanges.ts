@@ -1,4 +1,4 @@
-import type { KubeObject, ResourceRef } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
 import type { FakeApiServer } from '../support/fakeApiServer.ts';
 import { differences } from './differences.ts';

@@ -1,7 +1,7 @@
 import type { Operator } from '../../operator/src/manager/operator.ts';
 import { LABEL } from '../../common/model/labels.ts';
-import type { Journal } from '../../operator/src/ports/journal.ts';
-import type { KubeObject, ResourceRef } from '../../operator/src/ports/kubeApi.ts';
+import type { Journal } from '../../common/ports/journal.ts';
+import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import { JournalBuffer } from '../../operator/src/runtime/journalBuffer.ts';
 import { KIND_TABLE } from '../../operator/src/schema/kindTable.ts';
 import {

@@ -1,4 +1,4 @@
-import type { KubeApi, KubeObject, WatchEvent } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeApi, KubeObject, WatchEvent } from '../../common/ports/kubeApi.ts';
 import { NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../operator/src/schema/kubeObjects.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../operator/src/schema/mezzoKinds.ts';

@@ -1,6 +1,6 @@
 import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import type { Journal, JournalEntry, JournalQuery } from '../../operator/src/ports/journal.ts';
+import type { Journal, JournalEntry, JournalQuery } from '../../common/ports/journal.ts';
 
 export const entry = (
   id: string,

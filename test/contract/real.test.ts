@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { startTestCluster } from '../../local-cluster/testCluster.ts';
-import type { Logger } from '../../operator/src/ports/logger.ts';
+import type { Logger } from '../../common/ports/logger.ts';
 import { NAMESPACES } from '../../operator/src/schema/kubeKinds.ts';
 import { createKubeApi } from '../../operator/src/store/kube/createKubeApi.ts';
 import { createSystemClock } from '../../operator/src/store/system/systemClock.ts';

@@ -6,7 +6,7 @@ import { REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { OPERATOR_NAMESPACE } from '../../local-cluster/up/apply.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../../operator/src/controllers/task/taskView.ts';
 import { TASK_FINALIZER } from '../../common/model/labels.ts';
-import { isKubeError } from '../../operator/src/ports/kubeApi.ts';
+import { isKubeError } from '../../common/ports/kubeApi.ts';
 import { NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
 import {
   AGENTS,

@@ -4,7 +4,7 @@ import { parseYaml, readText } from '../../cli/src/import/readFile.ts';
 import { startTestCluster, type TestCluster } from '../../local-cluster/testCluster.ts';
 import { type OperatorEndpoints, startOperator } from '../../local-cluster/up/hostProcesses.ts';
 import { installRelease } from '../../local-cluster/up/release.ts';
-import type { KubeObject } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../common/ports/kubeApi.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../operator/src/schema/mezzoKinds.ts';
 import { startPodCallers } from '../e2e/podCallers.ts';
 import { until } from '../e2e/until.ts';

@@ -1,6 +1,6 @@
 import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
 import { createSeededRng } from '../../common/model/seededRng.ts';
-import type { KubeApi } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeApi } from '../../common/ports/kubeApi.ts';
 import { Cache } from '../../operator/src/runtime/cache.ts';
 import { Reflector } from '../../operator/src/runtime/reflector.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';

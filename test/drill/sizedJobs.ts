@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { LendingNode } from '../../bench/lending/lendingNode.ts';
 import { BUSYBOX_IMAGE } from '../../local-cluster/images/baseImages.ts';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
-import type { ResourceRef } from '../../operator/src/ports/kubeApi.ts';
+import type { ResourceRef } from '../../common/ports/kubeApi.ts';
 import {
   API_VERSION,
   CRON_JOBS,

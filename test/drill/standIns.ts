@@ -1,5 +1,5 @@
 import { BUSYBOX_IMAGE } from '../../local-cluster/images/baseImages.ts';
-import type { KubeObject } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../common/ports/kubeApi.ts';
 import type {
   Container,
   Pod,

@@ -1,5 +1,5 @@
 import { LABEL } from '../../common/model/labels.ts';
-import type { KubeApi, KubeObject } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeApi, KubeObject } from '../../common/ports/kubeApi.ts';
 import { NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
 import { ADHOC_JOBS, API_VERSION, SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';

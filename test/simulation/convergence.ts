@@ -1,6 +1,6 @@
 import { STOPPED } from '../../operator/src/controllers/cronJob/decideCronStatus.ts';
 import { LABEL } from '../../common/model/labels.ts';
-import type { KubeObject } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../common/ports/kubeApi.ts';
 import { NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../operator/src/schema/kubeObjects.ts';
 import {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { KubeObject, ResourceRef } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import { NODES } from '../../operator/src/schema/kubeKinds.ts';
 import {
   API_VERSION,

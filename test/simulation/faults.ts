@@ -1,4 +1,4 @@
-import type { Rng } from '../../operator/src/ports/rng.ts';
+import type { Rng } from '../../common/ports/rng.ts';
 import type { NetworkConditions } from '../support/fakeApi/conditions.ts';
 import type { FakeApiServer } from '../support/fakeApiServer.ts';
 import type { FakeClock } from '../support/fakeClock.ts';

@@ -1,4 +1,4 @@
-import type { Rng } from '../../operator/src/ports/rng.ts';
+import type { Rng } from '../../common/ports/rng.ts';
 import { NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../operator/src/schema/kubeObjects.ts';
 import { timestamp } from '../support/fakeApi/objectRules.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { ResourceRef } from '../../operator/src/ports/kubeApi.ts';
+import type { ResourceRef } from '../../common/ports/kubeApi.ts';
 import { CONFIG_MAPS, SECRETS } from '../../operator/src/schema/kubeKinds.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../operator/src/schema/mezzoKinds.ts';
 import { Shop } from './shop.ts';

@@ -1,4 +1,4 @@
-import type { Clock } from '../../operator/src/ports/clock.ts';
+import type { Clock } from '../../common/ports/clock.ts';
 
 /** Everything that happened in one run, as a running hash; the lines themselves are kept only when asked for. */
 export class History {

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../common/ports/kubeApi.ts';
 import type { PersistentVolumeClaim } from '../../operator/src/schema/kubeObjects.ts';
 import type { ServiceJobObject } from '../../operator/src/schema/mezzoKinds.ts';
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import type { Journal } from '../../operator/src/ports/journal.ts';
+import type { Journal } from '../../common/ports/journal.ts';
 import { JournalBuffer } from '../../operator/src/runtime/journalBuffer.ts';
 import { NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
 import {

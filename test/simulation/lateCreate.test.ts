@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { KubeApi, KubeObject, ResourceRef } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeApi, KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';

@@ -1,5 +1,5 @@
-import type { Clock } from '../../operator/src/ports/clock.ts';
-import type { KubeApi, KubeObject, ResourceRef } from '../../operator/src/ports/kubeApi.ts';
+import type { Clock } from '../../common/ports/clock.ts';
+import type { KubeApi, KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Oracles } from './oracles.ts';
 

@@ -1,5 +1,5 @@
 import { createSeededRng } from '../../common/model/seededRng.ts';
-import type { KubeApi } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeApi } from '../../common/ports/kubeApi.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
 import { ROLES, SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';

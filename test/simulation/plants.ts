@@ -6,7 +6,7 @@ import type {
   ListPage,
   ResourceRef,
   WatchEvent,
-} from '../../operator/src/ports/kubeApi.ts';
+} from '../../common/ports/kubeApi.ts';
 import { NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../operator/src/schema/kubeObjects.ts';
 import { isMap } from '../support/fakeApi/json.ts';

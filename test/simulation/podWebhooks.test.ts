@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { type KubeApi, KubeApiError } from '../../operator/src/ports/kubeApi.ts';
+import { type KubeApi, KubeApiError } from '../../common/ports/kubeApi.ts';
 import { NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
 import {

@@ -1,9 +1,9 @@
-import type { Clock } from '../../operator/src/ports/clock.ts';
-import type { IdSource } from '../../operator/src/ports/idSource.ts';
-import type { KubeApi } from '../../operator/src/ports/kubeApi.ts';
-import type { Logger } from '../../operator/src/ports/logger.ts';
-import type { Rng } from '../../operator/src/ports/rng.ts';
-import type { Webhook } from '../../operator/src/ports/webhook.ts';
+import type { Clock } from '../../common/ports/clock.ts';
+import type { IdSource } from '../../common/ports/idSource.ts';
+import type { KubeApi } from '../../common/ports/kubeApi.ts';
+import type { Logger } from '../../common/ports/logger.ts';
+import type { Rng } from '../../common/ports/rng.ts';
+import type { Webhook } from '../../common/ports/webhook.ts';
 
 /** What a process of the operator gets instead of the real world. */
 export interface ProcessPorts {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { type KubeApi, KubeApiError } from '../../operator/src/ports/kubeApi.ts';
+import { type KubeApi, KubeApiError } from '../../common/ports/kubeApi.ts';
 import { LEASES, PODS } from '../../operator/src/schema/kubeKinds.ts';
 import { SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';

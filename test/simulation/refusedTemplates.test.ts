@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { KubeErrorCode } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeErrorCode } from '../../common/ports/kubeApi.ts';
 import { CONTROLLER_REVISIONS, PODS } from '../../operator/src/schema/kubeKinds.ts';
 import { QUOTAS, ROLES } from '../../operator/src/schema/mezzoKinds.ts';
 import { kubeError } from '../support/fakeApi/errors.ts';

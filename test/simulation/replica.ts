@@ -1,7 +1,7 @@
 import { createSeededRng } from '../../common/model/seededRng.ts';
-import type { KubeApi } from '../../operator/src/ports/kubeApi.ts';
-import type { Logger } from '../../operator/src/ports/logger.ts';
-import type { Rng } from '../../operator/src/ports/rng.ts';
+import type { KubeApi } from '../../common/ports/kubeApi.ts';
+import type { Logger } from '../../common/ports/logger.ts';
+import type { Rng } from '../../common/ports/rng.ts';
 import type { NetworkConditions } from '../support/fakeApi/conditions.ts';
 import { FakeKubeClient } from '../support/fakeApi/fakeKubeClient.ts';
 import { SimulatedNetwork } from '../support/fakeApi/network.ts';

@@ -1,6 +1,6 @@
 import { createSeededRng } from '../../common/model/seededRng.ts';
-import type { KubeObject, ResourceRef } from '../../operator/src/ports/kubeApi.ts';
-import type { Webhook, WebhookAnswer } from '../../operator/src/ports/webhook.ts';
+import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
+import type { Webhook, WebhookAnswer } from '../../common/ports/webhook.ts';
 import { CONTROLLER_REVISIONS, PODS, SERVICES } from '../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
 import {

@@ -1,5 +1,5 @@
-import type { KubeObject, ResourceRef } from '../../operator/src/ports/kubeApi.ts';
-import type { Rng } from '../../operator/src/ports/rng.ts';
+import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
+import type { Rng } from '../../common/ports/rng.ts';
 import {
   NAMESPACES,
   PERSISTENT_VOLUME_CLAIMS,

@@ -1,6 +1,6 @@
 import { createSeededRng } from '../../common/model/seededRng.ts';
-import type { KubeApi, KubeObject } from '../../operator/src/ports/kubeApi.ts';
-import type { Rng } from '../../operator/src/ports/rng.ts';
+import type { KubeApi, KubeObject } from '../../common/ports/kubeApi.ts';
+import type { Rng } from '../../common/ports/rng.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
 import { ADHOC_JOBS, CRON_JOBS, SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';

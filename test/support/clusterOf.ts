@@ -5,7 +5,7 @@ import type { ClusterView, ViewedAgent } from '../../operator/src/controllers/cl
 import type { PortRange } from '../../operator/src/controllers/framework/pod/podConfig.ts';
 import { reservedByAgent } from '../../operator/src/controllers/reservation/reservedByAgent.ts';
 import type { World } from '../../operator/src/controllers/shared/world.ts';
-import type { KubeObject, ResourceRef } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import { NAMESPACES, NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
 import * as kinds from '../../operator/src/schema/mezzoKinds.ts';
 import type { FrameworkHarness } from './frameworkHarness.ts';

@@ -11,9 +11,9 @@ import {
 } from '../../operator/src/manager/controllerSet.ts';
 import { DEFAULT_CONFIG, type OperatorConfig } from '../../operator/src/manager/operatorConfig.ts';
 import { frameworkId, rolePath } from '../../common/model/ids.ts';
-import type { Clock } from '../../operator/src/ports/clock.ts';
-import type { KubeApi } from '../../operator/src/ports/kubeApi.ts';
-import type { Metrics } from '../../operator/src/ports/metrics.ts';
+import type { Clock } from '../../common/ports/clock.ts';
+import type { KubeApi } from '../../common/ports/kubeApi.ts';
+import type { Metrics } from '../../common/ports/metrics.ts';
 import type { FakeClock } from './fakeClock.ts';
 import { silentLog, TEST_CONFIG } from './frameworkHarness.ts';
 import { EventList, NO_METRICS, type OperatorWorld } from './operatorWorld.ts';

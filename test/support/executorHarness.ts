@@ -1,5 +1,5 @@
 import { frameworkId } from '../../common/model/ids.ts';
-import type { KubeObject } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../common/ports/kubeApi.ts';
 import type { RelayCommand, RelayReply } from '../../operator/src/schema/http/executorRelay.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../operator/src/schema/kubeObjects.ts';

@@ -1,4 +1,4 @@
-import type { Clock } from '../../operator/src/ports/clock.ts';
+import type { Clock } from '../../common/ports/clock.ts';
 import type {
   DeleteOptions,
   KubeObject,
@@ -10,7 +10,7 @@ import type {
   ResourceRef,
   WatchEvent,
   WatchOptions,
-} from '../../operator/src/ports/kubeApi.ts';
+} from '../../common/ports/kubeApi.ts';
 import { applyPatch, type Owners, ownersAfterWrite } from './fakeApi/apply.ts';
 import { kubeError } from './fakeApi/errors.ts';
 import { frozenCopy } from './fakeApi/json.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { sleep } from '../../operator/src/ports/clock.ts';
+import { sleep } from '../../common/ports/clock.ts';
 import { FakeClock } from './fakeClock.ts';
 
 describe('FakeClock', () => {

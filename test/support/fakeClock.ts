@@ -1,4 +1,4 @@
-import type { CancelTimer, Clock } from '../../operator/src/ports/clock.ts';
+import type { CancelTimer, Clock } from '../../common/ports/clock.ts';
 import { type HeapTimer, TimerHeap } from './timerHeap.ts';
 
 /** The real `setImmediate`, taken before any test could replace it. */

@@ -14,15 +14,15 @@ import type {
 import type { World } from '../../operator/src/controllers/shared/world.ts';
 import { POD_INDEXERS } from '../../operator/src/manager/watches.ts';
 import { createSeededRng } from '../../common/model/seededRng.ts';
-import type { Clock } from '../../operator/src/ports/clock.ts';
-import type { IdSource } from '../../operator/src/ports/idSource.ts';
+import type { Clock } from '../../common/ports/clock.ts';
+import type { IdSource } from '../../common/ports/idSource.ts';
 import type {
   KubeApi,
   KubeObject,
   ObjectKey,
   ResourceRef,
-} from '../../operator/src/ports/kubeApi.ts';
-import type { Logger } from '../../operator/src/ports/logger.ts';
+} from '../../common/ports/kubeApi.ts';
+import type { Logger } from '../../common/ports/logger.ts';
 import { Cache } from '../../operator/src/runtime/cache.ts';
 import { NAMESPACES, NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { ContainerState, Node, Pod } from '../../operator/src/schema/kubeObjects.ts';

@@ -36,7 +36,7 @@ import {
 } from '../../common/model/ids.ts';
 import { NO_RESOURCES, type Resources } from '../../common/model/resources.ts';
 import type { Toleration } from '../../common/model/taints.ts';
-import type { KubeApi } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeApi } from '../../common/ports/kubeApi.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
 import type { ReservationObject } from '../../operator/src/schema/mezzoKinds.ts';

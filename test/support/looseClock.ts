@@ -1,4 +1,4 @@
-import type { Clock } from '../../operator/src/ports/clock.ts';
+import type { Clock } from '../../common/ports/clock.ts';
 import { createSystemClock } from '../../operator/src/store/system/systemClock.ts';
 
 /** The machine's clock. Its timers let the process end: an operator that shares it with tests has loops without an end. */

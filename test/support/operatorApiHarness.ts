@@ -1,5 +1,5 @@
 import type { AccessQuestion } from '../../operator/src/api/auth/accessReview.ts';
-import type { KubeObject, ResourceRef } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import { NODES } from '../../operator/src/schema/kubeKinds.ts';
 import { API_VERSION } from '../../operator/src/schema/mezzoKinds.ts';
 import { ApiHarness } from './apiHarness.ts';

@@ -5,7 +5,7 @@ import {
 } from '../../operator/src/manager/operator.ts';
 import type { OperatorConfig } from '../../operator/src/manager/operatorConfig.ts';
 import { createSeededRng } from '../../common/model/seededRng.ts';
-import type { KubeApi } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeApi } from '../../common/ports/kubeApi.ts';
 import { seededIds } from '../simulation/process.ts';
 import { directClient } from './fakeApi/directTransport.ts';
 import type { FakeApiServer } from './fakeApiServer.ts';

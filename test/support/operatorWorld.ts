@@ -2,9 +2,9 @@ import type { Recorder } from '../../operator/src/controllers/shared/recorder.ts
 import type { World } from '../../operator/src/controllers/shared/world.ts';
 import { POD_CACHE } from '../../operator/src/manager/watches.ts';
 import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../common/model/labels.ts';
-import type { Clock } from '../../operator/src/ports/clock.ts';
-import type { KubeApi, KubeObject, ResourceRef } from '../../operator/src/ports/kubeApi.ts';
-import type { Metrics } from '../../operator/src/ports/metrics.ts';
+import type { Clock } from '../../common/ports/clock.ts';
+import type { KubeApi, KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
+import type { Metrics } from '../../common/ports/metrics.ts';
 import { Cache, type CacheOptions } from '../../operator/src/runtime/cache.ts';
 import { NAMESPACES, NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../operator/src/schema/kubeObjects.ts';

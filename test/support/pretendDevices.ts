@@ -1,4 +1,4 @@
-import type { ObjectKey } from '../../operator/src/ports/kubeApi.ts';
+import type { ObjectKey } from '../../common/ports/kubeApi.ts';
 import { PODS, RESOURCE_CLAIMS, RESOURCE_SLICES } from '../../operator/src/schema/kubeKinds.ts';
 import type { Pod, ResourceClaim, ResourceSlice } from '../../operator/src/schema/kubeObjects.ts';
 import type { FakeApiServer } from './fakeApiServer.ts';

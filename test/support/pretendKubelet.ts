@@ -1,4 +1,4 @@
-import { isKubeError } from '../../operator/src/ports/kubeApi.ts';
+import { isKubeError } from '../../common/ports/kubeApi.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';
 import type { ContainerState, Pod } from '../../operator/src/schema/kubeObjects.ts';
 import { timestamp } from './fakeApi/objectRules.ts';

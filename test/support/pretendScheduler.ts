@@ -1,4 +1,4 @@
-import { isKubeError, type ObjectKey } from '../../operator/src/ports/kubeApi.ts';
+import { isKubeError, type ObjectKey } from '../../common/ports/kubeApi.ts';
 import {
   NODES,
   PERSISTENT_VOLUME_CLAIMS,

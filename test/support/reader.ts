@@ -1,7 +1,7 @@
 import { Agent } from 'node:https';
 import { type ApiAccess, adminAccess, apiCall } from '../../local-cluster/apiProbe.ts';
 import type { ControlPlane } from '../../local-cluster/controlPlane.ts';
-import type { ResourceRef } from '../../operator/src/ports/kubeApi.ts';
+import type { ResourceRef } from '../../common/ports/kubeApi.ts';
 import { collectionPath, objectPath, withQuery } from '../../operator/src/store/kube/paths.ts';
 
 /**

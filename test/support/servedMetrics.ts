@@ -1,4 +1,4 @@
-import type { MetricEntry } from '../../operator/src/ports/metricTable.ts';
+import type { MetricEntry } from '../../common/ports/metricTable.ts';
 
 /** What a text of `/metrics` says of each metric: its type, its help, and the labels of its series. */
 export function servedMetrics(text: string): { readonly [name: string]: MetricEntry } {

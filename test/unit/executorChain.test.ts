@@ -8,7 +8,7 @@ import { HttpOperatorLink } from '../../agent-daemonset/src/adapters/httpOperato
 import { ExecutorRelay } from '../../agent-daemonset/src/executor/executorRelay.ts';
 import { createAuthority, issue } from '../../local-cluster/pki/certificate.ts';
 import { frameworkId } from '../../common/model/ids.ts';
-import type { KubeObject } from '../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../common/ports/kubeApi.ts';
 import { PODS } from '../../operator/src/schema/kubeKinds.ts';
 import { AGENT_ACCOUNT, ApiHarness, until } from '../support/apiHarness.ts';
 import {

@@ -1,5 +1,5 @@
 import { AGENT_METRICS } from '../../agent-daemonset/src/telemetry/metricTable.ts';
-import { type MetricEntry, OPERATOR_METRICS } from '../../operator/src/ports/metricTable.ts';
+import { type MetricEntry, OPERATOR_METRICS } from '../../common/ports/metricTable.ts';
 
 /** The reference page of all metrics, from the tables that the processes register them from. */
 export function metricsPage(): string {

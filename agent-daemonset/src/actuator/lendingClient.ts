@@ -1,5 +1,5 @@
-import type { Clock } from '../../../operator/src/ports/clock.ts';
-import type { Logger } from '../../../operator/src/ports/logger.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import type { LendingReport } from '../../../operator/src/schema/http/lendingReport.ts';
 import type { ReportSender } from '../ports/reportSender.ts';
 import type { Backoff } from '../report/backoff.ts';

@@ -1,5 +1,5 @@
-import type { Clock } from '../../../operator/src/ports/clock.ts';
-import type { Logger } from '../../../operator/src/ports/logger.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import type { LendingLimit } from '../../../operator/src/schema/lendingLimit.ts';
 import { type ActuatorFigures, textOfFigures } from './figures.ts';
 

@@ -1,5 +1,5 @@
-import { type Clock, sleep } from '../../../operator/src/ports/clock.ts';
-import type { Logger } from '../../../operator/src/ports/logger.ts';
+import { type Clock, sleep } from '../../../common/ports/clock.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import type { ActuatorTick } from './actuator.ts';
 
 /** Four readings a second, so that owners get their CPU back within two seconds. */

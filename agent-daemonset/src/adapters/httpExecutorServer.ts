@@ -16,8 +16,8 @@ import {
   wireTypeOf,
 } from '../../../operator/src/api/mediaType.ts';
 import { encodeJsonRecord, frameRecord } from '../../../operator/src/api/recordIo.ts';
-import { type Clock, repeat } from '../../../operator/src/ports/clock.ts';
-import type { Logger } from '../../../operator/src/ports/logger.ts';
+import { type Clock, repeat } from '../../../common/ports/clock.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import {
   EXECUTOR_CALL_CODEC,
   EXECUTOR_EVENT_CODEC,

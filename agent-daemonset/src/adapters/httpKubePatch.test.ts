@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { isKubeError } from '../../../operator/src/ports/kubeApi.ts';
+import { isKubeError } from '../../../common/ports/kubeApi.ts';
 import { AGENTS } from '../../../operator/src/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { readAccess } from './apiServerAccess.ts';

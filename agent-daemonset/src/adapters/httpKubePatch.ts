@@ -1,4 +1,4 @@
-import type { Clock } from '../../../operator/src/ports/clock.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
 import {
   type KubeApi,
   KubeApiError,
@@ -7,7 +7,7 @@ import {
   type PatchOptions,
   type PatchType,
   type ResourceRef,
-} from '../../../operator/src/ports/kubeApi.ts';
+} from '../../../common/ports/kubeApi.ts';
 import { prepare } from '../../../operator/src/store/kube/objects.ts';
 import { objectPath, withQuery } from '../../../operator/src/store/kube/paths.ts';
 import { errorOfReply } from '../../../operator/src/store/kube/statusError.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
-import type { Clock } from '../../../operator/src/ports/clock.ts';
-import type { Logger } from '../../../operator/src/ports/logger.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import { AGENT_VIEW_PATH, AgentViewReply } from '../../../operator/src/schema/http/agentView.ts';
 import type { NodeViews } from '../ports/nodeViews.ts';
 import { textOf } from './httpConnection.ts';

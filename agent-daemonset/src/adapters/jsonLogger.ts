@@ -1,4 +1,4 @@
-import type { LogFields, Logger } from '../../../operator/src/ports/logger.ts';
+import type { LogFields, Logger } from '../../../common/ports/logger.ts';
 
 export const LOG_LEVELS = ['debug', 'info', 'warn', 'error'] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];

@@ -1,6 +1,6 @@
 import { systemFigures } from '../../../operator/src/api/operatorApi/systemFigures.ts';
-import type { Clock } from '../../../operator/src/ports/clock.ts';
-import type { Logger } from '../../../operator/src/ports/logger.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import type { AgentConfig } from '../config.ts';
 import { ExecutorRelay } from '../executor/executorRelay.ts';
 import { agentAtLeast } from '../http/agentAlone.ts';

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../operator/src/ports/clock.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
 
 /** The machine's clock and Node's timers. The agent waits for seconds; Node holds delays of up to 24 days. */
 export const systemClock: Clock = {

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../operator/src/ports/clock.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
 import { readLimit } from '../actuator/cpuLimit.ts';
 import type { HostPaths } from '../inventory/types.ts';
 import type { HostFiles } from '../ports/hostFiles.ts';

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../operator/src/ports/clock.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
 import { isLendingLimit, type LendingLimit } from '../../../operator/src/schema/lendingLimit.ts';
 import { type ActuatorFigures, figuresOf } from '../actuator/figures.ts';
 import type { HostFiles } from '../ports/hostFiles.ts';

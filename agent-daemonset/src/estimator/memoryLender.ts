@@ -1,5 +1,5 @@
 import { histogramOf, textOfHistogram } from '../../../common/model/histogram.ts';
-import type { Clock } from '../../../operator/src/ports/clock.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
 import type {
   AgentReportAnswer,
   MemoryShares,

@@ -5,8 +5,8 @@ import {
   type ServerResponse,
 } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { Clock } from '../../../operator/src/ports/clock.ts';
-import type { Logger } from '../../../operator/src/ports/logger.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import type { AgentView } from '../../../operator/src/schema/http/agentView.ts';
 import { agentMetrics, agentState, statisticsOf } from '../mesos/agentState.ts';
 import { directoryOf } from '../mesos/taskPath.ts';

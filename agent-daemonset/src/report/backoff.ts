@@ -1,6 +1,6 @@
 import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
-import type { Clock } from '../../../operator/src/ports/clock.ts';
-import type { Rng } from '../../../operator/src/ports/rng.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { Rng } from '../../../common/ports/rng.ts';
 
 const RETRY: BackOff = { firstMs: 5_000, longestMs: 60_000, jitter: [0.5, 1] };
 

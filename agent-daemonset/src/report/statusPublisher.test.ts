@@ -4,7 +4,7 @@ import {
   type KubeApi,
   KubeApiError,
   type PatchOptions,
-} from '../../../operator/src/ports/kubeApi.ts';
+} from '../../../common/ports/kubeApi.ts';
 import { AGENTS, type AgentObject } from '../../../operator/src/schema/mezzoKinds.ts';
 import { directClient } from '../../../test/support/fakeApi/directTransport.ts';
 import { MEZZO_KINDS } from '../../../test/support/fakeApi/mezzoKinds.ts';

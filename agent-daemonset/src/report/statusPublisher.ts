@@ -1,6 +1,6 @@
-import type { Clock } from '../../../operator/src/ports/clock.ts';
-import { isKubeError, type KubeApi } from '../../../operator/src/ports/kubeApi.ts';
-import type { Logger } from '../../../operator/src/ports/logger.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import type { LendingLimit } from '../../../operator/src/schema/lendingLimit.ts';
 import { AGENTS, type AgentObject, API_VERSION } from '../../../operator/src/schema/mezzoKinds.ts';
 import type { HardwareInventory } from '../inventory/types.ts';

@@ -1,4 +1,4 @@
-import type { Logger } from '../../../operator/src/ports/logger.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import type { ReportSender } from '../ports/reportSender.ts';
 import type { UsageSample } from '../usage/usageSample.ts';
 import type { Backoff } from './backoff.ts';

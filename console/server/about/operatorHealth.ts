@@ -1,4 +1,4 @@
-import type { Clock } from '../../../operator/src/ports/clock.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
 import {
   HEALTH_PATH,
   type OperatorHealth,

@@ -1,4 +1,4 @@
-import { type Clock, sleep } from '../../../operator/src/ports/clock.ts';
+import { type Clock, sleep } from '../../../common/ports/clock.ts';
 import { ExpiringCache } from '../../../operator/src/runtime/expiringCache.ts';
 
 /** Pages read every few seconds; their data from the journal may be this old. */

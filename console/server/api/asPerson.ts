@@ -1,8 +1,8 @@
 import type { Request, RequestHandler, Response } from 'express';
 import { ReviewUnavailable } from '../../../operator/src/api/operatorApi/visibility.ts';
 import { limitOf } from '../../../operator/src/api/routes/guard.ts';
-import { KubeApiError } from '../../../operator/src/ports/kubeApi.ts';
-import type { Logger } from '../../../operator/src/ports/logger.ts';
+import { KubeApiError } from '../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import { OperatorAway, OperatorRefusal } from '../feed/operatorClient.ts';
 import { Refused, sendRefusal } from '../http/reply.ts';
 import { SessionEnded } from '../kube/reviews.ts';

@@ -1,6 +1,6 @@
 import type { Request, Response } from 'express';
-import type { Clock } from '../../../operator/src/ports/clock.ts';
-import type { Logger } from '../../../operator/src/ports/logger.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import type { ReadHealth } from '../about/operatorHealth.ts';
 import type { FeedFollower } from '../feed/feedFollower.ts';
 import type { OperatorClient } from '../feed/operatorClient.ts';

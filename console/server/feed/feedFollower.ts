@@ -1,8 +1,8 @@
 import { reasonOf } from '../../../client/src/reasons.ts';
 import { RecordReader } from '../../../client/src/recordReader.ts';
 import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
-import { type CancelTimer, type Clock, sleep } from '../../../operator/src/ports/clock.ts';
-import type { Logger } from '../../../operator/src/ports/logger.ts';
+import { type CancelTimer, type Clock, sleep } from '../../../common/ports/clock.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import { FEED_PATH, type FeedRecord } from '../../../operator/src/schema/http/feed.ts';
 import type { OperatorState } from '../../wire.ts';
 import { FeedRows, type RowChanges, type TableMaps } from './feedRows.ts';

@@ -1,5 +1,5 @@
 import { type Resources, sumOf } from '../../../common/model/resources.ts';
-import { type CancelTimer, type Clock, repeat } from '../../../operator/src/ports/clock.ts';
+import { type CancelTimer, type Clock, repeat } from '../../../common/ports/clock.ts';
 import { usedOf, usedTogether } from '../../resources.ts';
 import type { FeedFollower } from '../feed/feedFollower.ts';
 import { type Figures, type HistoryBook, MEASURED_EVERY_MS } from './historyBook.ts';

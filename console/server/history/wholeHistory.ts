@@ -1,4 +1,4 @@
-import type { Clock } from '../../../operator/src/ports/clock.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
 import { type History, type HistoryRange, RANGE_MS } from '../../wire.ts';
 import { SharedReads } from '../activity/sharedReads.ts';
 import { Refused } from '../http/reply.ts';

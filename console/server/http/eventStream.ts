@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
 import { createReaderBound, type ReaderBound } from '../../../operator/src/api/readerBound.ts';
-import { type Clock, repeat } from '../../../operator/src/ports/clock.ts';
+import { type Clock, repeat } from '../../../common/ports/clock.ts';
 
 const HEARTBEAT_MS = 15_000;
 /** A reader with more unread data for ten seconds is disconnected; it reconnects and continues. */

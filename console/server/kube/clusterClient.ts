@@ -1,6 +1,6 @@
 import type { Dispatcher } from 'undici';
-import type { Clock } from '../../../operator/src/ports/clock.ts';
-import { KubeApiError } from '../../../operator/src/ports/kubeApi.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import { KubeApiError } from '../../../common/ports/kubeApi.ts';
 import { Connections, type Purpose } from '../../../operator/src/store/kube/connections.ts';
 import {
   type Credential,

@@ -1,5 +1,5 @@
 import { reasonOf } from '../../../client/src/reasons.ts';
-import type { CancelTimer, Clock } from '../../../operator/src/ports/clock.ts';
+import type { CancelTimer, Clock } from '../../../common/ports/clock.ts';
 import type { LogLine, LogPod } from '../../wire.ts';
 import type { EventStream } from '../http/eventStream.ts';
 import type { Cluster, Identity } from '../kube/cluster.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { OPERATOR_METRICS } from '../../../operator/src/ports/metricTable.ts';
+import { OPERATOR_METRICS } from '../../../common/ports/metricTable.ts';
 import { queriesOf } from './queriesOf.ts';
 
 const sumOf = (of: string): string | undefined =>

@@ -1,4 +1,4 @@
-import type { IdSource } from '../../../operator/src/ports/idSource.ts';
+import type { IdSource } from '../../../common/ports/idSource.ts';
 
 export interface LoginCodeOptions {
   readonly ids: IdSource;

@@ -1,7 +1,7 @@
 import type { AccessQuestion } from '../../../operator/src/api/auth/accessReview.ts';
 import { type EntryScope, kindOfEntry } from '../../../operator/src/api/feed/entryKind.ts';
 import { ReviewUnavailable } from '../../../operator/src/api/operatorApi/visibility.ts';
-import type { Clock } from '../../../operator/src/ports/clock.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
 import { ExpiringCache } from '../../../operator/src/runtime/expiringCache.ts';
 import type { FeedFollower } from '../feed/feedFollower.ts';
 import { Refused } from '../http/reply.ts';

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { ApiError, callKube } from '../data/api.ts';
 
 /** While a job changes, its status is written every second, and a slow line may need as long for one attempt. */

@@ -1,5 +1,5 @@
 import { isUnderWay, revisionBefore } from '../../../common/model/revisions.ts';
-import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../operator/src/schema/mezzoKinds.ts';
 import { countText, numberText } from '../../words/numbers.ts';
 import type { Action, Target } from './plan.ts';

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 
 /** GitOps programs, by their names in `managedFields`. */
 const MANAGERS: readonly (readonly [RegExp, string])[] = [

@@ -1,5 +1,5 @@
 import { CHANGE_CAUSE } from '../../../common/model/labels.ts';
-import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { callKube, messageOf } from '../data/api.ts';
 import { unchanged, writeBesideStatus } from './besideStatus.ts';
 import type { Plan, Write } from './plan.ts';

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { managerOf } from './managerOf.ts';
 import type { Action } from './plan.ts';
 

@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals';
-import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { writeObject } from './writeObject.ts';
 
 const realFetch = globalThis.fetch;

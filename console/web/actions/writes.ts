@@ -1,5 +1,5 @@
 import { CHANGE_CAUSE } from '../../../common/model/labels.ts';
-import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { API_VERSION } from '../../../operator/src/schema/mezzoKinds.ts';
 import { KINDS, type Kind, kubectlKind, kubePath } from '../data/kinds.ts';
 import type { Plan, Right, Target, Write } from './plan.ts';

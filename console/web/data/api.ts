@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals';
-import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { KUBE_PREFIX, type Refusal, type Session, type SessionRequest } from '../../wire.ts';
 import { BASE } from '../route/route.ts';
 import { refusalText } from './refusalText.ts';

@@ -1,4 +1,4 @@
-import type { ResourceRef } from '../../../operator/src/ports/kubeApi.ts';
+import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
 import {
   ADHOC_JOBS,
   AGENTS,

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { KUBE_PREFIX } from '../../wire.ts';
 import { kubePath, type Place } from './kinds.ts';
 import { type Loaded, useLoaded, type When } from './loaded.ts';

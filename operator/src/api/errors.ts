@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ErrorRequestHandler, RequestHandler } from 'express';
-import type { Logger } from '../ports/logger.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 
 /** Sends an error as JSON, without internal details. */
 export function sendError(response: ServerResponse, status: number, message: string): void {

@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import type { EventSink } from '../controllers/framework/types.ts';
-import type { Clock } from '../ports/clock.ts';
-import type { Logger } from '../ports/logger.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import type { SchedulerEvent } from '../schema/mesos/event.ts';
 import { EVENT_CODEC } from '../schema/mesos/schedulerCodec.ts';
 import type { WireType } from './mediaType.ts';

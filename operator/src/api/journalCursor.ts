@@ -1,5 +1,5 @@
 import { shortHash } from '../../../common/model/hash.ts';
-import type { Journal, JournalPosition, JournalQuery } from '../ports/journal.ts';
+import type { Journal, JournalPosition, JournalQuery } from '../../../common/ports/journal.ts';
 
 /**
  * A page may end with an entry that its reader may not see, and ids contain the names of objects.

@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import type { Clock } from '../ports/clock.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
 import { readSocketQueues } from './socketQueues.ts';
 
 export interface PacedWriterOptions {

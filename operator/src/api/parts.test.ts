@@ -4,7 +4,7 @@ import { FakeClock } from '../../../test/support/fakeClock.ts';
 import * as fc from '../../../test/support/fastCheck.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { rolePath } from '../../../common/model/ids.ts';
-import { type KubeApi, KubeApiError } from '../ports/kubeApi.ts';
+import { type KubeApi, KubeApiError } from '../../../common/ports/kubeApi.ts';
 import { ExpiringCache } from '../runtime/expiringCache.ts';
 import { createAccessReview } from './auth/accessReview.ts';
 import { createAuthenticator } from './auth/authenticator.ts';

@@ -3,7 +3,7 @@ import type { Readable, Writable } from 'node:stream';
 import { parseArgs } from 'node:util';
 import { type Environment, withoutPasswords } from '../givenFlags.ts';
 import { ok, type Result, refuse } from '../../../common/model/result.ts';
-import type { Journal } from '../ports/journal.ts';
+import type { Journal } from '../../../common/ports/journal.ts';
 import { copyInto, type JournalCopy, pagesOf } from '../runtime/copyJournal.ts';
 import { PLACE_RULE, placeOf, type SqlPlace } from '../store/journal/journalPlace.ts';
 import { readLines, writeLines } from './entryLines.ts';

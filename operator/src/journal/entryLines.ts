@@ -1,7 +1,7 @@
 import { Readable, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
-import type { JournalEntry } from '../ports/journal.ts';
+import type { JournalEntry } from '../../../common/ports/journal.ts';
 import type { JournalPages } from '../runtime/copyJournal.ts';
 import { SentEntry } from '../schema/http/journalCall.ts';
 import { faultOf } from '../schema/mesos/lenient.ts';

@@ -4,10 +4,10 @@ import { createTokenReview } from '../api/auth/tokenReview.ts';
 import { createJournalStoreApp } from '../api/journalStore.ts';
 import { startServer } from '../api/server.ts';
 import { ok, type Result, refuse } from '../../../common/model/result.ts';
-import type { Clock } from '../ports/clock.ts';
-import type { Journal } from '../ports/journal.ts';
-import type { KubeApi } from '../ports/kubeApi.ts';
-import type { Logger } from '../ports/logger.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { Journal } from '../../../common/ports/journal.ts';
+import type { KubeApi } from '../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import type { SqlPlace } from '../store/journal/journalPlace.ts';
 import { mostBytesOn } from './mostBytesOn.ts';
 

@@ -1,7 +1,7 @@
-import type { Clock } from '../ports/clock.ts';
-import type { Logger } from '../ports/logger.ts';
-import type { Metrics } from '../ports/metrics.ts';
-import type { Rng } from '../ports/rng.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
+import type { Metrics } from '../../../common/ports/metrics.ts';
+import type { Rng } from '../../../common/ports/rng.ts';
 import { WorkQueue, type WorkResult } from '../runtime/workQueue.ts';
 import { CONTROLLER_NAMES, type ControllerName, type ControllerSet } from './controllerSet.ts';
 

@@ -49,11 +49,11 @@ import { createVolumeController } from '../controllers/volume/volumeController.t
 import type { ImaginedJob, WhatIf } from '../controllers/whatIf/types.ts';
 import { whatIf } from '../controllers/whatIf/whatIf.ts';
 import { resources, sumOf } from '../../../common/model/resources.ts';
-import type { Clock } from '../ports/clock.ts';
-import type { KubeApi } from '../ports/kubeApi.ts';
-import type { Logger } from '../ports/logger.ts';
-import type { Metrics } from '../ports/metrics.ts';
-import type { Webhook } from '../ports/webhook.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { KubeApi } from '../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
+import type { Metrics } from '../../../common/ports/metrics.ts';
+import type { Webhook } from '../../../common/ports/webhook.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
 import type { MemoryShares } from '../schema/http/agentReport.ts';
 import type { Pod } from '../schema/kubeObjects.ts';

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { ended, OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
-import type { KubeObject, ResourceRef } from '../ports/kubeApi.ts';
+import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { NODES, PODS } from '../schema/kubeKinds.ts';
 import {
   ADHOC_JOBS,

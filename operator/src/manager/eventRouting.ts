@@ -9,7 +9,7 @@ import { VOLUME_LABEL } from '../controllers/volume/volumeNames.ts';
 import { equalJson, stableJson } from '../../../common/model/hash.ts';
 import { jobKeyOf } from '../../../common/model/job.ts';
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
-import type { KubeObject } from '../ports/kubeApi.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../schema/kubeObjects.ts';
 import type {
   AdhocJobObject,

@@ -5,8 +5,8 @@ import { ended, OperatorWorld, RUNNING, taskPod } from '../../../test/support/op
 import { ChangeCauses } from '../controllers/shared/changeCauses.ts';
 import { mezzoCaches } from '../controllers/shared/world.ts';
 import { frameworkId } from '../../../common/model/ids.ts';
-import type { JournalEntry } from '../ports/journal.ts';
-import type { KubeObject } from '../ports/kubeApi.ts';
+import type { JournalEntry } from '../../../common/ports/journal.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { EventInput } from '../runtime/eventSeries.ts';
 import { OwnDeletions } from '../runtime/ownDeletions.ts';
 import { PODS } from '../schema/kubeKinds.ts';

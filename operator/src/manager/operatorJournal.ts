@@ -1,9 +1,9 @@
 import type { ChangeCauses } from '../controllers/shared/changeCauses.ts';
 import type { World } from '../controllers/shared/world.ts';
-import type { Clock } from '../ports/clock.ts';
-import type { JournalEntry } from '../ports/journal.ts';
-import type { KubeApi } from '../ports/kubeApi.ts';
-import type { Logger } from '../ports/logger.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { JournalEntry } from '../../../common/ports/journal.ts';
+import type { KubeApi } from '../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import type { JournalBuffer } from '../runtime/journalBuffer.ts';
 import { OwnDeletions } from '../runtime/ownDeletions.ts';
 import { UnwrittenNote, type UnwrittenNoteOptions } from '../runtime/unwrittenNote.ts';

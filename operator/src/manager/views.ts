@@ -13,7 +13,7 @@ import {
 import { podScope } from '../controllers/views/podScope.ts';
 import type { ProcessHealth, Views } from '../controllers/views/types.ts';
 import { frameworkId } from '../../../common/model/ids.ts';
-import type { Clock } from '../ports/clock.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
 import type { LeaderElection } from '../runtime/leaderElection.ts';
 import type { Quarantine } from '../runtime/quarantine.ts';
 import type { WorkQueue } from '../runtime/workQueue.ts';

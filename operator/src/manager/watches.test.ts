@@ -3,7 +3,7 @@ import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { NO_METRICS, OperatorWorld } from '../../../test/support/operatorWorld.ts';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
-import type { KubeApi } from '../ports/kubeApi.ts';
+import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { readBackApi } from '../runtime/readBack.ts';
 import { QUOTAS } from '../schema/mezzoKinds.ts';
 import { Watches } from './watches.ts';

@@ -5,11 +5,11 @@ import { agentOfPod, WAITS_FOR_DEVICES, waitsForDevices } from '../controllers/t
 import { withEarlierEnds } from '../controllers/task/endedFirst.ts';
 import { jobOfPod } from '../controllers/task/jobOfPod.ts';
 import { LABEL } from '../../../common/model/labels.ts';
-import type { Clock } from '../ports/clock.ts';
-import type { KubeApi, KubeObject, ObjectKey, ResourceRef } from '../ports/kubeApi.ts';
-import type { Logger } from '../ports/logger.ts';
-import type { Metrics } from '../ports/metrics.ts';
-import type { Rng } from '../ports/rng.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { KubeApi, KubeObject, ObjectKey, ResourceRef } from '../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
+import type { Metrics } from '../../../common/ports/metrics.ts';
+import type { Rng } from '../../../common/ports/rng.ts';
 import { Cache, type CacheOptions, type Unreadable } from '../runtime/cache.ts';
 import { toOperatorError } from '../runtime/errors.ts';
 import { readObject, substituteFor } from '../runtime/readObject.ts';

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type { KubeObject } from '../ports/kubeApi.ts';
-import type { LogFields, Logger } from '../ports/logger.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import type { LogFields, Logger } from '../../../common/ports/logger.ts';
 import { Cache, type CacheEvent, type CacheOptions } from './cache.ts';
 
 class MemoryLog implements Logger {

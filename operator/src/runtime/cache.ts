@@ -1,5 +1,5 @@
-import type { KubeObject, ObjectKey, WatchEvent } from '../ports/kubeApi.ts';
-import type { Logger } from '../ports/logger.ts';
+import type { KubeObject, ObjectKey, WatchEvent } from '../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import { cacheKey, type Indexer, ObjectIndex } from './objectIndex.ts';
 import { compareVersions, newestVersion } from './resourceVersion.ts';
 

@@ -1,4 +1,4 @@
-import type { Clock } from '../ports/clock.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
 
 const BURST = 25;
 const REFILL_MS = 5 * 60_000;

@@ -1,7 +1,7 @@
-import { type CancelTimer, type Clock, sleep } from '../ports/clock.ts';
-import type { IdSource } from '../ports/idSource.ts';
-import { isKubeError, type KubeApi } from '../ports/kubeApi.ts';
-import type { Logger } from '../ports/logger.ts';
+import { type CancelTimer, type Clock, sleep } from '../../../common/ports/clock.ts';
+import type { IdSource } from '../../../common/ports/idSource.ts';
+import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import { EVENTS } from '../schema/kubeKinds.ts';
 import { pauseAfter } from './errors.ts';
 import { EventBudget } from './eventBudget.ts';

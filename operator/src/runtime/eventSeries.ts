@@ -1,4 +1,4 @@
-import type { ResourceRef } from '../ports/kubeApi.ts';
+import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { microTime } from './timestamps.ts';
 
 /** The object an event is about. */

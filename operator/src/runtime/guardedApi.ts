@@ -4,7 +4,7 @@ import {
   type KubeObject,
   type ResourceRef,
   type WriteOptions,
-} from '../ports/kubeApi.ts';
+} from '../../../common/ports/kubeApi.ts';
 import { OperatorError } from './errors.ts';
 import type { Leadership } from './leaderElection.ts';
 

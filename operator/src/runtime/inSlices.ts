@@ -1,4 +1,4 @@
-import { type Clock, sleep } from '../ports/clock.ts';
+import { type Clock, sleep } from '../../../common/ports/clock.ts';
 
 export interface Slices {
   readonly clock: Clock;

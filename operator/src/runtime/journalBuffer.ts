@@ -1,6 +1,6 @@
-import { type CancelTimer, type Clock, sleep } from '../ports/clock.ts';
-import type { Journal, JournalEntry, RefusedEntry } from '../ports/journal.ts';
-import type { Logger } from '../ports/logger.ts';
+import { type CancelTimer, type Clock, sleep } from '../../../common/ports/clock.ts';
+import type { Journal, JournalEntry, RefusedEntry } from '../../../common/ports/journal.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import { gapEntry, type JournalGap } from './journalGap.ts';
 
 export interface JournalBufferOptions {

@@ -1,4 +1,4 @@
-import type { JournalEntry } from '../ports/journal.ts';
+import type { JournalEntry } from '../../../common/ports/journal.ts';
 
 /** A period whose entries did not reach the journal. */
 export interface JournalGap {

@@ -1,6 +1,6 @@
-import type { CancelTimer, Clock } from '../ports/clock.ts';
-import type { Journal } from '../ports/journal.ts';
-import type { Logger } from '../ports/logger.ts';
+import type { CancelTimer, Clock } from '../../../common/ports/clock.ts';
+import type { Journal } from '../../../common/ports/journal.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 
 export interface JournalRetentionOptions {
   readonly journal: Pick<Journal, 'prune'>;

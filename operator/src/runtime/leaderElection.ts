@@ -1,7 +1,7 @@
-import { type CancelTimer, type Clock, sleep } from '../ports/clock.ts';
-import { isKubeError, type KubeApi } from '../ports/kubeApi.ts';
-import type { Logger } from '../ports/logger.ts';
-import type { Rng } from '../ports/rng.ts';
+import { type CancelTimer, type Clock, sleep } from '../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
+import type { Rng } from '../../../common/ports/rng.ts';
 import { LEASES } from '../schema/kubeKinds.ts';
 import {
   acquiredLease,

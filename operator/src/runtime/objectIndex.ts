@@ -1,4 +1,4 @@
-import type { KubeObject, ObjectKey } from '../ports/kubeApi.ts';
+import type { KubeObject, ObjectKey } from '../../../common/ports/kubeApi.ts';
 
 /**
  * Returns the values under which an index lists an object. An empty list leaves the object out of

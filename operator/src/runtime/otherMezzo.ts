@@ -1,6 +1,6 @@
-import type { Clock } from '../ports/clock.ts';
-import { isKubeError, type KubeApi } from '../ports/kubeApi.ts';
-import type { Logger } from '../ports/logger.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import { LEASES } from '../schema/kubeKinds.ts';
 import type { Lease } from './lease.ts';
 

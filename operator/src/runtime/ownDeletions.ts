@@ -1,4 +1,4 @@
-import type { KubeApi, KubeObject, ObjectKey } from '../ports/kubeApi.ts';
+import type { KubeApi, KubeObject, ObjectKey } from '../../../common/ports/kubeApi.ts';
 import { GROUP } from '../schema/apiGroup.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
-import type { KubeApi } from '../ports/kubeApi.ts';
+import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../schema/kubeKinds.ts';
 import type { Pod } from '../schema/kubeObjects.ts';
 import { ROLES } from '../schema/mezzoKinds.ts';

@@ -1,6 +1,6 @@
-import type { Clock } from '../ports/clock.ts';
-import type { KubeApi, ResourceRef } from '../ports/kubeApi.ts';
-import type { Logger } from '../ports/logger.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { KubeApi, ResourceRef } from '../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import { PODS } from '../schema/kubeKinds.ts';
 import { OperatorError } from './errors.ts';
 import type { LeaderElection } from './leaderElection.ts';

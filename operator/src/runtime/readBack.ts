@@ -1,4 +1,4 @@
-import type { KubeApi, ObjectKey, ResourceRef } from '../ports/kubeApi.ts';
+import type { KubeApi, ObjectKey, ResourceRef } from '../../../common/ports/kubeApi.ts';
 
 /**
  * Wraps a KubeApi so that a delete returns only once the cache shows it. Other writes are cached

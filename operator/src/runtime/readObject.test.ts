@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { taskPod } from '../../../test/support/operatorWorld.ts';
-import type { KubeObject, ResourceRef } from '../ports/kubeApi.ts';
+import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../schema/kubeKinds.ts';
 import { AGENTS, QUOTAS, ROLES, SERVICE_JOBS } from '../schema/mezzoKinds.ts';
 import { readObject, substituteFor } from './readObject.ts';

@@ -1,4 +1,4 @@
-import type { KubeObject, ResourceRef } from '../ports/kubeApi.ts';
+import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { kindEntryOf, type SchemaFault, schemaFaultOf } from '../schema/schemaFault.ts';
 
 /** An object that does not match the schema of this operator: another version wrote it, or it was edited without validation. */

@@ -9,8 +9,8 @@ import {
   type WatchEnd,
   type WatchEvent,
   type WatchOptions,
-} from '../ports/kubeApi.ts';
-import type { Logger } from '../ports/logger.ts';
+} from '../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import { PODS } from '../schema/kubeKinds.ts';
 import { Cache } from './cache.ts';
 import { Reflector, type ReflectorOptions } from './reflector.ts';

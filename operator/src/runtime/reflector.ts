@@ -1,5 +1,5 @@
 import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
-import { type CancelTimer, type Clock, sleep } from '../ports/clock.ts';
+import { type CancelTimer, type Clock, sleep } from '../../../common/ports/clock.ts';
 import {
   isKubeError,
   type KubeApi,
@@ -7,9 +7,9 @@ import {
   type KubeObject,
   type ResourceRef,
   type WatchEvent,
-} from '../ports/kubeApi.ts';
-import type { Logger } from '../ports/logger.ts';
-import type { Rng } from '../ports/rng.ts';
+} from '../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
+import type { Rng } from '../../../common/ports/rng.ts';
 import type { Cache, HistoryStep } from './cache.ts';
 import { type ReflectorEvent, type ReflectorState, reflectorStep } from './reflectorStep.ts';
 import { compareVersions } from './resourceVersion.ts';

@@ -1,4 +1,4 @@
-import type { KubeErrorCode } from '../ports/kubeApi.ts';
+import type { KubeErrorCode } from '../../../common/ports/kubeApi.ts';
 
 /** The state of a reflector. `failures`: number of failed attempts in a row. */
 export type ReflectorState =

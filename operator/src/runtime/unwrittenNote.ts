@@ -1,5 +1,5 @@
-import { type CancelTimer, type Clock, repeat } from '../ports/clock.ts';
-import type { JournalEntry } from '../ports/journal.ts';
+import { type CancelTimer, type Clock, repeat } from '../../../common/ports/clock.ts';
+import type { JournalEntry } from '../../../common/ports/journal.ts';
 import { gapEntry, type JournalGap } from './journalGap.ts';
 import type { LeaderElection } from './leaderElection.ts';
 

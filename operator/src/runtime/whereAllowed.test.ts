@@ -3,7 +3,7 @@ import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { OperatorWorld } from '../../../test/support/operatorWorld.ts';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
-import { KubeApiError, type KubeObject } from '../ports/kubeApi.ts';
+import { KubeApiError, type KubeObject } from '../../../common/ports/kubeApi.ts';
 import { NAMESPACES } from '../schema/kubeKinds.ts';
 import { Cache } from './cache.ts';
 import { Reflector } from './reflector.ts';

@@ -1,5 +1,5 @@
-import { type Clock, sleep } from '../ports/clock.ts';
-import { isKubeError, type KubeApi, type KubeObject } from '../ports/kubeApi.ts';
+import { type Clock, sleep } from '../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi, type KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { Cache } from './cache.ts';
 
 type Reading = Pick<KubeApi, 'list' | 'watch'>;

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
-import { KubeApiError } from '../ports/kubeApi.ts';
-import type { Logger } from '../ports/logger.ts';
+import { KubeApiError } from '../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import { OperatorError } from './errors.ts';
 import { WorkQueue, type WorkQueueOptions, type WorkResult } from './workQueue.ts';
 

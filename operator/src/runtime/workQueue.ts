@@ -1,7 +1,7 @@
 import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
-import type { CancelTimer, Clock } from '../ports/clock.ts';
-import type { Logger } from '../ports/logger.ts';
-import type { Rng } from '../ports/rng.ts';
+import type { CancelTimer, Clock } from '../../../common/ports/clock.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
+import type { Rng } from '../../../common/ports/rng.ts';
 import { type OperatorError, REQUEUE_RULES, type RequeueRule, toOperatorError } from './errors.ts';
 import { FairKeys } from './fairKeys.ts';
 

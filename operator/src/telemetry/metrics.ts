@@ -1,8 +1,8 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { JobView, Views } from '../controllers/views/types.ts';
 import { type Resources, times } from '../../../common/model/resources.ts';
-import type { Metrics } from '../ports/metrics.ts';
-import { OPERATOR_METRICS, type OperatorMetric } from '../ports/metricTable.ts';
+import type { Metrics } from '../../../common/ports/metrics.ts';
+import { OPERATOR_METRICS, type OperatorMetric } from '../../../common/ports/metricTable.ts';
 import { processFigures } from './processFigures.ts';
 
 /** Most jobs with series of their own, those with the largest allocations first, so that scrapes stay small. */

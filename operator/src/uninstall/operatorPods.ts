@@ -1,5 +1,5 @@
-import { sleep } from '../ports/clock.ts';
-import { isKubeError, type KubeObject, type ResourceRef } from '../ports/kubeApi.ts';
+import { sleep } from '../../../common/ports/clock.ts';
+import { isKubeError, type KubeObject, type ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../schema/kubeKinds.ts';
 import { listAll } from './objects.ts';
 import type { UninstallOptions, UninstallTools } from './types.ts';

@@ -1,6 +1,6 @@
 import { LABEL } from '../../../common/model/labels.ts';
-import { sleep } from '../ports/clock.ts';
-import { isKubeError, type KubeApi, type KubeObject, type ResourceRef } from '../ports/kubeApi.ts';
+import { sleep } from '../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi, type KubeObject, type ResourceRef } from '../../../common/ports/kubeApi.ts';
 import type { Lease } from '../runtime/lease.ts';
 import { findMezzos } from '../runtime/otherMezzo.ts';
 import { LEASES, NODES, PODS } from '../schema/kubeKinds.ts';

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { histogramOf } from '../../../common/model/histogram.ts';
 import { LABEL } from '../../../common/model/labels.ts';
-import type { KubeObject, ResourceRef } from '../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import {
   CONFIG_MAPS,
   CONTROLLER_REVISIONS,

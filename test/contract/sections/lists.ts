@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { CONFIG_MAPS, NODES, PODS } from '../../../operator/src/schema/kubeKinds.ts';
 import { type ContractEnv, configMap, freshName, nodeOf, podOf, removeNode } from '../fixtures.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS, PODS } from '../../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
 import { type ContractEnv, freshName, podOf } from '../fixtures.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { ObjectMeta } from '../../../operator/src/ports/kubeApi.ts';
+import type { ObjectMeta } from '../../../common/ports/kubeApi.ts';
 import { CONFIG_MAPS, PODS } from '../../../operator/src/schema/kubeKinds.ts';
 import {
   type ConfigMap,

@@ -17,7 +17,7 @@ import { createNodeHostFiles } from '../../../agent-daemonset/src/adapters/nodeH
 import { systemClock } from '../../../agent-daemonset/src/adapters/systemClock.ts';
 import type { PodUsage } from '../../../agent-daemonset/src/usage/usageSample.ts';
 import { UsageSampler } from '../../../agent-daemonset/src/usage/usageSampler.ts';
-import { sleep } from '../../../operator/src/ports/clock.ts';
+import { sleep } from '../../../common/ports/clock.ts';
 
 /**
  * Usage of a Pod from real cgroups of this machine, laid out as the kubelet does below a root of its own, with a

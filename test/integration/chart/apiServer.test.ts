@@ -14,7 +14,7 @@ import {
   persistentVolumeClaim,
 } from '../../../operator/src/controllers/volume/claims.ts';
 import { folderPod } from '../../../operator/src/controllers/volume/folderPod.ts';
-import type { Logger } from '../../../operator/src/ports/logger.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
 import { AGENTS } from '../../../operator/src/schema/mezzoKinds.ts';
 import { createKubeApi } from '../../../operator/src/store/kube/createKubeApi.ts';

@@ -8,7 +8,7 @@ import { staleCrds } from '../../../charts/sync.ts';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { exec, tryExec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
-import { OPERATOR_METRICS } from '../../../operator/src/ports/metricTable.ts';
+import { OPERATOR_METRICS } from '../../../common/ports/metricTable.ts';
 
 const CHART = join(REPOSITORY, 'charts', 'mezzo');
 const ASSETS_TIMEOUT_MS = 20 * 60_000;

@@ -4,7 +4,7 @@ import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { exec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
-import type { KubeObject, PatchOptions, ResourceRef } from '../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject, PatchOptions, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { CONTROLLER_REVISIONS } from '../../../operator/src/schema/kubeKinds.ts';
 import {
   ADHOC_JOBS,

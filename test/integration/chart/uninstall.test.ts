@@ -6,7 +6,7 @@ import { exec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
 import { LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
-import type { Logger } from '../../../operator/src/ports/logger.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
 import {
   createKubeApi,
   type KubeApiClient,

@@ -3,7 +3,7 @@
  * Arguments: kubeconfig, namespace, identity. Prints one JSON line per thing that happens.
  */
 import { createSeededRng } from '../../../common/model/seededRng.ts';
-import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { createGuardedApi } from '../../../operator/src/runtime/guardedApi.ts';
 import { LeaderElection } from '../../../operator/src/runtime/leaderElection.ts';
 import { CONFIG_MAPS } from '../../../operator/src/schema/kubeKinds.ts';

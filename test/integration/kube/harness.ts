@@ -1,7 +1,7 @@
 import type { TestCluster } from '../../../local-cluster/testCluster.ts';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
-import type { KubeApi, KubeObject, ResourceRef } from '../../../operator/src/ports/kubeApi.ts';
-import type { LogFields, Logger } from '../../../operator/src/ports/logger.ts';
+import type { KubeApi, KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
+import type { LogFields, Logger } from '../../../common/ports/logger.ts';
 import { Cache } from '../../../operator/src/runtime/cache.ts';
 import { Reflector, type ReflectorOptions } from '../../../operator/src/runtime/reflector.ts';
 import { CONFIG_MAPS } from '../../../operator/src/schema/kubeKinds.ts';

@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
-import type { Clock } from '../../../operator/src/ports/clock.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
 import {
   type KubeApi,
   KubeApiError,
   type KubeObject,
   type ResourceRef,
   type WatchEvent,
-} from '../../../operator/src/ports/kubeApi.ts';
+} from '../../../common/ports/kubeApi.ts';
 import { EventRecorder } from '../../../operator/src/runtime/eventRecorder.ts';
 import {
   CONFIG_MAPS,

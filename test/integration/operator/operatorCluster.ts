@@ -16,7 +16,7 @@ import {
   isKubeError,
   type KubeObject,
   type ResourceRef,
-} from '../../../operator/src/ports/kubeApi.ts';
+} from '../../../common/ports/kubeApi.ts';
 import { LEASES, NAMESPACES, PODS } from '../../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
 import { API_VERSION } from '../../../operator/src/schema/mezzoKinds.ts';

@@ -7,7 +7,7 @@ import {
   PRIVILEGES,
   type Privilege,
 } from '../../../operator/src/controllers/framework/pod/privileges.ts';
-import { isKubeError } from '../../../operator/src/ports/kubeApi.ts';
+import { isKubeError } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
 import type { KubeApiClient } from '../../../operator/src/store/kube/createKubeApi.ts';

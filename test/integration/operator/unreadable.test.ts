@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { ResourceRef } from '../../../operator/src/ports/kubeApi.ts';
+import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
 import {
   AGENTS,

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
 import { ensureClaim } from '../../../operator/src/controllers/volume/ensureClaim.ts';
 import { claimName } from '../../../operator/src/controllers/volume/volumeNames.ts';
-import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { NODES, PERSISTENT_VOLUME_CLAIMS, PODS } from '../../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
 import {

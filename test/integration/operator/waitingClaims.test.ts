@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { NODES, PERSISTENT_VOLUME_CLAIMS } from '../../../operator/src/schema/kubeKinds.ts';
 import type { PersistentVolumeClaim } from '../../../operator/src/schema/kubeObjects.ts';
 import { ROLES, SERVICE_JOBS } from '../../../operator/src/schema/mezzoKinds.ts';

@@ -1,6 +1,6 @@
 import { LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
-import { sleep } from '../../../operator/src/ports/clock.ts';
-import { isKubeError, type KubeObject } from '../../../operator/src/ports/kubeApi.ts';
+import { sleep } from '../../../common/ports/clock.ts';
+import { isKubeError, type KubeObject } from '../../../common/ports/kubeApi.ts';
 import { LEASES, NODES, PODS, } from '../../../operator/src/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../operator/src/schema/kubeObjects.ts';
 import { QUOTAS, type QuotaObject, SERVICE_JOBS, type ServiceJobObject } from '../../../operator/src/schema/mezzoKinds.ts';

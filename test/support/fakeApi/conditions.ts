@@ -1,4 +1,4 @@
-import type { Rng } from '../../../operator/src/ports/rng.ts';
+import type { Rng } from '../../../common/ports/rng.ts';
 import type { FakeClock, ProcessClock } from '../fakeClock.ts';
 
 /** Chances per call, 0 to 1; whatever is left over goes well. */

@@ -1,5 +1,5 @@
-import type { Clock } from '../../../operator/src/ports/clock.ts';
-import type { WatchEnd } from '../../../operator/src/ports/kubeApi.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { WatchEnd } from '../../../common/ports/kubeApi.ts';
 import type { FakeApiServer } from '../fakeApiServer.ts';
 import { kubeError } from './errors.ts';
 import {

@@ -1,4 +1,4 @@
-import { KubeApiError, type KubeErrorCode } from '../../../operator/src/ports/kubeApi.ts';
+import { KubeApiError, type KubeErrorCode } from '../../../common/ports/kubeApi.ts';
 
 const HTTP_STATUS = {
   badRequest: 400,

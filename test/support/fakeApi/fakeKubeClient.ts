@@ -14,7 +14,7 @@ import type {
   WatchEvent,
   WatchOptions,
   WriteOptions,
-} from '../../../operator/src/ports/kubeApi.ts';
+} from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
 import type { FakeApiServer } from '../fakeApiServer.ts';
 import { kubeError } from './errors.ts';

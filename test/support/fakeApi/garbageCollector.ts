@@ -1,9 +1,9 @@
-import type { Clock } from '../../../operator/src/ports/clock.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
 import {
   isKubeError,
   type KubeObject,
   type ResourceRef,
-} from '../../../operator/src/ports/kubeApi.ts';
+} from '../../../common/ports/kubeApi.ts';
 import type { FakeApiServer } from '../fakeApiServer.ts';
 
 interface Dependent {

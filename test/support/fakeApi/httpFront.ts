@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { ResourceRef } from '../../../operator/src/ports/kubeApi.ts';
-import { isKubeError, type PatchType } from '../../../operator/src/ports/kubeApi.ts';
+import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
+import { isKubeError, type PatchType } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
 import type { FakeApiServer } from '../fakeApiServer.ts';
 import { MEZZO_KINDS } from './mezzoKinds.ts';

@@ -1,4 +1,4 @@
-import type { KubeObject, ResourceRef } from '../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import {
   CONFIG_MAPS,
   CONTROLLER_REVISIONS,

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { applyDefaults } from '../../../tools/generate/applyDefaults.ts';
 import { rootSchemaOf } from '../../../tools/generate/customResourceDefinition.ts';
 import { KIND_TABLE, type KindEntry } from '../../../operator/src/schema/kindTable.ts';

@@ -1,4 +1,4 @@
-import type { WatchEnd } from '../../../operator/src/ports/kubeApi.ts';
+import type { WatchEnd } from '../../../common/ports/kubeApi.ts';
 import { FAIR_WEATHER, type NetworkOptions } from './conditions.ts';
 import { kubeError } from './errors.ts';
 import type { Exchange, Transport, WatchExchange } from './fakeKubeClient.ts';

@@ -1,4 +1,4 @@
-import type { DeleteOptions, KubeObject, ObjectMeta } from '../../../operator/src/ports/kubeApi.ts';
+import type { DeleteOptions, KubeObject, ObjectMeta } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
 import { kubeError } from './errors.ts';
 import { equalJson, isMap } from './json.ts';

@@ -3,7 +3,7 @@ import type {
   DeleteOptions,
   KubeObject,
   ObjectKey,
-} from '../../../operator/src/ports/kubeApi.ts';
+} from '../../../common/ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS, PODS } from '../../../operator/src/schema/kubeKinds.ts';
 import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
 import type { FakeApiServer, Sent } from '../fakeApiServer.ts';

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
 import { parseQuantity } from '../../../operator/src/schema/quantity.ts';
 import { kubeError } from './errors.ts';

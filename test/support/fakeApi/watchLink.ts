@@ -1,5 +1,5 @@
-import type { CancelTimer } from '../../../operator/src/ports/clock.ts';
-import type { KubeObject, WatchEvent } from '../../../operator/src/ports/kubeApi.ts';
+import type { CancelTimer } from '../../../common/ports/clock.ts';
+import type { KubeObject, WatchEvent } from '../../../common/ports/kubeApi.ts';
 import type { NetworkOptions } from './conditions.ts';
 import { kubeError } from './errors.ts';
 import type { WatchExchange } from './fakeKubeClient.ts';

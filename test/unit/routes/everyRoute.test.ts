@@ -4,7 +4,7 @@ import type { AccessReviewer } from '../../../operator/src/api/auth/accessReview
 import { PARTIAL_HEADER } from '../../../operator/src/api/markPartial.ts';
 import { READ_CALLS } from '../../../operator/src/api/operatorApi/replies.ts';
 import { SCHEDULER_PATHS } from '../../../operator/src/api/routes/scheduler.ts';
-import type { JournalEntry } from '../../../operator/src/ports/journal.ts';
+import type { JournalEntry } from '../../../common/ports/journal.ts';
 import { AGENT_REPORT_PATH } from '../../../operator/src/schema/http/agentReport.ts';
 import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
 import { API_VERSION, ROLES, SERVICE_JOBS } from '../../../operator/src/schema/mezzoKinds.ts';

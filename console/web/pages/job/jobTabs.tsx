@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import type { KubeObject } from '../../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { type Part, Tabs } from '../../parts/tabs.tsx';
 import { YamlView } from '../../parts/yaml/yamlView.tsx';
 import type { StatusHistory } from './entriesOfStatus.ts';

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import type { KubeObject } from '../../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { CHANGED_SINCE, showDone } from '../../actions/perform.ts';
 import { useRefusal } from '../../actions/rights.ts';
 import { managerText } from '../../actions/withManagerWarning.ts';

@@ -1,5 +1,5 @@
 import { LABEL } from '../../../../common/model/labels.ts';
-import type { KubeObject } from '../../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { KUBE_PREFIX } from '../../../wire.ts';
 
 /** A ControllerRevision, in which the operator stores a template of a job. */

@@ -1,5 +1,5 @@
 import { dump, load } from 'js-yaml';
-import type { KubeObject } from '../../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 
 type Open = { readonly [field: string]: unknown };
 

@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import type { KubeObject } from '../../../../operator/src/ports/kubeApi.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { CopyButton } from '../copyButton.tsx';
 import { Loading } from '../states.tsx';
 import { suggestReload } from '../suggestReload.ts';

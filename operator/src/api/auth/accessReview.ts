@@ -5,9 +5,9 @@ import type {
   FrameworkAuthorizer,
   Principal,
 } from '../../controllers/framework/types.ts';
-import type { Clock } from '../../ports/clock.ts';
-import type { KubeApi, KubeObject } from '../../ports/kubeApi.ts';
-import type { Logger } from '../../ports/logger.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { KubeApi, KubeObject } from '../../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
 import { ExpiringCache } from '../../runtime/expiringCache.ts';
 import { SUBJECT_ACCESS_REVIEWS } from '../../schema/kubeKinds.ts';
 import { GROUP, ROLES } from '../../schema/mezzoKinds.ts';

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
-import type { Clock } from '../../ports/clock.ts';
-import type { KubeApi, KubeObject } from '../../ports/kubeApi.ts';
-import type { Logger } from '../../ports/logger.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { KubeApi, KubeObject } from '../../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
 import { ExpiringCache } from '../../runtime/expiringCache.ts';
 import { TOKEN_REVIEWS } from '../../schema/kubeKinds.ts';
 import type { AuthOutcome, CredentialCheck } from './types.ts';

@@ -1,4 +1,4 @@
-import type { ResourceRef } from '../../ports/kubeApi.ts';
+import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import {
   ADHOC_JOBS,

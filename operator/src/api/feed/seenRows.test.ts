@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { ApiHarness } from '../../../../test/support/apiHarness.ts';
-import type { JournalEntry } from '../../ports/journal.ts';
+import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import { FEED_PATH } from '../../schema/http/feed.ts';
 import type { AccessReviewer } from '../auth/accessReview.ts';
 

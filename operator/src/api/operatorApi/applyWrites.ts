@@ -5,7 +5,7 @@ import {
   type KubeApi,
   type KubeErrorCode,
   type WriteOptions,
-} from '../../ports/kubeApi.ts';
+} from '../../../../common/ports/kubeApi.ts';
 import { OperatorError } from '../../runtime/errors.ts';
 import type { AccessQuestion, AccessReviewer } from '../auth/accessReview.ts';
 

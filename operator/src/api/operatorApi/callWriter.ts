@@ -2,7 +2,7 @@ import type { Principal } from '../../controllers/framework/types.ts';
 import { planCall, type WriteCall } from '../../controllers/operatorCalls/planCall.ts';
 import type { CallRefusal } from '../../controllers/operatorCalls/types.ts';
 import { type BackOff, backOffMs } from '../../../../common/model/backOff.ts';
-import { sleep } from '../../ports/clock.ts';
+import { sleep } from '../../../../common/ports/clock.ts';
 import type { OperatorCallType } from '../../schema/mesos/operatorCall.ts';
 import type { RouteContext } from '../context.ts';
 import { applyWrites } from './applyWrites.ts';

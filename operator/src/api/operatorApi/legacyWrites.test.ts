@@ -4,7 +4,7 @@ import {
   type OperatorApiHarness,
   startOperatorApi,
 } from '../../../../test/support/operatorApiHarness.ts';
-import type { ResourceRef } from '../../ports/kubeApi.ts';
+import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import {
   FRAMEWORKS,
   MAINTENANCE_WINDOWS,

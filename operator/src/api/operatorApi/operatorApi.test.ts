@@ -12,7 +12,7 @@ import type {
 } from '../../controllers/clusterView/types.ts';
 import type { AccessVerdict } from '../../controllers/framework/types.ts';
 import { frameworkId } from '../../../../common/model/ids.ts';
-import type { KubeObject, ResourceRef } from '../../ports/kubeApi.ts';
+import type { KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import { Cache } from '../../runtime/cache.ts';
 import { NODES, PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';

@@ -1,6 +1,6 @@
 import type { ClusterListener, ClusterView } from '../../controllers/clusterView/types.ts';
 import type { WrittenCall } from '../../controllers/operatorCalls/types.ts';
-import type { KubeApi } from '../../ports/kubeApi.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { AccessReviewer } from '../auth/accessReview.ts';
 import type { MasterFacts } from './masterFacts.ts';
 

@@ -1,5 +1,5 @@
 import { setImmediate as turn } from 'node:timers/promises';
-import type { Clock } from '../../ports/clock.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
 import { readSocketQueues } from '../socketQueues.ts';
 import type { SharedOutlet } from './sharedOutlet.ts';
 

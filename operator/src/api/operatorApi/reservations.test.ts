@@ -8,7 +8,7 @@ import {
 import { RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { planCall, type WriteCall } from '../../controllers/operatorCalls/planCall.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import type { ResourceRef } from '../../ports/kubeApi.ts';
+import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { parseOperatorCall } from '../../schema/mesos/operatorCall.ts';

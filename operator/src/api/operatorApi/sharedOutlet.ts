@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import type { Clock } from '../../ports/clock.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
 import type { QueueOf } from '../socketQueues.ts';
 import { PIECE_BYTES, type StoredRecord } from './storedRecord.ts';
 

@@ -1,7 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import type { Principal } from '../../controllers/framework/types.ts';
-import type { Clock } from '../../ports/clock.ts';
-import type { Logger } from '../../ports/logger.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
 import { Refills } from './refills.ts';
 import { SharedOutlet, WaitingBytes } from './sharedOutlet.ts';
 import type { StoredRecord } from './storedRecord.ts';

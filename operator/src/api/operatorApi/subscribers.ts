@@ -5,8 +5,8 @@ import type {
   ViewedTask,
 } from '../../controllers/clusterView/types.ts';
 import type { Principal } from '../../controllers/framework/types.ts';
-import { type CancelTimer, type Clock, sleep } from '../../ports/clock.ts';
-import type { Logger } from '../../ports/logger.ts';
+import { type CancelTimer, type Clock, sleep } from '../../../../common/ports/clock.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
 import type { WireObject } from '../../schema/mesos/proto/types.ts';
 import type { AccessReviewer } from '../auth/accessReview.ts';
 import { markPartial } from '../markPartial.ts';

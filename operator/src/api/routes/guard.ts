@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Principal } from '../../controllers/framework/types.ts';
-import type { Clock } from '../../ports/clock.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
 import type { AuthOutcome } from '../auth/types.ts';
 import type { Leadership, RouteContext } from '../context.ts';
 import { sendError } from '../errors.ts';

@@ -1,6 +1,6 @@
 import { Router } from 'express';
 import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
-import type { JournalEntry, JournalPage } from '../../ports/journal.ts';
+import type { JournalEntry, JournalPage } from '../../../../common/ports/journal.ts';
 import { JournalParameters } from '../../schema/http/journalQuery.ts';
 import { faultOf } from '../../schema/mesos/lenient.ts';
 import type { RouteContext } from '../context.ts';

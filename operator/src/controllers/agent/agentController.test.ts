@@ -4,7 +4,7 @@ import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { nodeOf, OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { DEFAULT_CONFIG } from '../../manager/operatorConfig.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import type { KubeObject } from '../../ports/kubeApi.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { NODES } from '../../schema/kubeKinds.ts';
 import type { Node, Pod } from '../../schema/kubeObjects.ts';
 import { AGENTS, type AgentObject, API_VERSION } from '../../schema/mezzoKinds.ts';

@@ -7,7 +7,7 @@ import {
   resources,
   sumOf,
 } from '../../../../common/model/resources.ts';
-import { isKubeError, type KubeApi } from '../../ports/kubeApi.ts';
+import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import { NODES } from '../../schema/kubeKinds.ts';
 import type { Node, Pod } from '../../schema/kubeObjects.ts';

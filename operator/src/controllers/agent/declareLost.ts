@@ -1,6 +1,6 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import type { Clock } from '../../ports/clock.ts';
-import type { KubeApi } from '../../ports/kubeApi.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import type { Node, Pod } from '../../schema/kubeObjects.ts';
 import { isoTime } from '../shared/conditions.ts';

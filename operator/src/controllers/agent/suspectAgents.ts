@@ -1,5 +1,5 @@
-import { type CancelTimer, type Clock, repeat } from '../../ports/clock.ts';
-import type { Logger } from '../../ports/logger.ts';
+import { type CancelTimer, type Clock, repeat } from '../../../../common/ports/clock.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
 import type { World } from '../shared/world.ts';
 import { decideSuspects } from './decideSuspects.ts';
 

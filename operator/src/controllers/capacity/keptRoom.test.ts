@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
-import type { KubeObject } from '../../ports/kubeApi.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { QUOTAS, SERVICE_JOBS } from '../../schema/mezzoKinds.ts';
 import { keptForUpdates } from './keptRoom.ts';
 

@@ -1,4 +1,4 @@
-import { isKubeError, type KubeApi } from '../../ports/kubeApi.ts';
+import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { scheduledRunOf } from '../../schema/cronRun.ts';
 import { ADHOC_JOBS, type AdhocJobObject, type CronJobObject } from '../../schema/mezzoKinds.ts';
 import { isoTime, withCondition } from '../shared/conditions.ts';

@@ -1,4 +1,4 @@
-import type { CancelTimer } from '../../ports/clock.ts';
+import type { CancelTimer } from '../../../../common/ports/clock.ts';
 import type { FeedChanges } from './feedChanges.ts';
 import { type FeedOptions, FeedRun } from './feedRun.ts';
 

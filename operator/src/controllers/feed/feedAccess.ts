@@ -1,4 +1,4 @@
-import type { ResourceRef } from '../../ports/kubeApi.ts';
+import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
 
 /**
  * Access rule of a row. The row is visible to users who may list that kind in that namespace, and

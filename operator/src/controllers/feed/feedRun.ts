@@ -1,5 +1,5 @@
-import { type CancelTimer, type Clock, sleep } from '../../ports/clock.ts';
-import type { Logger } from '../../ports/logger.ts';
+import { type CancelTimer, type Clock, sleep } from '../../../../common/ports/clock.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
 import { inSlices } from '../../runtime/inSlices.ts';
 import { notReadySinceMs } from '../agent/declareLost.ts';
 import type { UsageBoard } from '../capacity/usage.ts';

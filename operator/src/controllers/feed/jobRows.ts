@@ -1,4 +1,4 @@
-import type { KubeObject, ResourceRef } from '../../ports/kubeApi.ts';
+import type { KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 import type { FeedRows, FeedSums } from '../../schema/http/feed.ts';
 import { ADHOC_JOBS, CRON_JOBS, SERVICE_JOBS } from '../../schema/mezzoKinds.ts';

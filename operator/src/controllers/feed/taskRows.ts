@@ -1,4 +1,4 @@
-import type { ObjectKey } from '../../ports/kubeApi.ts';
+import type { ObjectKey } from '../../../../common/ports/kubeApi.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';

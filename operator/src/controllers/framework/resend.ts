@@ -1,5 +1,5 @@
 import { type BackOff, backOffMs } from '../../../../common/model/backOff.ts';
-import type { CancelTimer, Clock } from '../../ports/clock.ts';
+import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 
 /** Time to wait for an acknowledgement before an update is sent again. Source: Mesos `src/slave/constants.hpp`. */
 const RESEND: BackOff = { firstMs: 10_000, longestMs: 600_000 };

@@ -1,9 +1,9 @@
 import type { FrameworkId, RolePath } from '../../../../common/model/ids.ts';
-import type { Clock } from '../../ports/clock.ts';
-import type { IdSource } from '../../ports/idSource.ts';
-import type { KubeApi } from '../../ports/kubeApi.ts';
-import type { Logger } from '../../ports/logger.ts';
-import type { Rng } from '../../ports/rng.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { IdSource } from '../../../../common/ports/idSource.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
+import type { Rng } from '../../../../common/ports/rng.ts';
 import type { Call } from '../../schema/mesos/call.ts';
 import type { MesosReason, MesosTaskState, SchedulerEvent } from '../../schema/mesos/event.ts';
 import type { MesosCapability } from '../../schema/mesos/framework.ts';

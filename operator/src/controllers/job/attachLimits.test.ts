@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
-import { type KubeApi, KubeApiError, type KubeObject } from '../../ports/kubeApi.ts';
+import { type KubeApi, KubeApiError, type KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { CSI_NODES, VOLUME_ATTACHMENTS } from '../../schema/kubeKinds.ts';
 import type { PersistentVolume } from '../../schema/kubeObjects.ts';
 import { nodesFullFor } from './attachLimits.ts';

@@ -3,7 +3,7 @@ import {
   type KubeApi,
   type KubeObject,
   type ResourceRef,
-} from '../../ports/kubeApi.ts';
+} from '../../../../common/ports/kubeApi.ts';
 import { CSI_NODES, VOLUME_ATTACHMENTS } from '../../schema/kubeKinds.ts';
 import type { CsiNode, PersistentVolume, VolumeAttachment } from '../../schema/kubeObjects.ts';
 

@@ -1,5 +1,5 @@
 import type { JobKind } from '../../../../common/model/job.ts';
-import type { KubeApi } from '../../ports/kubeApi.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../schema/mezzoKinds.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import type { World } from '../shared/world.ts';

@@ -1,4 +1,4 @@
-import { isKubeError, type KubeApi } from '../../ports/kubeApi.ts';
+import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { DEVICE_CLASSES } from '../../schema/kubeKinds.ts';
 import type { DeviceClass } from '../../schema/kubeObjects.ts';
 import type { World } from '../shared/world.ts';

@@ -1,4 +1,4 @@
-import { isKubeError, type KubeApi } from '../../ports/kubeApi.ts';
+import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from '../../schema/kubeKinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../schema/kubeObjects.ts';
 import { hasEnded } from '../capacity/ledger.ts';

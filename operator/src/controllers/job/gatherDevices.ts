@@ -1,4 +1,4 @@
-import type { KubeApi } from '../../ports/kubeApi.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import {
   DEVICE_CLASSES,
   RESOURCE_CLAIM_TEMPLATES,

@@ -1,6 +1,6 @@
 import { rolePath } from '../../../../common/model/ids.ts';
 import { type JobKind, jobKeyOf, type TaskGroup } from '../../../../common/model/job.ts';
-import type { KubeObject } from '../../ports/kubeApi.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../schema/mezzoKinds.ts';
 import { placementOf } from '../../state/placement/placementOf.ts';
 import { requestsAsked } from '../task/podRequests.ts';

@@ -10,7 +10,7 @@ import {
   type KubeObject,
   type ListPage,
   type ResourceRef,
-} from '../../ports/kubeApi.ts';
+} from '../../../../common/ports/kubeApi.ts';
 import {
   CONTROLLER_REVISIONS,
   NODES,

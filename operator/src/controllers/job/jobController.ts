@@ -1,6 +1,6 @@
 import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
-import type { Clock } from '../../ports/clock.ts';
-import { isKubeError, type KubeApi, type ResourceRef } from '../../ports/kubeApi.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi, type ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 import { OperatorError } from '../../runtime/errors.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';

@@ -6,7 +6,7 @@ import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.t
 import { JOBS_FRAMEWORK, rolePath } from '../../../../common/model/ids.ts';
 import type { PlacementConstraint } from '../../../../common/model/job.ts';
 import type { Toleration } from '../../../../common/model/taints.ts';
-import type { KubeApi } from '../../ports/kubeApi.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { readPlacement } from '../../state/placement/placementOf.ts';

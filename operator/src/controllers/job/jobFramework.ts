@@ -10,8 +10,8 @@ import {
 import { isWritten, type PendingTask, type TaskGroup } from '../../../../common/model/job.ts';
 import { isEmpty, subtract } from '../../../../common/model/resources.ts';
 import type { Toleration } from '../../../../common/model/taints.ts';
-import type { CancelTimer, Clock } from '../../ports/clock.ts';
-import type { Logger } from '../../ports/logger.ts';
+import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { attributesOf } from '../capacity/agents.ts';
 import { type CapacityHold } from '../capacity/capacityHold.ts';

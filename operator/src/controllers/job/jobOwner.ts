@@ -1,5 +1,5 @@
 import type { JobKind } from '../../../../common/model/job.ts';
-import type { OwnerReference } from '../../ports/kubeApi.ts';
+import type { OwnerReference } from '../../../../common/ports/kubeApi.ts';
 import { API_VERSION } from '../../schema/mezzoKinds.ts';
 
 /** The owner reference of a job's Pods, which are deleted with it. */

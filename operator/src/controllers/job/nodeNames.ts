@@ -1,5 +1,5 @@
 import { AGENT_GATE } from '../../../../common/model/labels.ts';
-import type { Clock } from '../../ports/clock.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
 import { ExpiringCache } from '../../runtime/expiringCache.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { isGated } from '../task/agentOfPod.ts';

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
-import { type KubeApi, KubeApiError, type KubeErrorCode } from '../../ports/kubeApi.ts';
+import { type KubeApi, KubeApiError, type KubeErrorCode } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { PodTrials } from './podTrials.ts';

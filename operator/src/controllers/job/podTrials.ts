@@ -1,6 +1,6 @@
 import { LABEL } from '../../../../common/model/labels.ts';
-import type { Clock } from '../../ports/clock.ts';
-import { isKubeError, type KubeApi, type KubeApiError } from '../../ports/kubeApi.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi, type KubeApiError } from '../../../../common/ports/kubeApi.ts';
 import { ExpiringCache } from '../../runtime/expiringCache.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';

@@ -1,4 +1,4 @@
-import type { Clock } from '../../ports/clock.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
 import { lastCrashOf } from '../task/crashes.ts';
 import type { TaskView } from '../task/taskView.ts';
 

@@ -1,8 +1,8 @@
 import { shortHash } from '../../../../common/model/hash.ts';
 import { CHANGE_CAUSE, LABEL } from '../../../../common/model/labels.ts';
 import { isSameButConfig } from '../../../../common/model/templateHash.ts';
-import { isKubeError, type KubeApi, type KubeObject } from '../../ports/kubeApi.ts';
-import type { Logger } from '../../ports/logger.ts';
+import { isKubeError, type KubeApi, type KubeObject } from '../../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
 import { CONTROLLER_REVISIONS } from '../../schema/kubeKinds.ts';
 import { API_VERSION, type ServiceJobObject } from '../../schema/mezzoKinds.ts';
 import type { ChangeCauses } from '../shared/changeCauses.ts';

@@ -1,5 +1,5 @@
 import { equalJson } from '../../../../common/model/hash.ts';
-import type { Clock } from '../../ports/clock.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { WAITING_FOR_OFFER } from './decidePendingReport.ts';
 

@@ -1,4 +1,4 @@
-import type { KubeApi } from '../../ports/kubeApi.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { STORAGE_CLASSES } from '../../schema/kubeKinds.ts';
 import type { StorageClass } from '../../schema/kubeObjects.ts';
 import { findObject } from '../shared/findObject.ts';

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
-import { type KubeApi, KubeApiError } from '../../ports/kubeApi.ts';
+import { type KubeApi, KubeApiError } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import { ROLES, SERVICE_JOBS, type ServiceJobObject } from '../../schema/mezzoKinds.ts';
 

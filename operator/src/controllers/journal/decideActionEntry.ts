@@ -1,5 +1,5 @@
 import type { Resources } from '../../../../common/model/resources.ts';
-import type { JournalEntry } from '../../ports/journal.ts';
+import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import { MAX_ID_LENGTH } from '../../schema/mesos/framework.ts';
 import { formatResources } from '../../schema/quantity.ts';
 import type { ActingCall, ActingFramework, FrameworkAction } from '../framework/types.ts';

@@ -1,5 +1,5 @@
 import { shortHash } from '../../../../common/model/hash.ts';
-import type { JournalEntry } from '../../ports/journal.ts';
+import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import { objectSubject } from './objectSubject.ts';
 
 export interface RecordedEvent {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { type ObjectMeta, type SpecWriter, WRITTEN_BY } from '../../ports/kubeApi.ts';
+import { type ObjectMeta, type SpecWriter, WRITTEN_BY } from '../../../../common/ports/kubeApi.ts';
 import { decideObjectEntry, type ObjectChange, type SpecObject } from './decideObjectEntry.ts';
 
 const NOW_MS = Date.UTC(2026, 0, 2);

@@ -1,5 +1,5 @@
-import type { JournalEntry } from '../../ports/journal.ts';
-import { type KubeObject, WRITTEN_BY } from '../../ports/kubeApi.ts';
+import type { JournalEntry } from '../../../../common/ports/journal.ts';
+import { type KubeObject, WRITTEN_BY } from '../../../../common/ports/kubeApi.ts';
 import { timeOf } from '../task/taskView.ts';
 import { describeChanges } from './describeChanges.ts';
 import { objectSubject } from './objectSubject.ts';

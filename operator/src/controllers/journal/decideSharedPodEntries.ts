@@ -1,6 +1,6 @@
 import type { TaskId } from '../../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import type { JournalEntry } from '../../ports/journal.ts';
+import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import type { MesosTaskState } from '../../schema/mesos/event.ts';
 import { endStatus } from '../framework/executor/executorEntry.ts';

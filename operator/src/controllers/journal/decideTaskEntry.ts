@@ -1,4 +1,4 @@
-import type { JournalEntry } from '../../ports/journal.ts';
+import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import { INTENT_STATES, type PodTaskState, UNEXPLAINED } from '../../state/podState.ts';
 import { isReachable } from '../../state/taskLifecycle.ts';
 import type { TaskState } from '../../../../common/model/taskState.ts';

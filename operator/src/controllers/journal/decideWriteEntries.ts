@@ -1,4 +1,4 @@
-import type { JournalEntry } from '../../ports/journal.ts';
+import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import type { PlannedWrite, WrittenCall } from '../operatorCalls/types.ts';
 import { objectSubject } from './objectSubject.ts';
 

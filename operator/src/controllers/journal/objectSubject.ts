@@ -1,4 +1,4 @@
-import type { JournalEntry, JournalKind } from '../../ports/journal.ts';
+import type { JournalEntry, JournalKind } from '../../../../common/ports/journal.ts';
 
 const KINDS: { readonly [objectKind: string]: JournalKind } = {
   ServiceJob: 'job',

@@ -7,7 +7,7 @@ import {
   taskPod,
 } from '../../../../test/support/operatorWorld.ts';
 import { agentId, frameworkId } from '../../../../common/model/ids.ts';
-import type { KubeObject } from '../../ports/kubeApi.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS, NODES, PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import {

@@ -1,5 +1,5 @@
-import type { Clock } from '../../ports/clock.ts';
-import { isKubeError, type KubeApi } from '../../ports/kubeApi.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import {

@@ -1,5 +1,5 @@
 import { refuse } from '../../../../common/model/result.ts';
-import type { KubeObject, ResourceRef } from '../../ports/kubeApi.ts';
+import type { KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import type { CallRefusal, PlannedWrite } from './types.ts';
 
 /** Refuses a call, with the kind that determines the HTTP status. */

@@ -1,5 +1,5 @@
 import type { Result } from '../../../../common/model/result.ts';
-import type { KubeObject, ResourceRef } from '../../ports/kubeApi.ts';
+import type { KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
 
 /** One write to the API server that carries out an operator call, as `kubectl` would send it. */
 export type PlannedWrite =

@@ -1,5 +1,5 @@
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import type { Clock } from '../../ports/clock.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import { byUrgency } from '../job/decideMatch.ts';

@@ -3,10 +3,10 @@ import type { NoPreemption, PreemptionPlan } from '../../allocator/preemption/ty
 import type { Allocation } from '../../allocator/types.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import type { Clock } from '../../ports/clock.ts';
-import type { KubeApi } from '../../ports/kubeApi.ts';
-import type { Logger } from '../../ports/logger.ts';
-import type { Metrics } from '../../ports/metrics.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
+import type { Metrics } from '../../../../common/ports/metrics.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import { formatResources } from '../../schema/quantity.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';

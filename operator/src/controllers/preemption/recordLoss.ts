@@ -1,4 +1,4 @@
-import type { KubeApi } from '../../ports/kubeApi.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Recorder } from '../shared/recorder.ts';
 import { writeStatus } from '../shared/statusWriter.ts';
 import type { World } from '../shared/world.ts';

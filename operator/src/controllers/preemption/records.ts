@@ -3,7 +3,7 @@ import { agentId, rolePath } from '../../../../common/model/ids.ts';
 import type { JobKind } from '../../../../common/model/job.ts';
 import { jobKeyOf } from '../../../../common/model/job.ts';
 import { subtract, sumOf } from '../../../../common/model/resources.ts';
-import type { ResourceRef } from '../../ports/kubeApi.ts';
+import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import type { PreemptedRecord, PreemptionRecord } from '../../schema/crd/common.ts';
 import {
   ADHOC_JOBS,

@@ -1,8 +1,8 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { add, amountOf } from '../../../../common/model/resources.ts';
-import { type Clock, sleep } from '../../ports/clock.ts';
-import { isKubeError, type KubeApi } from '../../ports/kubeApi.ts';
-import type { Logger } from '../../ports/logger.ts';
+import { type Clock, sleep } from '../../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
 import type { LendingAnswer, LendingReport } from '../../schema/http/lendingReport.ts';
 import { MAX_REPORTED_PODS } from '../../schema/http/reportBounds.ts';
 import { PODS } from '../../schema/kubeKinds.ts';

@@ -1,4 +1,4 @@
-import type { Clock } from '../../ports/clock.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 
 const HOLD_MS = 10_000;

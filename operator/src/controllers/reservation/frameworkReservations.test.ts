@@ -3,7 +3,7 @@ import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { frameworkId, type OfferId, rolePath, taskId } from '../../../../common/model/ids.ts';
-import { type KubeApi, KubeApiError } from '../../ports/kubeApi.ts';
+import { type KubeApi, KubeApiError } from '../../../../common/ports/kubeApi.ts';
 import { RESERVATIONS, type ReservationObject } from '../../schema/mezzoKinds.ts';
 import type { FrameworkCallbacks, Offer, OfferOperation } from '../scheduling/types.ts';
 import type { OperationResult } from './frameworkReservations.ts';

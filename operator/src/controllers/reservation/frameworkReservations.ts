@@ -1,8 +1,8 @@
 import type { Resources } from '../../../../common/model/resources.ts';
 import { equal, isEmpty } from '../../../../common/model/resources.ts';
-import { type Clock, sleep } from '../../ports/clock.ts';
-import { isKubeError, type KubeApi, type KubeErrorCode } from '../../ports/kubeApi.ts';
-import type { Logger } from '../../ports/logger.ts';
+import { type Clock, sleep } from '../../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi, type KubeErrorCode } from '../../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
 import { pauseAfter } from '../../runtime/errors.ts';
 import { RESERVATIONS, type ReservationObject } from '../../schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../schema/quantity.ts';

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../ports/kubeApi.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { ReservationObject } from '../../schema/mezzoKinds.ts';
 import { isDestroyed } from './volumeObjects.ts';
 

@@ -1,7 +1,7 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import { type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
-import type { Clock } from '../../ports/clock.ts';
-import type { KubeApi } from '../../ports/kubeApi.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import { RESERVATIONS, type ReservationObject } from '../../schema/mezzoKinds.ts';
 import { formatResources } from '../../schema/quantity.ts';

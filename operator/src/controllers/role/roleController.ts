@@ -1,7 +1,7 @@
 import { type TierUse, tierUseOf } from '../../allocator/tierCheck.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
-import type { Clock } from '../../ports/clock.ts';
-import type { KubeApi } from '../../ports/kubeApi.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import { QUOTAS, type QuotaObject, ROLES, type RoleObject } from '../../schema/mezzoKinds.ts';
 import { ledgerOf } from '../capacity/ledger.ts';

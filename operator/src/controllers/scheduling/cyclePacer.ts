@@ -1,4 +1,4 @@
-import type { CancelTimer } from '../../ports/clock.ts';
+import type { CancelTimer } from '../../../../common/ports/clock.ts';
 import type { SchedulingOptions } from './schedulingOptions.ts';
 
 interface CyclePacerOptions extends Pick<SchedulingOptions, 'clock' | 'batchMs' | 'sliceMs'> {

@@ -1,5 +1,5 @@
 import type { FrameworkId, OfferId } from '../../../../common/model/ids.ts';
-import type { Clock } from '../../ports/clock.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
 import {
   answerInverseOffers,
   emptyInverseOfferBook,

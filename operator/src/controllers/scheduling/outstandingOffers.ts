@@ -1,5 +1,5 @@
 import type { AgentId, FrameworkId, OfferId } from '../../../../common/model/ids.ts';
-import type { Metrics } from '../../ports/metrics.ts';
+import type { Metrics } from '../../../../common/ports/metrics.ts';
 import {
   emptyOfferBook,
   type OfferBook,

@@ -1,4 +1,4 @@
-import type { Logger } from '../../ports/logger.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Recorder } from '../shared/recorder.ts';
 import type { World } from '../shared/world.ts';
 import type { BackOff } from './offerBackOffs.ts';

@@ -1,8 +1,8 @@
 import type { AgentReservation, AllocateOptions } from '../../allocator/types.ts';
 import type { PriorityClasses } from '../../../../common/model/job.ts';
-import type { Clock } from '../../ports/clock.ts';
-import type { Logger } from '../../ports/logger.ts';
-import type { Metrics } from '../../ports/metrics.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
+import type { Metrics } from '../../../../common/ports/metrics.ts';
 import type { Unavailability } from '../../state/offerBook.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import type { FrameworkReservations } from '../reservation/frameworkReservations.ts';

@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import { stableJson } from '../../../../common/model/hash.ts';
 import { isSameButConfig } from '../../../../common/model/templateHash.ts';
-import type { Clock } from '../../ports/clock.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
 import {
   isKubeError,
   type KubeApi,
   type KubeObject,
   type ResourceRef,
-} from '../../ports/kubeApi.ts';
+} from '../../../../common/ports/kubeApi.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 import { ExpiringCache } from '../../runtime/expiringCache.ts';
 import { CONFIG_MAPS, SECRETS } from '../../schema/kubeKinds.ts';

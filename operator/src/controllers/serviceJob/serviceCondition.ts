@@ -1,4 +1,4 @@
-import type { KubeApiError, KubeErrorCode } from '../../ports/kubeApi.ts';
+import type { KubeApiError, KubeErrorCode } from '../../../../common/ports/kubeApi.ts';
 import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
 import type { ConditionValue } from '../shared/conditions.ts';
 import { missingRight } from '../shared/missingRight.ts';

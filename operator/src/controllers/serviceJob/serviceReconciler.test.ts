@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { type KubeApi, KubeApiError } from '../../ports/kubeApi.ts';
+import { type KubeApi, KubeApiError } from '../../../../common/ports/kubeApi.ts';
 import { SERVICES } from '../../schema/kubeKinds.ts';
 import type { Pod, Service } from '../../schema/kubeObjects.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../schema/mezzoKinds.ts';

@@ -1,6 +1,6 @@
 import { equalJson } from '../../../../common/model/hash.ts';
-import type { Clock } from '../../ports/clock.ts';
-import { isKubeError, type KubeApi, type ObjectKey } from '../../ports/kubeApi.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi, type ObjectKey } from '../../../../common/ports/kubeApi.ts';
 import { SERVICES } from '../../schema/kubeKinds.ts';
 import type { Service } from '../../schema/kubeObjects.ts';
 import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
-import { type ObjectMeta, WRITTEN_BY } from '../../ports/kubeApi.ts';
+import { type ObjectMeta, WRITTEN_BY } from '../../../../common/ports/kubeApi.ts';
 import { Cache } from '../../runtime/cache.ts';
 import { ChangeCauses } from './changeCauses.ts';
 

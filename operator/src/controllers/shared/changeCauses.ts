@@ -1,5 +1,5 @@
 import { CHANGE_CAUSE, CHANGE_CAUSE_AT } from '../../../../common/model/labels.ts';
-import { type KubeObject, type ObjectMeta, WRITTEN_BY } from '../../ports/kubeApi.ts';
+import { type KubeObject, type ObjectMeta, WRITTEN_BY } from '../../../../common/ports/kubeApi.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 
 interface LastChange {

@@ -1,4 +1,4 @@
-import { isKubeError } from '../../ports/kubeApi.ts';
+import { isKubeError } from '../../../../common/ports/kubeApi.ts';
 import { toOperatorError } from '../../runtime/errors.ts';
 
 /**

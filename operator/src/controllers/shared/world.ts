@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../ports/kubeApi.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 import type { Node, Pod } from '../../schema/kubeObjects.ts';
 import type {

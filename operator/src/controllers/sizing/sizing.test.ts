@@ -8,7 +8,7 @@ import {
   taskPod,
 } from '../../../../test/support/operatorWorld.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
-import type { KubeApi, KubeObject } from '../../ports/kubeApi.ts';
+import type { KubeApi, KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import {

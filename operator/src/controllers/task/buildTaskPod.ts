@@ -1,7 +1,7 @@
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { AGENT_GATE, ANNOTATION, LABEL, TASK_FINALIZER } from '../../../../common/model/labels.ts';
 import { amountOf, isEmpty, type Resources } from '../../../../common/model/resources.ts';
-import type { OwnerReference } from '../../ports/kubeApi.ts';
+import type { OwnerReference } from '../../../../common/ports/kubeApi.ts';
 import type { Container, EnvVar, Pod, PodTemplateSpec } from '../../schema/kubeObjects.ts';
 import { formatResources, resourcesToKube } from '../../schema/quantity.ts';
 import { DRAIN_SECONDS, instancesServiceOf, isWithoutPreStop } from './discovery.ts';

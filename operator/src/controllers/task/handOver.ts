@@ -1,5 +1,5 @@
 import { AGENT_GATE } from '../../../../common/model/labels.ts';
-import { isKubeError, type KubeApi } from '../../ports/kubeApi.ts';
+import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { agentOfPod } from './agentOfPod.ts';

@@ -1,6 +1,6 @@
 import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
 import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
-import type { OwnerReference } from '../../ports/kubeApi.ts';
+import type { OwnerReference } from '../../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { API_VERSION } from '../../schema/mezzoKinds.ts';
 

@@ -5,7 +5,7 @@ import { OperatorWorld, type TaskShape, taskPod } from '../../../../test/support
 import { taskId } from '../../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { add } from '../../../../common/model/resources.ts';
-import { type KubeApi, KubeApiError, type KubeErrorCode } from '../../ports/kubeApi.ts';
+import { type KubeApi, KubeApiError, type KubeErrorCode } from '../../../../common/ports/kubeApi.ts';
 import { OperatorError } from '../../runtime/errors.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import { FakeClock, SIMULATION_START_MS } from '../../../../test/support/fakeClock.ts';
 import { ended, OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
-import { type KubeApi, KubeApiError, type KubeObject } from '../../ports/kubeApi.ts';
+import { type KubeApi, KubeApiError, type KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS, PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { API_VERSION } from '../../schema/mezzoKinds.ts';

@@ -4,7 +4,7 @@ import {
   isKubeError,
   type KubeApi,
   type ObjectKey,
-} from '../../ports/kubeApi.ts';
+} from '../../../../common/ports/kubeApi.ts';
 import { OperatorError } from '../../runtime/errors.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';

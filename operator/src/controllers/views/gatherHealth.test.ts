@@ -3,7 +3,7 @@ import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import type { RoleConsumption } from '../../allocator/quotaCheck.ts';
 import { rolePath } from '../../../../common/model/ids.ts';
-import type { KubeObject, ResourceRef } from '../../ports/kubeApi.ts';
+import type { KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../schema/kubeKinds.ts';
 import { ADHOC_JOBS, AGENTS, CRON_JOBS, QUOTAS, SERVICE_JOBS } from '../../schema/mezzoKinds.ts';
 import { isoTime } from '../shared/conditions.ts';

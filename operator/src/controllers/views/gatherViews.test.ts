@@ -4,7 +4,7 @@ import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { ReadCounter } from '../../../../test/support/readCounter.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
-import type { KubeObject } from '../../ports/kubeApi.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { FRAMEWORKS, QUOTAS, ROLES } from '../../schema/mezzoKinds.ts';
 import { createUsageBoard } from '../capacity/usage.ts';

@@ -1,4 +1,4 @@
-import type { KubeObject, OwnerReference } from '../../ports/kubeApi.ts';
+import type { KubeObject, OwnerReference } from '../../../../common/ports/kubeApi.ts';
 import type { Node } from '../../schema/kubeObjects.ts';
 import { claimName, persistentVolumeName, VOLUME_LABEL } from './volumeNames.ts';
 

@@ -1,4 +1,4 @@
-import type { KubeApi, KubeObject, ObjectKey } from '../../ports/kubeApi.ts';
+import type { KubeApi, KubeObject, ObjectKey } from '../../../../common/ports/kubeApi.ts';
 import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from '../../schema/kubeKinds.ts';
 import { findObject } from '../shared/findObject.ts';
 import {

@@ -1,4 +1,4 @@
-import type { OwnerReference } from '../../ports/kubeApi.ts';
+import type { OwnerReference } from '../../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { type FolderWork, folderPodName, VOLUME_LABEL } from './volumeNames.ts';
 

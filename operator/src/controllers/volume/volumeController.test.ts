@@ -3,7 +3,7 @@ import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import type { KubeObject, ResourceRef } from '../../ports/kubeApi.ts';
+import type { KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';
 import { RESERVATIONS, type ReservationObject } from '../../schema/mezzoKinds.ts';

@@ -7,8 +7,8 @@ import {
   type ObjectKey,
   type OwnerReference,
   type ResourceRef,
-} from '../../ports/kubeApi.ts';
-import type { Logger } from '../../ports/logger.ts';
+} from '../../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, PODS } from '../../schema/kubeKinds.ts';
 import type { Pod } from '../../schema/kubeObjects.ts';

@@ -1,8 +1,8 @@
 import type { Allocation, AllocatorAgent } from '../../allocator/types.ts';
 import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import type { Clock } from '../../ports/clock.ts';
-import type { KubeApi } from '../../ports/kubeApi.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import { type ClaimsVerdict, withClaims } from '../job/decideClaims.ts';
 import type { Placement } from '../job/decideMatch.ts';

@@ -6,7 +6,7 @@ import type {
   JournalPage,
   JournalQuery,
   RefusedEntry,
-} from '../../ports/journal.ts';
+} from '../../../../common/ports/journal.ts';
 import { JOURNAL_CALL_PATH, type SentCall } from '../../schema/http/journalCall.ts';
 import type { JournalPlace } from './journalPlace.ts';
 

@@ -7,7 +7,7 @@ import type {
   JournalPage,
   JournalQuery,
   RefusedEntry,
-} from '../../ports/journal.ts';
+} from '../../../../common/ports/journal.ts';
 import type { SqlPlace } from './journalPlace.ts';
 import { isRefusedByPostgres, postgresDialect } from './postgresDatabase.ts';
 import { addIndexes } from './postgresIndexes.ts';

@@ -1,6 +1,6 @@
 import { type ColumnDefinitionBuilder, sql } from 'kysely';
 import type { Migration } from 'kysely/migration';
-import { JOURNAL_KINDS } from '../../ports/journal.ts';
+import { JOURNAL_KINDS } from '../../../../common/ports/journal.ts';
 
 export interface JournalTables {
   readonly journal: JournalRow;

@@ -5,7 +5,7 @@ import type {
   JournalPage,
   JournalQuery,
   RefusedEntry,
-} from '../../ports/journal.ts';
+} from '../../../../common/ports/journal.ts';
 import type { JournalPlace } from './journalPlace.ts';
 
 export interface JournalCall {

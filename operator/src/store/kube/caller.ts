@@ -1,5 +1,5 @@
-import type { CancelTimer, Clock } from '../../ports/clock.ts';
-import { KubeApiError } from '../../ports/kubeApi.ts';
+import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
+import { KubeApiError } from '../../../../common/ports/kubeApi.ts';
 import { Semaphore } from '../../runtime/semaphore.ts';
 import type { Asked } from './answers.ts';
 import type { Connections, Purpose } from './connections.ts';

@@ -5,15 +5,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import type { Clock } from '../../ports/clock.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
 import {
   type KubeApiError,
   type KubeErrorCode,
   type KubeObject,
   type WatchEvent,
   WRITTEN_BY,
-} from '../../ports/kubeApi.ts';
-import type { Logger } from '../../ports/logger.ts';
+} from '../../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
 import { LEASES, NODES, PODS } from '../../schema/kubeKinds.ts';
 import { ROLES } from '../../schema/mezzoKinds.ts';
 import { createSystemClock } from '../system/systemClock.ts';

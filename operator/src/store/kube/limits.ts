@@ -1,4 +1,4 @@
-import type { CancelTimer, Clock } from '../../ports/clock.ts';
+import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import { Turns } from '../../runtime/semaphore.ts';
 
 /** The most waiting callers. More means that a caller sends without waiting for responses. */

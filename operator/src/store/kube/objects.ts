@@ -7,7 +7,7 @@ import {
   type ResourceRef,
   type SpecWriter,
   WRITTEN_BY,
-} from '../../ports/kubeApi.ts';
+} from '../../../../common/ports/kubeApi.ts';
 import { GROUP } from '../../schema/mezzoKinds.ts';
 
 export const apiVersionOf = (ref: ResourceRef): string =>

@@ -12,7 +12,7 @@ import {
 } from '../../../../../test/support/frameworkHarness.ts';
 import { OperatorWorld } from '../../../../../test/support/operatorWorld.ts';
 import { createSeededRng } from '../../../../../common/model/seededRng.ts';
-import { type KubeApi, KubeApiError } from '../../../ports/kubeApi.ts';
+import { type KubeApi, KubeApiError } from '../../../../../common/ports/kubeApi.ts';
 import type { WireOffer, WireOperationStatus } from '../../../schema/mesos/event.ts';
 import {
   FRAMEWORKS,

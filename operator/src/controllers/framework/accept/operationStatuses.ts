@@ -1,5 +1,5 @@
 import type { FrameworkId } from '../../../../../common/model/ids.ts';
-import type { Clock } from '../../../ports/clock.ts';
+import type { Clock } from '../../../../../common/ports/clock.ts';
 import { uuidToBase64 } from '../../../schema/mesos/call.ts';
 import type { MesosOperationState, WireOperationStatus } from '../../../schema/mesos/event.ts';
 import { updateUuid } from '../names.ts';

@@ -1,5 +1,5 @@
 import type { AgentId, FrameworkId, OfferId } from '../../../../../common/model/ids.ts';
-import type { Clock } from '../../../ports/clock.ts';
+import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import type { WireOffer } from '../../../schema/mesos/event.ts';
 import { hasPodEnded } from '../../task/containerFacts.ts';

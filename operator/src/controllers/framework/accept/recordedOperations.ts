@@ -1,8 +1,8 @@
 import { frameworkId } from '../../../../../common/model/ids.ts';
-import type { Clock } from '../../../ports/clock.ts';
-import { isKubeError, type KubeApi } from '../../../ports/kubeApi.ts';
-import type { Logger } from '../../../ports/logger.ts';
-import type { Rng } from '../../../ports/rng.ts';
+import type { Clock } from '../../../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi } from '../../../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../../../common/ports/logger.ts';
+import type { Rng } from '../../../../../common/ports/rng.ts';
 import type { CacheEvent, CacheReader } from '../../../runtime/cache.ts';
 import { OperatorError } from '../../../runtime/errors.ts';
 import type { WorkQueue } from '../../../runtime/workQueue.ts';

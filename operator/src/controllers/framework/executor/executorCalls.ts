@@ -1,5 +1,5 @@
 import { type FrameworkId, frameworkId, type TaskId, taskId } from '../../../../../common/model/ids.ts';
-import type { Clock } from '../../../ports/clock.ts';
+import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { CacheReader } from '../../../runtime/cache.ts';
 import type { RelayedCall, RelayReply } from '../../../schema/http/executorRelay.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';

@@ -1,5 +1,5 @@
 import type { AgentId, FrameworkId, TaskId } from '../../../../../common/model/ids.ts';
-import type { CancelTimer } from '../../../ports/clock.ts';
+import type { CancelTimer } from '../../../../../common/ports/clock.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import { uuidToBase64 } from '../../../schema/mesos/call.ts';
 import type {

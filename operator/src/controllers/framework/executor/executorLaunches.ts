@@ -1,7 +1,7 @@
 import { type FrameworkId, type TaskId, taskId } from '../../../../../common/model/ids.ts';
 import { ok, type Result, refuse } from '../../../../../common/model/result.ts';
-import type { CancelTimer, Clock } from '../../../ports/clock.ts';
-import type { IdSource } from '../../../ports/idSource.ts';
+import type { CancelTimer, Clock } from '../../../../../common/ports/clock.ts';
+import type { IdSource } from '../../../../../common/ports/idSource.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import type { ExecutorInfo, TaskInfo } from '../../../schema/mesos/task.ts';
 import type { LaunchRequest } from '../../scheduling/types.ts';

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../ports/clock.ts';
+import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { RelayCommand, RelayHello } from '../../../schema/http/executorRelay.ts';
 import type { ExecutorEvent } from '../../../schema/mesos/executorCall.ts';
 

@@ -1,4 +1,4 @@
-import type { CancelTimer, Clock } from '../../../ports/clock.ts';
+import type { CancelTimer, Clock } from '../../../../../common/ports/clock.ts';
 import { stateOf, TASK_CONTAINER } from '../../task/containerFacts.ts';
 import { type ExecutorEntry, isExecutorAlive } from './executorEntry.ts';
 import type { ExecutorLinks } from './executorLinks.ts';

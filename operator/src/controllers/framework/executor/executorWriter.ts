@@ -1,8 +1,8 @@
 import { type BackOff, backOffMs } from '../../../../../common/model/backOff.ts';
 import type { TaskId } from '../../../../../common/model/ids.ts';
-import { type Clock, sleep } from '../../../ports/clock.ts';
-import { isKubeError, type KubeApi, type ObjectKey } from '../../../ports/kubeApi.ts';
-import type { Logger } from '../../../ports/logger.ts';
+import { type Clock, sleep } from '../../../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi, type ObjectKey } from '../../../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../../../common/ports/logger.ts';
 import type { CacheReader } from '../../../runtime/cache.ts';
 import { pauseAfter, REQUEUE_RULES, toOperatorError } from '../../../runtime/errors.ts';
 import { compareVersions } from '../../../runtime/resourceVersion.ts';

@@ -11,7 +11,7 @@ import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import { type FrameworkHarness, launchOf } from '../../../../../test/support/frameworkHarness.ts';
 import { frameworkId } from '../../../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../../../common/model/labels.ts';
-import type { KubeObject } from '../../../ports/kubeApi.ts';
+import type { KubeObject } from '../../../../../common/ports/kubeApi.ts';
 import type { RelayReply } from '../../../schema/http/executorRelay.ts';
 import { PODS } from '../../../schema/kubeKinds.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';

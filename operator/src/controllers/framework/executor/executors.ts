@@ -1,5 +1,5 @@
 import type { FrameworkId, TaskId } from '../../../../../common/model/ids.ts';
-import type { CancelTimer } from '../../../ports/clock.ts';
+import type { CancelTimer } from '../../../../../common/ports/clock.ts';
 import type { RelayedCall, RelayHello, RelayReply } from '../../../schema/http/executorRelay.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import type { MesosReason, SchedulerEvent } from '../../../schema/mesos/event.ts';

@@ -1,5 +1,5 @@
 import type { FrameworkId } from '../../../../../common/model/ids.ts';
-import type { Logger } from '../../../ports/logger.ts';
+import type { Logger } from '../../../../../common/ports/logger.ts';
 import type { CacheReader } from '../../../runtime/cache.ts';
 import type { FrameworkObject } from '../../../schema/mezzoKinds.ts';
 import { type FrameworkObjects, MANAGED_BY, placeOf } from './frameworkObjects.ts';

@@ -1,10 +1,10 @@
 import type { z } from 'zod';
 import { stableJson } from '../../../../../common/model/hash.ts';
 import { type FrameworkId, frameworkId, rolePath } from '../../../../../common/model/ids.ts';
-import type { Clock } from '../../../ports/clock.ts';
-import { isKubeError, type KubeApi, type ObjectKey } from '../../../ports/kubeApi.ts';
-import type { Logger } from '../../../ports/logger.ts';
-import type { Rng } from '../../../ports/rng.ts';
+import type { Clock } from '../../../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi, type ObjectKey } from '../../../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../../../common/ports/logger.ts';
+import type { Rng } from '../../../../../common/ports/rng.ts';
 import type { CacheReader } from '../../../runtime/cache.ts';
 import { OperatorError } from '../../../runtime/errors.ts';
 import type { WorkQueue } from '../../../runtime/workQueue.ts';

@@ -1,5 +1,5 @@
 import type { FrameworkId } from '../../../../../common/model/ids.ts';
-import type { Clock } from '../../../ports/clock.ts';
+import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import type { OperationStatuses } from '../accept/operationStatuses.ts';

@@ -1,4 +1,4 @@
-import { type CancelTimer, type Clock, repeat } from '../../../ports/clock.ts';
+import { type CancelTimer, type Clock, repeat } from '../../../../../common/ports/clock.ts';
 import type { EventSink } from '../types.ts';
 
 /** Number of rounds (groups of streams that share a timer) per heartbeat interval. */

@@ -1,5 +1,5 @@
 import type { Resources } from '../../../../../common/model/resources.ts';
-import type { CancelTimer } from '../../../ports/clock.ts';
+import type { CancelTimer } from '../../../../../common/ports/clock.ts';
 import type { FrameworkObject } from '../../../schema/mezzoKinds.ts';
 import { formatResources } from '../../../schema/quantity.ts';
 import { isoTime } from '../../shared/conditions.ts';

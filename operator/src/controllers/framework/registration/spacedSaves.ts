@@ -1,4 +1,4 @@
-import type { CancelTimer, Clock } from '../../../ports/clock.ts';
+import type { CancelTimer, Clock } from '../../../../../common/ports/clock.ts';
 
 export interface SpacedSavesOptions<Id> {
   readonly clock: Clock;

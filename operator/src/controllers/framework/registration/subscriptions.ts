@@ -1,5 +1,5 @@
 import { type FrameworkId, frameworkId, type RolePath, rolePath } from '../../../../../common/model/ids.ts';
-import { isKubeError } from '../../../ports/kubeApi.ts';
+import { isKubeError } from '../../../../../common/ports/kubeApi.ts';
 import type { CallOf } from '../../../schema/mesos/call.ts';
 import { ipToMesosInt, type WireMasterInfo } from '../../../schema/mesos/event.ts';
 import { rolesOf } from '../../../schema/mesos/framework.ts';

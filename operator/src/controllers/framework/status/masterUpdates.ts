@@ -1,5 +1,5 @@
 import type { FrameworkId } from '../../../../../common/model/ids.ts';
-import type { Clock } from '../../../ports/clock.ts';
+import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { SchedulerEvent, WireTaskStatus } from '../../../schema/mesos/event.ts';
 import type { CallCounts } from '../types.ts';
 import { stateFor } from './endings.ts';

@@ -5,7 +5,7 @@ import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../../test/support/frameworkHarness.ts';
 import { TASK_FINALIZER } from '../../../../../common/model/labels.ts';
 import { createSeededRng } from '../../../../../common/model/seededRng.ts';
-import { type DeleteOptions, type KubeApi, KubeApiError } from '../../../ports/kubeApi.ts';
+import { type DeleteOptions, type KubeApi, KubeApiError } from '../../../../../common/ports/kubeApi.ts';
 import { Cache } from '../../../runtime/cache.ts';
 import { PODS } from '../../../schema/kubeKinds.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';

@@ -1,8 +1,8 @@
 import { ANNOTATION, TASK_FINALIZER } from '../../../../../common/model/labels.ts';
-import type { CancelTimer, Clock } from '../../../ports/clock.ts';
-import { isKubeError, type KubeApi, type ObjectKey } from '../../../ports/kubeApi.ts';
-import type { Logger } from '../../../ports/logger.ts';
-import type { Rng } from '../../../ports/rng.ts';
+import type { CancelTimer, Clock } from '../../../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi, type ObjectKey } from '../../../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../../../common/ports/logger.ts';
+import type { Rng } from '../../../../../common/ports/rng.ts';
 import type { CacheReader } from '../../../runtime/cache.ts';
 import { OperatorError } from '../../../runtime/errors.ts';
 import type { WorkQueue } from '../../../runtime/workQueue.ts';

@@ -1,5 +1,5 @@
 import { type AgentId, agentId, type FrameworkId, type TaskId } from '../../../../../common/model/ids.ts';
-import type { Clock } from '../../../ports/clock.ts';
+import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Node, Pod } from '../../../schema/kubeObjects.ts';
 import type { MesosTaskState, WireTaskStatus } from '../../../schema/mesos/event.ts';

@@ -7,7 +7,7 @@ import {
 } from '../../../../../test/support/frameworkHarness.ts';
 import { POD_CONTEXT, parsedTask } from '../../../../../test/support/taskPods.ts';
 import { frameworkId } from '../../../../../common/model/ids.ts';
-import type { KubeObject } from '../../../ports/kubeApi.ts';
+import type { KubeObject } from '../../../../../common/ports/kubeApi.ts';
 import { NODES, PODS } from '../../../schema/kubeKinds.ts';
 import type { ContainerStatus, Pod } from '../../../schema/kubeObjects.ts';
 import type { WireTaskStatus } from '../../../schema/mesos/event.ts';

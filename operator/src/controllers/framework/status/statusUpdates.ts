@@ -1,6 +1,6 @@
 import type { AgentId, FrameworkId, TaskId } from '../../../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../../../common/model/labels.ts';
-import type { Clock } from '../../../ports/clock.ts';
+import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Pod } from '../../../schema/kubeObjects.ts';
 import type { MesosTaskState, WireTaskStatus } from '../../../schema/mesos/event.ts';

@@ -6,7 +6,7 @@ import type {
 } from '../../../allocator/types.ts';
 import { equalJson } from '../../../../../common/model/hash.ts';
 import { type AgentId, agentId } from '../../../../../common/model/ids.ts';
-import type { Clock } from '../../../ports/clock.ts';
+import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Node, Pod } from '../../../schema/kubeObjects.ts';
 import type { AgentObject } from '../../../schema/mezzoKinds.ts';

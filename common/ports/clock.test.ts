@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { FakeClock } from '../../test/support/fakeClock.ts';
 import { repeat } from './clock.ts';
 
 test('repeat can be cancelled from inside its callback or from outside', async () => {
