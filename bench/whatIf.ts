@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import { endWithReader } from '../cli/src/endWithReader.ts';
 import type { WhatIf } from '../operator/src/controllers/whatIf/types.ts';
-import { API_VERSION, ROLES } from '../operator/src/schema/mezzoKinds.ts';
+import { API_VERSION, ROLES } from '../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../test/support/controllers.ts';
 import { FakeClock } from '../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../test/support/operatorWorld.ts';

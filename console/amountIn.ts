@@ -1,4 +1,4 @@
-import { parseQuantity } from '../operator/src/schema/quantity.ts';
+import { parseQuantity } from '../common/schema/quantity.ts';
 
 const BYTES: ReadonlySet<string> = new Set(['mem', 'disk']);
 

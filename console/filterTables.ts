@@ -1,4 +1,4 @@
-import type { FeedRows, FeedTable } from '../operator/src/schema/http/feed.ts';
+import type { FeedRows, FeedTable } from '../common/schema/http/feed.ts';
 import type { Field, FilterTable } from './filter.ts';
 
 /** The fields of the filters, named as on the pages. */

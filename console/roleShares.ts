@@ -1,6 +1,6 @@
 import { amountOf, type Resources } from '../common/model/resources.ts';
 import { pathAndAncestors } from '../common/model/rolePaths.ts';
-import type { FeedRows } from '../operator/src/schema/http/feed.ts';
+import type { FeedRows } from '../common/schema/http/feed.ts';
 import { orderedResources } from './words/amounts.ts';
 
 /** The dominant resource: the one of which the largest part is allocated. */

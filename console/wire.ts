@@ -1,5 +1,5 @@
-import type { FeedRows, FeedTable } from '../operator/src/schema/http/feed.ts';
-import type { OperatorHealth } from '../operator/src/schema/http/operatorHealth.ts';
+import type { FeedRows, FeedTable } from '../common/schema/http/feed.ts';
+import type { OperatorHealth } from '../common/schema/http/operatorHealth.ts';
 
 /**
  * The data between the console's server and its pages: JSON, below `/console/api/`. Times are milliseconds since 1970,

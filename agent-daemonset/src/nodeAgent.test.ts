@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { createSeededRng } from '../../common/model/seededRng.ts';
-import type { AgentReport } from '../../operator/src/schema/http/agentReport.ts';
-import { AGENTS, type AgentObject } from '../../operator/src/schema/mezzoKinds.ts';
+import type { AgentReport } from '../../common/schema/http/agentReport.ts';
+import { AGENTS, type AgentObject } from '../../common/schema/mezzoKinds.ts';
 import { directClient } from '../../test/support/fakeApi/directTransport.ts';
 import { MEZZO_KINDS } from '../../test/support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../../test/support/fakeApiServer.ts';

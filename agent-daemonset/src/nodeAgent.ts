@@ -1,7 +1,7 @@
 import { histogramOf, textOfHistogram } from '../../common/model/histogram.ts';
 import { type Clock, sleep } from '../../common/ports/clock.ts';
 import type { Logger } from '../../common/ports/logger.ts';
-import type { LendingLimit } from '../../operator/src/schema/lendingLimit.ts';
+import type { LendingLimit } from '../../common/schema/lendingLimit.ts';
 import type { MemoryEstimate } from './estimator/estimateMemory.ts';
 import { estimateRevocable, withheld } from './estimator/estimateRevocable.ts';
 import type { LendingStatus } from './estimator/lendingStatusReader.ts';

@@ -15,8 +15,8 @@ import {
 } from '../../agent-daemonset/src/fixtures/cgroupTrees.ts';
 import { endWithReader } from '../../cli/src/endWithReader.ts';
 import { bundle, PROGRAMS } from '../../images/bundle.ts';
-import { AGENT_REPORT_PATH } from '../../operator/src/schema/http/agentReport.ts';
-import { LENDING_REPORT_PATH } from '../../operator/src/schema/http/lendingReport.ts';
+import { AGENT_REPORT_PATH } from '../../common/schema/http/agentReport.ts';
+import { LENDING_REPORT_PATH } from '../../common/schema/http/lendingReport.ts';
 
 endWithReader();
 

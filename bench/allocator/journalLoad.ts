@@ -6,7 +6,7 @@ import { mezzoCaches, type World } from '../../operator/src/controllers/shared/w
 import { JournalSource } from '../../operator/src/manager/journalSource.ts';
 import type { Clock } from '../../common/ports/clock.ts';
 import { JournalBuffer } from '../../operator/src/runtime/journalBuffer.ts';
-import { SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
+import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { createThreadJournal } from '../../operator/src/store/journal/threadJournal.ts';
 import { silentLog } from '../../test/support/frameworkHarness.ts';
 

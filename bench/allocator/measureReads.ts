@@ -7,7 +7,7 @@ import {
   roleViews,
 } from '../../operator/src/controllers/views/gatherViews.ts';
 import type { Clock } from '../../common/ports/clock.ts';
-import { QUOTAS, ROLES } from '../../operator/src/schema/mezzoKinds.ts';
+import { QUOTAS, ROLES } from '../../common/schema/mezzoKinds.ts';
 import { createMetrics, type ScrapedViews } from '../../operator/src/telemetry/metrics.ts';
 import { ControllersByHand } from '../../test/support/controllers.ts';
 import type { OperatorWorld } from '../../test/support/operatorWorld.ts';

@@ -10,8 +10,8 @@ import {
   type WatchOptions,
   type WriteOptions,
 } from '../../common/ports/kubeApi.ts';
-import { PODS } from '../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 
 type OnEvent = (event: WatchEvent<Pod>) => void;
 

@@ -6,7 +6,7 @@ import { startServer } from '../../operator/src/api/server.ts';
 import { createOperator } from '../../operator/src/manager/operator.ts';
 import { DEFAULT_CONFIG } from '../../operator/src/manager/operatorConfig.ts';
 import { LABEL } from '../../common/model/labels.ts';
-import { NODES } from '../../operator/src/schema/kubeKinds.ts';
+import { NODES } from '../../common/schema/kubeKinds.ts';
 import { createSystemClock } from '../../operator/src/store/system/systemClock.ts';
 import { createSystemIds } from '../../operator/src/store/system/systemIds.ts';
 import { createSystemRng } from '../../operator/src/store/system/systemRng.ts';

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { endWithReader } from '../../cli/src/endWithReader.ts';
 import type { FeedReaders } from '../../operator/src/api/feed/feedReaders.ts';
-import { FEED_PATH } from '../../operator/src/schema/http/feed.ts';
+import { FEED_PATH } from '../../common/schema/http/feed.ts';
 import { BusyFeed, type BusySize } from './busyFeed.ts';
 
 // The cost of the feed for the operator: the same changes without a reader, then with one in its own process.

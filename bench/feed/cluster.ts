@@ -1,7 +1,7 @@
 import { frameworkId, rolePath } from '../../common/model/ids.ts';
 import type { Clock } from '../../common/ports/clock.ts';
-import { PODS } from '../../operator/src/schema/kubeKinds.ts';
-import { ROLES, SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import { ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../../test/support/controllers.ts';
 import type { FakeApiServer } from '../../test/support/fakeApiServer.ts';
 import { ended, OperatorWorld, RUNNING, taskPod } from '../../test/support/operatorWorld.ts';

@@ -3,7 +3,7 @@ import { tryEach } from '../../operator/src/controllers/shared/tryEach.ts';
 import { CONCURRENT_CREATIONS } from '../../operator/src/controllers/task/launcher.ts';
 import { MAX_DELETE_BATCH } from '../../operator/src/controllers/task/stopOrphans.ts';
 import { LABEL } from '../../common/model/labels.ts';
-import { PODS } from '../../operator/src/schema/kubeKinds.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { copyOf, countOf, firstPending, type PodObject, podPath } from '../launch/benchPods.ts';
 import { cpuPerTask, readCpu } from '../launch/cpuClock.ts';

@@ -12,7 +12,7 @@ import {
   startOperator,
 } from '../../local-cluster/up/hostProcesses.ts';
 import { type Accounts, installRelease } from '../../local-cluster/up/release.ts';
-import { AGENT_REPORT_PATH } from '../../operator/src/schema/http/agentReport.ts';
+import { AGENT_REPORT_PATH } from '../../common/schema/http/agentReport.ts';
 import type { KubeApiClient } from '../../operator/src/store/kube/createKubeApi.ts';
 import { clientFor } from '../../test/integration/kube/harness.ts';
 

@@ -11,15 +11,15 @@ import { BUSYBOX_IMAGE } from '../../local-cluster/images/baseImages.ts';
 import { cgroupProcesses } from '../../local-cluster/nodes/cgroups.ts';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
 import { LABEL } from '../../common/model/labels.ts';
-import { PODS } from '../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
   type AdhocJobObject,
   AGENTS,
   type AgentObject,
   API_VERSION,
-} from '../../operator/src/schema/mezzoKinds.ts';
+} from '../../common/schema/mezzoKinds.ts';
 import type { LendingNode } from './lendingNode.ts';
 
 const NAMESPACE = 'default';

@@ -1,5 +1,5 @@
 import { LABEL } from '../../common/model/labels.ts';
-import { API_VERSION } from '../../operator/src/schema/apiGroup.ts';
+import { API_VERSION } from '../../common/schema/apiGroup.ts';
 import { MESSAGE_OPTION, madeWithCause, withCause } from './cause.ts';
 import type { Cluster } from './cluster.ts';
 import { type Call, type CommandEntry, listOf } from './command.ts';

@@ -1,4 +1,4 @@
-import { runByHandOf } from '../../operator/src/schema/cronRun.ts';
+import { runByHandOf } from '../../common/schema/cronRun.ts';
 import { MESSAGE_OPTION, madeWithCause, withCause } from './cause.ts';
 import type { Cluster } from './cluster.ts';
 import { type CommandEntry, listOf } from './command.ts';

@@ -1,4 +1,4 @@
-import type { ContainerState } from '../../operator/src/schema/kubeObjects.ts';
+import type { ContainerState } from '../../common/schema/kubeObjects.ts';
 
 /** Objects of the API server: the fields that the command reads. */
 

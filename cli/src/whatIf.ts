@@ -1,4 +1,4 @@
-import { runByHandOf } from '../../operator/src/schema/cronRun.ts';
+import { runByHandOf } from '../../common/schema/cronRun.ts';
 import type { Call, CommandEntry } from './command.ts';
 import { isJob } from './job/findJob.ts';
 import { FILE_OPTION, manifestOf } from './job/manifest.ts';

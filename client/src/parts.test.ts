@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { EVENT_CODEC } from '../../operator/src/schema/mesos/schedulerCodec.ts';
+import { EVENT_CODEC } from '../../common/schema/mesos/schedulerCodec.ts';
 import { Backoff } from './clientClock.ts';
 import { jsonCodec } from './codec.ts';
 import { createFileIdStore } from './idStore.ts';

@@ -1,4 +1,4 @@
-import { CALL_CODEC, EVENT_CODEC } from '../../operator/src/schema/mesos/schedulerCodec.ts';
+import { CALL_CODEC, EVENT_CODEC } from '../../common/schema/mesos/schedulerCodec.ts';
 import type { Codec } from './codec.ts';
 import { SchedulerError } from './schedulerError.ts';
 import type { SchedulerEvent, Unavailability } from './wire.ts';

@@ -1,4 +1,4 @@
-import type { MesosTaskState } from '../../operator/src/schema/mesos/words.ts';
+import type { MesosTaskState } from '../../common/schema/mesos/words.ts';
 import type { Offer, Resource, TaskInfo } from './wire.ts';
 
 /** Whether a state is terminal. The table is total: a new state does not compile without an entry. */

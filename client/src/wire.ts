@@ -1,4 +1,4 @@
-import type { MesosCapability, MesosTaskState } from '../../operator/src/schema/mesos/words.ts';
+import type { MesosCapability, MesosTaskState } from '../../common/schema/mesos/words.ts';
 
 /**
  * Types of the messages: the JSON form of the protos, for both encodings.

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { KubeObject } from '../../common/ports/kubeApi.ts';
-import { AGENT_REPORT_PATH, type AgentReport } from '../../operator/src/schema/http/agentReport.ts';
-import { API_VERSION, ROLES, SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
+import { AGENT_REPORT_PATH, type AgentReport } from '../../common/schema/http/agentReport.ts';
+import { API_VERSION, ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { until } from '../../test/support/apiHarness.ts';
 import { ConsoleHarness, type Person } from '../../test/support/consoleHarness.ts';
 import type { OfferReasons, Overview, Snapshot, TaskDetails, TasksPage, Waste } from '../wire.ts';

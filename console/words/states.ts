@@ -1,4 +1,4 @@
-import type { FeedRows } from '../../operator/src/schema/http/feed.ts';
+import type { FeedRows } from '../../common/schema/http/feed.ts';
 import type { TaskState } from '../../common/model/taskState.ts';
 import type { Mark } from '../wire.ts';
 import { isCronJob } from './jobKey.ts';

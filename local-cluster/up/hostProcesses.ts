@@ -28,7 +28,7 @@ export interface HostOptions {
 }
 
 export const NODE_FLAGS = ['--disable-warning=ExperimentalWarning'];
-/** The operator's route for usage reports, see operator/src/schema/http/agentReport.ts. */
+/** The operator's route for usage reports, see common/schema/http/agentReport.ts. */
 const REPORT_PATH = '/agent/v1/report';
 
 /** Starts the operator and waits until it is ready. */

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { Cluster, type Manifest } from '../../cli/src/cluster.ts';
 import type { KubeObject } from '../../cli/src/objects.ts';
 import type { ResourceRef } from '../../common/ports/kubeApi.ts';
-import { LEASES } from '../../operator/src/schema/kubeKinds.ts';
+import { LEASES } from '../../common/schema/kubeKinds.ts';
 import type { ServedCluster } from './servedCluster.ts';
 import { STORED_KINDS } from './storedCluster.ts';
 

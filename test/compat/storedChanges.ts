@@ -1,5 +1,5 @@
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
-import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 import type { FakeApiServer } from '../support/fakeApiServer.ts';
 import { differences } from './differences.ts';
 import { STORED_KINDS } from './storedCluster.ts';

@@ -3,7 +3,7 @@ import { LABEL } from '../../common/model/labels.ts';
 import type { Journal } from '../../common/ports/journal.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import { JournalBuffer } from '../../operator/src/runtime/journalBuffer.ts';
-import { KIND_TABLE } from '../../operator/src/schema/kindTable.ts';
+import { KIND_TABLE } from '../../common/schema/kindTable.ts';
 import {
   CONFIG_MAPS,
   CONTROLLER_REVISIONS,
@@ -13,9 +13,9 @@ import {
   PERSISTENT_VOLUMES,
   PODS,
   SERVICES,
-} from '../../operator/src/schema/kubeKinds.ts';
-import type { Node, Pod } from '../../operator/src/schema/kubeObjects.ts';
-import type { AgentObject } from '../../operator/src/schema/mezzoKinds.ts';
+} from '../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
+import type { AgentObject } from '../../common/schema/mezzoKinds.ts';
 import { GarbageCollector } from '../support/fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../support/fakeApiServer.ts';

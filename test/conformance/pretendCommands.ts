@@ -1,4 +1,4 @@
-import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 import type { PodStep } from '../support/pretendKubelet.ts';
 
 /** The steps of the suite's own commands, for nodes that run none; a part of each command identifies it. */

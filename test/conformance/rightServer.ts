@@ -1,4 +1,4 @@
-import { ROLES } from '../../operator/src/schema/mezzoKinds.ts';
+import { ROLES } from '../../common/schema/mezzoKinds.ts';
 import { startWholeOperator } from '../support/wholeOperator.ts';
 import { pretendedSteps } from './pretendCommands.ts';
 import type { SuiteOptions } from './runSuite.ts';

@@ -1,7 +1,7 @@
 import type { KubeApi, KubeObject, WatchEvent } from '../../common/ports/kubeApi.ts';
-import { NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
-import type { Node, Pod } from '../../operator/src/schema/kubeObjects.ts';
-import { SERVICE_JOBS, type ServiceJobObject } from '../../operator/src/schema/mezzoKinds.ts';
+import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
+import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 
 /** One API server under test. */
 export interface ContractEnv {

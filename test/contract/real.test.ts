@@ -2,7 +2,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { startTestCluster } from '../../local-cluster/testCluster.ts';
 import type { Logger } from '../../common/ports/logger.ts';
-import { NAMESPACES } from '../../operator/src/schema/kubeKinds.ts';
+import { NAMESPACES } from '../../common/schema/kubeKinds.ts';
 import { createKubeApi } from '../../operator/src/store/kube/createKubeApi.ts';
 import { createSystemClock } from '../../operator/src/store/system/systemClock.ts';
 import { type ContractEnv, eventually, jobRef } from './fixtures.ts';

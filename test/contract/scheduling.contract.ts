@@ -18,8 +18,8 @@ import {
   taskId,
 } from '../../common/model/ids.ts';
 import type { Resources } from '../../common/model/resources.ts';
-import { PODS } from '../../operator/src/schema/kubeKinds.ts';
-import { QUOTAS } from '../../operator/src/schema/mezzoKinds.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import { QUOTAS } from '../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { OperatorWorld, taskPod } from '../support/operatorWorld.ts';
 

@@ -7,14 +7,14 @@ import { OPERATOR_NAMESPACE } from '../../local-cluster/up/apply.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../../operator/src/controllers/task/taskView.ts';
 import { TASK_FINALIZER } from '../../common/model/labels.ts';
 import { isKubeError } from '../../common/ports/kubeApi.ts';
-import { NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
+import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import {
   AGENTS,
   type AgentObject,
   CRON_JOBS,
   QUOTAS,
   SERVICE_JOBS,
-} from '../../operator/src/schema/mezzoKinds.ts';
+} from '../../common/schema/mezzoKinds.ts';
 import {
   eventually,
   NAMESPACE,

@@ -7,12 +7,12 @@ import { BUSYBOX_IMAGE } from '../../local-cluster/images/baseImages.ts';
 import { startPostgres } from '../../local-cluster/postgres.ts';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
 import { LABEL } from '../../common/model/labels.ts';
-import { PODS } from '../../operator/src/schema/kubeKinds.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
 import {
   ADHOC_JOBS,
   type AdhocJobObject,
   API_VERSION,
-} from '../../operator/src/schema/mezzoKinds.ts';
+} from '../../common/schema/mezzoKinds.ts';
 import { runMezzo } from '../support/mezzoCommand.ts';
 import { Reader } from '../support/reader.ts';
 import type { Drill, Finding } from './drill.ts';

@@ -6,7 +6,7 @@ import {
   ROLES,
   SERVICE_JOBS,
   type ServiceJobObject,
-} from '../../operator/src/schema/mezzoKinds.ts';
+} from '../../common/schema/mezzoKinds.ts';
 import { NAMESPACE, OperatorCluster, template } from '../integration/operator/operatorCluster.ts';
 import { type Drill, none, wrongInTheEnd } from './drill.ts';
 import { PodRecord, taskOf } from './podRecord.ts';

@@ -5,7 +5,7 @@ import { startTestCluster, type TestCluster } from '../../local-cluster/testClus
 import { type OperatorEndpoints, startOperator } from '../../local-cluster/up/hostProcesses.ts';
 import { installRelease } from '../../local-cluster/up/release.ts';
 import type { KubeObject } from '../../common/ports/kubeApi.ts';
-import { SERVICE_JOBS, type ServiceJobObject } from '../../operator/src/schema/mezzoKinds.ts';
+import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { startPodCallers } from '../e2e/podCallers.ts';
 import { until } from '../e2e/until.ts';
 import { runMezzo } from '../support/mezzoCommand.ts';

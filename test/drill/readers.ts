@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openStream, postText, type Stream } from '../../bench/api/rawHttp.ts';
-import { ROLES, SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
+import { ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import {
   eventually,
   OperatorCluster,

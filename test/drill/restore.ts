@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ROLES, SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
+import { ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import {
   eventually,
   NAMESPACE,

@@ -8,8 +8,8 @@ import {
   CRON_JOBS,
   SERVICE_JOBS,
   type ServiceJobObject,
-} from '../../operator/src/schema/mezzoKinds.ts';
-import { parseResources } from '../../operator/src/schema/quantity.ts';
+} from '../../common/schema/mezzoKinds.ts';
+import { parseResources } from '../../common/schema/quantity.ts';
 import type { Finding } from './drill.ts';
 
 const NAMESPACE = 'default';

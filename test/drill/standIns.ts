@@ -5,7 +5,7 @@ import type {
   Pod,
   PodTemplateSpec,
   Probe,
-} from '../../operator/src/schema/kubeObjects.ts';
+} from '../../common/schema/kubeObjects.ts';
 
 // Deployments of other projects, without their images: in place of each program there is one that serves a page wherever its
 // container is asked, and ends at once when it is asked to.

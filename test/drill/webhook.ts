@@ -1,8 +1,8 @@
 import { LABEL } from '../../common/model/labels.ts';
 import type { KubeApi, KubeObject } from '../../common/ports/kubeApi.ts';
-import { NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
-import { ADHOC_JOBS, API_VERSION, SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
+import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { ADHOC_JOBS, API_VERSION, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import { kubeError } from '../support/fakeApi/errors.ts';
 import { GarbageCollector } from '../support/fakeApi/garbageCollector.ts';

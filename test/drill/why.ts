@@ -3,7 +3,7 @@ import {
   QUOTAS,
   ROLES,
   SERVICE_JOBS,
-} from '../../operator/src/schema/mezzoKinds.ts';
+} from '../../common/schema/mezzoKinds.ts';
 import {
   eventually,
   NAMESPACE,

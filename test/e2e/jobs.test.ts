@@ -10,8 +10,8 @@ import {
   startOperator,
 } from '../../local-cluster/up/hostProcesses.ts';
 import { type Accounts, installRelease } from '../../local-cluster/up/release.ts';
-import { PODS, SERVICES } from '../../operator/src/schema/kubeKinds.ts';
-import { ADHOC_JOBS, AGENTS, SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
+import { PODS, SERVICES } from '../../common/schema/kubeKinds.ts';
+import { ADHOC_JOBS, AGENTS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { templateOfDeployment } from '../support/deployment.ts';
 import { Reader } from '../support/reader.ts';
 import { startCallers } from './callers.ts';

@@ -6,8 +6,8 @@ import { startTestCluster, type TestCluster } from '../../local-cluster/testClus
 import { OPERATOR_NAMESPACE } from '../../local-cluster/up/apply.ts';
 import { type OperatorEndpoints, startOperator } from '../../local-cluster/up/hostProcesses.ts';
 import { type Accounts, installRelease } from '../../local-cluster/up/release.ts';
-import { PERSISTENT_VOLUME_CLAIMS, PODS } from '../../operator/src/schema/kubeKinds.ts';
-import { AGENTS, SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
+import { PERSISTENT_VOLUME_CLAIMS, PODS } from '../../common/schema/kubeKinds.ts';
+import { AGENTS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { createKubeApi } from '../../operator/src/store/kube/createKubeApi.ts';
 import { createSystemClock } from '../../operator/src/store/system/systemClock.ts';
 import { silentLog } from '../support/frameworkHarness.ts';

@@ -2,17 +2,17 @@ import { expect, test } from '@jest/globals';
 import {
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
-} from '../../operator/src/schema/kubeKinds.ts';
+} from '../../common/schema/kubeKinds.ts';
 import type {
   PersistentVolume,
   PersistentVolumeClaim,
-} from '../../operator/src/schema/kubeObjects.ts';
+} from '../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
   type AdhocJobObject,
   CRON_JOBS,
   SERVICE_JOBS,
-} from '../../operator/src/schema/mezzoKinds.ts';
+} from '../../common/schema/mezzoKinds.ts';
 import { KEY, Shop } from './shop.ts';
 
 /** Jobs that mount a PersistentVolumeClaim, and where their tasks run. */

@@ -1,8 +1,8 @@
 import { STOPPED } from '../../operator/src/controllers/cronJob/decideCronStatus.ts';
 import { LABEL } from '../../common/model/labels.ts';
 import type { KubeObject } from '../../common/ports/kubeApi.ts';
-import { NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
-import type { Node, Pod } from '../../operator/src/schema/kubeObjects.ts';
+import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
   type AdhocJobObject,
@@ -10,7 +10,7 @@ import {
   type CronJobObject,
   SERVICE_JOBS,
   type ServiceJobObject,
-} from '../../operator/src/schema/mezzoKinds.ts';
+} from '../../common/schema/mezzoKinds.ts';
 import { timestamp } from '../support/fakeApi/objectRules.ts';
 import type { FakeApiServer } from '../support/fakeApiServer.ts';
 import { CAPPED, FILLER } from './jobs.ts';

@@ -1,13 +1,13 @@
 import { expect, test } from '@jest/globals';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
-import { NODES } from '../../operator/src/schema/kubeKinds.ts';
+import { NODES } from '../../common/schema/kubeKinds.ts';
 import {
   API_VERSION,
   QUOTAS,
   ROLES,
   SERVICE_JOBS,
   type ServiceJobObject,
-} from '../../operator/src/schema/mezzoKinds.ts';
+} from '../../common/schema/mezzoKinds.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../support/fakeApiServer.ts';
 import { FakeClock } from '../support/fakeClock.ts';

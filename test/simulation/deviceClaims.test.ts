@@ -5,8 +5,8 @@ import {
   PODS,
   RESOURCE_CLAIM_TEMPLATES,
   RESOURCE_SLICES,
-} from '../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
+} from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { PretendDevices } from '../support/pretendDevices.ts';
 import { pretendScheduler } from '../support/pretendScheduler.ts';
 import { Shop } from './shop.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { PODS, SERVICES } from '../../operator/src/schema/kubeKinds.ts';
-import type { Pod, Service } from '../../operator/src/schema/kubeObjects.ts';
-import { SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
+import { PODS, SERVICES } from '../../common/schema/kubeKinds.ts';
+import type { Pod, Service } from '../../common/schema/kubeObjects.ts';
+import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { kubeError } from '../support/fakeApi/errors.ts';
 import { KEY, Shop } from './shop.ts';
 

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
-import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 import {
   MAINTENANCE_WINDOWS,
   type MaintenanceWindowObject,
-} from '../../operator/src/schema/mezzoKinds.ts';
+} from '../../common/schema/mezzoKinds.ts';
 import { Shop } from './shop.ts';
 
 const WINDOW = { name: 'repair' };

@@ -1,6 +1,6 @@
 import type { Rng } from '../../common/ports/rng.ts';
-import { NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
-import type { Node, Pod } from '../../operator/src/schema/kubeObjects.ts';
+import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
 import { timestamp } from '../support/fakeApi/objectRules.ts';
 import type { FakeApiServer } from '../support/fakeApiServer.ts';
 import type { FakeClock } from '../support/fakeClock.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { ResourceRef } from '../../common/ports/kubeApi.ts';
-import { CONFIG_MAPS, SECRETS } from '../../operator/src/schema/kubeKinds.ts';
-import { SERVICE_JOBS, type ServiceJobObject } from '../../operator/src/schema/mezzoKinds.ts';
+import { CONFIG_MAPS, SECRETS } from '../../common/schema/kubeKinds.ts';
+import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { Shop } from './shop.ts';
 
 /** Jobs that replace their instances when the config map or the secret changes that these read. */

@@ -1,6 +1,6 @@
 import type { KubeObject } from '../../common/ports/kubeApi.ts';
-import type { PersistentVolumeClaim } from '../../operator/src/schema/kubeObjects.ts';
-import type { ServiceJobObject } from '../../operator/src/schema/mezzoKinds.ts';
+import type { PersistentVolumeClaim } from '../../common/schema/kubeObjects.ts';
+import type { ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 
 /** The objects users of the simulation write. */
 

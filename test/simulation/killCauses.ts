@@ -1,6 +1,6 @@
 import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
-import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
-import type { AdhocJobObject, ServiceJobObject } from '../../operator/src/schema/mezzoKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import type { AdhocJobObject, ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import type { Commit } from '../support/fakeApiServer.ts';
 import { isLost, jobUidOf } from './podFacts.ts';
 

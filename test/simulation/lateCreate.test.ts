@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { KubeApi, KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
-import { PODS } from '../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import { kubeError } from '../support/fakeApi/errors.ts';
 import { OneJobWorld, SHOP } from './oneJobWorld.ts';

@@ -1,6 +1,6 @@
 import type { Clock } from '../../common/ports/clock.ts';
 import type { KubeApi, KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
-import { PODS } from '../../operator/src/schema/kubeKinds.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Oracles } from './oracles.ts';
 
 interface LeaseSpec {

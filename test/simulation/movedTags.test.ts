@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { PODS } from '../../operator/src/schema/kubeKinds.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
 import { Shop } from './shop.ts';
 
 /** Images whose tags lead elsewhere than they did, or that the registry has removed. */

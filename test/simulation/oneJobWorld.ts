@@ -1,8 +1,8 @@
 import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { KubeApi } from '../../common/ports/kubeApi.ts';
-import { PODS } from '../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
-import { ROLES, SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import { FakeClock, type ProcessClock } from '../support/fakeClock.ts';
 import { silentLog } from '../support/frameworkHarness.ts';

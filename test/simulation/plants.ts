@@ -7,8 +7,8 @@ import type {
   ResourceRef,
   WatchEvent,
 } from '../../common/ports/kubeApi.ts';
-import { NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
-import type { Node, Pod } from '../../operator/src/schema/kubeObjects.ts';
+import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
 import { isMap } from '../support/fakeApi/json.ts';
 import type { Oracle } from './oracles.ts';
 import { isMezzo } from './podFacts.ts';

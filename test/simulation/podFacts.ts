@@ -1,6 +1,6 @@
 import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
-import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
-import { parseQuantity } from '../../operator/src/schema/quantity.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { parseQuantity } from '../../common/schema/quantity.ts';
 
 /** What the simulation reads from Pods; on purpose not the operator's own reading of them. */
 

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import {
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
-} from '../../operator/src/schema/kubeKinds.ts';
+} from '../../common/schema/kubeKinds.ts';
 import { type PodTemplate, templateOfDeployment } from '../support/deployment.ts';
 import { Shop } from './shop.ts';
 

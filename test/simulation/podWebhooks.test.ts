@@ -1,12 +1,12 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { type KubeApi, KubeApiError } from '../../common/ports/kubeApi.ts';
-import { NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
+import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 import {
   API_VERSION,
   SERVICE_JOBS,
   type ServiceJobObject,
-} from '../../operator/src/schema/mezzoKinds.ts';
+} from '../../common/schema/mezzoKinds.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import { BUILT_IN_KINDS } from '../support/fakeApi/kinds.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';

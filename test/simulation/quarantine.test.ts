@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { type KubeApi, KubeApiError } from '../../common/ports/kubeApi.ts';
-import { LEASES, PODS } from '../../operator/src/schema/kubeKinds.ts';
-import { SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
+import { LEASES, PODS } from '../../common/schema/kubeKinds.ts';
+import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import { OneJobWorld, SHOP } from './oneJobWorld.ts';
 

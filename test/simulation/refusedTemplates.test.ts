@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { KubeErrorCode } from '../../common/ports/kubeApi.ts';
-import { CONTROLLER_REVISIONS, PODS } from '../../operator/src/schema/kubeKinds.ts';
-import { QUOTAS, ROLES } from '../../operator/src/schema/mezzoKinds.ts';
+import { CONTROLLER_REVISIONS, PODS } from '../../common/schema/kubeKinds.ts';
+import { QUOTAS, ROLES } from '../../common/schema/mezzoKinds.ts';
 import { kubeError } from '../support/fakeApi/errors.ts';
 import { Shop } from './shop.ts';
 

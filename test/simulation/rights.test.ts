@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
-import { NODES } from '../../operator/src/schema/kubeKinds.ts';
+import { NODES } from '../../common/schema/kubeKinds.ts';
 import {
   API_VERSION,
   SERVICE_JOBS,
   type ServiceJobObject,
-} from '../../operator/src/schema/mezzoKinds.ts';
+} from '../../common/schema/mezzoKinds.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import { GarbageCollector } from '../support/fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';

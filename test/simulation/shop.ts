@@ -1,13 +1,13 @@
 import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import type { Webhook, WebhookAnswer } from '../../common/ports/webhook.ts';
-import { CONTROLLER_REVISIONS, PODS, SERVICES } from '../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
+import { CONTROLLER_REVISIONS, PODS, SERVICES } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 import {
   ROLES,
   SERVICE_JOBS,
   type ServiceJobObject,
-} from '../../operator/src/schema/mezzoKinds.ts';
+} from '../../common/schema/mezzoKinds.ts';
 import { type Authorizer, directClient } from '../support/fakeApi/directTransport.ts';
 import { BUILT_IN_KINDS } from '../support/fakeApi/kinds.ts';
 import { FakeClock, type ProcessClock } from '../support/fakeClock.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { KubeApi, KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
-import { SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
+import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import { OneJobWorld } from './oneJobWorld.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
+import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { Shop } from './shop.ts';
 
 test('an update writes few statuses, and no figure is older than a second', async () => {

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { load } from 'js-yaml';
-import { PODS } from '../../operator/src/schema/kubeKinds.ts';
-import { SERVICE_JOBS, type ServiceJobObject } from '../../operator/src/schema/mezzoKinds.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { imageOf, KEY, Shop } from './shop.ts';
 
 const six = { instances: 6 };

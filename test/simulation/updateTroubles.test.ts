@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { PODS } from '../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
-import { QUOTAS, SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { QUOTAS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { kubeError } from '../support/fakeApi/errors.ts';
 import { nodeOf } from '../support/operatorWorld.ts';
 import { imageOf, KEY, Shop } from './shop.ts';

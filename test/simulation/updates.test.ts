@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { CONTROLLER_REVISIONS, PODS } from '../../operator/src/schema/kubeKinds.ts';
-import { SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
+import { CONTROLLER_REVISIONS, PODS } from '../../common/schema/kubeKinds.ts';
+import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { imageOf, KEY, Shop } from './shop.ts';
 
 const four = (image: string): readonly string[] => [image, image, image, image];

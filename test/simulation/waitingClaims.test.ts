@@ -4,8 +4,8 @@ import {
   PERSISTENT_VOLUME_CLAIMS,
   PODS,
   STORAGE_CLASSES,
-} from '../../operator/src/schema/kubeKinds.ts';
-import type { Pod, StorageClass } from '../../operator/src/schema/kubeObjects.ts';
+} from '../../common/schema/kubeKinds.ts';
+import type { Pod, StorageClass } from '../../common/schema/kubeObjects.ts';
 import {
   makeVolume,
   type PretendSchedulerOptions,

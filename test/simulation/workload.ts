@@ -5,8 +5,8 @@ import {
   PERSISTENT_VOLUME_CLAIMS,
   PODS,
   STORAGE_CLASSES,
-} from '../../operator/src/schema/kubeKinds.ts';
-import type { Pod, StorageClass } from '../../operator/src/schema/kubeObjects.ts';
+} from '../../common/schema/kubeKinds.ts';
+import type { Pod, StorageClass } from '../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
   CRON_JOBS,
@@ -14,7 +14,7 @@ import {
   ROLES,
   SERVICE_JOBS,
   type ServiceJobObject,
-} from '../../operator/src/schema/mezzoKinds.ts';
+} from '../../common/schema/mezzoKinds.ts';
 import type { FakeApiServer } from '../support/fakeApiServer.ts';
 import type { FakeClock } from '../support/fakeClock.ts';
 import {

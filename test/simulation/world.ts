@@ -1,9 +1,9 @@
 import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { KubeApi, KubeObject } from '../../common/ports/kubeApi.ts';
 import type { Rng } from '../../common/ports/rng.ts';
-import { PODS } from '../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
-import { ADHOC_JOBS, CRON_JOBS, SERVICE_JOBS } from '../../operator/src/schema/mezzoKinds.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { ADHOC_JOBS, CRON_JOBS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { FAIR_WEATHER, type NetworkConditions } from '../support/fakeApi/conditions.ts';
 import { GarbageCollector } from '../support/fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';

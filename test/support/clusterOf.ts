@@ -6,8 +6,8 @@ import type { PortRange } from '../../operator/src/controllers/framework/pod/pod
 import { reservedByAgent } from '../../operator/src/controllers/reservation/reservedByAgent.ts';
 import type { World } from '../../operator/src/controllers/shared/world.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
-import { NAMESPACES, NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
-import * as kinds from '../../operator/src/schema/mezzoKinds.ts';
+import { NAMESPACES, NODES, PODS } from '../../common/schema/kubeKinds.ts';
+import * as kinds from '../../common/schema/mezzoKinds.ts';
 import type { FrameworkHarness } from './frameworkHarness.ts';
 
 /** The cluster as a master over the harness reports it: read anew from the fake API server, without an allocator. */

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
-import type { ServiceJobObject } from '../../operator/src/schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 
 export type PodTemplate = NonNullable<ServiceJobObject['spec']['podTemplate']>;
 

@@ -1,9 +1,9 @@
 import { frameworkId } from '../../common/model/ids.ts';
 import type { KubeObject } from '../../common/ports/kubeApi.ts';
-import type { RelayCommand, RelayReply } from '../../operator/src/schema/http/executorRelay.ts';
-import { PODS } from '../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
-import type { WireResource } from '../../operator/src/schema/mesos/resource.ts';
+import type { RelayCommand, RelayReply } from '../../common/schema/http/executorRelay.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import type { WireResource } from '../../common/schema/mesos/resource.ts';
 import { timestamp } from './fakeApi/objectRules.ts';
 import type { FakeClock } from './fakeClock.ts';
 import { FrameworkHarness, launchOf, type Subscription, taskInfo } from './frameworkHarness.ts';

@@ -24,10 +24,10 @@ import type {
 } from '../../common/ports/kubeApi.ts';
 import type { Logger } from '../../common/ports/logger.ts';
 import { Cache } from '../../operator/src/runtime/cache.ts';
-import { NAMESPACES, NODES, PODS } from '../../operator/src/schema/kubeKinds.ts';
-import type { ContainerState, Node, Pod } from '../../operator/src/schema/kubeObjects.ts';
-import { type Call, parseCall } from '../../operator/src/schema/mesos/call.ts';
-import type { SchedulerEvent, WireTaskStatus } from '../../operator/src/schema/mesos/event.ts';
+import { NAMESPACES, NODES, PODS } from '../../common/schema/kubeKinds.ts';
+import type { ContainerState, Node, Pod } from '../../common/schema/kubeObjects.ts';
+import { type Call, parseCall } from '../../common/schema/mesos/call.ts';
+import type { SchedulerEvent, WireTaskStatus } from '../../common/schema/mesos/event.ts';
 import {
   FRAMEWORKS,
   type FrameworkObject,
@@ -37,7 +37,7 @@ import {
   type ReservationObject,
   ROLES,
   type RoleObject,
-} from '../../operator/src/schema/mezzoKinds.ts';
+} from '../../common/schema/mezzoKinds.ts';
 import { directClient } from './fakeApi/directTransport.ts';
 import { MEZZO_KINDS } from './fakeApi/mezzoKinds.ts';
 import { timestamp } from './fakeApi/objectRules.ts';

@@ -37,9 +37,9 @@ import {
 import { NO_RESOURCES, type Resources } from '../../common/model/resources.ts';
 import type { Toleration } from '../../common/model/taints.ts';
 import type { KubeApi } from '../../common/ports/kubeApi.ts';
-import { PODS } from '../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
-import type { ReservationObject } from '../../operator/src/schema/mezzoKinds.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import type { ReservationObject } from '../../common/schema/mezzoKinds.ts';
 import type { InverseOffer } from '../../operator/src/state/inverseOfferBook.ts';
 import {
   emptyOfferBook,

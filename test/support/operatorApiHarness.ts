@@ -1,7 +1,7 @@
 import type { AccessQuestion } from '../../operator/src/api/auth/accessReview.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
-import { NODES } from '../../operator/src/schema/kubeKinds.ts';
-import { API_VERSION } from '../../operator/src/schema/mezzoKinds.ts';
+import { NODES } from '../../common/schema/kubeKinds.ts';
+import { API_VERSION } from '../../common/schema/mezzoKinds.ts';
 import { ApiHarness } from './apiHarness.ts';
 import { clusterOf } from './clusterOf.ts';
 import { nodeOf } from './operatorWorld.ts';

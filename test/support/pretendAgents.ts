@@ -7,7 +7,7 @@ import { HttpOperatorLink } from '../../agent-daemonset/src/adapters/httpOperato
 import { systemClock } from '../../agent-daemonset/src/adapters/systemClock.ts';
 import { ExecutorRelay } from '../../agent-daemonset/src/executor/executorRelay.ts';
 import { ANNOTATION } from '../../common/model/labels.ts';
-import type { Pod } from '../../operator/src/schema/kubeObjects.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { silentLog } from './frameworkHarness.ts';
 import type { PodProcess } from './pretendKubelet.ts';
 

@@ -1,6 +1,6 @@
 import type { ObjectKey } from '../../common/ports/kubeApi.ts';
-import { PODS, RESOURCE_CLAIMS, RESOURCE_SLICES } from '../../operator/src/schema/kubeKinds.ts';
-import type { Pod, ResourceClaim, ResourceSlice } from '../../operator/src/schema/kubeObjects.ts';
+import { PODS, RESOURCE_CLAIMS, RESOURCE_SLICES } from '../../common/schema/kubeKinds.ts';
+import type { Pod, ResourceClaim, ResourceSlice } from '../../common/schema/kubeObjects.ts';
 import type { FakeApiServer } from './fakeApiServer.ts';
 
 /**

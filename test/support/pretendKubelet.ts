@@ -1,6 +1,6 @@
 import { isKubeError } from '../../common/ports/kubeApi.ts';
-import { PODS } from '../../operator/src/schema/kubeKinds.ts';
-import type { ContainerState, Pod } from '../../operator/src/schema/kubeObjects.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import type { ContainerState, Pod } from '../../common/schema/kubeObjects.ts';
 import { timestamp } from './fakeApi/objectRules.ts';
 import type { FakeApiServer } from './fakeApiServer.ts';
 

@@ -4,12 +4,12 @@ import {
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
   PODS,
-} from '../../operator/src/schema/kubeKinds.ts';
+} from '../../common/schema/kubeKinds.ts';
 import type {
   PersistentVolume,
   PersistentVolumeClaim,
   Pod,
-} from '../../operator/src/schema/kubeObjects.ts';
+} from '../../common/schema/kubeObjects.ts';
 import { bindPod } from './fakeApi/podSubresources.ts';
 import type { FakeApiServer } from './fakeApiServer.ts';
 import type { PretendDevices } from './pretendDevices.ts';

@@ -49,7 +49,7 @@ const STARTS_PROGRAMS =
 const LONG = new Set([
   'agent-daemonset/src/actuator/actuator.test.ts',
   'operator/src/controllers/sizing/sizing.test.ts',
-  'operator/src/schema/mesos/proto/codec.test.ts',
+  'common/schema/mesos/proto/codec.test.ts',
 ]);
 
 /** `npm run check` runs the quick tests, `npm test` both groups. */

@@ -9,7 +9,7 @@ import { ExecutorRelay } from '../../agent-daemonset/src/executor/executorRelay.
 import { createAuthority, issue } from '../../local-cluster/pki/certificate.ts';
 import { frameworkId } from '../../common/model/ids.ts';
 import type { KubeObject } from '../../common/ports/kubeApi.ts';
-import { PODS } from '../../operator/src/schema/kubeKinds.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
 import { AGENT_ACCOUNT, ApiHarness, until } from '../support/apiHarness.ts';
 import {
   type FrameworkHarness,

@@ -8,7 +8,7 @@ import {
   ROLES,
   SERVICE_JOBS,
   type ServiceJobObject,
-} from '../../operator/src/schema/mezzoKinds.ts';
+} from '../../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../support/controllers.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { OperatorWorld } from '../support/operatorWorld.ts';

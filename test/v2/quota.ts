@@ -12,7 +12,7 @@ import { type ManagedProcess, startProcess } from '../../local-cluster/support/m
 import { clusterDir, REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
 import { readState } from '../../local-cluster/up/state.ts';
-import { LENDING_REPORT_PATH } from '../../operator/src/schema/http/lendingReport.ts';
+import { LENDING_REPORT_PATH } from '../../common/schema/http/lendingReport.ts';
 
 const NODE = 'mezzo-node-1';
 const PATIENCE = { timeoutMs: 15 * 60_000, pollMs: 1_000 };

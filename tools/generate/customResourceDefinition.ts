@@ -1,4 +1,4 @@
-import { CATEGORY, type KindEntry, type PrinterColumn } from '../../operator/src/schema/kindTable.ts';
+import { CATEGORY, type KindEntry, type PrinterColumn } from '../../common/schema/kindTable.ts';
 import { type StructuralSchema, structuralSchemaOf } from './structuralSchema.ts';
 
 /** A `CustomResourceDefinition` as JSON; only what Mezzo sets. */

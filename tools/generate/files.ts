@@ -1,5 +1,5 @@
 import { dump } from 'js-yaml';
-import { KIND_TABLE } from '../../operator/src/schema/kindTable.ts';
+import { KIND_TABLE } from '../../common/schema/kindTable.ts';
 import { commandPage } from './commandPage.ts';
 import { customResourceDefinitionOf } from './customResourceDefinition.ts';
 import { wireTableFiles } from './mesos/wireTables.ts';

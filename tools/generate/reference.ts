@@ -1,4 +1,4 @@
-import type { KindEntry } from '../../operator/src/schema/kindTable.ts';
+import type { KindEntry } from '../../common/schema/kindTable.ts';
 import { rootSchemaOf } from './customResourceDefinition.ts';
 import { linkOf, type SharedPage } from './sharedFields.ts';
 import type { StructuralSchema } from './structuralSchema.ts';

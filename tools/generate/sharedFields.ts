@@ -1,5 +1,5 @@
-import { AdhocJob } from '../../operator/src/schema/crd/adhocJob.ts';
-import { ServiceJob } from '../../operator/src/schema/crd/serviceJob.ts';
+import { AdhocJob } from '../../common/schema/crd/adhocJob.ts';
+import { ServiceJob } from '../../common/schema/crd/serviceJob.ts';
 import { type StructuralSchema, structuralSchemaOf } from './structuralSchema.ts';
 
 /** A field that several kinds have. */

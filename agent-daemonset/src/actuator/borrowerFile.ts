@@ -1,4 +1,4 @@
-import type { LendingAnswer } from '../../../operator/src/schema/http/lendingReport.ts';
+import type { LendingAnswer } from '../../../common/schema/http/lendingReport.ts';
 import type { Borrowers } from './types.ts';
 
 /** The revocable Pods in an answer of the operator; undefined for a text that is none. */

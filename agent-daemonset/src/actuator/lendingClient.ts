@@ -1,6 +1,6 @@
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import type { LendingReport } from '../../../operator/src/schema/http/lendingReport.ts';
+import type { LendingReport } from '../../../common/schema/http/lendingReport.ts';
 import type { ReportSender } from '../ports/reportSender.ts';
 import type { Backoff } from '../report/backoff.ts';
 import type { ActuatorTick } from './actuator.ts';

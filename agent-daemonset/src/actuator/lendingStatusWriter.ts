@@ -1,6 +1,6 @@
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import type { LendingLimit } from '../../../operator/src/schema/lendingLimit.ts';
+import type { LendingLimit } from '../../../common/schema/lendingLimit.ts';
 import { type ActuatorFigures, textOfFigures } from './figures.ts';
 
 /** Well below the age at which the node agent ignores the status. */

@@ -3,7 +3,7 @@ import { createSeededRng } from '../../../common/model/seededRng.ts';
 import {
   LENDING_REPORT_PATH,
   type LendingReport,
-} from '../../../operator/src/schema/http/lendingReport.ts';
+} from '../../../common/schema/http/lendingReport.ts';
 import { programVersion } from '../../../operator/src/store/system/programVersion.ts';
 import { HttpReportSender } from '../adapters/httpReportSender.ts';
 import { createJsonLogger } from '../adapters/jsonLogger.ts';

@@ -22,8 +22,8 @@ import {
   EXECUTOR_CALL_CODEC,
   EXECUTOR_EVENT_CODEC,
   parseExecutorCall,
-} from '../../../operator/src/schema/mesos/executorCall.ts';
-import type { WireObject } from '../../../operator/src/schema/mesos/proto/types.ts';
+} from '../../../common/schema/mesos/executorCall.ts';
+import type { WireObject } from '../../../common/schema/mesos/proto/types.ts';
 import type {
   CallAnswer,
   ExecutorRelay,

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { isKubeError } from '../../../common/ports/kubeApi.ts';
-import { AGENTS } from '../../../operator/src/schema/mezzoKinds.ts';
+import { AGENTS } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { readAccess } from './apiServerAccess.ts';
 import { HttpKubePatch } from './httpKubePatch.ts';

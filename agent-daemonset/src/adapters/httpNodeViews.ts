@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import { AGENT_VIEW_PATH, AgentViewReply } from '../../../operator/src/schema/http/agentView.ts';
+import { AGENT_VIEW_PATH, AgentViewReply } from '../../../common/schema/http/agentView.ts';
 import type { NodeViews } from '../ports/nodeViews.ts';
 import { textOf } from './httpConnection.ts';
 import { OperatorConnection, redirectOf } from './operatorConnection.ts';

@@ -7,7 +7,7 @@ import {
   type RelayedCall,
   type RelayHello,
   RelayReply,
-} from '../../../operator/src/schema/http/executorRelay.ts';
+} from '../../../common/schema/http/executorRelay.ts';
 import type { OperatorLink } from '../ports/operatorLink.ts';
 import { textOf } from './httpConnection.ts';
 import { OperatorConnection, redirectOf } from './operatorConnection.ts';

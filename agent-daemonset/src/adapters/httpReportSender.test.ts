@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { AgentReport } from '../../../operator/src/schema/http/agentReport.ts';
+import { AgentReport } from '../../../common/schema/http/agentReport.ts';
 import { HttpReportSender } from './httpReportSender.ts';
 
 const REPORT: AgentReport = {

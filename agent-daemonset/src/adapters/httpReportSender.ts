@@ -1,4 +1,4 @@
-import type { AgentReport } from '../../../operator/src/schema/http/agentReport.ts';
+import type { AgentReport } from '../../../common/schema/http/agentReport.ts';
 import type { ReportSender, SendOutcome } from '../ports/reportSender.ts';
 import { textOf } from './httpConnection.ts';
 import { OperatorConnection, redirectOf } from './operatorConnection.ts';

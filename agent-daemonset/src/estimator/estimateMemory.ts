@@ -1,5 +1,5 @@
 import { type Histogram, quantileOf, withValue } from '../../../common/model/histogram.ts';
-import type { MemoryShares } from '../../../operator/src/schema/http/agentReport.ts';
+import type { MemoryShares } from '../../../common/schema/http/agentReport.ts';
 import type { MemoryReading } from '../usage/memoryReading.ts';
 import { followTarget, type Loan } from './followTarget.ts';
 

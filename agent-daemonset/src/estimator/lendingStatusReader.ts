@@ -1,5 +1,5 @@
 import type { Clock } from '../../../common/ports/clock.ts';
-import { isLendingLimit, type LendingLimit } from '../../../operator/src/schema/lendingLimit.ts';
+import { isLendingLimit, type LendingLimit } from '../../../common/schema/lendingLimit.ts';
 import { type ActuatorFigures, figuresOf } from '../actuator/figures.ts';
 import type { HostFiles } from '../ports/hostFiles.ts';
 

@@ -3,7 +3,7 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type {
   AgentReportAnswer,
   MemoryShares,
-} from '../../../operator/src/schema/http/agentReport.ts';
+} from '../../../common/schema/http/agentReport.ts';
 import type { HostPaths } from '../inventory/types.ts';
 import type { HostFiles } from '../ports/hostFiles.ts';
 import { readMemory } from '../usage/memoryReading.ts';

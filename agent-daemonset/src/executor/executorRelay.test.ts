@@ -7,11 +7,11 @@ import type {
   RelayedCall,
   RelayHello,
   RelayReply,
-} from '../../../operator/src/schema/http/executorRelay.ts';
+} from '../../../common/schema/http/executorRelay.ts';
 import {
   EXECUTOR_CALL_CODEC,
   EXECUTOR_EVENT_CODEC,
-} from '../../../operator/src/schema/mesos/executorCall.ts';
+} from '../../../common/schema/mesos/executorCall.ts';
 import { startExecutorServer } from '../adapters/httpExecutorServer.ts';
 import { systemClock } from '../adapters/systemClock.ts';
 import { RecordingLogger } from '../fixtures/recordingLogger.ts';

@@ -1,8 +1,8 @@
 import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
 import { type Clock, sleep } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import type { RelayCommand, RelayHello } from '../../../operator/src/schema/http/executorRelay.ts';
-import type { ExecutorCall } from '../../../operator/src/schema/mesos/executorCall.ts';
+import type { RelayCommand, RelayHello } from '../../../common/schema/http/executorRelay.ts';
+import type { ExecutorCall } from '../../../common/schema/mesos/executorCall.ts';
 import type { OperatorLink } from '../ports/operatorLink.ts';
 import { UpdateQueue } from './updateQueue.ts';
 

@@ -1,7 +1,7 @@
 import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
 import { type Clock, sleep } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import type { RelayedCall, RelayReply } from '../../../operator/src/schema/http/executorRelay.ts';
+import type { RelayedCall, RelayReply } from '../../../common/schema/http/executorRelay.ts';
 import type { OperatorLink } from '../ports/operatorLink.ts';
 
 export interface UpdateQueueOptions {

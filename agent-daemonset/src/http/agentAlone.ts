@@ -1,5 +1,5 @@
-import type { AgentView } from '../../../operator/src/schema/http/agentView.ts';
-import { MESOS_VERSION } from '../../../operator/src/schema/mesos/version.ts';
+import type { AgentView } from '../../../common/schema/http/agentView.ts';
+import { MESOS_VERSION } from '../../../common/schema/mesos/version.ts';
 import type { NodeViews } from '../ports/nodeViews.ts';
 
 /** The information for callers without credentials: only that the agent exists. */

@@ -1,4 +1,4 @@
-import type { AgentView } from '../../../operator/src/schema/http/agentView.ts';
+import type { AgentView } from '../../../common/schema/http/agentView.ts';
 import { placeOf, type TaskPlace } from '../mesos/taskPath.ts';
 import type { TaskSandbox } from '../mesos/taskSandbox.ts';
 import type { FileFacts } from '../ports/taskFiles.ts';

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import type { AgentView, AgentViewReply } from '../../../operator/src/schema/http/agentView.ts';
+import type { AgentView, AgentViewReply } from '../../../common/schema/http/agentView.ts';
 import { createSystemClock } from '../../../operator/src/store/system/systemClock.ts';
 import { createNodeTaskFiles } from '../adapters/nodeTaskFiles.ts';
 import { RecordingLogger } from '../fixtures/recordingLogger.ts';

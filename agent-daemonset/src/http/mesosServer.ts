@@ -7,7 +7,7 @@ import {
 import type { AddressInfo } from 'node:net';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import type { AgentView } from '../../../operator/src/schema/http/agentView.ts';
+import type { AgentView } from '../../../common/schema/http/agentView.ts';
 import { agentMetrics, agentState, statisticsOf } from '../mesos/agentState.ts';
 import { directoryOf } from '../mesos/taskPath.ts';
 import type { TaskSandbox } from '../mesos/taskSandbox.ts';

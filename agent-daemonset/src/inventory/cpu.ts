@@ -1,4 +1,4 @@
-import { INVENTORY_BOUNDS } from '../../../operator/src/schema/crd/inventoryBounds.ts';
+import { INVENTORY_BOUNDS } from '../../../common/schema/crd/inventoryBounds.ts';
 import type { HostFiles } from '../ports/hostFiles.ts';
 import { inspectCaches } from './cpuCaches.ts';
 import { type Cpuinfo, parseCpuinfo } from './cpuinfo.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { HardwareInventory } from '../../../operator/src/schema/crd/hardwareInventory.ts';
+import { HardwareInventory } from '../../../common/schema/crd/hardwareInventory.ts';
 import { BARE_METAL_PATHS, bareMetalNode } from '../fixtures/bareMetalNode.ts';
 import { MemoryHostFiles } from '../fixtures/memoryHostFiles.ts';
 import { inspectHardware } from './inspectHardware.ts';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import {
   INVENTORY_BOUNDS,
   NUMBER_BOUNDS,
-} from '../../../operator/src/schema/crd/inventoryBounds.ts';
+} from '../../../common/schema/crd/inventoryBounds.ts';
 import type { HostFiles } from '../ports/hostFiles.ts';
 import { inspectDisks, inspectNics } from './blockAndNet.ts';
 import { inspectCpu } from './cpu.ts';

@@ -1,4 +1,4 @@
-import { INVENTORY_BOUNDS } from '../../../operator/src/schema/crd/inventoryBounds.ts';
+import { INVENTORY_BOUNDS } from '../../../common/schema/crd/inventoryBounds.ts';
 import type { HostFiles } from '../ports/hostFiles.ts';
 import { parseIndexList, parseInteger, parseMeminfo } from './hostText.ts';
 import type { HostPaths, HugePages, MemoryInventory, NumaNodeInventory } from './types.ts';

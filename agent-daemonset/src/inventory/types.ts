@@ -9,7 +9,7 @@ import type {
   NicInventory as NicSchema,
   NumaNodeInventory as NumaSchema,
   PciDeviceInventory as PciSchema,
-} from '../../../operator/src/schema/crd/hardwareInventory.ts';
+} from '../../../common/schema/crd/hardwareInventory.ts';
 
 export type CpuInventory = z.infer<typeof CpuSchema>;
 export type MemoryInventory = z.infer<typeof MemorySchema>;

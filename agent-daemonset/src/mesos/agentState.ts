@@ -1,4 +1,4 @@
-import type { AgentView, AgentViewTask } from '../../../operator/src/schema/http/agentView.ts';
+import type { AgentView, AgentViewTask } from '../../../common/schema/http/agentView.ts';
 import type { UsageSample } from '../usage/usageSample.ts';
 import { directoryOf } from './taskPath.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { AgentViewTask } from '../../../operator/src/schema/http/agentView.ts';
+import type { AgentViewTask } from '../../../common/schema/http/agentView.ts';
 import { anyCodePoint } from '../../../test/support/anyCodePoint.ts';
 import * as fc from '../../../test/support/fastCheck.ts';
 import { logFilesInOrder, streamOf } from './criLog.ts';

@@ -1,4 +1,4 @@
-import type { AgentViewTask } from '../../../operator/src/schema/http/agentView.ts';
+import type { AgentViewTask } from '../../../common/schema/http/agentView.ts';
 
 /** Where old clients expect sandboxes. Source: Mesos `src/slave/paths.cpp`, below the default `--work_dir`. */
 const WORK_DIR = '/var/lib/mesos/slaves';

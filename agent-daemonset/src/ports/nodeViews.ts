@@ -1,4 +1,4 @@
-import type { AgentViewReply } from '../../../operator/src/schema/http/agentView.ts';
+import type { AgentViewReply } from '../../../common/schema/http/agentView.ts';
 
 /** Asks the operator what a caller may see of this node. Never rejects; `unavailable` when there is no answer in time. */
 export interface NodeViews {

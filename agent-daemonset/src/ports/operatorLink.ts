@@ -3,7 +3,7 @@ import type {
   RelayedCall,
   RelayHello,
   RelayReply,
-} from '../../../operator/src/schema/http/executorRelay.ts';
+} from '../../../common/schema/http/executorRelay.ts';
 
 /** The relay's connection to the operator. */
 export interface OperatorLink {

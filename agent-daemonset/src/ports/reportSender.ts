@@ -1,4 +1,4 @@
-import type { AgentReport } from '../../../operator/src/schema/http/agentReport.ts';
+import type { AgentReport } from '../../../common/schema/http/agentReport.ts';
 
 export type SendOutcome =
   | { readonly kind: 'accepted'; readonly answer: string }

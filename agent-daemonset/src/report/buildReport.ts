@@ -1,5 +1,5 @@
-import type { AgentReport } from '../../../operator/src/schema/http/agentReport.ts';
-import { MAX_REPORTED_PODS } from '../../../operator/src/schema/http/reportBounds.ts';
+import type { AgentReport } from '../../../common/schema/http/agentReport.ts';
+import { MAX_REPORTED_PODS } from '../../../common/schema/http/reportBounds.ts';
 import type { UsageSample } from '../usage/usageSample.ts';
 
 /**

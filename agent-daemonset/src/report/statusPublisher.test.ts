@@ -5,7 +5,7 @@ import {
   KubeApiError,
   type PatchOptions,
 } from '../../../common/ports/kubeApi.ts';
-import { AGENTS, type AgentObject } from '../../../operator/src/schema/mezzoKinds.ts';
+import { AGENTS, type AgentObject } from '../../../common/schema/mezzoKinds.ts';
 import { directClient } from '../../../test/support/fakeApi/directTransport.ts';
 import { MEZZO_KINDS } from '../../../test/support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../../../test/support/fakeApiServer.ts';

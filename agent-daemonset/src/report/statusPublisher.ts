@@ -1,8 +1,8 @@
 import type { Clock } from '../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import type { LendingLimit } from '../../../operator/src/schema/lendingLimit.ts';
-import { AGENTS, type AgentObject, API_VERSION } from '../../../operator/src/schema/mezzoKinds.ts';
+import type { LendingLimit } from '../../../common/schema/lendingLimit.ts';
+import { AGENTS, type AgentObject, API_VERSION } from '../../../common/schema/mezzoKinds.ts';
 import type { HardwareInventory } from '../inventory/types.ts';
 import type { Backoff } from './backoff.ts';
 import { decideStatusWrite, type WrittenFigures } from './decideStatusWrite.ts';

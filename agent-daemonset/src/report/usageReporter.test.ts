@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
-import { AgentReport } from '../../../operator/src/schema/http/agentReport.ts';
+import { AgentReport } from '../../../common/schema/http/agentReport.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { RecordingLogger } from '../fixtures/recordingLogger.ts';
 import type { ReportSender, SendOutcome } from '../ports/reportSender.ts';

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../common/ports/clock.ts';
-import { MAX_REPORTED_PODS } from '../../../operator/src/schema/http/reportBounds.ts';
+import { MAX_REPORTED_PODS } from '../../../common/schema/http/reportBounds.ts';
 import type { HostPaths } from '../inventory/types.ts';
 import type { HostFiles } from '../ports/hostFiles.ts';
 import { type CgroupLayout, findCgroupLayout, listPodCgroups } from './cgroupLayout.ts';

@@ -3,7 +3,7 @@ import {
   RANGE_MUST,
   SCHEDULE_MUST,
   SHORTHANDS,
-} from '../../../operator/src/schema/crd/cronFields.ts';
+} from '../../../common/schema/crd/cronFields.ts';
 import type { Findings } from './types.ts';
 
 /** A line of cron in the form that the API server accepts. One that it would refuse is a problem. */

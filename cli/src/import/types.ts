@@ -1,4 +1,4 @@
-import { API_VERSION } from '../../../operator/src/schema/apiGroup.ts';
+import { API_VERSION } from '../../../common/schema/apiGroup.ts';
 import { withinLimits } from './limits.ts';
 
 /** Options of the import for all jobs of a file. */

@@ -1,4 +1,4 @@
-import type { Container } from '../../../operator/src/schema/kubeObjects.ts';
+import type { Container } from '../../../common/schema/kubeObjects.ts';
 import type { Cluster } from '../cluster.ts';
 import type { KubeObject } from '../objects.ts';
 

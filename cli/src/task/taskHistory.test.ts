@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { startedNote } from '../../../operator/src/schema/cronRun.ts';
+import { startedNote } from '../../../common/schema/cronRun.ts';
 import type { Ask } from '../operator/askOperator.ts';
 import { endsIn, formatEnds, type JournalEntry, runsIn } from './taskHistory.ts';
 

@@ -1,5 +1,5 @@
 import { LABEL } from '../../../common/model/labels.ts';
-import { runIn } from '../../../operator/src/schema/cronRun.ts';
+import { runIn } from '../../../common/schema/cronRun.ts';
 import type { Cluster } from '../cluster.ts';
 import { type Call, type CommandEntry, type Options, UsageError } from '../command.ts';
 import { type JobKind, parseJobName } from '../job/findJob.ts';

@@ -1,5 +1,5 @@
 import { add, amountOf, type Resources } from '../../../common/model/resources.ts';
-import { formatQuantity, parseResources } from '../../../operator/src/schema/quantity.ts';
+import { formatQuantity, parseResources } from '../../../common/schema/quantity.ts';
 import { type Column, formatTable } from '../table.ts';
 
 type Amounts = { readonly [resource: string]: string };

@@ -2,7 +2,7 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import {
   HEALTH_PATH,
   type OperatorHealth,
-} from '../../../operator/src/schema/http/operatorHealth.ts';
+} from '../../../common/schema/http/operatorHealth.ts';
 import { SharedReads } from '../activity/sharedReads.ts';
 import { OperatorAway, type OperatorClient, OperatorRefusal } from '../feed/operatorClient.ts';
 

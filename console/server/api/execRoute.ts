@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { parseJson, readBody } from '../../../operator/src/api/jsonBody.ts';
-import { faultOf } from '../../../operator/src/schema/mesos/lenient.ts';
+import { faultOf } from '../../../common/schema/mesos/lenient.ts';
 import { runCommand } from '../exec/runCommand.ts';
 import { EventStream } from '../http/eventStream.ts';
 import { Refused, taken } from '../http/reply.ts';

@@ -3,7 +3,7 @@ import {
   FEED_COLUMNS,
   FEED_TABLES,
   type FeedTable,
-} from '../../../operator/src/schema/http/feed.ts';
+} from '../../../common/schema/http/feed.ts';
 import { type Filter, matcherOf, parseFilter } from '../../filter.ts';
 import { FILTER_TABLES } from '../../filterTables.ts';
 import type { Snapshot, TasksPage } from '../../wire.ts';

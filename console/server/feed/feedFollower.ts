@@ -3,7 +3,7 @@ import { RecordReader } from '../../../client/src/recordReader.ts';
 import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
 import { type CancelTimer, type Clock, sleep } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import { FEED_PATH, type FeedRecord } from '../../../operator/src/schema/http/feed.ts';
+import { FEED_PATH, type FeedRecord } from '../../../common/schema/http/feed.ts';
 import type { OperatorState } from '../../wire.ts';
 import { FeedRows, type RowChanges, type TableMaps } from './feedRows.ts';
 import type { OperatorClient } from './operatorClient.ts';

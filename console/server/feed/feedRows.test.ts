@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { FEED_COLUMNS, type FeedTable } from '../../../operator/src/schema/http/feed.ts';
+import { FEED_COLUMNS, type FeedTable } from '../../../common/schema/http/feed.ts';
 import { FeedRows, type RowChanges } from './feedRows.ts';
 
 let feed: FeedRows;

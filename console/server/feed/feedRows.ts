@@ -5,7 +5,7 @@ import {
   type FeedRecord,
   type FeedTable,
   type FeedRows as Rows,
-} from '../../../operator/src/schema/http/feed.ts';
+} from '../../../common/schema/http/feed.ts';
 import { SharedValues } from './sharedValues.ts';
 
 export type AnyRow = Rows[FeedTable];

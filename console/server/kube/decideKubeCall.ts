@@ -11,7 +11,7 @@ import {
   ROLES,
   SERVICE_JOBS,
   VERSION,
-} from '../../../operator/src/schema/mezzoKinds.ts';
+} from '../../../common/schema/mezzoKinds.ts';
 import { type ClusterCall, OBJECT_NAME as NAME } from './cluster.ts';
 
 type Method = ClusterCall['method'];

@@ -1,4 +1,4 @@
-import type { FeedTable } from '../../../operator/src/schema/http/feed.ts';
+import type { FeedTable } from '../../../common/schema/http/feed.ts';
 import type { Row, TableChange } from '../../wire.ts';
 import { type AnyRow, type RowChanges, type TableMaps, valuesOf } from '../feed/feedRows.ts';
 

@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import type { FeedRows } from '../../../operator/src/schema/http/feed.ts';
+import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import type { FeedListener } from '../feed/feedFollower.ts';
 import type { TableMaps } from '../feed/feedRows.ts';

@@ -1,6 +1,6 @@
 import { shortHash } from '../../../common/model/hash.ts';
 import { type CancelTimer, type Clock, repeat } from '../../../common/ports/clock.ts';
-import type { FeedTable } from '../../../operator/src/schema/http/feed.ts';
+import type { FeedTable } from '../../../common/schema/http/feed.ts';
 import { type Filter, matcherOf } from '../../filter.ts';
 import { FILTER_TABLES } from '../../filterTables.ts';
 import type { FeedFollower } from '../feed/feedFollower.ts';

@@ -1,4 +1,4 @@
-import type { OperatorHealth } from '../../../operator/src/schema/http/operatorHealth.ts';
+import type { OperatorHealth } from '../../../common/schema/http/operatorHealth.ts';
 import { STALE_SECONDS } from '../../watches.ts';
 import type { Problem } from '../../wire.ts';
 import { countText } from '../../words/numbers.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { FeedRows } from '../../../operator/src/schema/http/feed.ts';
+import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import { decideProblems, type ProblemFacts } from './decideProblems.ts';
 
 const NOW = 1_000_000_000;

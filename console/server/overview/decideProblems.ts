@@ -1,5 +1,5 @@
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
-import type { FeedRows } from '../../../operator/src/schema/http/feed.ts';
+import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import type { Link, OperatorState, Problem } from '../../wire.ts';
 import { jobName } from '../../words/jobKey.ts';
 import { countText } from '../../words/numbers.ts';

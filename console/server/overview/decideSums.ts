@@ -1,5 +1,5 @@
 import { amountOf, type Resources, sumOf } from '../../../common/model/resources.ts';
-import type { FeedRows } from '../../../operator/src/schema/http/feed.ts';
+import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import { usedOf, usedTogether } from '../../resources.ts';
 import { dominantOf, duesOf, waitsByRole } from '../../roleShares.ts';
 import type { Capacity, RoleShare } from '../../wire.ts';

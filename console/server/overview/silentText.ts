@@ -1,4 +1,4 @@
-import type { FeedRows } from '../../../operator/src/schema/http/feed.ts';
+import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import { countText } from '../../words/numbers.ts';
 import { durationText } from '../../words/times.ts';
 

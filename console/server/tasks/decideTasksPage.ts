@@ -1,4 +1,4 @@
-import { FEED_COLUMNS, type FeedRows } from '../../../operator/src/schema/http/feed.ts';
+import { FEED_COLUMNS, type FeedRows } from '../../../common/schema/http/feed.ts';
 import type { TasksPage } from '../../wire.ts';
 import { valuesOf } from '../feed/feedRows.ts';
 

@@ -1,4 +1,4 @@
-import type { FeedRows } from '../../../operator/src/schema/http/feed.ts';
+import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import { TASK_ENDS } from '../../taskEnds.ts';
 import type { ActivityEntry, Attempt, TaskDetails } from '../../wire.ts';
 

@@ -5,14 +5,14 @@ import {
   FEED_TABLES,
   type FeedRows,
   type FeedTable,
-} from '../../../operator/src/schema/http/feed.ts';
-import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
+} from '../../../common/schema/http/feed.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
 import {
   AGENTS,
   FRAMEWORKS,
   ROLES,
   SERVICE_JOBS,
-} from '../../../operator/src/schema/mezzoKinds.ts';
+} from '../../../common/schema/mezzoKinds.ts';
 import type { AnyRow, RowChanges, TableMaps } from '../feed/feedRows.ts';
 
 /** The rows that one person may see: those of objects that they may list with kubectl. */

@@ -1,5 +1,5 @@
-import { runByHandOf } from '../../../operator/src/schema/cronRun.ts';
-import type { CronJobObject } from '../../../operator/src/schema/mezzoKinds.ts';
+import { runByHandOf } from '../../../common/schema/cronRun.ts';
+import type { CronJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { countText } from '../../words/numbers.ts';
 import { type ActionSet, remove, targetOf } from './jobActions.ts';
 import type { Action, Target } from './plan.ts';

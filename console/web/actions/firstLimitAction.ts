@@ -1,7 +1,7 @@
 import { objectNameFor } from '../../../common/model/objectName.ts';
 import { max } from '../../../common/model/resources.ts';
-import type { FeedRows } from '../../../operator/src/schema/http/feed.ts';
-import { parseQuantity } from '../../../operator/src/schema/quantity.ts';
+import type { FeedRows } from '../../../common/schema/http/feed.ts';
+import { parseQuantity } from '../../../common/schema/quantity.ts';
 import { amountText, resourceName } from '../../words/amounts.ts';
 import type { Action, Target } from './plan.ts';
 import { notAnAmount } from './roleActions.ts';

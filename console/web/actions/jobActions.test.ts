@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { ServiceJobObject } from '../../../operator/src/schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { serviceJobActions } from './jobActions.ts';
 import type { Plan, Values } from './plan.ts';
 

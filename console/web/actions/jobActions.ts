@@ -1,6 +1,6 @@
 import { isUnderWay, revisionBefore } from '../../../common/model/revisions.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import type { AdhocJobObject, ServiceJobObject } from '../../../operator/src/schema/mezzoKinds.ts';
+import type { AdhocJobObject, ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { countText, numberText } from '../../words/numbers.ts';
 import type { Action, Target } from './plan.ts';
 import { withManagerWarning } from './withManagerWarning.ts';

@@ -3,7 +3,7 @@ import type {
   CronJobObject,
   QuotaObject,
   RoleObject,
-} from '../../../operator/src/schema/mezzoKinds.ts';
+} from '../../../common/schema/mezzoKinds.ts';
 import type { TaskRow } from '../data/taskList.ts';
 import { agentActions } from './agentActions.ts';
 import { cronJobActions } from './cronJobActions.ts';

@@ -1,9 +1,9 @@
-import type { QuotaObject, RoleObject } from '../../../operator/src/schema/mezzoKinds.ts';
+import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import {
   formatQuantity,
   parseQuantity,
   parseResources,
-} from '../../../operator/src/schema/quantity.ts';
+} from '../../../common/schema/quantity.ts';
 import { amountText, resourceName } from '../../words/amounts.ts';
 import { numberText } from '../../words/numbers.ts';
 import type { Action, Target } from './plan.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { CronJobObject } from '../../../operator/src/schema/mezzoKinds.ts';
+import type { CronJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { cronJobActions } from './cronJobActions.ts';
 
 const job = (manager: string): CronJobObject =>

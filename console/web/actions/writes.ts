@@ -1,6 +1,6 @@
 import { CHANGE_CAUSE } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { API_VERSION } from '../../../operator/src/schema/mezzoKinds.ts';
+import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
 import { KINDS, type Kind, kubectlKind, kubePath } from '../data/kinds.ts';
 import type { Plan, Right, Target, Write } from './plan.ts';
 

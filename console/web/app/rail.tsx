@@ -1,4 +1,4 @@
-import type { MaintenanceWindowObject } from '../../../operator/src/schema/mezzoKinds.ts';
+import type { MaintenanceWindowObject } from '../../../common/schema/mezzoKinds.ts';
 import type { Counts, Overview } from '../../wire.ts';
 import { numberText } from '../../words/numbers.ts';
 import { useObjects } from '../data/kube.ts';

@@ -1,5 +1,5 @@
 import { useMemo } from 'preact/hooks';
-import type { FeedRows } from '../../../operator/src/schema/http/feed.ts';
+import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import { matcherOf, parseFilter } from '../../filter.ts';
 import { FILTER_TABLES } from '../../filterTables.ts';
 import { inQuery } from '../route/navigation.ts';

@@ -1,6 +1,6 @@
 import type { Resources } from '../../../common/model/resources.ts';
-import type { ReservationObject } from '../../../operator/src/schema/mezzoKinds.ts';
-import { parseResources } from '../../../operator/src/schema/quantity.ts';
+import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import { parseResources } from '../../../common/schema/quantity.ts';
 
 /** What a reservation keeps on each agent. It differs from the spec while a change does not fit. */
 export const keptOnEach = ({

@@ -9,7 +9,7 @@ import {
   RESERVATIONS,
   ROLES,
   SERVICE_JOBS,
-} from '../../../operator/src/schema/mezzoKinds.ts';
+} from '../../../common/schema/mezzoKinds.ts';
 
 export const KINDS = {
   ServiceJob: SERVICE_JOBS,

@@ -1,7 +1,7 @@
 import { batch, type Signal, signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
-import type { FeedRows, FeedTable } from '../../../operator/src/schema/http/feed.ts';
+import type { FeedRows, FeedTable } from '../../../common/schema/http/feed.ts';
 import type { OperatorState, Snapshot, TableChange, TasksPage } from '../../wire.ts';
 import { BASE } from '../route/route.ts';
 import { ApiError, call, findSession, messageOf, session } from './api.ts';

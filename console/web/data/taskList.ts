@@ -1,4 +1,4 @@
-import type { FeedRows } from '../../../operator/src/schema/http/feed.ts';
+import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import type { TableChange, TasksPage } from '../../wire.ts';
 import { Rows } from './rows.ts';
 

@@ -1,5 +1,5 @@
 import type { Resources } from '../../../common/model/resources.ts';
-import { parseResources } from '../../../operator/src/schema/quantity.ts';
+import { parseResources } from '../../../common/schema/quantity.ts';
 import type { TaskUsage } from '../../wire.ts';
 
 /** Rows that only pass while a person scrolls are not asked for. */

@@ -1,4 +1,4 @@
-import { formatResources } from '../../../operator/src/schema/quantity.ts';
+import { formatResources } from '../../../common/schema/quantity.ts';
 import { decideWaste } from '../../decideWaste.ts';
 import { matcherOf, parseFilter } from '../../filter.ts';
 import { FILTER_TABLES } from '../../filterTables.ts';

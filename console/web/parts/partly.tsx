@@ -1,4 +1,4 @@
-import type { FeedTable } from '../../../operator/src/schema/http/feed.ts';
+import type { FeedTable } from '../../../common/schema/http/feed.ts';
 import { missingRights } from '../data/live.ts';
 
 /** Note that a table has hidden rows, with the missing permission. */

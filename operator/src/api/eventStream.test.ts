@@ -5,7 +5,7 @@ import { until } from '../../../test/support/apiHarness.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import type { EventSink } from '../controllers/framework/types.ts';
-import type { SchedulerEvent, WireOffer } from '../schema/mesos/event.ts';
+import type { SchedulerEvent, WireOffer } from '../../../common/schema/mesos/event.ts';
 import { openEventStream } from './eventStream.ts';
 import { readSocketQueues } from './socketQueues.ts';
 

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { describeJournal, entry, refuseRoleIn } from '../../../test/contract/journal.contract.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import type { Journal } from '../../../common/ports/journal.ts';
-import { JOURNAL_CALL_PATH } from '../schema/http/journalCall.ts';
+import { JOURNAL_CALL_PATH } from '../../../common/schema/http/journalCall.ts';
 import { createHttpJournal } from '../store/journal/httpJournal.ts';
 import { createSqlJournal } from '../store/journal/sqlJournal.ts';
 import { createSystemClock } from '../store/system/systemClock.ts';

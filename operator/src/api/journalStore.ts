@@ -2,8 +2,8 @@ import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Journal, JournalEntry, RefusedEntry } from '../../../common/ports/journal.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import { JOURNAL_CALL_PATH, SentCall, SentEntry } from '../schema/http/journalCall.ts';
-import { faultOf } from '../schema/mesos/lenient.ts';
+import { JOURNAL_CALL_PATH, SentCall, SentEntry } from '../../../common/schema/http/journalCall.ts';
+import { faultOf } from '../../../common/schema/mesos/lenient.ts';
 import type { Authenticator } from './auth/types.ts';
 import { DEFAULT_LIMITS } from './context.ts';
 import { answerFault, pathOf, refuseMethod, sendError } from './errors.ts';

@@ -3,8 +3,8 @@ import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
 import type { JournalPages } from '../runtime/copyJournal.ts';
-import { SentEntry } from '../schema/http/journalCall.ts';
-import { faultOf } from '../schema/mesos/lenient.ts';
+import { SentEntry } from '../../../common/schema/http/journalCall.ts';
+import { faultOf } from '../../../common/schema/mesos/lenient.ts';
 
 // Journal format for files and pipes: one JSON entry per line, compressed as a whole so that
 // truncation is detected.

@@ -55,9 +55,9 @@ import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Webhook } from '../../../common/ports/webhook.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
-import type { MemoryShares } from '../schema/http/agentReport.ts';
-import type { Pod } from '../schema/kubeObjects.ts';
-import { ADHOC_JOBS, SERVICE_JOBS } from '../schema/mezzoKinds.ts';
+import type { MemoryShares } from '../../../common/schema/http/agentReport.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { ADHOC_JOBS, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { PERIODS } from '../state/useHistory.ts';
 import type { OperatorConfig } from './operatorConfig.ts';
 

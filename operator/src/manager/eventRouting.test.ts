@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { ended, OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
-import { NODES, PODS } from '../schema/kubeKinds.ts';
+import { NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import {
   ADHOC_JOBS,
   AGENTS,
@@ -12,7 +12,7 @@ import {
   RESERVATIONS,
   ROLES,
   SERVICE_JOBS,
-} from '../schema/mezzoKinds.ts';
+} from '../../../common/schema/mezzoKinds.ts';
 import { routeEvents } from './eventRouting.ts';
 
 const JOB = { role: 'web', template: { image: 'app:1', resources: { cpus: '1' } } };

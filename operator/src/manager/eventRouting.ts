@@ -10,14 +10,14 @@ import { equalJson, stableJson } from '../../../common/model/hash.ts';
 import { jobKeyOf } from '../../../common/model/job.ts';
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import type { Pod } from '../schema/kubeObjects.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type {
   AdhocJobObject,
   AgentObject,
   MaintenanceWindowObject,
   QuotaObject,
   ServiceJobObject,
-} from '../schema/mezzoKinds.ts';
+} from '../../../common/schema/mezzoKinds.ts';
 import { isReachable } from '../state/taskLifecycle.ts';
 import type { TaskState } from '../../../common/model/taskState.ts';
 import type { ControllerName } from './controllerSet.ts';

@@ -9,8 +9,8 @@ import type { JournalEntry } from '../../../common/ports/journal.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { EventInput } from '../runtime/eventSeries.ts';
 import { OwnDeletions } from '../runtime/ownDeletions.ts';
-import { PODS } from '../schema/kubeKinds.ts';
-import { ROLES, SERVICE_JOBS } from '../schema/mezzoKinds.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import { ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { JournalSource } from './journalSource.ts';
 
 const FREE = { metadata: { finalizers: [] } };

@@ -20,7 +20,7 @@ import type { CacheEvent, CacheReader } from '../runtime/cache.ts';
 import { type EventInput, seriesKey } from '../runtime/eventSeries.ts';
 import { inSlices } from '../runtime/inSlices.ts';
 import type { OwnDeletions } from '../runtime/ownDeletions.ts';
-import type { Pod } from '../schema/kubeObjects.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 
 export interface JournalSourceOptions {
   /** Records an entry. Must not throw or block. */

@@ -19,7 +19,7 @@ import { createOlderMezzoCheck } from '../runtime/otherMezzo.ts';
 import { Quarantine, quarantinedApi } from '../runtime/quarantine.ts';
 import { readBackApi } from '../runtime/readBack.ts';
 import type { WorkQueue } from '../runtime/workQueue.ts';
-import { PODS } from '../schema/kubeKinds.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { createControllerQueues } from './controllerQueues.ts';
 import { type ControllerName, type ControllerSet, createControllerSet } from './controllerSet.ts';
 import { routeEvents } from './eventRouting.ts';

@@ -5,7 +5,7 @@ import { NO_METRICS, OperatorWorld } from '../../../test/support/operatorWorld.t
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { readBackApi } from '../runtime/readBack.ts';
-import { QUOTAS } from '../schema/mezzoKinds.ts';
+import { QUOTAS } from '../../../common/schema/mezzoKinds.ts';
 import { Watches } from './watches.ts';
 
 let clock: FakeClock;

@@ -15,9 +15,9 @@ import { toOperatorError } from '../runtime/errors.ts';
 import { readObject, substituteFor } from '../runtime/readObject.ts';
 import { Reflector } from '../runtime/reflector.ts';
 import { whereAllowed } from '../runtime/whereAllowed.ts';
-import { NAMESPACES, NODES, PODS } from '../schema/kubeKinds.ts';
-import type { Node, Pod } from '../schema/kubeObjects.ts';
-import * as kinds from '../schema/mezzoKinds.ts';
+import { NAMESPACES, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import * as kinds from '../../../common/schema/mezzoKinds.ts';
 
 export interface WatchesOptions {
   /** A watch without an event or bookmark for this long is closed, and everything is listed again. */

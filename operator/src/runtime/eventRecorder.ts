@@ -2,7 +2,7 @@ import { type CancelTimer, type Clock, sleep } from '../../../common/ports/clock
 import type { IdSource } from '../../../common/ports/idSource.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import { EVENTS } from '../schema/kubeKinds.ts';
+import { EVENTS } from '../../../common/schema/kubeKinds.ts';
 import { pauseAfter } from './errors.ts';
 import { EventBudget } from './eventBudget.ts';
 import {

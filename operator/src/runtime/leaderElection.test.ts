@@ -5,7 +5,7 @@ import { FakeClock, type ProcessClock } from '../../../test/support/fakeClock.ts
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { type KubeApi, KubeApiError, type KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import { LEASES, PODS } from '../schema/kubeKinds.ts';
+import { LEASES, PODS } from '../../../common/schema/kubeKinds.ts';
 import { OperatorError } from './errors.ts';
 import { createGuardedApi } from './guardedApi.ts';
 import { LeaderElection, type LeaderElectionOptions } from './leaderElection.ts';

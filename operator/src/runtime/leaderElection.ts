@@ -2,7 +2,7 @@ import { type CancelTimer, type Clock, sleep } from '../../../common/ports/clock
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Rng } from '../../../common/ports/rng.ts';
-import { LEASES } from '../schema/kubeKinds.ts';
+import { LEASES } from '../../../common/schema/kubeKinds.ts';
 import {
   acquiredLease,
   LEADER_ADDRESS_ANNOTATION,

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import { LEASES } from '../schema/kubeKinds.ts';
+import { LEASES } from '../../../common/schema/kubeKinds.ts';
 import type { Lease } from './lease.ts';
 
 export interface OtherMezzoOptions {

@@ -1,5 +1,5 @@
 import type { KubeApi, KubeObject, ObjectKey } from '../../../common/ports/kubeApi.ts';
-import { GROUP } from '../schema/apiGroup.ts';
+import { GROUP } from '../../../common/schema/apiGroup.ts';
 
 /**
  * Maximum number of remembered deletions. Entries are never consumed if the process lost leadership

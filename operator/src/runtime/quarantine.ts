@@ -1,7 +1,7 @@
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import { PODS } from '../schema/kubeKinds.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { OperatorError } from './errors.ts';
 import type { LeaderElection } from './leaderElection.ts';
 import { microTime } from './timestamps.ts';

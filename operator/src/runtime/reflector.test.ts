@@ -11,7 +11,7 @@ import {
   type WatchOptions,
 } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import { PODS } from '../schema/kubeKinds.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { Cache } from './cache.ts';
 import { Reflector, type ReflectorOptions } from './reflector.ts';
 import { reflectorStep } from './reflectorStep.ts';

@@ -4,7 +4,7 @@ import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { OperatorWorld } from '../../../test/support/operatorWorld.ts';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { KubeApiError, type KubeObject } from '../../../common/ports/kubeApi.ts';
-import { NAMESPACES } from '../schema/kubeKinds.ts';
+import { NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import { Cache } from './cache.ts';
 import { Reflector } from './reflector.ts';
 import { whereAllowed } from './whereAllowed.ts';

@@ -4,8 +4,8 @@ import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
 import { AGENT_GATE } from '../../../common/model/labels.ts';
-import { PODS } from '../schema/kubeKinds.ts';
-import type { Pod } from '../schema/kubeObjects.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { parseUninstallFlags } from './command.ts';
 import { uninstall } from './uninstall.ts';
 

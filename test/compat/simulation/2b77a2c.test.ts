@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { storedObjects } from '../release.ts';
 import { LONGER_THAN_ANY_TIMEOUT_MS, storedChanges } from '../storedChanges.ts';
 import { openStoredCluster } from '../storedCluster.ts';

@@ -7,15 +7,15 @@ import {
   CONTROLLER_REVISIONS,
   PODS,
   SERVICES,
-} from '../../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
+} from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
   AGENTS,
   type AgentObject,
   FRAMEWORKS,
   SERVICE_JOBS,
-} from '../../../operator/src/schema/mezzoKinds.ts';
+} from '../../../common/schema/mezzoKinds.ts';
 import { MEZZO_KINDS } from '../../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { FakeClock } from '../../support/fakeClock.ts';

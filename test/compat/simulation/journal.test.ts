@@ -5,7 +5,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { written } from '../../../cli/src/print.ts';
 import { journalCommand } from '../../../operator/src/journal/command.ts';
-import { SERVICE_JOBS } from '../../../operator/src/schema/mezzoKinds.ts';
+import { SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import type { SqlPlace } from '../../../operator/src/store/journal/journalPlace.ts';
 import { createSqlJournal } from '../../../operator/src/store/journal/sqlJournal.ts';
 import { WHOLE_CONFIG } from '../../support/wholeOperator.ts';

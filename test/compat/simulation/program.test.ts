@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { jsonCodec, protobufCodec } from 'mezzo/client';
-import { MAINTENANCE_WINDOWS, ROLES } from '../../../operator/src/schema/mezzoKinds.ts';
+import { MAINTENANCE_WINDOWS, ROLES } from '../../../common/schema/mezzoKinds.ts';
 import { startWholeOperator, type WholeOperator } from '../../support/wholeOperator.ts';
 import { Program } from '../program/program.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { KIND_TABLE, type KindEntry } from '../../../operator/src/schema/kindTable.ts';
+import { KIND_TABLE, type KindEntry } from '../../../common/schema/kindTable.ts';
 import { RELEASES, storedObjects } from '../release.ts';
 
 const stored = await Promise.all(

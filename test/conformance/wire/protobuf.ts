@@ -1,6 +1,6 @@
-import { MESOS_TABLES } from '../../../operator/src/schema/mesos/proto/tables/mesos.ts';
-import { SCHEDULER_TABLES } from '../../../operator/src/schema/mesos/proto/tables/scheduler.ts';
-import type { FieldLine, WireTables } from '../../../operator/src/schema/mesos/proto/types.ts';
+import { MESOS_TABLES } from '../../../common/schema/mesos/proto/tables/mesos.ts';
+import { SCHEDULER_TABLES } from '../../../common/schema/mesos/proto/tables/scheduler.ts';
+import type { FieldLine, WireTables } from '../../../common/schema/mesos/proto/types.ts';
 
 /**
  * A second, independent protobuf codec: the server's own would agree with its own mistakes. The tables are made from

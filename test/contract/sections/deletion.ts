@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { CONFIG_MAPS, PODS } from '../../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
+import { CONFIG_MAPS, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { testFrom } from '../../support/kubernetesVersion.ts';
 import {
   type ContractEnv,

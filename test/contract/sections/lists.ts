@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { CONFIG_MAPS, NODES, PODS } from '../../../operator/src/schema/kubeKinds.ts';
+import { CONFIG_MAPS, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import { type ContractEnv, configMap, freshName, nodeOf, podOf, removeNode } from '../fixtures.ts';
 
 const names = (items: readonly KubeObject[]): readonly string[] =>

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { CONFIG_MAPS, PODS } from '../../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
-import type { ServiceJobObject } from '../../../operator/src/schema/mezzoKinds.ts';
+import { CONFIG_MAPS, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import {
   type ConfigMap,
   type ContractEnv,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { DISRUPTION_BUDGETS, PODS } from '../../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
+import { DISRUPTION_BUDGETS, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { type ContractEnv, freshName, podOf } from '../fixtures.ts';
 
 interface Budget extends KubeObject {

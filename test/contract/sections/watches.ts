@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { ObjectMeta } from '../../../common/ports/kubeApi.ts';
-import { CONFIG_MAPS, PODS } from '../../../operator/src/schema/kubeKinds.ts';
+import { CONFIG_MAPS, PODS } from '../../../common/schema/kubeKinds.ts';
 import {
   type ConfigMap,
   type ContractEnv,

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { CONFIG_MAPS, LEASES, NODES, PODS } from '../../../operator/src/schema/kubeKinds.ts';
-import type { Node, Pod } from '../../../operator/src/schema/kubeObjects.ts';
-import type { ServiceJobObject } from '../../../operator/src/schema/mezzoKinds.ts';
+import { CONFIG_MAPS, LEASES, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { testFrom } from '../../support/kubernetesVersion.ts';
 import {
   type ContractEnv,

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { MEZZO_IMAGE } from '../../../images/build.ts';
 import { createAuthority, issue } from '../../../local-cluster/pki/certificate.ts';
 import { exec } from '../../../local-cluster/support/exec.ts';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { testFrom } from '../../support/kubernetesVersion.ts';
 import { MesosHttpClient, type PlannedTask } from '../../support/mesosHttpClient.ts';
 import { OwnExecutor } from '../ownExecutor.ts';

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
-import type { AgentObject } from '../../../operator/src/schema/mezzoKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { AgentObject } from '../../../common/schema/mezzoKinds.ts';
 import {
   CHART,
   type ChartCluster,

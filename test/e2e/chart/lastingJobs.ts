@@ -1,8 +1,8 @@
 import { expect } from '@jest/globals';
 import { ANNOTATION } from '../../../common/model/labels.ts';
-import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
-import { SERVICE_JOBS } from '../../../operator/src/schema/mezzoKinds.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { type ChartCluster, eventually, lastWords } from './cluster.ts';
 import { listOf, roleOf, sleepers } from './manifests.ts';
 

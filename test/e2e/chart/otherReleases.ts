@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { TASK_FINALIZER } from '../../../common/model/labels.ts';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { CHART, type ChartCluster, eventually, needChart } from './cluster.ts';
 import { LastingJobs } from './lastingJobs.ts';
 

@@ -14,8 +14,8 @@ import {
   startOperator,
 } from '../../../local-cluster/up/hostProcesses.ts';
 import { type Accounts, installRelease } from '../../../local-cluster/up/release.ts';
-import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { Reader } from '../../support/reader.ts';
 
 const MINUTE = 60_000;

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { FRAMEWORKS } from '../../../operator/src/schema/mezzoKinds.ts';
+import { FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
 import { clientVersion, MesosFrameworkClient } from '../../support/mesosFrameworkClient.ts';
 import { MesosHttpClient, type WireStatus } from '../../support/mesosHttpClient.ts';
 import { until } from '../until.ts';

@@ -13,8 +13,8 @@ import { kubeconfig } from '../../../local-cluster/kubeconfig.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { waitFor } from '../../../local-cluster/support/waitFor.ts';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
-import { AgentReport } from '../../../operator/src/schema/http/agentReport.ts';
-import { AGENTS, type AgentObject } from '../../../operator/src/schema/mezzoKinds.ts';
+import { AgentReport } from '../../../common/schema/http/agentReport.ts';
+import { AGENTS, type AgentObject } from '../../../common/schema/mezzoKinds.ts';
 import { Reader } from '../../support/reader.ts';
 
 /**

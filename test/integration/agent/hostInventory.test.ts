@@ -6,7 +6,7 @@ import { systemClock } from '../../../agent-daemonset/src/adapters/systemClock.t
 import { inspectHardware } from '../../../agent-daemonset/src/inventory/inspectHardware.ts';
 import { UsageSampler } from '../../../agent-daemonset/src/usage/usageSampler.ts';
 import { sleep } from '../../../common/ports/clock.ts';
-import { HardwareInventory } from '../../../operator/src/schema/crd/hardwareInventory.ts';
+import { HardwareInventory } from '../../../common/schema/crd/hardwareInventory.ts';
 
 /** The parsers on the /proc and /sys of the machine the test runs on, compared with what Node says of it. */
 

@@ -7,7 +7,7 @@ import {
   type ManagedProcess,
   startProcess,
 } from '../../../local-cluster/support/managedProcess.ts';
-import { ROLES, SERVICE_JOBS } from '../../../operator/src/schema/mezzoKinds.ts';
+import { ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { eventually, OperatorCluster, template } from '../operator/operatorCluster.ts';
 
 /**

@@ -3,14 +3,14 @@ import { createMemoryIdStore } from '../../../client/src/idStore.ts';
 import { protobufCodec } from '../../../client/src/protobufCodec.ts';
 import { SchedulerClient } from '../../../client/src/schedulerClient.ts';
 import type { Offer, OperationStatus, Resource, TaskStatus } from '../../../client/src/wire.ts';
-import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
 import {
   FRAMEWORKS,
   type FrameworkObject,
   RESERVATIONS,
   type ReservationObject,
   ROLES,
-} from '../../../operator/src/schema/mezzoKinds.ts';
+} from '../../../common/schema/mezzoKinds.ts';
 import { eventually, OperatorCluster, type OperatorProcess } from '../operator/operatorCluster.ts';
 
 /** Operations of frameworks, from the wire to the objects of a real API server and back. */

@@ -15,8 +15,8 @@ import {
 } from '../../../operator/src/controllers/volume/claims.ts';
 import { folderPod } from '../../../operator/src/controllers/volume/folderPod.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
-import { AGENTS } from '../../../operator/src/schema/mezzoKinds.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import { AGENTS } from '../../../common/schema/mezzoKinds.ts';
 import { createKubeApi } from '../../../operator/src/store/kube/createKubeApi.ts';
 import { createSystemClock } from '../../../operator/src/store/system/systemClock.ts';
 import { hasKubernetes } from '../../support/kubernetesVersion.ts';

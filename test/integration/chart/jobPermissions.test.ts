@@ -5,14 +5,14 @@ import { exec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
 import type { KubeObject, PatchOptions, ResourceRef } from '../../../common/ports/kubeApi.ts';
-import { CONTROLLER_REVISIONS } from '../../../operator/src/schema/kubeKinds.ts';
+import { CONTROLLER_REVISIONS } from '../../../common/schema/kubeKinds.ts';
 import {
   ADHOC_JOBS,
   API_VERSION,
   CRON_JOBS,
   FRAMEWORKS,
   SERVICE_JOBS,
-} from '../../../operator/src/schema/mezzoKinds.ts';
+} from '../../../common/schema/mezzoKinds.ts';
 import type { KubeApiClient } from '../../../operator/src/store/kube/createKubeApi.ts';
 import { createCrds } from '../crds/createCrds.ts';
 import { clientFor } from '../kube/harness.ts';

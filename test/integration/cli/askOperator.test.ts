@@ -5,7 +5,7 @@ import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { type ExecResult, exec, tryExec } from '../../../local-cluster/support/exec.ts';
 import type { ManagedProcess } from '../../../local-cluster/support/managedProcess.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
-import { ROLES, SERVICE_JOBS } from '../../../operator/src/schema/mezzoKinds.ts';
+import { ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import {
   eventually,
   NAMESPACE,

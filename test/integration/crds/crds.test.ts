@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { applyDefaults } from '../../../tools/generate/applyDefaults.ts';
 import { rootSchemaOf } from '../../../tools/generate/customResourceDefinition.ts';
-import { KIND_TABLE, type KindEntry } from '../../../operator/src/schema/kindTable.ts';
+import { KIND_TABLE, type KindEntry } from '../../../common/schema/kindTable.ts';
 import { type CrdCluster, startCrdCluster } from './crdCluster.ts';
 import { collectionPath, type Example, judge, loadExamples } from './examples.ts';
 

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadAll } from 'js-yaml';
 import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
-import { KIND_TABLE } from '../../../operator/src/schema/kindTable.ts';
+import { KIND_TABLE } from '../../../common/schema/kindTable.ts';
 import type { RawApi, Reply } from './rawApi.ts';
 
 /** One file of `examples/<kind>/<accepted|rejected>/`. */

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
 import type { KubeErrorCode, KubeObject } from '../../../common/ports/kubeApi.ts';
-import { NAMESPACES, PODS } from '../../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
+import { NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import {
   createKubeApi,
   type KubeApiClient,

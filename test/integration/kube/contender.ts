@@ -6,7 +6,7 @@ import { createSeededRng } from '../../../common/model/seededRng.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { createGuardedApi } from '../../../operator/src/runtime/guardedApi.ts';
 import { LeaderElection } from '../../../operator/src/runtime/leaderElection.ts';
-import { CONFIG_MAPS } from '../../../operator/src/schema/kubeKinds.ts';
+import { CONFIG_MAPS } from '../../../common/schema/kubeKinds.ts';
 import { createKubeApi } from '../../../operator/src/store/kube/createKubeApi.ts';
 import { createSystemClock } from '../../../operator/src/store/system/systemClock.ts';
 

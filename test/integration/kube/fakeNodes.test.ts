@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { waitFor } from '../../../local-cluster/support/waitFor.ts';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
-import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { KubeApiClient } from '../../../operator/src/store/kube/createKubeApi.ts';
 import { clientFor } from './harness.ts';
 

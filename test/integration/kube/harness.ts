@@ -4,7 +4,7 @@ import type { KubeApi, KubeObject, ResourceRef } from '../../../common/ports/kub
 import type { LogFields, Logger } from '../../../common/ports/logger.ts';
 import { Cache } from '../../../operator/src/runtime/cache.ts';
 import { Reflector, type ReflectorOptions } from '../../../operator/src/runtime/reflector.ts';
-import { CONFIG_MAPS } from '../../../operator/src/schema/kubeKinds.ts';
+import { CONFIG_MAPS } from '../../../common/schema/kubeKinds.ts';
 import {
   createKubeApi,
   type KubeApiClient,

@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
 import type { Lease } from '../../../operator/src/runtime/lease.ts';
-import { CONFIG_MAPS, LEASES, NAMESPACES } from '../../../operator/src/schema/kubeKinds.ts';
+import { CONFIG_MAPS, LEASES, NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import type { KubeApiClient } from '../../../operator/src/store/kube/createKubeApi.ts';
 import { type ConfigMap, clientFor, clock, configMap, eventually } from './harness.ts';
 

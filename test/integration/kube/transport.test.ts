@@ -21,8 +21,8 @@ import {
   PODS,
   SUBJECT_ACCESS_REVIEWS,
   TOKEN_REVIEWS,
-} from '../../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
+} from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import {
   createKubeApi,
   type KubeApiClient,

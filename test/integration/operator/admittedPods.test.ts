@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { podRefusal } from '../../../operator/src/controllers/task/podRefusal.ts';
 import { podOfShortTemplate } from '../../../operator/src/controllers/task/shortTemplate.ts';
-import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
-import { ROLES, SERVICE_JOBS } from '../../../operator/src/schema/mezzoKinds.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { eventually, NAMESPACE, OperatorCluster } from './operatorCluster.ts';
 import { type PodWebhook, startPodWebhook } from './podWebhook.ts';
 

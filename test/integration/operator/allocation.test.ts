@@ -12,7 +12,7 @@ import {
   type RoleObject,
   SERVICE_JOBS,
   type ServiceJobObject,
-} from '../../../operator/src/schema/mezzoKinds.ts';
+} from '../../../common/schema/mezzoKinds.ts';
 import { eventually, NAMESPACE, OperatorCluster, template } from './operatorCluster.ts';
 
 let all: OperatorCluster;

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
-import { ROLES, SERVICE_JOBS } from '../../../operator/src/schema/mezzoKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { eventually, OperatorCluster, type OperatorProcess, template } from './operatorCluster.ts';
 
 let all: OperatorCluster;

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
-import type { ContainerStatus, Pod } from '../../../operator/src/schema/kubeObjects.ts';
-import { FRAMEWORKS, type FrameworkObject } from '../../../operator/src/schema/mezzoKinds.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { ContainerStatus, Pod } from '../../../common/schema/kubeObjects.ts';
+import { FRAMEWORKS, type FrameworkObject } from '../../../common/schema/mezzoKinds.ts';
 import {
   MesosHttpClient,
   type PlannedTask,

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
 import {
   ADHOC_JOBS,
   type AdhocJobObject,
@@ -9,7 +9,7 @@ import {
   ROLES,
   SERVICE_JOBS,
   type ServiceJobObject,
-} from '../../../operator/src/schema/mezzoKinds.ts';
+} from '../../../common/schema/mezzoKinds.ts';
 import { templateOfDeployment } from '../../support/deployment.ts';
 import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import {

@@ -9,8 +9,8 @@ import {
   ROLES,
   type RoleObject,
   SERVICE_JOBS,
-} from '../../../operator/src/schema/mezzoKinds.ts';
-import { parseQuantity } from '../../../operator/src/schema/quantity.ts';
+} from '../../../common/schema/mezzoKinds.ts';
+import { parseQuantity } from '../../../common/schema/quantity.ts';
 import {
   eventually,
   NAMESPACE,

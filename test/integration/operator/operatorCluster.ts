@@ -17,9 +17,9 @@ import {
   type KubeObject,
   type ResourceRef,
 } from '../../../common/ports/kubeApi.ts';
-import { LEASES, NAMESPACES, PODS } from '../../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
-import { API_VERSION } from '../../../operator/src/schema/mezzoKinds.ts';
+import { LEASES, NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
 import type { KubeApiClient } from '../../../operator/src/store/kube/createKubeApi.ts';
 import { createCrds } from '../crds/createCrds.ts';
 import { clientFor } from '../kube/harness.ts';

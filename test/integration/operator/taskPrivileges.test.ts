@@ -8,8 +8,8 @@ import {
   type Privilege,
 } from '../../../operator/src/controllers/framework/pod/privileges.ts';
 import { isKubeError } from '../../../common/ports/kubeApi.ts';
-import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { KubeApiClient } from '../../../operator/src/store/kube/createKubeApi.ts';
 import { silentLog } from '../../support/frameworkHarness.ts';
 import { dockerImage, POD_CONTEXT, translatedPod, withPorts } from '../../support/taskPods.ts';

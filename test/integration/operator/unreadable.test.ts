@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import {
   AGENTS,
   type AgentObject,
   QUOTAS,
   ROLES,
   SERVICE_JOBS,
-} from '../../../operator/src/schema/mezzoKinds.ts';
+} from '../../../common/schema/mezzoKinds.ts';
 import { eventually, OperatorCluster, type OperatorProcess, template } from './operatorCluster.ts';
 
 const CRDS = join(import.meta.dirname, '../../../crds');

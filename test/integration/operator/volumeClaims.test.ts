@@ -3,8 +3,8 @@ import { startTestCluster, type TestCluster } from '../../../local-cluster/testC
 import { ensureClaim } from '../../../operator/src/controllers/volume/ensureClaim.ts';
 import { claimName } from '../../../operator/src/controllers/volume/volumeNames.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { NODES, PERSISTENT_VOLUME_CLAIMS, PODS } from '../../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
+import { NODES, PERSISTENT_VOLUME_CLAIMS, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import {
   createKubeApi,
   type KubeApiClient,

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { NODES, PERSISTENT_VOLUME_CLAIMS } from '../../../operator/src/schema/kubeKinds.ts';
-import type { PersistentVolumeClaim } from '../../../operator/src/schema/kubeObjects.ts';
-import { ROLES, SERVICE_JOBS } from '../../../operator/src/schema/mezzoKinds.ts';
+import { NODES, PERSISTENT_VOLUME_CLAIMS } from '../../../common/schema/kubeKinds.ts';
+import type { PersistentVolumeClaim } from '../../../common/schema/kubeObjects.ts';
+import { ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { testFrom } from '../../support/kubernetesVersion.ts';
 import { eventually, NAMESPACE, OperatorCluster, template } from './operatorCluster.ts';
 

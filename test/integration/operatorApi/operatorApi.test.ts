@@ -12,7 +12,7 @@ import {
   QUOTAS,
   RESERVATIONS,
   SERVICE_JOBS,
-} from '../../../operator/src/schema/mezzoKinds.ts';
+} from '../../../common/schema/mezzoKinds.ts';
 import { eventually, OperatorCluster, template } from '../operator/operatorCluster.ts';
 
 const REPOSITORY = join(import.meta.dirname, '../../..');

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { RESERVATIONS, type ReservationObject } from '../../../operator/src/schema/mezzoKinds.ts';
+import { RESERVATIONS, type ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { eventually, OperatorCluster, type OperatorProcess } from '../operator/operatorCluster.ts';
 
 /** Volumes by the operator API on a real API server; the nodes pretend, so no folder is made anywhere. */

@@ -1,9 +1,9 @@
 import { LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
 import { sleep } from '../../../common/ports/clock.ts';
 import { isKubeError, type KubeObject } from '../../../common/ports/kubeApi.ts';
-import { LEASES, NODES, PODS, } from '../../../operator/src/schema/kubeKinds.ts';
-import type { Node, Pod } from '../../../operator/src/schema/kubeObjects.ts';
-import { QUOTAS, type QuotaObject, SERVICE_JOBS, type ServiceJobObject } from '../../../operator/src/schema/mezzoKinds.ts';
+import { LEASES, NODES, PODS, } from '../../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import { QUOTAS, type QuotaObject, SERVICE_JOBS, type ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { exceeds, isMezzo, isTerminal, plus, requestsOf, roleOf, amountsOf } from '../podFacts.ts';
 import type { LaunchOperator, OperatorProcess, ProcessPorts } from '../process.ts';
 

@@ -15,7 +15,7 @@ import type {
   WatchOptions,
   WriteOptions,
 } from '../../../common/ports/kubeApi.ts';
-import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { FakeApiServer } from '../fakeApiServer.ts';
 import { kubeError } from './errors.ts';
 import { frozenCopy } from './json.ts';

@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { isKubeError, type PatchType } from '../../../common/ports/kubeApi.ts';
-import { PODS } from '../../../operator/src/schema/kubeKinds.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { FakeApiServer } from '../fakeApiServer.ts';
 import { MEZZO_KINDS } from './mezzoKinds.ts';
 

@@ -20,8 +20,8 @@ import {
   SERVICES,
   STORAGE_CLASSES,
   VOLUME_ATTACHMENTS,
-} from '../../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
+} from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { equalJson, valueAt } from './json.ts';
 import type { FieldReader } from './selectors.ts';
 

@@ -4,8 +4,8 @@ import type {
   KubeObject,
   ObjectKey,
 } from '../../../common/ports/kubeApi.ts';
-import { DISRUPTION_BUDGETS, PODS } from '../../../operator/src/schema/kubeKinds.ts';
-import type { Pod } from '../../../operator/src/schema/kubeObjects.ts';
+import { DISRUPTION_BUDGETS, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { FakeApiServer, Sent } from '../fakeApiServer.ts';
 import { kubeError } from './errors.ts';
 import { timestamp } from './objectRules.ts';

@@ -1,5 +1,5 @@
 import { invariant } from '../../../common/model/result.ts';
-import { createCodecs } from '../../../operator/src/schema/mesos/proto/codec.ts';
+import { createCodecs } from '../../../common/schema/mesos/proto/codec.ts';
 
 /** What the tables need of protobuf's own descriptors. Source: protobuf `google/protobuf/descriptor.proto`. */
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { invariant } from '../../../common/model/result.ts';
-import type { FieldLine } from '../../../operator/src/schema/mesos/proto/types.ts';
+import type { FieldLine } from '../../../common/schema/mesos/proto/types.ts';
 import {
   type EnumDescriptor,
   type FieldDescriptor,

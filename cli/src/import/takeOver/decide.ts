@@ -1,5 +1,5 @@
 import { LABEL } from '../../../../common/model/labels.ts';
-import { API_VERSION } from '../../../../operator/src/schema/apiGroup.ts';
+import { API_VERSION } from '../../../../common/schema/apiGroup.ts';
 import type { JobObject, KubeObject } from '../../objects.ts';
 
 type Labels = { readonly [name: string]: string };

@@ -1,4 +1,4 @@
-import type { OperatorHealth } from '../../../../operator/src/schema/http/operatorHealth.ts';
+import type { OperatorHealth } from '../../../../common/schema/http/operatorHealth.ts';
 import type { About } from '../../../wire.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
 import { durationText } from '../../../words/times.ts';

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
-import type { AgentObject } from '../../../../operator/src/schema/mezzoKinds.ts';
-import { parseResources } from '../../../../operator/src/schema/quantity.ts';
+import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
 import { amountText, orderedResources, resourceName } from '../../../words/amounts.ts';
 import { numberText } from '../../../words/numbers.ts';
 import { timeOf } from '../../../words/times.ts';

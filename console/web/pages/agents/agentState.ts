@@ -1,4 +1,4 @@
-import type { FeedRows } from '../../../../operator/src/schema/http/feed.ts';
+import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { usedOf } from '../../../resources.ts';
 import type { Shown } from '../../../words/states.ts';
 

@@ -1,4 +1,4 @@
-import type { AgentObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
 import { amountText } from '../../../words/amounts.ts';
 import { numberText } from '../../../words/numbers.ts';
 import { Fact, Facts } from '../../parts/layout.tsx';

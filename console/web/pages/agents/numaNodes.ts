@@ -1,4 +1,4 @@
-import type { AgentObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
 
 type Hardware = NonNullable<NonNullable<AgentObject['status']>['hardware']>;
 

@@ -1,4 +1,4 @@
-import type { ReservationObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
 import { resourcesText } from '../../../words/amounts.ts';
 import { keptOnEach } from '../../data/keptOnEach.ts';
 import { useObjects } from '../../data/kube.ts';

@@ -1,4 +1,4 @@
-import type { FrameworkObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
 import { usedOf } from '../../../resources.ts';
 import { partText, resourcesText } from '../../../words/amounts.ts';
 import { countText, numberText } from '../../../words/numbers.ts';

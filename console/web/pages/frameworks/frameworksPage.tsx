@@ -1,4 +1,4 @@
-import type { FeedRows } from '../../../../operator/src/schema/http/feed.ts';
+import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { amountText } from '../../../words/amounts.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
 import type { Shown } from '../../../words/states.ts';

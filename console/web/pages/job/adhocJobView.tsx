@@ -1,4 +1,4 @@
-import type { AdhocJobObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { numberText } from '../../../words/numbers.ts';
 import { durationText, timeOf } from '../../../words/times.ts';
 import { adhocJobActions } from '../../actions/jobActions.ts';

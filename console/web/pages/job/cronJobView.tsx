@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import type { CronJobObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { numberText } from '../../../words/numbers.ts';
 import { inZone } from '../../../words/schedule.ts';
 import { jobShown } from '../../../words/states.ts';

@@ -2,7 +2,7 @@ import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type {
   CronJobObject,
   ServiceJobObject,
-} from '../../../../operator/src/schema/mezzoKinds.ts';
+} from '../../../../common/schema/mezzoKinds.ts';
 import type { Kind } from '../../data/kinds.ts';
 import { useObject } from '../../data/kube.ts';
 import { useRows } from '../../data/live.ts';

@@ -1,5 +1,5 @@
 import { isWithin } from '../../../../common/model/rolePaths.ts';
-import type { FeedRows } from '../../../../operator/src/schema/http/feed.ts';
+import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 
 type JobRow = FeedRows['jobs'];
 

@@ -1,4 +1,4 @@
-import type { ServiceJobObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { jobOf } from '../../../words/jobKey.ts';
 import { useObject } from '../../data/kube.ts';
 import { now } from '../../data/now.ts';

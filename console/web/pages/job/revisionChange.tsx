@@ -1,4 +1,4 @@
-import type { ServiceJobObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { useLoaded } from '../../data/loaded.ts';
 import { Block } from '../../parts/layout.tsx';
 import { Answer, Empty } from '../../parts/states.tsx';

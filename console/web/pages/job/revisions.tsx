@@ -1,4 +1,4 @@
-import type { ServiceJobObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { State } from '../../parts/mark.tsx';
 import { Empty } from '../../parts/states.tsx';
 import { inQuery } from '../../route/navigation.ts';

@@ -1,5 +1,5 @@
-import type { ServiceJobObject } from '../../../../operator/src/schema/mezzoKinds.ts';
-import { parseResources } from '../../../../operator/src/schema/quantity.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
 import { amountText, orderedResources, resourceName } from '../../../words/amounts.ts';
 import { durationText } from '../../../words/times.ts';
 import { Block } from '../../parts/layout.tsx';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { FeedRows } from '../../../../operator/src/schema/http/feed.ts';
+import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { runsOf } from './runsOf.ts';
 
 test('runs are known by their names, whether the schedule or a person started them', () => {

@@ -1,4 +1,4 @@
-import type { ServiceJobObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { serviceJobActions } from '../../actions/jobActions.ts';
 import { useOwnTasks } from '../../data/ownTasks.ts';
 import { HistoryChart } from '../../parts/chart/historyChart.tsx';

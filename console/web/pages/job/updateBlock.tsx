@@ -1,4 +1,4 @@
-import type { ServiceJobObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Activity } from '../../../wire.ts';
 import { useLoaded } from '../../data/loaded.ts';
 import type { TaskRow } from '../../data/taskList.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { ServiceJobObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { failuresText, isNotable, type UpdateStatus, updateTitle } from './updateText.ts';
 
 const UPDATE: UpdateStatus = {

@@ -1,4 +1,4 @@
-import type { ServiceJobObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
 import { updateShown } from '../../../words/states.ts';

@@ -1,4 +1,4 @@
-import type { FeedRows } from '../../../../operator/src/schema/http/feed.ts';
+import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { usedOf } from '../../../resources.ts';
 import { amountText, resourceName } from '../../../words/amounts.ts';
 import { jobName } from '../../../words/jobKey.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { FeedRows } from '../../../../operator/src/schema/http/feed.ts';
+import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { decideCalendar } from './decideCalendar.ts';
 
 const HOUR = 3_600_000;

@@ -1,4 +1,4 @@
-import type { FeedRows } from '../../../../operator/src/schema/http/feed.ts';
+import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { usedOf } from '../../../resources.ts';
 import { amountText } from '../../../words/amounts.ts';
 import { isCronJob, jobName, jobOf } from '../../../words/jobKey.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { MaintenanceWindowObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { MaintenanceWindowObject } from '../../../../common/schema/mezzoKinds.ts';
 import { decideTimeLine } from './decideTimeLine.ts';
 
 const HOUR = 3_600_000;

@@ -1,4 +1,4 @@
-import type { MaintenanceWindowObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { MaintenanceWindowObject } from '../../../../common/schema/mezzoKinds.ts';
 
 export interface Span {
   readonly window: MaintenanceWindowObject;

@@ -1,4 +1,4 @@
-import type { MaintenanceWindowObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { MaintenanceWindowObject } from '../../../../common/schema/mezzoKinds.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
 import type { Shown } from '../../../words/states.ts';
 import { clockText } from '../../../words/times.ts';

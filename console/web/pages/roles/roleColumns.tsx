@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import type { FeedRows } from '../../../../operator/src/schema/http/feed.ts';
+import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { usedOf } from '../../../resources.ts';
 import { amountText } from '../../../words/amounts.ts';
 import { numberText } from '../../../words/numbers.ts';

@@ -1,11 +1,11 @@
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
-import type { FeedRows } from '../../../../operator/src/schema/http/feed.ts';
+import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import type {
   QuotaObject,
   ReservationObject,
   RoleObject,
-} from '../../../../operator/src/schema/mezzoKinds.ts';
-import { parseResources } from '../../../../operator/src/schema/quantity.ts';
+} from '../../../../common/schema/mezzoKinds.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
 import { usedOf } from '../../../resources.ts';
 import {
   amountText,

@@ -1,6 +1,6 @@
 import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
-import type { FeedRows } from '../../../../operator/src/schema/http/feed.ts';
+import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { dominantOf, duesOf, waitsByRole } from '../../../roleShares.ts';
 
 type RoleRow = FeedRows['roles'];

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Pod } from '../../../../operator/src/schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { containersOf } from './containersOf.ts';
 
 const pod = (usual?: string): Pod => ({

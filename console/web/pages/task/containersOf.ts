@@ -1,4 +1,4 @@
-import type { Pod } from '../../../../operator/src/schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 
 const USUAL = 'kubectl.kubernetes.io/default-container';
 

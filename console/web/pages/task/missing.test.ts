@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { ServiceJobObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { missingWithout } from './missing.ts';
 
 const job = (running: number, minAvailable?: number): ServiceJobObject => ({

@@ -1,4 +1,4 @@
-import type { ServiceJobObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 
 /** Warning if a job would fall below its minimum while the successor of one of its tasks starts. */
 export function missingWithout({ spec, status }: ServiceJobObject): readonly string[] {

@@ -1,4 +1,4 @@
-import type { ServiceJobObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { jobOf } from '../../../words/jobKey.ts';
 import { ActionButton } from '../../actions/actionButton.tsx';
 import { replaceAction } from '../../actions/taskActions.ts';

@@ -1,4 +1,4 @@
-import type { Pod } from '../../../../operator/src/schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { Loaded } from '../../data/loaded.ts';
 import type { TaskRow } from '../../data/taskList.ts';
 import { Chip } from '../../parts/filterBar.tsx';

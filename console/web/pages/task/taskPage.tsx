@@ -1,5 +1,5 @@
 import { useRef } from 'preact/hooks';
-import type { Pod } from '../../../../operator/src/schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { TaskDetails } from '../../../wire.ts';
 import { amountText, orderedResources, resourceName } from '../../../words/amounts.ts';
 import { jobName } from '../../../words/jobKey.ts';

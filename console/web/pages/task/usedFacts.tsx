@@ -1,6 +1,6 @@
 import { useEffect, useRef } from 'preact/hooks';
 import type { Resources } from '../../../../common/model/resources.ts';
-import { parseResources } from '../../../../operator/src/schema/quantity.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { PodUsage } from '../../../wire.ts';
 import { partText } from '../../../words/amounts.ts';
 import { useLoaded } from '../../data/loaded.ts';

@@ -1,4 +1,4 @@
-import type { ReservationObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
 import { amountText } from '../../../words/amounts.ts';
 import { countText } from '../../../words/numbers.ts';
 import { useObjects } from '../../data/kube.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { ReservationObject } from '../../../../operator/src/schema/mezzoKinds.ts';
+import type { ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
 import { unusedReservations } from './unusedReservations.ts';
 
 const reservation = (name: string, boundCount: number, cpus: string): ReservationObject => ({

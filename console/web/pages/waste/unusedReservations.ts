@@ -1,5 +1,5 @@
-import type { ReservationObject } from '../../../../operator/src/schema/mezzoKinds.ts';
-import { parseResources } from '../../../../operator/src/schema/quantity.ts';
+import type { ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
 import { keptOnEach } from '../../data/keptOnEach.ts';
 
 export interface UnusedReservation {

@@ -9,8 +9,8 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi, KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { ExpiringCache } from '../../runtime/expiringCache.ts';
-import { SUBJECT_ACCESS_REVIEWS } from '../../schema/kubeKinds.ts';
-import { GROUP, ROLES } from '../../schema/mezzoKinds.ts';
+import { SUBJECT_ACCESS_REVIEWS } from '../../../../common/schema/kubeKinds.ts';
+import { GROUP, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 
 const ALLOWED_MS = 60_000;
 const DENIED_MS = 5_000;

@@ -4,7 +4,7 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi, KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { ExpiringCache } from '../../runtime/expiringCache.ts';
-import { TOKEN_REVIEWS } from '../../schema/kubeKinds.ts';
+import { TOKEN_REVIEWS } from '../../../../common/schema/kubeKinds.ts';
 import type { AuthOutcome, CredentialCheck } from './types.ts';
 
 const GOOD_MS = 60_000;

@@ -2,7 +2,7 @@ import { allRows, decideUpdates, type TableUpdate } from '../../controllers/feed
 import type { FeedChanges } from '../../controllers/feed/feedChanges.ts';
 import type { FeedRun } from '../../controllers/feed/feedRun.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
-import { FEED_COLUMNS, type FeedRecord } from '../../schema/http/feed.ts';
+import { FEED_COLUMNS, type FeedRecord } from '../../../../common/schema/http/feed.ts';
 import { packRecord, type StoredRecord, storedAsIs } from '../operatorApi/storedRecord.ts';
 import { frameRecord } from '../recordIo.ts';
 import type { FeedVisibility } from './feedVisibility.ts';

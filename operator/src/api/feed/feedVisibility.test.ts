@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
-import { FEED_PATH } from '../../schema/http/feed.ts';
-import { PODS } from '../../schema/kubeKinds.ts';
-import { FRAMEWORKS, ROLES } from '../../schema/mezzoKinds.ts';
+import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import { FRAMEWORKS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import type { AccessQuestion } from '../auth/accessReview.ts';
 import { ReviewUnavailable } from '../operatorApi/visibility.ts';
 import { feedVisibilityFor } from './feedVisibility.ts';

@@ -1,6 +1,6 @@
 import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
 import type { Principal } from '../../controllers/framework/types.ts';
-import { FEED_PATH } from '../../schema/http/feed.ts';
+import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
 import type { AccessQuestion, AccessReviewer } from '../auth/accessReview.ts';
 import { isAllowed, namespacesOf } from '../operatorApi/visibility.ts';
 

@@ -4,9 +4,9 @@ import { ApiHarness, until } from '../../../../test/support/apiHarness.ts';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { FEED_PATH, type FeedRecord } from '../../schema/http/feed.ts';
-import { PODS } from '../../schema/kubeKinds.ts';
-import { ROLES } from '../../schema/mezzoKinds.ts';
+import { FEED_PATH, type FeedRecord } from '../../../../common/schema/http/feed.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import { ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import type { AccessQuestion } from '../auth/accessReview.ts';
 
 // The feed of a cluster in memory, whose time the tests move, read over real sockets.

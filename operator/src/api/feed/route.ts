@@ -1,5 +1,5 @@
 import { Router } from 'express';
-import { FEED_PATH } from '../../schema/http/feed.ts';
+import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
 import type { RouteContext } from '../context.ts';
 import { countStream } from '../countStream.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';

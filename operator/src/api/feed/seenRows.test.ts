@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { ApiHarness } from '../../../../test/support/apiHarness.ts';
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
-import { FEED_PATH } from '../../schema/http/feed.ts';
+import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
 import type { AccessReviewer } from '../auth/accessReview.ts';
 
 const entry: JournalEntry = {

@@ -3,8 +3,8 @@ import { HttpNodeViews } from '../../../../agent-daemonset/src/adapters/httpNode
 import { AGENT_ACCOUNT, ApiHarness } from '../../../../test/support/apiHarness.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import { RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { AGENT_VIEW_PATH, AgentViewReply } from '../../schema/http/agentView.ts';
-import { PODS } from '../../schema/kubeKinds.ts';
+import { AGENT_VIEW_PATH, AgentViewReply } from '../../../../common/schema/http/agentView.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { createSystemClock } from '../../store/system/systemClock.ts';
 import type { AccessQuestion } from '../auth/accessReview.ts';
 

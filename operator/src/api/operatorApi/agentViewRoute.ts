@@ -7,9 +7,9 @@ import {
   type AgentViewReply,
   AgentViewRequest,
   type AgentViewTask,
-} from '../../schema/http/agentView.ts';
-import { faultOf } from '../../schema/mesos/lenient.ts';
-import { MESOS_VERSION } from '../../schema/mesos/version.ts';
+} from '../../../../common/schema/http/agentView.ts';
+import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
+import { MESOS_VERSION } from '../../../../common/schema/mesos/version.ts';
 import type { AccessQuestion } from '../auth/accessReview.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { decideWeights } from '../../controllers/operatorCalls/decideWeights.ts';
 import type { PlannedWrite } from '../../controllers/operatorCalls/types.ts';
 import { KubeApiError, type KubeErrorCode, type WriteOptions } from '../../../../common/ports/kubeApi.ts';
-import { FRAMEWORKS, ROLES } from '../../schema/mezzoKinds.ts';
+import { FRAMEWORKS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import type { AccessQuestion } from '../auth/accessReview.ts';
 import { applyWrites, type Writer } from './applyWrites.ts';
 

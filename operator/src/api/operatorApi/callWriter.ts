@@ -3,7 +3,7 @@ import { planCall, type WriteCall } from '../../controllers/operatorCalls/planCa
 import type { CallRefusal } from '../../controllers/operatorCalls/types.ts';
 import { type BackOff, backOffMs } from '../../../../common/model/backOff.ts';
 import { sleep } from '../../../../common/ports/clock.ts';
-import type { OperatorCallType } from '../../schema/mesos/operatorCall.ts';
+import type { OperatorCallType } from '../../../../common/schema/mesos/operatorCall.ts';
 import type { RouteContext } from '../context.ts';
 import { applyWrites } from './applyWrites.ts';
 

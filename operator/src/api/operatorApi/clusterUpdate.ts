@@ -1,8 +1,8 @@
 import type { ClusterView, ViewedTask } from '../../controllers/clusterView/types.ts';
 import type { Principal } from '../../controllers/framework/types.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
-import { OPERATOR_EVENT_CODEC } from '../../schema/mesos/operatorCodec.ts';
-import type { WireObject } from '../../schema/mesos/proto/types.ts';
+import { OPERATOR_EVENT_CODEC } from '../../../../common/schema/mesos/operatorCodec.ts';
+import type { WireObject } from '../../../../common/schema/mesos/proto/types.ts';
 import type { AccessReviewer } from '../auth/accessReview.ts';
 import { JSON_TYPE, type WireType } from '../mediaType.ts';
 import { encodeJsonRecord, frameRecord } from '../recordIo.ts';

@@ -3,7 +3,7 @@ import { RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { viewedExecutors } from '../../controllers/clusterView/gatherExecutors.ts';
 import type { ClusterView } from '../../controllers/clusterView/types.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { AccessReviewer } from '../auth/accessReview.ts';
 import { getExecutors } from './v1.ts';
 import { visibilityFor, visiblePart } from './visibility.ts';

@@ -2,7 +2,7 @@ import type { Holding } from '../../controllers/clusterView/types.ts';
 import type { PortRange } from '../../controllers/framework/pod/podConfig.ts';
 import { joined } from '../../controllers/framework/pod/portRanges.ts';
 import { add, type Resources } from '../../../../common/model/resources.ts';
-import { scalarFromAmount } from '../../schema/mesos/resource.ts';
+import { scalarFromAmount } from '../../../../common/schema/mesos/resource.ts';
 
 /** Scalar resources by name, in Mesos's units. */
 export type Scalars = { readonly [name: string]: number };

@@ -8,8 +8,8 @@ import {
 } from '../../controllers/clusterView/types.ts';
 import { indexOf } from '../../controllers/clusterView/viewIndex.ts';
 import { subtract, sumOf } from '../../../../common/model/resources.ts';
-import type { MesosTaskState } from '../../schema/mesos/event.ts';
-import { MESOS_VERSION } from '../../schema/mesos/version.ts';
+import type { MesosTaskState } from '../../../../common/schema/mesos/event.ts';
+import { MESOS_VERSION } from '../../../../common/schema/mesos/version.ts';
 import { quantities, scalars, together, written } from './legacyResources.ts';
 import { AGENT_CAPABILITIES, type MasterFacts } from './masterFacts.ts';
 import { agentResources, heldResources, inBothForms } from './wireResources.ts';

@@ -11,7 +11,7 @@ import {
   QUOTAS,
   RESERVATIONS,
   ROLES,
-} from '../../schema/mezzoKinds.ts';
+} from '../../../../common/schema/mezzoKinds.ts';
 import type { AccessQuestion } from '../auth/accessReview.ts';
 
 let harness: OperatorApiHarness;

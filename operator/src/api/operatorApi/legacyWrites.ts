@@ -2,7 +2,7 @@ import { type Request, type RequestHandler, type Response, Router } from 'expres
 import type { Principal } from '../../controllers/framework/types.ts';
 import type { WriteCall } from '../../controllers/operatorCalls/planCall.ts';
 import { ok, type Result, refuse } from '../../../../common/model/result.ts';
-import { type OperatorCallType, parseOperatorCall } from '../../schema/mesos/operatorCall.ts';
+import { type OperatorCallType, parseOperatorCall } from '../../../../common/schema/mesos/operatorCall.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
 import { parseJson, readBody } from '../jsonBody.ts';

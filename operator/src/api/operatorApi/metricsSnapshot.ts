@@ -7,7 +7,7 @@ import {
   type ViewedRole,
 } from '../../controllers/clusterView/types.ts';
 import { add, type Resources, sumOf } from '../../../../common/model/resources.ts';
-import { scalarFromAmount } from '../../schema/mesos/resource.ts';
+import { scalarFromAmount } from '../../../../common/schema/mesos/resource.ts';
 import { systemFigures } from './systemFigures.ts';
 
 export interface SnapshotInput {

@@ -14,13 +14,13 @@ import type { AccessVerdict } from '../../controllers/framework/types.ts';
 import { frameworkId } from '../../../../common/model/ids.ts';
 import type { KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import { Cache } from '../../runtime/cache.ts';
-import { NODES, PODS } from '../../schema/kubeKinds.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import { NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
   OPERATOR_CALL_CODEC,
   OPERATOR_EVENT_CODEC,
   OPERATOR_REPLY_CODEC,
-} from '../../schema/mesos/operatorCodec.ts';
+} from '../../../../common/schema/mesos/operatorCodec.ts';
 import {
   AGENTS,
   API_VERSION,
@@ -28,7 +28,7 @@ import {
   MAINTENANCE_WINDOWS,
   QUOTAS,
   ROLES,
-} from '../../schema/mezzoKinds.ts';
+} from '../../../../common/schema/mezzoKinds.ts';
 import type { AccessQuestion } from '../auth/accessReview.ts';
 
 let api: ApiHarness;

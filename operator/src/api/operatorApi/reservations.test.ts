@@ -9,10 +9,10 @@ import { RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { planCall, type WriteCall } from '../../controllers/operatorCalls/planCall.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
-import { PODS } from '../../schema/kubeKinds.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
-import { parseOperatorCall } from '../../schema/mesos/operatorCall.ts';
-import { RESERVATIONS } from '../../schema/mezzoKinds.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { parseOperatorCall } from '../../../../common/schema/mesos/operatorCall.ts';
+import { RESERVATIONS } from '../../../../common/schema/mezzoKinds.ts';
 
 let harness: OperatorApiHarness;
 let api: ApiHarness;

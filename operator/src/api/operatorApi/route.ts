@@ -1,9 +1,9 @@
 import { type Request, type Response, Router } from 'express';
 import type { Principal } from '../../controllers/framework/types.ts';
 import type { WriteCall } from '../../controllers/operatorCalls/planCall.ts';
-import { parseOperatorCall, parseOperatorProtoCall } from '../../schema/mesos/operatorCall.ts';
-import { OPERATOR_REPLY_CODEC } from '../../schema/mesos/operatorCodec.ts';
-import type { WireObject } from '../../schema/mesos/proto/types.ts';
+import { parseOperatorCall, parseOperatorProtoCall } from '../../../../common/schema/mesos/operatorCall.ts';
+import { OPERATOR_REPLY_CODEC } from '../../../../common/schema/mesos/operatorCodec.ts';
+import type { WireObject } from '../../../../common/schema/mesos/proto/types.ts';
 import type { RouteContext } from '../context.ts';
 import { countStream } from '../countStream.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';

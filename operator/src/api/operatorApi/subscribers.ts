@@ -7,7 +7,7 @@ import type {
 import type { Principal } from '../../controllers/framework/types.ts';
 import { type CancelTimer, type Clock, sleep } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
-import type { WireObject } from '../../schema/mesos/proto/types.ts';
+import type { WireObject } from '../../../../common/schema/mesos/proto/types.ts';
 import type { AccessReviewer } from '../auth/accessReview.ts';
 import { markPartial } from '../markPartial.ts';
 import type { WireType } from '../mediaType.ts';

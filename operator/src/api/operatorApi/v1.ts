@@ -9,9 +9,9 @@ import {
 } from '../../controllers/clusterView/types.ts';
 import { indexOf } from '../../controllers/clusterView/viewIndex.ts';
 import { sumOf } from '../../../../common/model/resources.ts';
-import { ipToMesosInt } from '../../schema/mesos/event.ts';
-import type { WireObject } from '../../schema/mesos/proto/types.ts';
-import { MESOS_VERSION } from '../../schema/mesos/version.ts';
+import { ipToMesosInt } from '../../../../common/schema/mesos/event.ts';
+import type { WireObject } from '../../../../common/schema/mesos/proto/types.ts';
+import { MESOS_VERSION } from '../../../../common/schema/mesos/version.ts';
 import { scalars } from './legacyResources.ts';
 import { AGENT_CAPABILITIES, type MasterFacts } from './masterFacts.ts';
 import { heldResources, inBothForms, totalResources } from './wireResources.ts';

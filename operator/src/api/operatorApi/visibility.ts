@@ -4,7 +4,7 @@ import type {
   ViewedTask,
 } from '../../controllers/clusterView/types.ts';
 import type { AccessVerdict, Principal } from '../../controllers/framework/types.ts';
-import { PODS } from '../../schema/kubeKinds.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import {
   AGENTS,
   FRAMEWORKS,
@@ -12,7 +12,7 @@ import {
   MAINTENANCE_WINDOWS,
   QUOTAS,
   ROLES,
-} from '../../schema/mezzoKinds.ts';
+} from '../../../../common/schema/mezzoKinds.ts';
 import type { AccessQuestion, AccessReviewer } from '../auth/accessReview.ts';
 
 /**

@@ -4,7 +4,7 @@ import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { FrameworkHarness, launchOf, taskInfo } from '../../../../test/support/frameworkHarness.ts';
 import type { ViewedAgent } from '../../controllers/clusterView/types.ts';
 import { frameworkId } from '../../../../common/model/ids.ts';
-import { RESERVATIONS } from '../../schema/mezzoKinds.ts';
+import { RESERVATIONS } from '../../../../common/schema/mezzoKinds.ts';
 import { legacyState } from './legacyState.ts';
 import type { MasterFacts } from './masterFacts.ts';
 import { agentResources } from './wireResources.ts';

@@ -6,7 +6,7 @@ import type {
 import type { PortRange } from '../../controllers/framework/pod/podConfig.ts';
 import { PORTS } from '../../controllers/framework/pod/ports.ts';
 import { min, type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
-import { scalarFromAmount } from '../../schema/mesos/resource.ts';
+import { scalarFromAmount } from '../../../../common/schema/mesos/resource.ts';
 
 /** A Mesos `Resource` of the operator API, with its full reservations. */
 export interface FullResource {

@@ -4,9 +4,9 @@ import {
   AGENT_REPORT_PATH,
   AgentReport,
   type AgentReportAnswer,
-} from '../../schema/http/agentReport.ts';
-import { LENDING_REPORT_PATH, LendingReport } from '../../schema/http/lendingReport.ts';
-import { faultOf } from '../../schema/mesos/lenient.ts';
+} from '../../../../common/schema/http/agentReport.ts';
+import { LENDING_REPORT_PATH, LendingReport } from '../../../../common/schema/http/lendingReport.ts';
+import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
 import { parseJson, readBody } from '../jsonBody.ts';

@@ -8,8 +8,8 @@ import {
   RELAY_PING_MS,
   RelayedCall,
   RelayHello,
-} from '../../schema/http/executorRelay.ts';
-import { faultOf } from '../../schema/mesos/lenient.ts';
+} from '../../../../common/schema/http/executorRelay.ts';
+import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
 import type { RouteContext } from '../context.ts';
 import { countStream } from '../countStream.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';

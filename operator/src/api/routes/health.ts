@@ -1,5 +1,5 @@
 import { Router } from 'express';
-import { HEALTH_PATH, type OperatorHealth } from '../../schema/http/operatorHealth.ts';
+import { HEALTH_PATH, type OperatorHealth } from '../../../../common/schema/http/operatorHealth.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed } from '../errors.ts';
 import { answeredElsewhere, createGuard } from './guard.ts';

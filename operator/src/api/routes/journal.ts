@@ -1,8 +1,8 @@
 import { Router } from 'express';
 import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
 import type { JournalEntry, JournalPage } from '../../../../common/ports/journal.ts';
-import { JournalParameters } from '../../schema/http/journalQuery.ts';
-import { faultOf } from '../../schema/mesos/lenient.ts';
+import { JournalParameters } from '../../../../common/schema/http/journalQuery.ts';
+import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
 import { kindOfEntry } from '../feed/entryKind.ts';

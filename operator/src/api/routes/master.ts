@@ -1,5 +1,5 @@
 import { type Request, type RequestHandler, type Response, Router } from 'express';
-import { MESOS_VERSION } from '../../schema/mesos/version.ts';
+import { MESOS_VERSION } from '../../../../common/schema/mesos/version.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
 import {

@@ -1,5 +1,5 @@
 import { Router } from 'express';
-import { formatResources } from '../../schema/quantity.ts';
+import { formatResources } from '../../../../common/schema/quantity.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
 import { podAccess, podKeyOf } from '../feed/rowAccess.ts';

@@ -1,11 +1,11 @@
 import { type Request, type Response, Router } from 'express';
 import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
 import type { ImaginedJob, WhatIf } from '../../controllers/whatIf/types.ts';
-import { IMAGINED_KINDS, ImaginedHead, WHAT_IF_PATH } from '../../schema/http/whatIf.ts';
-import { PERSISTENT_VOLUME_CLAIMS } from '../../schema/kubeKinds.ts';
-import { faultOf } from '../../schema/mesos/lenient.ts';
-import { SERVICE_JOBS } from '../../schema/mezzoKinds.ts';
-import { kindEntryOf, schemaFaultOf } from '../../schema/schemaFault.ts';
+import { IMAGINED_KINDS, ImaginedHead, WHAT_IF_PATH } from '../../../../common/schema/http/whatIf.ts';
+import { PERSISTENT_VOLUME_CLAIMS } from '../../../../common/schema/kubeKinds.ts';
+import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
+import { SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
+import { kindEntryOf, schemaFaultOf } from '../../../../common/schema/schemaFault.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
 import { podAccess, podKeyOf } from '../feed/rowAccess.ts';

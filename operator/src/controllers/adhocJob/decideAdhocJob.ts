@@ -1,4 +1,4 @@
-import type { AdhocJobObject } from '../../schema/mezzoKinds.ts';
+import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { countStates, decideCommon, faultCondition, findProblemTask } from '../job/decideCommon.ts';
 import { describeTrouble, describeUnready } from '../job/describeTask.ts';

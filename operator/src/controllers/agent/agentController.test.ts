@@ -5,9 +5,9 @@ import { nodeOf, OperatorWorld, taskPod } from '../../../../test/support/operato
 import { DEFAULT_CONFIG } from '../../manager/operatorConfig.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
-import { NODES } from '../../schema/kubeKinds.ts';
-import type { Node, Pod } from '../../schema/kubeObjects.ts';
-import { AGENTS, type AgentObject, API_VERSION } from '../../schema/mezzoKinds.ts';
+import { NODES } from '../../../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { AGENTS, type AgentObject, API_VERSION } from '../../../../common/schema/mezzoKinds.ts';
 import { isoTime } from '../shared/conditions.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../task/taskView.ts';
 

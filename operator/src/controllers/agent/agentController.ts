@@ -9,10 +9,10 @@ import {
 } from '../../../../common/model/resources.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
-import { NODES } from '../../schema/kubeKinds.ts';
-import type { Node, Pod } from '../../schema/kubeObjects.ts';
-import { AGENTS, type AgentObject, API_VERSION } from '../../schema/mezzoKinds.ts';
-import { formatResources, parseCount } from '../../schema/quantity.ts';
+import { NODES } from '../../../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { AGENTS, type AgentObject, API_VERSION } from '../../../../common/schema/mezzoKinds.ts';
+import { formatResources, parseCount } from '../../../../common/schema/quantity.ts';
 import {
   nodeFault,
   REVOCABLE_MAX_AGE_MS,

@@ -1,4 +1,4 @@
-import type { Node } from '../../schema/kubeObjects.ts';
+import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import { FEATURE_PREFIX } from '../capacity/hardwareLabels.ts';
 
 /** Names of the labels that Mezzo wrote, without their common prefix. */

@@ -1,8 +1,8 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
-import { PODS } from '../../schema/kubeKinds.ts';
-import type { Node, Pod } from '../../schema/kubeObjects.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { isoTime } from '../shared/conditions.ts';
 import { tryEach } from '../shared/tryEach.ts';
 import type { World } from '../shared/world.ts';

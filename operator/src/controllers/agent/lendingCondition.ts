@@ -1,7 +1,7 @@
 import { amountOf, type Resources } from '../../../../common/model/resources.ts';
-import type { Node } from '../../schema/kubeObjects.ts';
-import { isLendingLimit, type LendingLimit } from '../../schema/lendingLimit.ts';
-import type { AgentObject } from '../../schema/mezzoKinds.ts';
+import type { Node } from '../../../../common/schema/kubeObjects.ts';
+import { isLendingLimit, type LendingLimit } from '../../../../common/schema/lendingLimit.ts';
+import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
 import { isRecent, revocableTarget } from '../capacity/agents.ts';
 import type { ConditionValue } from '../shared/conditions.ts';
 import { timeOf } from '../task/taskView.ts';

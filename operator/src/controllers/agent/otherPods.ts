@@ -1,4 +1,4 @@
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { World } from '../shared/world.ts';
 import { hasNode } from '../task/agentOfPod.ts';
 import { isTaskPod } from '../task/taskView.ts';

@@ -8,9 +8,9 @@ import {
   subtract,
 } from '../../../../common/model/resources.ts';
 import { type Taint, type Toleration, tolerates } from '../../../../common/model/taints.ts';
-import type { Node } from '../../schema/kubeObjects.ts';
-import type { AgentObject } from '../../schema/mezzoKinds.ts';
-import { parseCount, resourcesFromKube } from '../../schema/quantity.ts';
+import type { Node } from '../../../../common/schema/kubeObjects.ts';
+import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
+import { parseCount, resourcesFromKube } from '../../../../common/schema/quantity.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY, timeOf } from '../task/taskView.ts';
 import { hardwareLabels } from './hardwareLabels.ts';
 import type { Ledger } from './ledger.ts';

@@ -1,4 +1,4 @@
-import type { MaintenanceWindowObject } from '../../schema/mezzoKinds.ts';
+import type { MaintenanceWindowObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { World } from '../shared/world.ts';
 
 /** Returns the agents that a window is draining while respecting the SLAs of their jobs. */

@@ -10,8 +10,8 @@ import {
   sumOf,
 } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
-import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
-import { parseResources } from '../../schema/quantity.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { World } from '../shared/world.ts';
 import { taskViewOf } from '../task/taskView.ts';
 import { roleTableOf } from './roleTable.ts';

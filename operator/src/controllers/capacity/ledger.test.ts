@@ -3,8 +3,8 @@ import { ended, nodeOf, RUNNING, taskPod } from '../../../../test/support/operat
 import { agentId } from '../../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Taint } from '../../../../common/model/taints.ts';
-import type { Node, Pod } from '../../schema/kubeObjects.ts';
-import type { AgentObject } from '../../schema/mezzoKinds.ts';
+import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../task/taskView.ts';
 import { type AgentInput, allocatorAgentOf, revocableTarget } from './agents.ts';
 import { ledgerOf } from './ledger.ts';

@@ -2,7 +2,7 @@ import type { AgentId } from '../../../../common/model/ids.ts';
 import { agentId } from '../../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { add, NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { agentOfPod, neverRuns } from '../task/agentOfPod.ts';
 import { podRequests } from '../task/podRequests.ts';
 import { isTaskPod, type TaskView, taskViewOf } from '../task/taskView.ts';

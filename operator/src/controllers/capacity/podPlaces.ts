@@ -1,6 +1,6 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
-import type { Node, Pod } from '../../schema/kubeObjects.ts';
-import { parseCount } from '../../schema/quantity.ts';
+import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { parseCount } from '../../../../common/schema/quantity.ts';
 import type { World } from '../shared/world.ts';
 import { ledgerOf } from './ledger.ts';
 

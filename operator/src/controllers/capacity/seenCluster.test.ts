@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { NAMESPACES } from '../../schema/kubeKinds.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import { NAMESPACES } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { SeenPod } from '../../state/placement/seen.ts';
 import { CachedCluster } from './seenCluster.ts';
 

@@ -1,4 +1,4 @@
-import type { Node, Pod } from '../../schema/kubeObjects.ts';
+import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { readPlacement } from '../../state/placement/placementOf.ts';
 import type { SeenCluster, SeenNode, SeenPod } from '../../state/placement/seen.ts';
 import type { World } from '../shared/world.ts';

@@ -1,5 +1,5 @@
 import type { CacheEvent } from '../../runtime/cache.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import { executorViewOf } from '../framework/executor/executorRecord.ts';
 import { updatesOf } from '../framework/status/podUpdates.ts';

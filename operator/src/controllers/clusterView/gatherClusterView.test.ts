@@ -5,7 +5,7 @@ import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operat
 import { frameworkId } from '../../../../common/model/ids.ts';
 import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
 import { sumOf } from '../../../../common/model/resources.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
   AGENTS,
   FRAMEWORKS,
@@ -13,7 +13,7 @@ import {
   QUOTAS,
   RESERVATIONS,
   ROLES,
-} from '../../schema/mezzoKinds.ts';
+} from '../../../../common/schema/mezzoKinds.ts';
 import { TASK_STATES } from '../../../../common/model/taskState.ts';
 import { frameworkObjectName } from '../framework/names.ts';
 import type { FrameworkSummary } from '../framework/types.ts';

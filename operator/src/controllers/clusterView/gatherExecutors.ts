@@ -1,5 +1,5 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { isTaskPod, taskViewOf } from '../task/taskView.ts';
 import type { ViewedExecutor } from './types.ts';
 

@@ -1,9 +1,9 @@
 import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { isEmpty, NO_RESOURCES } from '../../../../common/model/resources.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
-import type { MesosTaskState } from '../../schema/mesos/event.ts';
-import { resourcesFromKube } from '../../schema/quantity.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { MesosTaskState } from '../../../../common/schema/mesos/event.ts';
+import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import { portsIn } from '../framework/executor/executorPorts.ts';
 import {

@@ -1,4 +1,4 @@
-import type { MesosTaskState } from '../../schema/mesos/event.ts';
+import type { MesosTaskState } from '../../../../common/schema/mesos/event.ts';
 import type { TaskState } from '../../../../common/model/taskState.ts';
 
 /** Maps Mezzo's task states to Mesos's, which has only one state before the start and one while a task is being killed. */

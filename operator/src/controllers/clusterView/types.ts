@@ -1,6 +1,6 @@
 import type { Resources } from '../../../../common/model/resources.ts';
-import type { MesosTaskState } from '../../schema/mesos/event.ts';
-import type { ReservationObject } from '../../schema/mezzoKinds.ts';
+import type { MesosTaskState } from '../../../../common/schema/mesos/event.ts';
+import type { ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { PortRange } from '../framework/pod/podConfig.ts';
 
 /** The cluster in Mesos's terms, for the read endpoints and the operator API. Times in ms. */

@@ -10,15 +10,15 @@ import {
   taskPod,
 } from '../../../../test/support/operatorWorld.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
-import { PODS } from '../../schema/kubeKinds.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
   type AdhocJobObject,
   CRON_JOBS,
   type CronJobObject,
   ROLES,
-} from '../../schema/mezzoKinds.ts';
+} from '../../../../common/schema/mezzoKinds.ts';
 import { createCronJobController } from './cronJobController.ts';
 
 type Spec = CronJobObject['spec'];

@@ -1,9 +1,9 @@
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
-import { startedNote } from '../../schema/cronRun.ts';
-import { CRON_JOBS, type CronJobObject } from '../../schema/mezzoKinds.ts';
-import { parseResources } from '../../schema/quantity.ts';
+import { startedNote } from '../../../../common/schema/cronRun.ts';
+import { CRON_JOBS, type CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
 import {
   type CollisionPolicy,
   type CronDecision,

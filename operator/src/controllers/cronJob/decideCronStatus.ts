@@ -1,4 +1,4 @@
-import type { CronJobObject } from '../../schema/mezzoKinds.ts';
+import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type CronDecision, ON_TIME_MS } from '../../state/cron.ts';
 import type { JobFault } from '../job/types.ts';
 import { type ConditionValue, isoTime, withCondition } from '../shared/conditions.ts';

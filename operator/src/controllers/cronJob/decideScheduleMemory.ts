@@ -1,4 +1,4 @@
-import type { CronJobObject } from '../../schema/mezzoKinds.ts';
+import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { timeOf } from '../task/taskView.ts';
 
 /** Records which scheduled starts have already been handled. */

@@ -1,6 +1,6 @@
 import { equalJson, shortHash } from '../../../../common/model/hash.ts';
 import { jobKeyOf } from '../../../../common/model/job.ts';
-import type { AdhocJobObject, CronJobObject } from '../../schema/mezzoKinds.ts';
+import type { AdhocJobObject, CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { CronRun, CronRunState } from '../../state/cron.ts';
 import { DEFAULT_BACKOFF } from '../../state/flapping.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';

@@ -1,6 +1,6 @@
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
-import { scheduledRunOf } from '../../schema/cronRun.ts';
-import { ADHOC_JOBS, type AdhocJobObject, type CronJobObject } from '../../schema/mezzoKinds.ts';
+import { scheduledRunOf } from '../../../../common/schema/cronRun.ts';
+import { ADHOC_JOBS, type AdhocJobObject, type CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { isoTime, withCondition } from '../shared/conditions.ts';
 import { writeStatus } from '../shared/statusWriter.ts';
 import { type RunView, SCHEDULED_AT } from './gatherCronRuns.ts';

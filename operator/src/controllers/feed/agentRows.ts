@@ -1,7 +1,7 @@
 import { type AgentId, JOBS_FRAMEWORK, type OfferId } from '../../../../common/model/ids.ts';
 import { sumOf } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
-import { AGENTS, FRAMEWORKS } from '../../schema/mezzoKinds.ts';
+import { AGENTS, FRAMEWORKS } from '../../../../common/schema/mezzoKinds.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import type { SchedulingLoop } from '../scheduling/scheduling.ts';
 import type { Offer } from '../scheduling/types.ts';

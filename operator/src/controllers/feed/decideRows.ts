@@ -1,6 +1,6 @@
 import type { RoleSpec } from '../../allocator/types.ts';
 import { type Resources, resources, sumOf } from '../../../../common/model/resources.ts';
-import type { FeedRows, FeedSums } from '../../schema/http/feed.ts';
+import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts';
 import type {
   AdhocJobObject,
   CronJobObject,
@@ -8,8 +8,8 @@ import type {
   QuotaObject,
   RoleObject,
   ServiceJobObject,
-} from '../../schema/mezzoKinds.ts';
-import { parseResources } from '../../schema/quantity.ts';
+} from '../../../../common/schema/mezzoKinds.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { AgentFigures } from '../capacity/snapshot.ts';
 import { ZONE } from '../job/jobPlaces.ts';
 import type { Offer } from '../scheduling/types.ts';

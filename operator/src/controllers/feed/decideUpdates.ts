@@ -1,4 +1,4 @@
-import { FEED_TABLES, type FeedTable } from '../../schema/http/feed.ts';
+import { FEED_TABLES, type FeedTable } from '../../../../common/schema/http/feed.ts';
 import type { FeedAccess } from './feedAccess.ts';
 import type { FeedChanges } from './feedChanges.ts';
 import type { FeedTables } from './feedTables.ts';

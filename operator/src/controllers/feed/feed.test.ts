@@ -9,9 +9,9 @@ import {
   taskPod,
 } from '../../../../test/support/operatorWorld.ts';
 import { DEFAULT_CONFIG } from '../../manager/operatorConfig.ts';
-import { FEED_COLUMNS, type FeedTable } from '../../schema/http/feed.ts';
-import { NODES, PODS } from '../../schema/kubeKinds.ts';
-import { CRON_JOBS, ROLES, SERVICE_JOBS } from '../../schema/mezzoKinds.ts';
+import { FEED_COLUMNS, type FeedTable } from '../../../../common/schema/http/feed.ts';
+import { NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import { CRON_JOBS, ROLES, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import { isoTime } from '../shared/conditions.ts';
 import type { FeedRun } from './feedRun.ts';
 

@@ -1,4 +1,4 @@
-import type { FeedTable } from '../../schema/http/feed.ts';
+import type { FeedTable } from '../../../../common/schema/http/feed.ts';
 import type { FeedAccess } from './feedAccess.ts';
 
 /** The keys of changed rows, each with the rules by which it was visible before. */

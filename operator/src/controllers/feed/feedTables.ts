@@ -3,7 +3,7 @@ import {
   FEED_TABLES,
   type FeedRows,
   type FeedTable,
-} from '../../schema/http/feed.ts';
+} from '../../../../common/schema/http/feed.ts';
 import { type FeedAccess, FeedAccesses } from './feedAccess.ts';
 import { FeedChanges } from './feedChanges.ts';
 

@@ -1,5 +1,5 @@
 import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
-import { AGENTS, FRAMEWORKS, type FrameworkObject } from '../../schema/mezzoKinds.ts';
+import { AGENTS, FRAMEWORKS, type FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
 import { frameworkIdOf } from '../clusterView/gatherClusterView.ts';
 import type { World } from '../shared/world.ts';
 import { frameworkRow } from './decideRows.ts';

@@ -1,6 +1,6 @@
 import type { RoleSpec } from '../../allocator/types.ts';
 import { rolePath } from '../../../../common/model/ids.ts';
-import { ROLES } from '../../schema/mezzoKinds.ts';
+import { ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import { DEFAULT_ROLE, type RoleTable, roleTableOf } from '../capacity/roleTable.ts';
 import type { World } from '../shared/world.ts';
 import { roleRow } from './decideRows.ts';

@@ -1,6 +1,6 @@
 import { type Resources, resources } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
-import type { FeedSums } from '../../schema/http/feed.ts';
+import type { FeedSums } from '../../../../common/schema/http/feed.ts';
 import { roundedUse } from './decideRows.ts';
 
 /** The contribution of one task or offer to the sums. */

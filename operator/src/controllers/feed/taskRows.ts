@@ -1,7 +1,7 @@
 import type { ObjectKey } from '../../../../common/ports/kubeApi.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
-import { PODS } from '../../schema/kubeKinds.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../capacity/ledger.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import type { World } from '../shared/world.ts';

@@ -1,6 +1,6 @@
 import type { FrameworkId } from '../../../../common/model/ids.ts';
 import { frameworkId } from '../../../../common/model/ids.ts';
-import type { Call } from '../../schema/mesos/call.ts';
+import type { Call } from '../../../../common/schema/mesos/call.ts';
 import type { OfferCalls } from './accept/offerCalls.ts';
 import type { OperationCalls } from './accept/operationCalls.ts';
 import type { Executors } from './executor/executors.ts';

@@ -8,8 +8,8 @@ import {
   taskInfo,
 } from '../../../../test/support/frameworkHarness.ts';
 import { frameworkId } from '../../../../common/model/ids.ts';
-import { PODS } from '../../schema/kubeKinds.ts';
-import { FRAMEWORKS, ROLES } from '../../schema/mezzoKinds.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import { FRAMEWORKS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 
 const RESOURCES = { cpus: 4000, mem: 2 ** 30 };
 

@@ -4,8 +4,8 @@ import {
   type KubeObject,
   type ResourceRef,
 } from '../../../../common/ports/kubeApi.ts';
-import { CSI_NODES, VOLUME_ATTACHMENTS } from '../../schema/kubeKinds.ts';
-import type { CsiNode, PersistentVolume, VolumeAttachment } from '../../schema/kubeObjects.ts';
+import { CSI_NODES, VOLUME_ATTACHMENTS } from '../../../../common/schema/kubeKinds.ts';
+import type { CsiNode, PersistentVolume, VolumeAttachment } from '../../../../common/schema/kubeObjects.ts';
 
 /**
  * Returns the nodes that have reached the driver's attach limit and do not have this volume

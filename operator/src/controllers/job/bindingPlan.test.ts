@@ -3,9 +3,9 @@ import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { nodeOf, OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { AGENT_GATE, ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Toleration } from '../../../../common/model/taints.ts';
-import { NODES } from '../../schema/kubeKinds.ts';
-import type { Node } from '../../schema/kubeObjects.ts';
-import { API_VERSION } from '../../schema/mezzoKinds.ts';
+import { NODES } from '../../../../common/schema/kubeKinds.ts';
+import type { Node } from '../../../../common/schema/kubeObjects.ts';
+import { API_VERSION } from '../../../../common/schema/mezzoKinds.ts';
 import { type TaskView, taskViewOf } from '../task/taskView.ts';
 import { bindingPlanOf } from './bindingPlan.ts';
 

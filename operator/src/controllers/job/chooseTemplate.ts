@@ -1,4 +1,4 @@
-import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { withPinnedImages } from './ranImages.ts';
 import type { Revision, RevisionSpec } from './revision.ts';
 import type { TemplatesOfJob } from './revisionBook.ts';

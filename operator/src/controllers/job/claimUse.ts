@@ -2,7 +2,7 @@ import type {
   PersistentVolume,
   PersistentVolumeClaim,
   StorageClass,
-} from '../../schema/kubeObjects.ts';
+} from '../../../../common/schema/kubeObjects.ts';
 
 /** A PersistentVolumeClaim that a template names, and the Pods that use it now. */
 export interface ClaimUse {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { PersistentVolumeClaim, StorageClass } from '../../schema/kubeObjects.ts';
+import type { PersistentVolumeClaim, StorageClass } from '../../../../common/schema/kubeObjects.ts';
 import type { ClaimUse } from './claimUse.ts';
 import { decideClaims } from './decideClaims.ts';
 

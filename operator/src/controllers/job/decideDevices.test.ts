@@ -4,7 +4,7 @@ import type {
   DeviceRequest,
   ResourceClaim,
   ResourceSlice,
-} from '../../schema/kubeObjects.ts';
+} from '../../../../common/schema/kubeObjects.ts';
 import { type DeviceFacts, decideDevices, type RequestedDevices } from './decideDevices.ts';
 
 const classOf = (name: string, expression: string): [string, DeviceClass] => [

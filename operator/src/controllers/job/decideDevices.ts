@@ -4,7 +4,7 @@ import type {
   DeviceRequest,
   ResourceClaim,
   ResourceSlice,
-} from '../../schema/kubeObjects.ts';
+} from '../../../../common/schema/kubeObjects.ts';
 import { matchesNode } from '../../state/placement/nodeSelector.ts';
 import type { ClaimsVerdict } from './decideClaims.ts';
 import { type DeviceNode, DeviceRoom } from './deviceRoom.ts';

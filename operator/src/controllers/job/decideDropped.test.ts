@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { isoTime, type StoredCondition } from '../shared/conditions.ts';
 import type { JobTemplateFields } from '../task/podTemplateOf.ts';
 import { droppedCondition, withDropped } from './decideDropped.ts';

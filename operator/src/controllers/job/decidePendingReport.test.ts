@@ -5,7 +5,7 @@ import { agentId, rolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { PodRules } from '../../../../common/model/podRules.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
-import { formatResources } from '../../schema/quantity.ts';
+import { formatResources } from '../../../../common/schema/quantity.ts';
 import { readPlacement } from '../../state/placement/placementOf.ts';
 import { PlacementRules } from '../../state/placement/placementRules.ts';
 import { decidePendingReport, type PendingReportInput } from './decidePendingReport.ts';

@@ -13,7 +13,7 @@ import {
   sumOf,
 } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { PlacementRules } from '../../state/placement/placementRules.ts';
 import { seenPodOf } from '../capacity/seenCluster.ts';
 import {

@@ -5,7 +5,7 @@ import type {
   DeviceRequest,
   ResourceClaim,
   ResourceSlice,
-} from '../../schema/kubeObjects.ts';
+} from '../../../../common/schema/kubeObjects.ts';
 import { matchesNode } from '../../state/placement/nodeSelector.ts';
 
 /** The name and labels of a node, which determine the devices it can use. */

@@ -1,4 +1,4 @@
-import { parseQuantity } from '../../schema/quantity.ts';
+import { parseQuantity } from '../../../../common/schema/quantity.ts';
 
 /**
  * Source: Kubernetes `apiserver/pkg/admission/plugin/resourcequota/controller.go`, CheckRequest.

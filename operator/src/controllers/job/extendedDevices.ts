@@ -1,6 +1,6 @@
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
-import { DEVICE_CLASSES } from '../../schema/kubeKinds.ts';
-import type { DeviceClass } from '../../schema/kubeObjects.ts';
+import { DEVICE_CLASSES } from '../../../../common/schema/kubeKinds.ts';
+import type { DeviceClass } from '../../../../common/schema/kubeObjects.ts';
 import type { World } from '../shared/world.ts';
 import { podTemplateOf } from '../task/podTemplateOf.ts';
 import type { ClaimsVerdict } from './decideClaims.ts';

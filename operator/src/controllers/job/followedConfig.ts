@@ -1,5 +1,5 @@
 import { shortHash } from '../../../../common/model/hash.ts';
-import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { ConditionValue } from '../shared/conditions.ts';
 import { type JobTemplateFields, podTemplateOf } from '../task/podTemplateOf.ts';
 import { configName, namedConfig } from './namedConfig.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { PersistentVolume, PersistentVolumeClaim } from '../../schema/kubeObjects.ts';
+import type { PersistentVolume, PersistentVolumeClaim } from '../../../../common/schema/kubeObjects.ts';
 import { freeVolumes } from './freeVolumes.ts';
 
 const claim: PersistentVolumeClaim = {

@@ -1,5 +1,5 @@
-import type { PersistentVolume, PersistentVolumeClaim } from '../../schema/kubeObjects.ts';
-import { parseQuantity } from '../../schema/quantity.ts';
+import type { PersistentVolume, PersistentVolumeClaim } from '../../../../common/schema/kubeObjects.ts';
+import { parseQuantity } from '../../../../common/schema/quantity.ts';
 
 /** Volumes that a claim may get when its storage class creates none. Does not: evaluate the claim's selector. */
 export function freeVolumes(

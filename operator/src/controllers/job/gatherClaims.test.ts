@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
-import { DEVICE_CLASSES } from '../../schema/kubeKinds.ts';
+import { DEVICE_CLASSES } from '../../../../common/schema/kubeKinds.ts';
 import { gatherClaims } from './gatherClaims.ts';
 import type { RevisionSpec } from './revision.ts';
 

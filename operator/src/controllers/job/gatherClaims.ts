@@ -1,6 +1,6 @@
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from '../../schema/kubeKinds.ts';
-import type { PersistentVolume, PersistentVolumeClaim } from '../../schema/kubeObjects.ts';
+import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from '../../../../common/schema/kubeKinds.ts';
+import type { PersistentVolume, PersistentVolumeClaim } from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../capacity/ledger.ts';
 import { findObject } from '../shared/findObject.ts';
 import { missingRight } from '../shared/missingRight.ts';

@@ -4,7 +4,7 @@ import {
   RESOURCE_CLAIM_TEMPLATES,
   RESOURCE_CLAIMS,
   RESOURCE_SLICES,
-} from '../../schema/kubeKinds.ts';
+} from '../../../../common/schema/kubeKinds.ts';
 import type {
   DeviceClass,
   Pod,
@@ -12,7 +12,7 @@ import type {
   ResourceClaim,
   ResourceClaimTemplate,
   ResourceSlice,
-} from '../../schema/kubeObjects.ts';
+} from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../capacity/ledger.ts';
 import { findObject } from '../shared/findObject.ts';
 import type { World } from '../shared/world.ts';

@@ -2,13 +2,13 @@ import { describe, expect, test } from '@jest/globals';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
   API_VERSION,
   type QuotaObject,
   type RoleObject,
   type ServiceJobObject,
-} from '../../schema/mezzoKinds.ts';
+} from '../../../../common/schema/mezzoKinds.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import { type GatherOptions, gatherJob, jobFault } from './gatherJob.ts';
 import { groupOf } from './groupOf.ts';

@@ -1,7 +1,7 @@
 import { rolePath } from '../../../../common/model/ids.ts';
 import { type JobKind, jobKeyOf, type TaskGroup } from '../../../../common/model/job.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
-import type { AdhocJobObject, ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { placementOf } from '../../state/placement/placementOf.ts';
 import { requestsAsked } from '../task/podRequests.ts';
 import { hashedTemplateOf, podTemplateOf } from '../task/podTemplateOf.ts';

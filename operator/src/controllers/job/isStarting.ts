@@ -1,4 +1,4 @@
-import type { AdhocJobObject, ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { emptiedAgents } from '../capacity/emptiedAgents.ts';
 import type { World } from '../shared/world.ts';
 import { tasksOf } from './gatherJob.ts';

@@ -17,9 +17,9 @@ import {
   PERSISTENT_VOLUME_CLAIMS,
   PODS,
   STORAGE_CLASSES,
-} from '../../schema/kubeKinds.ts';
-import type { PersistentVolumeClaim, Pod } from '../../schema/kubeObjects.ts';
-import { ROLES, SERVICE_JOBS, type ServiceJobObject } from '../../schema/mezzoKinds.ts';
+} from '../../../../common/schema/kubeKinds.ts';
+import type { PersistentVolumeClaim, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { ROLES, SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 
 test.each([
   ['scaled to zero', false],

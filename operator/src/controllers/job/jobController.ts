@@ -4,8 +4,8 @@ import { isKubeError, type KubeApi, type ResourceRef } from '../../../../common/
 import type { CacheReader } from '../../runtime/cache.ts';
 import { OperatorError } from '../../runtime/errors.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
-import type { AdhocJobObject, ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { ConditionValue } from '../shared/conditions.ts';
 import { missingRight } from '../shared/missingRight.ts';
 import type { Recorder } from '../shared/recorder.ts';

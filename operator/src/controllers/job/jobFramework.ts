@@ -12,7 +12,7 @@ import { isEmpty, subtract } from '../../../../common/model/resources.ts';
 import type { Toleration } from '../../../../common/model/taints.ts';
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { attributesOf } from '../capacity/agents.ts';
 import { type CapacityHold } from '../capacity/capacityHold.ts';
 import type { FrameworkCallbacks, LaunchRequest, Offer, Scheduling } from '../scheduling/types.ts';

@@ -1,6 +1,6 @@
 import type { JobKind } from '../../../../common/model/job.ts';
 import type { OwnerReference } from '../../../../common/ports/kubeApi.ts';
-import { API_VERSION } from '../../schema/mezzoKinds.ts';
+import { API_VERSION } from '../../../../common/schema/mezzoKinds.ts';
 
 /** The owner reference of a job's Pods, which are deleted with it. */
 export const jobOwner = (

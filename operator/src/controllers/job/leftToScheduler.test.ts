@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { isLeftToScheduler } from './leftToScheduler.ts';
 import type { RevisionSpec } from './revision.ts';
 

@@ -1,4 +1,4 @@
-import type { Pod, PodVolume } from '../../schema/kubeObjects.ts';
+import type { Pod, PodVolume } from '../../../../common/schema/kubeObjects.ts';
 import { type JobTemplateFields, podTemplateOf } from '../task/podTemplateOf.ts';
 import type { Trial } from './podTrials.ts';
 

@@ -1,4 +1,4 @@
-import type { RoleObject } from '../../schema/mezzoKinds.ts';
+import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { isoTime } from '../shared/conditions.ts';
 
 /**

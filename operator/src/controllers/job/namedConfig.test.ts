@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { PodTemplateSpec } from '../../schema/kubeObjects.ts';
+import type { PodTemplateSpec } from '../../../../common/schema/kubeObjects.ts';
 import { configName, namedConfig } from './namedConfig.ts';
 
 const container = { name: 'web', image: 'app:1' };

@@ -1,4 +1,4 @@
-import type { PodTemplateSpec } from '../../schema/kubeObjects.ts';
+import type { PodTemplateSpec } from '../../../../common/schema/kubeObjects.ts';
 
 /** A config map or secret that instances read. */
 export interface NamedConfig {

@@ -1,7 +1,7 @@
 import { AGENT_GATE } from '../../../../common/model/labels.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { ExpiringCache } from '../../runtime/expiringCache.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { isGated } from '../task/agentOfPod.ts';
 
 const MAX_NAMESPACES = 1_000;

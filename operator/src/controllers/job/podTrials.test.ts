@@ -3,8 +3,8 @@ import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import { type KubeApi, KubeApiError, type KubeErrorCode } from '../../../../common/ports/kubeApi.ts';
-import { PODS } from '../../schema/kubeKinds.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { PodTrials } from './podTrials.ts';
 
 const POD: Pod = {

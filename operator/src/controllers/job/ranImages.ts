@@ -1,4 +1,4 @@
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podTemplateOf } from '../task/podTemplateOf.ts';
 import type { RevisionSpec } from './revision.ts';
 

@@ -1,4 +1,4 @@
-import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { failedStatusOf } from '../task/containerFacts.ts';
 import { lastCrashOf } from '../task/crashes.ts';
 import type { TaskView } from '../task/taskView.ts';

@@ -1,6 +1,6 @@
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
-import { STORAGE_CLASSES } from '../../schema/kubeKinds.ts';
-import type { StorageClass } from '../../schema/kubeObjects.ts';
+import { STORAGE_CLASSES } from '../../../../common/schema/kubeKinds.ts';
+import type { StorageClass } from '../../../../common/schema/kubeObjects.ts';
 import { findObject } from '../shared/findObject.ts';
 
 const IS_DEFAULT = 'storageclass.kubernetes.io/is-default-class';

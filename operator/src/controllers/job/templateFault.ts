@@ -1,6 +1,6 @@
-import { PULLABLE, PULLABLE_MUST } from '../../schema/crd/image.ts';
-import type { Container, PodTemplateSpec } from '../../schema/kubeObjects.ts';
-import { parseQuantity } from '../../schema/quantity.ts';
+import { PULLABLE, PULLABLE_MUST } from '../../../../common/schema/crd/image.ts';
+import type { Container, PodTemplateSpec } from '../../../../common/schema/kubeObjects.ts';
+import { parseQuantity } from '../../../../common/schema/quantity.ts';
 import { type JobTemplateFields, podTemplateOf } from '../task/podTemplateOf.ts';
 import type { JobFault } from './types.ts';
 

@@ -1,4 +1,4 @@
-import { parseQuantity } from '../../schema/quantity.ts';
+import { parseQuantity } from '../../../../common/schema/quantity.ts';
 
 /** Returns the shortest form of a field, or undefined if the field can be omitted. */
 type Shorten = (value: unknown, siblings: { readonly [field: string]: unknown }) => unknown;

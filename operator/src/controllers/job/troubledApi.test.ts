@@ -3,8 +3,8 @@ import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import { type KubeApi, KubeApiError } from '../../../../common/ports/kubeApi.ts';
-import { PODS } from '../../schema/kubeKinds.ts';
-import { ROLES, SERVICE_JOBS, type ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import { ROLES, SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 
 const HOUR_MS = 3_600_000;
 

@@ -5,7 +5,7 @@ import {
   MAINTENANCE_WINDOWS,
   SERVICE_JOBS,
   type ServiceJobObject,
-} from '../../schema/mezzoKinds.ts';
+} from '../../../../common/schema/mezzoKinds.ts';
 import { PodTrials } from './podTrials.ts';
 import { tryTemplate } from './tryTemplate.ts';
 

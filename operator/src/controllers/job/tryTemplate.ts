@@ -1,5 +1,5 @@
 import type { JobKind } from '../../../../common/model/job.ts';
-import type { AdhocJobObject, ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { World } from '../shared/world.ts';
 import { buildTaskPod } from '../task/buildTaskPod.ts';
 import { hashedTemplateOf } from '../task/podTemplateOf.ts';

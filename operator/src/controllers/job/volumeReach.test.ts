@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { PersistentVolume } from '../../schema/kubeObjects.ts';
+import type { PersistentVolume } from '../../../../common/schema/kubeObjects.ts';
 import { isReachedFrom, isReachedFromAll } from './volumeReach.ts';
 
 const ZONE = 'topology.kubernetes.io/zone';

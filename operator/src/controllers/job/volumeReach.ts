@@ -1,4 +1,4 @@
-import type { PersistentVolume } from '../../schema/kubeObjects.ts';
+import type { PersistentVolume } from '../../../../common/schema/kubeObjects.ts';
 import { matchesNode } from '../../state/placement/nodeSelector.ts';
 
 interface Place {

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { frameworkId } from '../../../../common/model/ids.ts';
-import { parseCall } from '../../schema/mesos/call.ts';
+import { parseCall } from '../../../../common/schema/mesos/call.ts';
 import type { ActingCall, ActingFramework, FrameworkAction } from '../framework/types.ts';
 import { decideActionEntry } from './decideActionEntry.ts';
 

@@ -1,7 +1,7 @@
 import type { Resources } from '../../../../common/model/resources.ts';
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
-import { MAX_ID_LENGTH } from '../../schema/mesos/framework.ts';
-import { formatResources } from '../../schema/quantity.ts';
+import { MAX_ID_LENGTH } from '../../../../common/schema/mesos/framework.ts';
+import { formatResources } from '../../../../common/schema/quantity.ts';
 import type { ActingCall, ActingFramework, FrameworkAction } from '../framework/types.ts';
 import type { ReservationOperation } from '../reservation/planOperation.ts';
 import type { VolumeOperation, VolumeRequest } from '../reservation/planVolume.ts';

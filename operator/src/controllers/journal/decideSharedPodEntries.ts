@@ -1,8 +1,8 @@
 import type { TaskId } from '../../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
-import type { MesosTaskState } from '../../schema/mesos/event.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { MesosTaskState } from '../../../../common/schema/mesos/event.ts';
 import { endStatus } from '../framework/executor/executorEntry.ts';
 import {
   type ExecutorView,

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { FRAMEWORKS, QUOTAS } from '../../schema/mezzoKinds.ts';
+import { FRAMEWORKS, QUOTAS } from '../../../../common/schema/mezzoKinds.ts';
 import { decideWriteEntries } from './decideWriteEntries.ts';
 
 test('records an operator API call once per changed object, with its caller', () => {

@@ -8,13 +8,13 @@ import {
 } from '../../../../test/support/operatorWorld.ts';
 import { agentId, frameworkId } from '../../../../common/model/ids.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
-import { DISRUPTION_BUDGETS, NODES, PODS } from '../../schema/kubeKinds.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import { DISRUPTION_BUDGETS, NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
   MAINTENANCE_WINDOWS,
   type MaintenanceWindowObject,
   SERVICE_JOBS,
-} from '../../schema/mezzoKinds.ts';
+} from '../../../../common/schema/mezzoKinds.ts';
 import type { InverseAnswerRow } from '../../state/inverseOfferBook.ts';
 import {
   createMaintenanceController,

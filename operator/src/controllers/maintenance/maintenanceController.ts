@@ -1,12 +1,12 @@
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
   MAINTENANCE_WINDOWS,
   type MaintenanceWindowObject,
   type ServiceJobObject,
-} from '../../schema/mezzoKinds.ts';
+} from '../../../../common/schema/mezzoKinds.ts';
 import type { InverseAnswerRow } from '../../state/inverseOfferBook.ts';
 import { otherPodsOn } from '../agent/otherPods.ts';
 import { emptiedBy } from '../capacity/emptiedAgents.ts';

@@ -1,4 +1,4 @@
-import type { MaintenanceWindowObject } from '../../schema/mezzoKinds.ts';
+import type { MaintenanceWindowObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { ConditionValue } from '../shared/conditions.ts';
 import { describeWaiting, formatNames, type WaitingJob } from './waitingJobs.ts';
 import type { Phase } from './windows.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { describeWaiting, type WaitingJob, waitingJobOf } from './waitingJobs.ts';
 
 type Status = ServiceJobObject['status'];

@@ -1,4 +1,4 @@
-import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 
 /** A job that cannot lose an instance on an agent that is being drained, and what happens next. */

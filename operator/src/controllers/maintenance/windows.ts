@@ -1,4 +1,4 @@
-import type { MaintenanceWindowObject } from '../../schema/mezzoKinds.ts';
+import type { MaintenanceWindowObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Unavailability } from '../../state/offerBook.ts';
 import { attributesOf } from '../capacity/agents.ts';
 import type { World } from '../shared/world.ts';

@@ -1,10 +1,10 @@
 import { LABEL } from '../../../../common/model/labels.ts';
 import { objectNameFor } from '../../../../common/model/objectName.ts';
 import { ok } from '../../../../common/model/result.ts';
-import { NODES } from '../../schema/kubeKinds.ts';
-import { printable } from '../../schema/mesos/framework.ts';
-import type { OperatorCallOf } from '../../schema/mesos/operatorCall.ts';
-import { AGENTS, FRAMEWORKS, MAINTENANCE_WINDOWS } from '../../schema/mezzoKinds.ts';
+import { NODES } from '../../../../common/schema/kubeKinds.ts';
+import { printable } from '../../../../common/schema/mesos/framework.ts';
+import type { OperatorCallOf } from '../../../../common/schema/mesos/operatorCall.ts';
+import { AGENTS, FRAMEWORKS, MAINTENANCE_WINDOWS } from '../../../../common/schema/mezzoKinds.ts';
 import type { ClusterView, ViewedAgent } from '../clusterView/types.ts';
 import { isoTime } from '../shared/conditions.ts';
 import { creation, refuseAs } from './planning.ts';

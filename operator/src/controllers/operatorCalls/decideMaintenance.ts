@@ -1,8 +1,8 @@
 import { shortHash } from '../../../../common/model/hash.ts';
 import { ok, type Result } from '../../../../common/model/result.ts';
-import { printable } from '../../schema/mesos/framework.ts';
-import type { Machine, OperatorCallOf, Schedule } from '../../schema/mesos/operatorCall.ts';
-import { MAINTENANCE_WINDOWS } from '../../schema/mezzoKinds.ts';
+import { printable } from '../../../../common/schema/mesos/framework.ts';
+import type { Machine, OperatorCallOf, Schedule } from '../../../../common/schema/mesos/operatorCall.ts';
+import { MAINTENANCE_WINDOWS } from '../../../../common/schema/mezzoKinds.ts';
 import type { ClusterView, ViewedWindow } from '../clusterView/types.ts';
 import { isoTime } from '../shared/conditions.ts';
 import { creation, refuseAs } from './planning.ts';

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { FRAMEWORKS, QUOTAS, type QuotaObject, ROLES } from '../../schema/mezzoKinds.ts';
+import { FRAMEWORKS, QUOTAS, type QuotaObject, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import { gatherClusterView } from '../clusterView/gatherClusterView.ts';
 import type { ClusterView } from '../clusterView/types.ts';
 import { decideQuota, decideSetQuota } from './decideQuota.ts';

@@ -1,11 +1,11 @@
 import { objectNameFor } from '../../../../common/model/objectName.ts';
 import { amountOf, type Resources, sumOf } from '../../../../common/model/resources.ts';
 import { ok, type Result } from '../../../../common/model/result.ts';
-import { printable, roleFault } from '../../schema/mesos/framework.ts';
-import type { OperatorCallOf, QuotaConfig } from '../../schema/mesos/operatorCall.ts';
-import { amountFromScalar } from '../../schema/mesos/resource.ts';
-import { QUOTAS } from '../../schema/mezzoKinds.ts';
-import { formatQuantity, formatResources } from '../../schema/quantity.ts';
+import { printable, roleFault } from '../../../../common/schema/mesos/framework.ts';
+import type { OperatorCallOf, QuotaConfig } from '../../../../common/schema/mesos/operatorCall.ts';
+import { amountFromScalar } from '../../../../common/schema/mesos/resource.ts';
+import { QUOTAS } from '../../../../common/schema/mezzoKinds.ts';
+import { formatQuantity, formatResources } from '../../../../common/schema/quantity.ts';
 import type { ClusterView, ViewedRole } from '../clusterView/types.ts';
 import { creation, refuseAs } from './planning.ts';
 import type { CallPlan, CallRefusal, PlannedWrite } from './types.ts';

@@ -9,11 +9,11 @@ import {
   sumOf,
 } from '../../../../common/model/resources.ts';
 import { ok, type Result } from '../../../../common/model/result.ts';
-import { printable, roleFault } from '../../schema/mesos/framework.ts';
-import type { OperatorCallOf, OperatorResource } from '../../schema/mesos/operatorCall.ts';
-import { amountFromScalar } from '../../schema/mesos/resource.ts';
-import { RESERVATIONS } from '../../schema/mezzoKinds.ts';
-import { formatResources } from '../../schema/quantity.ts';
+import { printable, roleFault } from '../../../../common/schema/mesos/framework.ts';
+import type { OperatorCallOf, OperatorResource } from '../../../../common/schema/mesos/operatorCall.ts';
+import { amountFromScalar } from '../../../../common/schema/mesos/resource.ts';
+import { RESERVATIONS } from '../../../../common/schema/mezzoKinds.ts';
+import { formatResources } from '../../../../common/schema/quantity.ts';
 import { BUCKETS, type ClusterView, type ViewedAgent } from '../clusterView/types.ts';
 import { onSeveralAgents } from '../reservation/planOperation.ts';
 import { creation, refuseAs } from './planning.ts';

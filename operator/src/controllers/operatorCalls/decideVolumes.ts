@@ -1,10 +1,10 @@
 import { type AgentId, agentId, frameworkId, type RolePath } from '../../../../common/model/ids.ts';
 import { isEmpty, type Resources, subtract } from '../../../../common/model/resources.ts';
 import { ok } from '../../../../common/model/result.ts';
-import type { OfferOperation } from '../../schema/mesos/operation.ts';
-import type { OperatorCallOf } from '../../schema/mesos/operatorCall.ts';
-import { RESERVATIONS } from '../../schema/mezzoKinds.ts';
-import { formatResources } from '../../schema/quantity.ts';
+import type { OfferOperation } from '../../../../common/schema/mesos/operation.ts';
+import type { OperatorCallOf } from '../../../../common/schema/mesos/operatorCall.ts';
+import { RESERVATIONS } from '../../../../common/schema/mezzoKinds.ts';
+import { formatResources } from '../../../../common/schema/quantity.ts';
 import type { ReservedPart } from '../../state/offerBook.ts';
 import {
   BUCKETS,

@@ -1,9 +1,9 @@
 import { objectNameFor } from '../../../../common/model/objectName.ts';
 import { ok } from '../../../../common/model/result.ts';
-import { isWholeThousandths, MAX_WEIGHT, MIN_WEIGHT } from '../../schema/crd/role.ts';
-import { printable, roleFault } from '../../schema/mesos/framework.ts';
-import type { OperatorCallOf } from '../../schema/mesos/operatorCall.ts';
-import { ROLES } from '../../schema/mezzoKinds.ts';
+import { isWholeThousandths, MAX_WEIGHT, MIN_WEIGHT } from '../../../../common/schema/crd/role.ts';
+import { printable, roleFault } from '../../../../common/schema/mesos/framework.ts';
+import type { OperatorCallOf } from '../../../../common/schema/mesos/operatorCall.ts';
+import { ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import type { ClusterView } from '../clusterView/types.ts';
 import { creation, refuseAs } from './planning.ts';
 import type { CallPlan, PlannedWrite } from './types.ts';

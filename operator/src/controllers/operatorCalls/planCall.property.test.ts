@@ -5,9 +5,9 @@ import {
   type OperatorCall,
   parseOperatorCall,
   parseOperatorProtoCall,
-} from '../../schema/mesos/operatorCall.ts';
-import { OPERATOR_CALL_CODEC } from '../../schema/mesos/operatorCodec.ts';
-import { MASTER_TABLES } from '../../schema/mesos/proto/tables/master.ts';
+} from '../../../../common/schema/mesos/operatorCall.ts';
+import { OPERATOR_CALL_CODEC } from '../../../../common/schema/mesos/operatorCodec.ts';
+import { MASTER_TABLES } from '../../../../common/schema/mesos/proto/tables/master.ts';
 import type { ClusterView } from '../clusterView/types.ts';
 import { planCall, type WriteCall } from './planCall.ts';
 

@@ -1,4 +1,4 @@
-import type { OperatorCall, OperatorCallType } from '../../schema/mesos/operatorCall.ts';
+import type { OperatorCall, OperatorCallType } from '../../../../common/schema/mesos/operatorCall.ts';
 import type { ClusterView } from '../clusterView/types.ts';
 import {
   decideDeactivate,

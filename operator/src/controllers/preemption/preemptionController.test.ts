@@ -4,9 +4,9 @@ import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING } from '../../../../test/support/operatorWorld.ts';
 import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
 import { type KubeApi, KubeApiError, type KubeObject } from '../../../../common/ports/kubeApi.ts';
-import { DISRUPTION_BUDGETS, NODES, PODS } from '../../schema/kubeKinds.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
-import { QUOTAS, ROLES, SERVICE_JOBS, type ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import { DISRUPTION_BUDGETS, NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { QUOTAS, ROLES, SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { PodPlaces } from '../capacity/podPlaces.ts';
 import { holdsOf } from './records.ts';
 

@@ -8,7 +8,7 @@ import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Metrics } from '../../../../common/ports/metrics.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
-import { formatResources } from '../../schema/quantity.ts';
+import { formatResources } from '../../../../common/schema/quantity.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { type CapacityHold } from '../capacity/capacityHold.ts';
 import type { Ledger } from '../capacity/ledger.ts';

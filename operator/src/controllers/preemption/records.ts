@@ -4,14 +4,14 @@ import type { JobKind } from '../../../../common/model/job.ts';
 import { jobKeyOf } from '../../../../common/model/job.ts';
 import { subtract, sumOf } from '../../../../common/model/resources.ts';
 import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
-import type { PreemptedRecord, PreemptionRecord } from '../../schema/crd/common.ts';
+import type { PreemptedRecord, PreemptionRecord } from '../../../../common/schema/crd/common.ts';
 import {
   ADHOC_JOBS,
   type AdhocJobObject,
   SERVICE_JOBS,
   type ServiceJobObject,
-} from '../../schema/mezzoKinds.ts';
-import { parseResources } from '../../schema/quantity.ts';
+} from '../../../../common/schema/mezzoKinds.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import type { World } from '../shared/world.ts';
 import { type TaskView, taskViewOf } from '../task/taskView.ts';

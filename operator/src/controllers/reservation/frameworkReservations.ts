@@ -4,8 +4,8 @@ import { type Clock, sleep } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type KubeErrorCode } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { pauseAfter } from '../../runtime/errors.ts';
-import { RESERVATIONS, type ReservationObject } from '../../schema/mezzoKinds.ts';
-import { formatResources, parseResources } from '../../schema/quantity.ts';
+import { RESERVATIONS, type ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
+import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
 import type { World } from '../shared/world.ts';
 import {
   annotationsWith,

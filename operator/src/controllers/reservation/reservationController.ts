@@ -3,8 +3,8 @@ import { type Resources, subtract, sumOf } from '../../../../common/model/resour
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
-import { RESERVATIONS, type ReservationObject } from '../../schema/mezzoKinds.ts';
-import { formatResources } from '../../schema/quantity.ts';
+import { RESERVATIONS, type ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
+import { formatResources } from '../../../../common/schema/quantity.ts';
 import { attributesOf, nodeCapacity } from '../capacity/agents.ts';
 import type { Ledger } from '../capacity/ledger.ts';
 import { unknownRole } from '../capacity/roleTable.ts';

@@ -1,5 +1,5 @@
 import type { Resources } from '../../../../common/model/resources.ts';
-import { formatQuantity, formatResources } from '../../schema/quantity.ts';
+import { formatQuantity, formatResources } from '../../../../common/schema/quantity.ts';
 import type { ConditionValue } from '../shared/conditions.ts';
 
 /** Formats every name in `names` or `amounts`, zeros included. */

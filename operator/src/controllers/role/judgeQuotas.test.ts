@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { rolePath } from '../../../../common/model/ids.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
-import type { QuotaObject } from '../../schema/mezzoKinds.ts';
+import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import { judgeQuotas } from './judgeQuotas.ts';
 
 interface Shape {

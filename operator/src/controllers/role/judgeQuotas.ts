@@ -2,8 +2,8 @@ import type { TierUse } from '../../allocator/tierCheck.ts';
 import { TIERS } from '../../../../common/model/job.ts';
 import { add, amountOf, max, type Resources } from '../../../../common/model/resources.ts';
 import { parentPath, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
-import type { QuotaObject } from '../../schema/mezzoKinds.ts';
-import { formatQuantity } from '../../schema/quantity.ts';
+import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
+import { formatQuantity } from '../../../../common/schema/quantity.ts';
 import {
   type QuotaValues,
   quotaAsked,

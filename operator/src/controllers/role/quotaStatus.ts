@@ -2,8 +2,8 @@ import type { TierUse } from '../../allocator/tierCheck.ts';
 import type { TierAmounts } from '../../allocator/types.ts';
 import { TIERS } from '../../../../common/model/job.ts';
 import { amountOf, type Resources, subtract } from '../../../../common/model/resources.ts';
-import type { QuotaObject } from '../../schema/mezzoKinds.ts';
-import { formatQuantity, formatResources } from '../../schema/quantity.ts';
+import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
+import { formatQuantity, formatResources } from '../../../../common/schema/quantity.ts';
 import {
   type QuotaValues,
   quotaAsked,

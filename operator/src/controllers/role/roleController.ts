@@ -3,7 +3,7 @@ import type { Resources } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
-import { QUOTAS, type QuotaObject, ROLES, type RoleObject } from '../../schema/mezzoKinds.ts';
+import { QUOTAS, type QuotaObject, ROLES, type RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import type { RoleView } from '../capacity/roleView.ts';

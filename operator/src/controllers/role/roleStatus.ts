@@ -1,7 +1,7 @@
 import { amountOf, isEmpty, type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
-import type { RoleObject } from '../../schema/mezzoKinds.ts';
-import { formatResources } from '../../schema/quantity.ts';
+import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
+import { formatResources } from '../../../../common/schema/quantity.ts';
 import type { Amounts, RoleView } from '../capacity/roleView.ts';
 import { type ConditionValue, withCondition } from '../shared/conditions.ts';
 import { formatWithZeros, shadowedBy } from './amountsInStatus.ts';

@@ -1,6 +1,6 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import type { Container, ContainerStatus, Pod } from '../../schema/kubeObjects.ts';
-import { formatQuantity, parseQuantity } from '../../schema/quantity.ts';
+import type { Container, ContainerStatus, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { formatQuantity, parseQuantity } from '../../../../common/schema/quantity.ts';
 import type { Ledger } from '../capacity/ledger.ts';
 import { agentOfPod, neverRuns } from '../task/agentOfPod.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../task/taskView.ts';

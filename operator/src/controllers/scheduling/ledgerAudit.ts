@@ -2,8 +2,8 @@ import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Metrics } from '../../../../common/ports/metrics.ts';
-import { PODS } from '../../schema/kubeKinds.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { Ledger } from '../capacity/ledger.ts';
 import { confirmedDrifts, type Drift, driftOfAmounts, driftOfPods } from './decideLedgerDrift.ts';
 

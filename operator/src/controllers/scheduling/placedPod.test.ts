@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { agentId, taskId } from '../../../../common/model/ids.ts';
 import { AGENT_GATE, ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
 import { NO_RESOURCES } from '../../../../common/model/resources.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { matchesNode } from '../../state/placement/nodeSelector.ts';
 import { placedPod } from './placedPod.ts';
 

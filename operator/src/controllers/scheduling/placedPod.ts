@@ -2,8 +2,8 @@ import type { AgentId } from '../../../../common/model/ids.ts';
 import type { PriorityClasses, Tier } from '../../../../common/model/job.ts';
 import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
 import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
-import { formatResources } from '../../schema/quantity.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { formatResources } from '../../../../common/schema/quantity.ts';
 import { isGated } from '../task/agentOfPod.ts';
 import type { LaunchRequest } from './types.ts';
 

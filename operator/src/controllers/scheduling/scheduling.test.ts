@@ -18,9 +18,9 @@ import {
 } from '../../../../common/model/ids.ts';
 import { AGENT_GATE } from '../../../../common/model/labels.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
-import { NODES, PODS } from '../../schema/kubeKinds.ts';
-import type { Node, Pod } from '../../schema/kubeObjects.ts';
-import { AGENTS, QUOTAS, type QuotaObject } from '../../schema/mezzoKinds.ts';
+import { NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { AGENTS, QUOTAS, type QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { InverseOffer } from '../../state/inverseOfferBook.ts';
 import type { Unavailability } from '../../state/offerBook.ts';
 import { matchesNode } from '../../state/placement/nodeSelector.ts';

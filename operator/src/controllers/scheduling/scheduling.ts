@@ -10,8 +10,8 @@ import {
 import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import type { Toleration } from '../../../../common/model/taints.ts';
 import { inSlices } from '../../runtime/inSlices.ts';
-import type { Node } from '../../schema/kubeObjects.ts';
-import type { ReservationObject } from '../../schema/mezzoKinds.ts';
+import type { Node } from '../../../../common/schema/kubeObjects.ts';
+import type { ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { InverseAnswerRow } from '../../state/inverseOfferBook.ts';
 import { type OutstandingOffer, refusalSentence } from '../../state/offerBook.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';

@@ -1,4 +1,4 @@
-import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type FollowedConfig, lastConfigChange } from '../job/followedConfig.ts';
 import { configName } from '../job/namedConfig.ts';
 import type { ConditionValue } from '../shared/conditions.ts';

@@ -10,8 +10,8 @@ import {
 } from '../../../../common/ports/kubeApi.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 import { ExpiringCache } from '../../runtime/expiringCache.ts';
-import { CONFIG_MAPS, SECRETS } from '../../schema/kubeKinds.ts';
-import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import { CONFIG_MAPS, SECRETS } from '../../../../common/schema/kubeKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { ConfigFacts } from '../job/followedConfig.ts';
 import { configName, type NamedConfig, namedConfig } from '../job/namedConfig.ts';
 import { isoTime } from '../shared/conditions.ts';

@@ -1,4 +1,4 @@
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { describeTrouble } from '../job/describeTask.ts';
 import type { TaskView } from '../task/taskView.ts';
 import { isPinned, isRollback } from './currentUpdate.ts';

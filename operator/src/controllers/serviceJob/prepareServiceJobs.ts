@@ -2,7 +2,7 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Webhook } from '../../../../common/ports/webhook.ts';
-import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { chooseTemplate } from '../job/chooseTemplate.ts';
 import { tasksOf } from '../job/gatherJob.ts';
 import type { JobControllerOptions } from '../job/jobController.ts';

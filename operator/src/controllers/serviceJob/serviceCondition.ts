@@ -1,5 +1,5 @@
 import type { KubeApiError, KubeErrorCode } from '../../../../common/ports/kubeApi.ts';
-import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { ConditionValue } from '../shared/conditions.ts';
 import { missingRight } from '../shared/missingRight.ts';
 import { instancesServiceOf } from '../task/discovery.ts';

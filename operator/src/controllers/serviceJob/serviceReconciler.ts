@@ -1,9 +1,9 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type ObjectKey } from '../../../../common/ports/kubeApi.ts';
-import { SERVICES } from '../../schema/kubeKinds.ts';
-import type { Service } from '../../schema/kubeObjects.ts';
-import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import { SERVICES } from '../../../../common/schema/kubeKinds.ts';
+import type { Service } from '../../../../common/schema/kubeObjects.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { ConditionValue } from '../shared/conditions.ts';
 import { REFUSALS } from '../shared/refusalCodes.ts';
 import { instancesServiceOf } from '../task/discovery.ts';

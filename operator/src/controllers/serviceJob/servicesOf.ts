@@ -1,6 +1,6 @@
 import { LABEL } from '../../../../common/model/labels.ts';
-import type { Service } from '../../schema/kubeObjects.ts';
-import { API_VERSION, type ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import type { Service } from '../../../../common/schema/kubeObjects.ts';
+import { API_VERSION, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { RevisionSpec } from '../job/revision.ts';
 import type { ConditionValue } from '../shared/conditions.ts';
 import { instancesServiceOf } from '../task/discovery.ts';

@@ -1,7 +1,7 @@
 import { backOffMs } from '../../../../common/model/backOff.ts';
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import type { Webhook, WebhookAnswer } from '../../../../common/ports/webhook.ts';
-import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { StepAnswer } from '../job/types.ts';
 import { isoTime } from '../shared/conditions.ts';
 import { isAllowedAddress } from './isAllowedAddress.ts';

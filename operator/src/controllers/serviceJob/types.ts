@@ -1,4 +1,4 @@
-import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { JobFacts } from '../job/types.ts';
 
 export type ServiceJobFacts = JobFacts<

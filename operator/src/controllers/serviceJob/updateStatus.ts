@@ -1,6 +1,6 @@
 import { isEmpty, max, type Resources, resources, sumOf } from '../../../../common/model/resources.ts';
 import { isSameButConfig } from '../../../../common/model/templateHash.ts';
-import { formatResources, parseResources } from '../../schema/quantity.ts';
+import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
 import { encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { TaskView } from '../task/taskView.ts';
 import { askedHashOf, isPinned, isRollback, ownUpdate } from './currentUpdate.ts';

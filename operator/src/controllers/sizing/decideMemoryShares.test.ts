@@ -6,7 +6,7 @@ import {
   type TaskShape,
   taskPod,
 } from '../../../../test/support/operatorWorld.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { isoTime } from '../shared/conditions.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../task/taskView.ts';
 import { decideMemoryShares } from './decideMemoryShares.ts';

@@ -1,6 +1,6 @@
 import { amountOf, NO_RESOURCES } from '../../../../common/model/resources.ts';
-import type { MemoryShares } from '../../schema/http/agentReport.ts';
-import type { Node, Pod } from '../../schema/kubeObjects.ts';
+import type { MemoryShares } from '../../../../common/schema/http/agentReport.ts';
+import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { nodeCapacity } from '../capacity/agents.ts';
 import { hasEnded } from '../capacity/ledger.ts';
 import { podRequests } from '../task/podRequests.ts';

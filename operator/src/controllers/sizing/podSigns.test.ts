@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Container, ContainerStatus, Pod } from '../../schema/kubeObjects.ts';
+import type { Container, ContainerStatus, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { killedAtBytes, mayBeThrottled } from './podSigns.ts';
 
 const MIB = 2 ** 20;

@@ -1,5 +1,5 @@
-import type { Container, Pod } from '../../schema/kubeObjects.ts';
-import { resourcesFromKube } from '../../schema/quantity.ts';
+import type { Container, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
 import { podRequests } from '../task/podRequests.ts';
 import { timeOf } from '../task/taskView.ts';
 

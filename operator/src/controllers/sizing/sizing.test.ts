@@ -9,8 +9,8 @@ import {
 } from '../../../../test/support/operatorWorld.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import type { KubeApi, KubeObject } from '../../../../common/ports/kubeApi.ts';
-import { PODS } from '../../schema/kubeKinds.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
   AGENTS,
@@ -20,7 +20,7 @@ import {
   type RoleObject,
   SERVICE_JOBS,
   type ServiceJobObject,
-} from '../../schema/mezzoKinds.ts';
+} from '../../../../common/schema/mezzoKinds.ts';
 import { isoTime } from '../shared/conditions.ts';
 import { taskViewOf } from '../task/taskView.ts';
 import { SizingBook } from './sizingBook.ts';

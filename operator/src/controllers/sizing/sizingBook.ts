@@ -2,9 +2,9 @@ import { equalJson, shortHash } from '../../../../common/model/hash.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
-import type { CronJobObject, ServiceJobObject } from '../../schema/mezzoKinds.ts';
-import { parseResources } from '../../schema/quantity.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { CronJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
 import { decideSuggestion, type Suggestion } from '../../state/rightSizing.ts';
 import {
   highestOf,

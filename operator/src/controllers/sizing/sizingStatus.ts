@@ -1,11 +1,11 @@
 import { type Resources, resources, times } from '../../../../common/model/resources.ts';
-import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import {
   formatQuantity,
   formatResources,
   parseQuantity,
   parseResources,
-} from '../../schema/quantity.ts';
+} from '../../../../common/schema/quantity.ts';
 import { decideSuggestion, type Suggestion } from '../../state/rightSizing.ts';
 import { asksForMore, EMPTY_HISTORY, type Highs, type UseHistory } from '../../state/useHistory.ts';
 import { type ConditionValue, type StoredCondition, withCondition } from '../shared/conditions.ts';

@@ -1,5 +1,5 @@
 import { AGENT_GATE, ANNOTATION } from '../../../../common/model/labels.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { ownerOf } from './jobOfPod.ts';
 
 /**

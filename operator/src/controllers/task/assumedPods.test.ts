@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { AssumedPods } from './assumedPods.ts';
 
 const podOn = (name: string, nodeName: string): Pod => ({

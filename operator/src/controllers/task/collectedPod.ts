@@ -1,4 +1,4 @@
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 
 /** Why a Pod failed, as in `status.reason` and `status.message`. */
 export interface PodReason {

@@ -1,5 +1,5 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import type { Container, ContainerState, ContainerStatus, Pod } from '../../schema/kubeObjects.ts';
+import type { Container, ContainerState, ContainerStatus, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { CONTAINER_UNKNOWN } from '../../state/podFailure.ts';
 import { timeOf } from './taskView.ts';
 

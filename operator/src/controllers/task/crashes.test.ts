@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { ContainerStatus, Pod } from '../../schema/kubeObjects.ts';
+import type { ContainerStatus, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { lastCrashOf } from './crashes.ts';
 
 const at = (second: number): string => `2026-01-01T00:00:${String(second).padStart(2, '0')}Z`;

@@ -1,4 +1,4 @@
-import type { Container, ContainerStatus, Pod } from '../../schema/kubeObjects.ts';
+import type { Container, ContainerStatus, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { CONTAINER_UNKNOWN } from '../../state/podFailure.ts';
 
 /** A container that exited and is restarted in place, while its Pod lives on. */

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { AGENT_GATE, ANNOTATION } from '../../../../common/model/labels.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { BIND_LIMIT_MS, decideBinding } from './decideBinding.ts';
 import { whyUnbound } from './whyUnbound.ts';
 

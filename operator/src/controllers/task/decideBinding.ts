@@ -1,4 +1,4 @@
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { foreignGateOf, isGated, isUnbound } from './agentOfPod.ts';
 import { timeOf } from './taskView.ts';
 

@@ -1,5 +1,5 @@
 import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
-import type { Container, Pod } from '../../schema/kubeObjects.ts';
+import type { Container, Pod } from '../../../../common/schema/kubeObjects.ts';
 
 /** The headless Service that gives each instance of a job a DNS name: `web-0.web-instances`. */
 export const instancesServiceOf = (job: string): string => `${job}-instances`;

@@ -1,5 +1,5 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 
 /**
  * Annotates a Pod that is being deleted with the containers that had already ended in an earlier

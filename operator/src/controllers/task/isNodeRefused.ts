@@ -1,7 +1,7 @@
 import { AGENT_GATE } from '../../../../common/model/labels.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
-import { PODS } from '../../schema/kubeKinds.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 
 /**
  * Whether a Pod was rejected only because it sets `nodeName`. A policy may forbid that, or a

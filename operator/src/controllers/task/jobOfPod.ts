@@ -1,8 +1,8 @@
 import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
 import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
 import type { OwnerReference } from '../../../../common/ports/kubeApi.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
-import { API_VERSION } from '../../schema/mezzoKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { API_VERSION } from '../../../../common/schema/mezzoKinds.ts';
 
 /** The job and instance of a Pod. */
 export interface JobOfPod {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { rolePath } from '../../../../common/model/ids.ts';
 import { TASK_FINALIZER } from '../../../../common/model/labels.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { buildTaskPod, graceSecondsOf, type JobTaskInput } from './buildTaskPod.ts';
 import { hashedTemplateOf, type JobTemplateFields, podTemplateOf } from './podTemplateOf.ts';
 

@@ -8,8 +8,8 @@ import {
   subtract,
   sumOf,
 } from '../../../../common/model/resources.ts';
-import type { Container, ContainerStatus, Pod } from '../../schema/kubeObjects.ts';
-import { resourcesFromKube } from '../../schema/quantity.ts';
+import type { Container, ContainerStatus, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
 
 /**
  * Returns the resources that a Pod needs on its node, as kube-scheduler and the kubelet count them:

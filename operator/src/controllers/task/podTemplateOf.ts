@@ -1,6 +1,6 @@
 import { invariant } from '../../../../common/model/result.ts';
-import type { Pod, PodTemplateSpec } from '../../schema/kubeObjects.ts';
-import type { ServiceJobObject } from '../../schema/mezzoKinds.ts';
+import type { Pod, PodTemplateSpec } from '../../../../common/schema/kubeObjects.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { podOfShortTemplate } from './shortTemplate.ts';
 
 /** The fields of a job's spec that define its instances. */

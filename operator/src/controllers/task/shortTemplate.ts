@@ -1,9 +1,9 @@
 import type { z } from 'zod';
 import type { Tier } from '../../../../common/model/job.ts';
 import { type Resources, resources } from '../../../../common/model/resources.ts';
-import type { TaskTemplate } from '../../schema/crd/common.ts';
-import type { Container, PodTemplateSpec, Probe } from '../../schema/kubeObjects.ts';
-import { parseResources } from '../../schema/quantity.ts';
+import type { TaskTemplate } from '../../../../common/schema/crd/common.ts';
+import type { Container, PodTemplateSpec, Probe } from '../../../../common/schema/kubeObjects.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
 import { containerResources, RESTRICTED_CONTAINER, RESTRICTED_POD } from './buildTaskPod.ts';
 import { TASK_CONTAINER } from './containerFacts.ts';
 import { literal } from './literal.ts';

@@ -1,6 +1,6 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import type { Container, Pod, Probe } from '../../schema/kubeObjects.ts';
-import type { WireCheckStatus } from '../../schema/mesos/event.ts';
+import type { Container, Pod, Probe } from '../../../../common/schema/kubeObjects.ts';
+import type { WireCheckStatus } from '../../../../common/schema/mesos/event.ts';
 import {
   annotationOf,
   isSingle,

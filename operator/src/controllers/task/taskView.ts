@@ -12,8 +12,8 @@ import {
 import type { Tier } from '../../../../common/model/job.ts';
 import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../../common/model/labels.ts';
 import { add, type Resources, resources } from '../../../../common/model/resources.ts';
-import type { ContainerState, ContainerStatus, Pod } from '../../schema/kubeObjects.ts';
-import { parseResources } from '../../schema/quantity.ts';
+import type { ContainerState, ContainerStatus, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
 import { CONTAINER_UNKNOWN } from '../../state/podFailure.ts';
 import { CRASH_LOOP, type PodTaskState, type PodView, taskStateOf } from '../../state/podState.ts';
 import { isTerminal } from '../../../../common/model/taskState.ts';

@@ -3,9 +3,9 @@ import { FakeClock, SIMULATION_START_MS } from '../../../../test/support/fakeClo
 import { ended, OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
 import { type KubeApi, KubeApiError, type KubeObject } from '../../../../common/ports/kubeApi.ts';
-import { DISRUPTION_BUDGETS, PODS } from '../../schema/kubeKinds.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
-import { API_VERSION } from '../../schema/mezzoKinds.ts';
+import { DISRUPTION_BUDGETS, PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { API_VERSION } from '../../../../common/schema/mezzoKinds.ts';
 import { isoTime } from '../shared/conditions.ts';
 import { isEndingSlowerThan, isUnexplainedDeletion, taskViewOf } from './taskView.ts';
 import {

@@ -6,8 +6,8 @@ import {
   type ObjectKey,
 } from '../../../../common/ports/kubeApi.ts';
 import { OperatorError } from '../../runtime/errors.ts';
-import { PODS } from '../../schema/kubeKinds.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { Intent } from '../../state/podState.ts';
 import { isoTime } from '../shared/conditions.ts';
 import { missingRight } from '../shared/missingRight.ts';

@@ -1,4 +1,4 @@
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { foreignGateOf } from './agentOfPod.ts';
 
 /** Why a task is not bound yet. */

@@ -4,8 +4,8 @@ import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operat
 import type { RoleConsumption } from '../../allocator/quotaCheck.ts';
 import { rolePath } from '../../../../common/model/ids.ts';
 import type { KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
-import { PODS } from '../../schema/kubeKinds.ts';
-import { ADHOC_JOBS, AGENTS, CRON_JOBS, QUOTAS, SERVICE_JOBS } from '../../schema/mezzoKinds.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import { ADHOC_JOBS, AGENTS, CRON_JOBS, QUOTAS, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import { isoTime } from '../shared/conditions.ts';
 import { type ClusterHealth, clusterHealth } from './gatherHealth.ts';
 

@@ -5,8 +5,8 @@ import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operat
 import { ReadCounter } from '../../../../test/support/readCounter.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
-import { FRAMEWORKS, QUOTAS, ROLES } from '../../schema/mezzoKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { FRAMEWORKS, QUOTAS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import { createUsageBoard } from '../capacity/usage.ts';
 import {
   agentViews,

@@ -3,7 +3,7 @@ import { RoleSums } from '../../allocator/roleSums.ts';
 import type { AllocationPlan, AllocatorSnapshot, RoleShare } from '../../allocator/types.ts';
 import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
 import { NO_RESOURCES, type Resources, sumOf, times } from '../../../../common/model/resources.ts';
-import { AGENTS, FRAMEWORKS } from '../../schema/mezzoKinds.ts';
+import { AGENTS, FRAMEWORKS } from '../../../../common/schema/mezzoKinds.ts';
 import { nodeCapacity } from '../capacity/agents.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import type { RoleView } from '../capacity/roleView.ts';

@@ -1,5 +1,5 @@
 import type { KubeObject, OwnerReference } from '../../../../common/ports/kubeApi.ts';
-import type { Node } from '../../schema/kubeObjects.ts';
+import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import { claimName, persistentVolumeName, VOLUME_LABEL } from './volumeNames.ts';
 
 /** Kubernetes objects of a volume: a PersistentVolume and a claim for each namespace that uses it. */

@@ -1,5 +1,5 @@
 import type { OwnerReference } from '../../../../common/ports/kubeApi.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { type FolderWork, folderPodName, VOLUME_LABEL } from './volumeNames.ts';
 
 /** The location of volumes on agents, and the Pod that creates and removes their folders. */

@@ -10,9 +10,9 @@ import {
 } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, PODS } from '../../schema/kubeKinds.ts';
-import type { Pod } from '../../schema/kubeObjects.ts';
-import { API_VERSION, RESERVATIONS, type ReservationObject } from '../../schema/mezzoKinds.ts';
+import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { API_VERSION, RESERVATIONS, type ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
 import { recordsOn, UNACKNOWLEDGED } from '../reservation/operationRecords.ts';
 import {
   DESTROYED,

@@ -7,7 +7,7 @@ import type {
   JournalQuery,
   RefusedEntry,
 } from '../../../../common/ports/journal.ts';
-import { JOURNAL_CALL_PATH, type SentCall } from '../../schema/http/journalCall.ts';
+import { JOURNAL_CALL_PATH, type SentCall } from '../../../../common/schema/http/journalCall.ts';
 import type { JournalPlace } from './journalPlace.ts';
 
 type HttpPlace = Extract<JournalPlace, { readonly kind: 'http' }>;

@@ -14,8 +14,8 @@ import {
   WRITTEN_BY,
 } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
-import { LEASES, NODES, PODS } from '../../schema/kubeKinds.ts';
-import { ROLES } from '../../schema/mezzoKinds.ts';
+import { LEASES, NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import { ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import { createSystemClock } from '../system/systemClock.ts';
 import { createKubeApi, type KubeApiClient, type KubeApiOptions } from './createKubeApi.ts';
 import { KubeConfig } from './kubeConfig.ts';

@@ -16,7 +16,7 @@ import {
   type WriteOptions,
 } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
-import { PODS } from '../../schema/kubeKinds.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { type Call, Caller, type KubeApiMetrics } from './caller.ts';
 import { Connections } from './connections.ts';
 import { Credentials, type KubeConfigSource, loadKubeConfig } from './credentials.ts';

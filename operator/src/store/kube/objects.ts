@@ -8,7 +8,7 @@ import {
   type SpecWriter,
   WRITTEN_BY,
 } from '../../../../common/ports/kubeApi.ts';
-import { GROUP } from '../../schema/mezzoKinds.ts';
+import { GROUP } from '../../../../common/schema/mezzoKinds.ts';
 
 export const apiVersionOf = (ref: ResourceRef): string =>
   ref.group === '' ? ref.version : `${ref.group}/${ref.version}`;

@@ -7,8 +7,8 @@ import {
 } from '../../../../../test/support/frameworkHarness.ts';
 import { frameworkId, rolePath } from '../../../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../../../common/model/labels.ts';
-import { PODS } from '../../../schema/kubeKinds.ts';
-import type { WireOperationStatus } from '../../../schema/mesos/event.ts';
+import { PODS } from '../../../../../common/schema/kubeKinds.ts';
+import type { WireOperationStatus } from '../../../../../common/schema/mesos/event.ts';
 
 let clock: FakeClock;
 let world: FrameworkHarness;

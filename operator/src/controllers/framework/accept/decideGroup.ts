@@ -1,7 +1,7 @@
 import { stableJson } from '../../../../../common/model/hash.ts';
 import { amountOf } from '../../../../../common/model/resources.ts';
-import { amountsFromMesos } from '../../../schema/mesos/resource.ts';
-import type { ExecutorInfo, TaskInfo } from '../../../schema/mesos/task.ts';
+import { amountsFromMesos } from '../../../../../common/schema/mesos/resource.ts';
+import type { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 
 /**
  * Minimum resources of an executor.

@@ -1,6 +1,6 @@
-import { MAX_ID_LENGTH } from '../../../schema/mesos/framework.ts';
-import type { OfferOperation } from '../../../schema/mesos/operation.ts';
-import type { ExecutorInfo, TaskInfo } from '../../../schema/mesos/task.ts';
+import { MAX_ID_LENGTH } from '../../../../../common/schema/mesos/framework.ts';
+import type { OfferOperation } from '../../../../../common/schema/mesos/operation.ts';
+import type { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { invalidTask, type RefusedTask } from '../status/refusedTask.ts';
 import { groupFault } from './decideGroup.ts';
 import {

@@ -9,10 +9,10 @@ import {
 } from '../../../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../../../common/model/labels.ts';
 import { ok, type Result, refuse } from '../../../../../common/model/result.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
-import { type CallOf, refuseMsOf } from '../../../schema/mesos/call.ts';
-import type { ExecutorInfo, TaskInfo } from '../../../schema/mesos/task.ts';
-import type { FrameworkObject } from '../../../schema/mezzoKinds.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import { type CallOf, refuseMsOf } from '../../../../../common/schema/mesos/call.ts';
+import type { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
+import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
 import type { OperationResult } from '../../reservation/frameworkReservations.ts';
 import type { ReservationOperation } from '../../reservation/planOperation.ts';
 import type { VolumeOperation } from '../../reservation/planVolume.ts';

@@ -1,6 +1,6 @@
 import { type FrameworkId, offerId, rolePath } from '../../../../../common/model/ids.ts';
-import { type CallOf, refuseMsOf } from '../../../schema/mesos/call.ts';
-import type { TaskInfo } from '../../../schema/mesos/task.ts';
+import { type CallOf, refuseMsOf } from '../../../../../common/schema/mesos/call.ts';
+import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { executorAsTask } from '../executor/executorPod.ts';
 import type { Executors } from '../executor/executors.ts';
 import { principalNamed, privilegesAsked } from '../pod/askedPrivileges.ts';

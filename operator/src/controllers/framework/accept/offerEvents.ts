@@ -1,5 +1,5 @@
 import type { AgentId, FrameworkId } from '../../../../../common/model/ids.ts';
-import type { SchedulerEvent } from '../../../schema/mesos/event.ts';
+import type { SchedulerEvent } from '../../../../../common/schema/mesos/event.ts';
 import type { FrameworkCallbacks } from '../../scheduling/types.ts';
 import type { Registration } from '../registration/registration.ts';
 import type { FrameworkHubOptions } from '../types.ts';

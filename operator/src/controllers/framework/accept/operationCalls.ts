@@ -1,6 +1,6 @@
 import type { FrameworkId } from '../../../../../common/model/ids.ts';
-import { type CallOf, uuidFromBase64 } from '../../../schema/mesos/call.ts';
-import type { SchedulerEvent } from '../../../schema/mesos/event.ts';
+import { type CallOf, uuidFromBase64 } from '../../../../../common/schema/mesos/call.ts';
+import type { SchedulerEvent } from '../../../../../common/schema/mesos/event.ts';
 import type { FrameworkHubOptions } from '../types.ts';
 import type { OperationStatuses } from './operationStatuses.ts';
 

@@ -13,14 +13,14 @@ import {
 import { OperatorWorld } from '../../../../../test/support/operatorWorld.ts';
 import { createSeededRng } from '../../../../../common/model/seededRng.ts';
 import { type KubeApi, KubeApiError } from '../../../../../common/ports/kubeApi.ts';
-import type { WireOffer, WireOperationStatus } from '../../../schema/mesos/event.ts';
+import type { WireOffer, WireOperationStatus } from '../../../../../common/schema/mesos/event.ts';
 import {
   FRAMEWORKS,
   type FrameworkObject,
   RESERVATIONS,
   type ReservationObject,
   ROLES,
-} from '../../../schema/mezzoKinds.ts';
+} from '../../../../../common/schema/mezzoKinds.ts';
 import { createFrameworkHub, type FrameworkHub } from '../hub.ts';
 
 /**

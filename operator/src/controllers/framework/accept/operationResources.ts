@@ -1,9 +1,9 @@
 import type { Resources } from '../../../../../common/model/resources.ts';
 import { isEmpty } from '../../../../../common/model/resources.ts';
 import { ok, type Result, refuse } from '../../../../../common/model/result.ts';
-import { printable } from '../../../schema/mesos/framework.ts';
-import type { OfferOperation } from '../../../schema/mesos/operation.ts';
-import { amountsFromMesos, type MesosResource } from '../../../schema/mesos/resource.ts';
+import { printable } from '../../../../../common/schema/mesos/framework.ts';
+import type { OfferOperation } from '../../../../../common/schema/mesos/operation.ts';
+import { amountsFromMesos, type MesosResource } from '../../../../../common/schema/mesos/resource.ts';
 import type { ReservationStack } from '../../reservation/planOperation.ts';
 
 /** The framework and the offers of an ACCEPT. */

@@ -1,7 +1,7 @@
 import type { FrameworkId } from '../../../../../common/model/ids.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
-import { uuidToBase64 } from '../../../schema/mesos/call.ts';
-import type { MesosOperationState, WireOperationStatus } from '../../../schema/mesos/event.ts';
+import { uuidToBase64 } from '../../../../../common/schema/mesos/call.ts';
+import type { MesosOperationState, WireOperationStatus } from '../../../../../common/schema/mesos/event.ts';
 import { updateUuid } from '../names.ts';
 import { type PendingUpdate, resendUntilAcknowledged, stopResending } from '../resend.ts';
 

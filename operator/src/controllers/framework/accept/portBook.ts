@@ -1,7 +1,7 @@
 import type { AgentId, FrameworkId, OfferId } from '../../../../../common/model/ids.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
-import type { WireOffer } from '../../../schema/mesos/event.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import type { WireOffer } from '../../../../../common/schema/mesos/event.ts';
 import { hasPodEnded } from '../../task/containerFacts.ts';
 import type { PortRange } from '../pod/podConfig.ts';
 import { hostPortsOf, minus, without } from '../pod/portRanges.ts';

@@ -6,7 +6,7 @@ import type { Rng } from '../../../../../common/ports/rng.ts';
 import type { CacheEvent, CacheReader } from '../../../runtime/cache.ts';
 import { OperatorError } from '../../../runtime/errors.ts';
 import type { WorkQueue } from '../../../runtime/workQueue.ts';
-import { RESERVATIONS, type ReservationObject } from '../../../schema/mezzoKinds.ts';
+import { RESERVATIONS, type ReservationObject } from '../../../../../common/schema/mezzoKinds.ts';
 import {
   isUnreserved,
   type OperationRecord,

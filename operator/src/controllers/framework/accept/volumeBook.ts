@@ -1,5 +1,5 @@
 import { amountOf } from '../../../../../common/model/resources.ts';
-import type { ReservationObject } from '../../../schema/mezzoKinds.ts';
+import type { ReservationObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { volumeNames } from '../../reservation/planVolume.ts';
 import type { Offer } from '../../scheduling/types.ts';
 import type { HeldVolume } from '../pod/podConfig.ts';

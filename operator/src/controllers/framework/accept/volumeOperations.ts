@@ -1,12 +1,12 @@
 import { amountOf } from '../../../../../common/model/resources.ts';
 import { ok, type Result, refuse } from '../../../../../common/model/result.ts';
-import { idFault, printable } from '../../../schema/mesos/framework.ts';
-import type { OfferOperation } from '../../../schema/mesos/operation.ts';
+import { idFault, printable } from '../../../../../common/schema/mesos/framework.ts';
+import type { OfferOperation } from '../../../../../common/schema/mesos/operation.ts';
 import {
   amountFromScalar,
   amountsFromMesos,
   type MesosResource,
-} from '../../../schema/mesos/resource.ts';
+} from '../../../../../common/schema/mesos/resource.ts';
 import type { VolumeOperation, VolumeRequest } from '../../reservation/planVolume.ts';
 import { type AcceptContext, stackOfResource } from './operationResources.ts';
 

@@ -6,9 +6,9 @@ import {
   taskInfo,
 } from '../../../../../test/support/frameworkHarness.ts';
 import { frameworkId, rolePath } from '../../../../../common/model/ids.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
-import type { WireOffer, WireOperationStatus } from '../../../schema/mesos/event.ts';
-import type { ReservationObject } from '../../../schema/mezzoKinds.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import type { WireOffer, WireOperationStatus } from '../../../../../common/schema/mesos/event.ts';
+import type { ReservationObject } from '../../../../../common/schema/mezzoKinds.ts';
 
 const MB = 2 ** 20;
 const ROLE = rolePath('eng');

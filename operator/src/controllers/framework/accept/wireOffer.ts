@@ -1,18 +1,18 @@
 import type { FrameworkId } from '../../../../../common/model/ids.ts';
-import type { Node } from '../../../schema/kubeObjects.ts';
+import type { Node } from '../../../../../common/schema/kubeObjects.ts';
 import type {
   WireInverseOffer,
   WireOffer,
   WireUnavailability,
   WireUrl,
-} from '../../../schema/mesos/event.ts';
-import type { MesosCapability } from '../../../schema/mesos/framework.ts';
+} from '../../../../../common/schema/mesos/event.ts';
+import type { MesosCapability } from '../../../../../common/schema/mesos/framework.ts';
 import {
   type OfferedAmounts,
   resourcesToMesos,
   type WireReservation,
-} from '../../../schema/mesos/resource.ts';
-import type { ReservationObject } from '../../../schema/mezzoKinds.ts';
+} from '../../../../../common/schema/mesos/resource.ts';
+import type { ReservationObject } from '../../../../../common/schema/mezzoKinds.ts';
 import type { InverseOffer } from '../../../state/inverseOfferBook.ts';
 import type { Unavailability } from '../../../state/offerBook.ts';
 import { stackOf } from '../../reservation/planOperation.ts';

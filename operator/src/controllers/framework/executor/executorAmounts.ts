@@ -8,15 +8,15 @@ import {
   NO_RESOURCES,
   type Resources,
 } from '../../../../../common/model/resources.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
-import { amountsFromMesos } from '../../../schema/mesos/resource.ts';
-import type { ExecutorInfo, TaskInfo } from '../../../schema/mesos/task.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import { amountsFromMesos } from '../../../../../common/schema/mesos/resource.ts';
+import type { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import {
   formatQuantity,
   formatResources,
   parseResources,
   resourcesFromKube,
-} from '../../../schema/quantity.ts';
+} from '../../../../../common/schema/quantity.ts';
 import { specOf, statusOf, TASK_CONTAINER } from '../../task/containerFacts.ts';
 import {
   type ExecutorView,

@@ -1,15 +1,15 @@
 import { type FrameworkId, frameworkId, type TaskId, taskId } from '../../../../../common/model/ids.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { CacheReader } from '../../../runtime/cache.ts';
-import type { RelayedCall, RelayReply } from '../../../schema/http/executorRelay.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
+import type { RelayedCall, RelayReply } from '../../../../../common/schema/http/executorRelay.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import {
   type ExecutorCall,
   type ExecutorEvent,
   type ExecutorStatus,
   parseExecutorCall,
   TERMINAL_STATES,
-} from '../../../schema/mesos/executorCall.ts';
+} from '../../../../../common/schema/mesos/executorCall.ts';
 import type { ExecutorMessage } from '../types.ts';
 import { type ExecutorEntry, hasExecutorEnded } from './executorEntry.ts';
 import type { ExecutorLinks } from './executorLinks.ts';

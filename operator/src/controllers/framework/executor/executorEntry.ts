@@ -1,13 +1,13 @@
 import type { AgentId, FrameworkId, TaskId } from '../../../../../common/model/ids.ts';
 import type { CancelTimer } from '../../../../../common/ports/clock.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
-import { uuidToBase64 } from '../../../schema/mesos/call.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import { uuidToBase64 } from '../../../../../common/schema/mesos/call.ts';
 import type {
   MesosReason,
   MesosStatusSource,
   MesosTaskState,
-} from '../../../schema/mesos/event.ts';
-import { TERMINAL_STATES } from '../../../schema/mesos/executorCall.ts';
+} from '../../../../../common/schema/mesos/event.ts';
+import { TERMINAL_STATES } from '../../../../../common/schema/mesos/executorCall.ts';
 import { hasPodEnded, stateOf, TASK_CONTAINER } from '../../task/containerFacts.ts';
 import { updateUuid } from '../names.ts';
 import type { PendingUpdate } from '../resend.ts';

@@ -1,7 +1,7 @@
 import { equalJson } from '../../../../../common/model/hash.ts';
 import type { FrameworkId } from '../../../../../common/model/ids.ts';
-import { idFault } from '../../../schema/mesos/framework.ts';
-import type { ExecutorInfo, TaskInfo } from '../../../schema/mesos/task.ts';
+import { idFault } from '../../../../../common/schema/mesos/framework.ts';
+import type { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { taskFault } from '../pod/taskToPod.ts';
 import { amountsFault } from './executorAmounts.ts';
 import { newTask } from './executorRecord.ts';

@@ -2,8 +2,8 @@ import { type FrameworkId, type TaskId, taskId } from '../../../../../common/mod
 import { ok, type Result, refuse } from '../../../../../common/model/result.ts';
 import type { CancelTimer, Clock } from '../../../../../common/ports/clock.ts';
 import type { IdSource } from '../../../../../common/ports/idSource.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
-import type { ExecutorInfo, TaskInfo } from '../../../schema/mesos/task.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import type { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import type { LaunchRequest } from '../../scheduling/types.ts';
 import { TASK_CONTAINER } from '../../task/containerFacts.ts';
 import type { LaunchFailure } from '../../task/launcher.ts';

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../../../common/ports/clock.ts';
-import type { RelayCommand, RelayHello } from '../../../schema/http/executorRelay.ts';
-import type { ExecutorEvent } from '../../../schema/mesos/executorCall.ts';
+import type { RelayCommand, RelayHello } from '../../../../../common/schema/http/executorRelay.ts';
+import type { ExecutorEvent } from '../../../../../common/schema/mesos/executorCall.ts';
 
 /** The open stream of one node agent. Methods never throw and never block. */
 export interface AgentSink {

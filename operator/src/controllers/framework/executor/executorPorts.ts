@@ -1,5 +1,5 @@
-import type { Pod } from '../../../schema/kubeObjects.ts';
-import type { TaskInfo } from '../../../schema/mesos/task.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { takenPorts } from '../pod/ports.ts';
 import { executorViewOf, hasTaskEnded } from './executorRecord.ts';
 

@@ -8,11 +8,11 @@ import {
 } from '../../../../../common/model/ids.ts';
 import { ANNOTATION, EXECUTOR_TASK_PREFIX } from '../../../../../common/model/labels.ts';
 import type { Resources } from '../../../../../common/model/resources.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
-import { MESOS_TASK_STATES, type MesosTaskState } from '../../../schema/mesos/event.ts';
-import { TERMINAL_STATES } from '../../../schema/mesos/executorCall.ts';
-import { ExecutorInfo, TaskInfo } from '../../../schema/mesos/task.ts';
-import { parseResources } from '../../../schema/quantity.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import { MESOS_TASK_STATES, type MesosTaskState } from '../../../../../common/schema/mesos/event.ts';
+import { TERMINAL_STATES } from '../../../../../common/schema/mesos/executorCall.ts';
+import { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
+import { parseResources } from '../../../../../common/schema/quantity.ts';
 import { taskPodName } from '../names.ts';
 import { frameworkOf } from '../status/taskRecord.ts';
 

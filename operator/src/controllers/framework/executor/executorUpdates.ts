@@ -3,13 +3,13 @@ import { ANNOTATION } from '../../../../../common/model/labels.ts';
 import { NO_RESOURCES } from '../../../../../common/model/resources.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
-import { uuidFromBase64 } from '../../../schema/mesos/call.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import { uuidFromBase64 } from '../../../../../common/schema/mesos/call.ts';
 import type {
   MesosTaskState,
   SchedulerEvent,
   WireTaskStatus,
-} from '../../../schema/mesos/event.ts';
+} from '../../../../../common/schema/mesos/event.ts';
 import { TASK_CONTAINER } from '../../task/containerFacts.ts';
 import { resendUntilAcknowledged, stopResending } from '../resend.ts';
 import type { Audience } from '../status/audience.ts';

@@ -6,7 +6,7 @@ import {
 } from '../../../../../test/support/executorHarness.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import { rolePath } from '../../../../../common/model/ids.ts';
-import type { ReservationObject } from '../../../schema/mezzoKinds.ts';
+import type { ReservationObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { taskViewOf } from '../../task/taskView.ts';
 
 /**

@@ -6,8 +6,8 @@ import type { Logger } from '../../../../../common/ports/logger.ts';
 import type { CacheReader } from '../../../runtime/cache.ts';
 import { pauseAfter, REQUEUE_RULES, toOperatorError } from '../../../runtime/errors.ts';
 import { compareVersions } from '../../../runtime/resourceVersion.ts';
-import { PODS } from '../../../schema/kubeKinds.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
+import { PODS } from '../../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { isShrinkRefused, ledgerAnnotations, resizePatch } from './executorAmounts.ts';
 import {
   annotationsFor,

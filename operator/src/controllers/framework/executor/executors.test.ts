@@ -12,10 +12,10 @@ import { type FrameworkHarness, launchOf } from '../../../../../test/support/fra
 import { frameworkId } from '../../../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../../../common/model/labels.ts';
 import type { KubeObject } from '../../../../../common/ports/kubeApi.ts';
-import type { RelayReply } from '../../../schema/http/executorRelay.ts';
-import { PODS } from '../../../schema/kubeKinds.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
-import type { WireTaskStatus } from '../../../schema/mesos/event.ts';
+import type { RelayReply } from '../../../../../common/schema/http/executorRelay.ts';
+import { PODS } from '../../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import type { WireTaskStatus } from '../../../../../common/schema/mesos/event.ts';
 import { taskViewOf } from '../../task/taskView.ts';
 
 let clock: FakeClock;

@@ -1,10 +1,10 @@
 import type { FrameworkId, TaskId } from '../../../../../common/model/ids.ts';
 import type { CancelTimer } from '../../../../../common/ports/clock.ts';
-import type { RelayedCall, RelayHello, RelayReply } from '../../../schema/http/executorRelay.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
-import type { MesosReason, SchedulerEvent } from '../../../schema/mesos/event.ts';
-import type { ExecutorEvent } from '../../../schema/mesos/executorCall.ts';
-import type { TaskInfo } from '../../../schema/mesos/task.ts';
+import type { RelayedCall, RelayHello, RelayReply } from '../../../../../common/schema/http/executorRelay.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import type { MesosReason, SchedulerEvent } from '../../../../../common/schema/mesos/event.ts';
+import type { ExecutorEvent } from '../../../../../common/schema/mesos/executorCall.ts';
+import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { updateUuid } from '../names.ts';
 import type { Audience } from '../status/audience.ts';
 import type { PodWriter } from '../status/podWriter.ts';

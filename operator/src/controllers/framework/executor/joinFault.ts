@@ -1,8 +1,8 @@
 import { amountOf } from '../../../../../common/model/resources.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
-import { amountsFromMesos } from '../../../schema/mesos/resource.ts';
-import type { TaskInfo } from '../../../schema/mesos/task.ts';
-import { resourcesFromKube } from '../../../schema/quantity.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import { amountsFromMesos } from '../../../../../common/schema/mesos/resource.ts';
+import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
+import { resourcesFromKube } from '../../../../../common/schema/quantity.ts';
 import { specOf, TASK_CONTAINER } from '../../task/containerFacts.ts';
 import type { PersistentVolumes } from '../pod/persistentVolumes.ts';
 import { COUNTED, RESIZED } from './executorAmounts.ts';

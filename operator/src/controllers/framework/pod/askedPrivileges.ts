@@ -1,5 +1,5 @@
 import { frameworkId, rolePath } from '../../../../../common/model/ids.ts';
-import type { TaskInfo } from '../../../schema/mesos/task.ts';
+import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import type { Principal } from '../types.ts';
 import type { PodContext } from './podContext.ts';
 import { AskedPrivileges, type Privilege } from './privileges.ts';

@@ -1,7 +1,7 @@
 import { ok, refuse } from '../../../../../common/model/result.ts';
-import type { Container, Probe } from '../../../schema/kubeObjects.ts';
-import type { CheckInfo, HealthCheck } from '../../../schema/mesos/check.ts';
-import type { TaskInfo } from '../../../schema/mesos/task.ts';
+import type { Container, Probe } from '../../../../../common/schema/kubeObjects.ts';
+import type { CheckInfo, HealthCheck } from '../../../../../common/schema/mesos/check.ts';
+import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { checkCommandOf } from './command.ts';
 import type { Translated } from './podContext.ts';
 

@@ -1,6 +1,6 @@
 import { ok, refuse } from '../../../../../common/model/result.ts';
-import type { Container } from '../../../schema/kubeObjects.ts';
-import type { CommandInfo } from '../../../schema/mesos/command.ts';
+import type { Container } from '../../../../../common/schema/kubeObjects.ts';
+import type { CommandInfo } from '../../../../../common/schema/mesos/command.ts';
 import { literal } from '../../task/literal.ts';
 import type { Translated } from './podContext.ts';
 

@@ -1,7 +1,7 @@
 import { ok, refuse } from '../../../../../common/model/result.ts';
-import type { Container, Pod, PodVolume, VolumeMount } from '../../../schema/kubeObjects.ts';
-import type { ContainerInfo, LinuxInfo } from '../../../schema/mesos/container.ts';
-import type { TaskInfo } from '../../../schema/mesos/task.ts';
+import type { Container, Pod, PodVolume, VolumeMount } from '../../../../../common/schema/kubeObjects.ts';
+import type { ContainerInfo, LinuxInfo } from '../../../../../common/schema/mesos/container.ts';
+import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { RESTRICTED_CONTAINER } from '../../task/buildTaskPod.ts';
 import { type ParameterEffects, parameterEffects } from './dockerParameters.ts';
 import { DNS_LABEL, type PodContext, type Translated } from './podContext.ts';

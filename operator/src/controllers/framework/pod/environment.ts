@@ -1,7 +1,7 @@
 import { ok, refuse } from '../../../../../common/model/result.ts';
-import type { EnvVar } from '../../../schema/kubeObjects.ts';
-import type { EnvironmentVariable, Secret } from '../../../schema/mesos/command.ts';
-import type { TaskInfo } from '../../../schema/mesos/task.ts';
+import type { EnvVar } from '../../../../../common/schema/kubeObjects.ts';
+import type { EnvironmentVariable, Secret } from '../../../../../common/schema/mesos/command.ts';
+import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { literal } from '../../task/literal.ts';
 import { type PodContext, SANDBOX, type Translated } from './podContext.ts';
 

@@ -1,8 +1,8 @@
 import { taskId } from '../../../../../common/model/ids.ts';
 import { add, isEmpty, NO_RESOURCES } from '../../../../../common/model/resources.ts';
 import { ok, refuse } from '../../../../../common/model/result.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
-import type { ExecutorInfo, TaskInfo } from '../../../schema/mesos/task.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import type { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { groupPodName } from '../names.ts';
 import { graceSecondsOf } from './killPolicy.ts';
 import type { PodContext, Translated } from './podContext.ts';

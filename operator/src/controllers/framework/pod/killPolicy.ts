@@ -1,4 +1,4 @@
-import type { KillPolicy } from '../../../schema/mesos/task.ts';
+import type { KillPolicy } from '../../../../../common/schema/mesos/task.ts';
 
 /**
  * Default grace period of Mesos's command executor.

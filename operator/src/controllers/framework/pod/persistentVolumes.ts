@@ -1,8 +1,8 @@
 import { ok, refuse } from '../../../../../common/model/result.ts';
-import type { PodVolume, VolumeMount } from '../../../schema/kubeObjects.ts';
-import { printable } from '../../../schema/mesos/framework.ts';
-import { amountFromScalar, type MesosResource } from '../../../schema/mesos/resource.ts';
-import type { TaskInfo } from '../../../schema/mesos/task.ts';
+import type { PodVolume, VolumeMount } from '../../../../../common/schema/kubeObjects.ts';
+import { printable } from '../../../../../common/schema/mesos/framework.ts';
+import { amountFromScalar, type MesosResource } from '../../../../../common/schema/mesos/resource.ts';
+import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { claimName } from '../../volume/volumeNames.ts';
 import type { HeldVolume } from './podConfig.ts';
 import type { PodContext, Translated } from './podContext.ts';

@@ -1,6 +1,6 @@
 import type { RolePath } from '../../../../../common/model/ids.ts';
 import type { Result } from '../../../../../common/model/result.ts';
-import type { FrameworkObject } from '../../../schema/mezzoKinds.ts';
+import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
 import type { FrameworkPlace } from '../types.ts';
 import type { FetcherConfig, HeldVolume, PortRange } from './podConfig.ts';
 import type { Privileges } from './privileges.ts';

@@ -1,11 +1,11 @@
 import { type TaskId, taskId } from '../../../../../common/model/ids.ts';
 import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../../../common/model/labels.ts';
 import { isEmpty } from '../../../../../common/model/resources.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
-import type { TaskAmounts } from '../../../schema/mesos/resource.ts';
-import type { TaskInfo } from '../../../schema/mesos/task.ts';
-import { API_VERSION } from '../../../schema/mezzoKinds.ts';
-import { formatResources } from '../../../schema/quantity.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import type { TaskAmounts } from '../../../../../common/schema/mesos/resource.ts';
+import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
+import { API_VERSION } from '../../../../../common/schema/mezzoKinds.ts';
+import { formatResources } from '../../../../../common/schema/quantity.ts';
 import { roleLabel } from '../../task/buildTaskPod.ts';
 import { TASK_CONTAINER } from '../../task/containerFacts.ts';
 import { frameworkObjectName } from '../names.ts';

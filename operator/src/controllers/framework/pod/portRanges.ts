@@ -1,4 +1,4 @@
-import type { Container, Pod } from '../../../schema/kubeObjects.ts';
+import type { Container, Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { PortRange } from './podConfig.ts';
 
 /** Host ports of a Pod, or only of the given containers. */

@@ -1,8 +1,8 @@
 import { ok, refuse } from '../../../../../common/model/result.ts';
-import type { Container } from '../../../schema/kubeObjects.ts';
-import type { PortMapping } from '../../../schema/mesos/container.ts';
-import type { MesosResource } from '../../../schema/mesos/resource.ts';
-import type { TaskInfo } from '../../../schema/mesos/task.ts';
+import type { Container } from '../../../../../common/schema/kubeObjects.ts';
+import type { PortMapping } from '../../../../../common/schema/mesos/container.ts';
+import type { MesosResource } from '../../../../../common/schema/mesos/resource.ts';
+import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import type { PortRange } from './podConfig.ts';
 import type { PodContext, Translated } from './podContext.ts';
 

@@ -1,4 +1,4 @@
-import type { Pod } from '../../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 
 /**
  * Returns the image pull Secrets without duplicates. If there are none, the field is omitted so

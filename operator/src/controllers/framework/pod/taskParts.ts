@@ -1,9 +1,9 @@
 import { amountOf, isEmpty } from '../../../../../common/model/resources.ts';
 import { ok, refuse } from '../../../../../common/model/result.ts';
-import type { Container, Pod, PodVolume } from '../../../schema/kubeObjects.ts';
-import type { TaskAmounts } from '../../../schema/mesos/resource.ts';
-import type { TaskInfo } from '../../../schema/mesos/task.ts';
-import { formatQuantity } from '../../../schema/quantity.ts';
+import type { Container, Pod, PodVolume } from '../../../../../common/schema/kubeObjects.ts';
+import type { TaskAmounts } from '../../../../../common/schema/mesos/resource.ts';
+import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
+import { formatQuantity } from '../../../../../common/schema/quantity.ts';
 import { probesOf } from './checks.ts';
 import { commandOf } from './command.ts';
 import { extrasOf, imageOf } from './containerInfo.ts';

@@ -1,13 +1,13 @@
 import { amountOf, isEmpty } from '../../../../../common/model/resources.ts';
 import { ok, refuse } from '../../../../../common/model/result.ts';
-import type { ResourceRequirements } from '../../../schema/kubeObjects.ts';
+import type { ResourceRequirements } from '../../../../../common/schema/kubeObjects.ts';
 import {
   amountFromScalar,
   amountsFromMesos,
   type TaskAmounts,
-} from '../../../schema/mesos/resource.ts';
-import type { TaskInfo } from '../../../schema/mesos/task.ts';
-import { formatQuantity } from '../../../schema/quantity.ts';
+} from '../../../../../common/schema/mesos/resource.ts';
+import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
+import { formatQuantity } from '../../../../../common/schema/quantity.ts';
 import { containerResources } from '../../task/buildTaskPod.ts';
 import type { Translated } from './podContext.ts';
 import { PORTS } from './ports.ts';

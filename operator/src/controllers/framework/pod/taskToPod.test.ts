@@ -9,8 +9,8 @@ import {
   refusalOf,
 } from '../../../../../test/support/taskPods.ts';
 import { frameworkId, taskId } from '../../../../../common/model/ids.ts';
-import { withoutNulls } from '../../../schema/mesos/lenient.ts';
-import { TaskInfo } from '../../../schema/mesos/task.ts';
+import { withoutNulls } from '../../../../../common/schema/mesos/lenient.ts';
+import { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { frameworkObjectName, taskPodName, updateUuid } from '../names.ts';
 import { taskToPod } from './taskToPod.ts';
 

@@ -1,9 +1,9 @@
 import { type TaskId, taskId } from '../../../../../common/model/ids.ts';
 import { ok, refuse } from '../../../../../common/model/result.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
-import { idFault } from '../../../schema/mesos/framework.ts';
-import type { TaskAmounts } from '../../../schema/mesos/resource.ts';
-import type { TaskInfo } from '../../../schema/mesos/task.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import { idFault } from '../../../../../common/schema/mesos/framework.ts';
+import type { TaskAmounts } from '../../../../../common/schema/mesos/resource.ts';
+import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { RESTRICTED_POD } from '../../task/buildTaskPod.ts';
 import { TASK_CONTAINER } from '../../task/containerFacts.ts';
 import { taskPodName } from '../names.ts';

@@ -1,7 +1,7 @@
 import { ok, refuse } from '../../../../../common/model/result.ts';
-import type { PodVolume, VolumeMount } from '../../../schema/kubeObjects.ts';
-import type { Volume } from '../../../schema/mesos/container.ts';
-import type { TaskInfo } from '../../../schema/mesos/task.ts';
+import type { PodVolume, VolumeMount } from '../../../../../common/schema/kubeObjects.ts';
+import type { Volume } from '../../../../../common/schema/mesos/container.ts';
+import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { secretKeyOf } from './environment.ts';
 import { type PodContext, SANDBOX, type Translated } from './podContext.ts';
 import { privilegeFault } from './privileges.ts';

@@ -6,8 +6,8 @@ import {
   frameworkInfoFault,
   printable,
   rolesOf,
-} from '../../../schema/mesos/framework.ts';
-import type { OfferConstraints } from '../../../schema/mesos/offerConstraints.ts';
+} from '../../../../../common/schema/mesos/framework.ts';
+import type { OfferConstraints } from '../../../../../common/schema/mesos/offerConstraints.ts';
 import type { FrameworkProfile } from '../types.ts';
 import { type OfferRules, offerRulesOf } from './offerRules.ts';
 

@@ -7,12 +7,12 @@ import {
 } from '../../../allocator/offerConstraints.ts';
 import { type Resources, resources } from '../../../../../common/model/resources.ts';
 import { ok, type Result, refuse } from '../../../../../common/model/result.ts';
-import { type FrameworkInfo, printable } from '../../../schema/mesos/framework.ts';
+import { type FrameworkInfo, printable } from '../../../../../common/schema/mesos/framework.ts';
 import type {
   OfferConstraints,
   WireAttributeConstraint,
-} from '../../../schema/mesos/offerConstraints.ts';
-import { amountFromScalar } from '../../../schema/mesos/resource.ts';
+} from '../../../../../common/schema/mesos/offerConstraints.ts';
+import { amountFromScalar } from '../../../../../common/schema/mesos/resource.ts';
 
 /** Offer constraints and filters of a framework, per role. */
 export interface OfferRules {

@@ -1,6 +1,6 @@
 import type { RolePath } from '../../../../../common/model/ids.ts';
 import type { CacheReader } from '../../../runtime/cache.ts';
-import type { QuotaObject, RoleObject } from '../../../schema/mezzoKinds.ts';
+import type { QuotaObject, RoleObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { Scheduling } from '../../scheduling/types.ts';
 import { closedRoles, type RoleRule } from './decideSubscription.ts';

@@ -1,5 +1,5 @@
 import { type FrameworkId, frameworkId } from '../../../../../common/model/ids.ts';
-import type { FrameworkObject } from '../../../schema/mezzoKinds.ts';
+import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
 import type { FrameworkPlace, FrameworkProfile } from '../types.ts';
 import { type FrameworkObjects, placeOf } from './frameworkObjects.ts';
 import type { Lifecycle } from './lifecycle.ts';

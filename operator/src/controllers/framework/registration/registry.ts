@@ -1,5 +1,5 @@
 import type { FrameworkId } from '../../../../../common/model/ids.ts';
-import type { SchedulerEvent } from '../../../schema/mesos/event.ts';
+import type { SchedulerEvent } from '../../../../../common/schema/mesos/event.ts';
 import type { Audience } from '../status/audience.ts';
 import type { CallCounts } from '../types.ts';
 import { isCompleted, type Registration } from './registration.ts';

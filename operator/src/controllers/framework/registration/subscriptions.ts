@@ -1,9 +1,9 @@
 import { type FrameworkId, frameworkId, type RolePath, rolePath } from '../../../../../common/model/ids.ts';
 import { isKubeError } from '../../../../../common/ports/kubeApi.ts';
-import type { CallOf } from '../../../schema/mesos/call.ts';
-import { ipToMesosInt, type WireMasterInfo } from '../../../schema/mesos/event.ts';
-import { rolesOf } from '../../../schema/mesos/framework.ts';
-import { MESOS_VERSION } from '../../../schema/mesos/version.ts';
+import type { CallOf } from '../../../../../common/schema/mesos/call.ts';
+import { ipToMesosInt, type WireMasterInfo } from '../../../../../common/schema/mesos/event.ts';
+import { rolesOf } from '../../../../../common/schema/mesos/framework.ts';
+import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
 import type { FrameworkCallbacks, FrameworkRegistration } from '../../scheduling/types.ts';
 import type { EventSink, FrameworkHubOptions, FrameworkProfile, Principal } from '../types.ts';
 import { decideSubscription, decideUpdate } from './decideSubscription.ts';

@@ -1,4 +1,4 @@
-import type { MesosCapability } from '../../../schema/mesos/framework.ts';
+import type { MesosCapability } from '../../../../../common/schema/mesos/framework.ts';
 
 /** Whether the updates of a framework's tasks are sent. */
 export type Audience =

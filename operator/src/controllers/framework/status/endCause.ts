@@ -1,5 +1,5 @@
 import { ANNOTATION } from '../../../../../common/model/labels.ts';
-import type { ContainerState, Pod } from '../../../schema/kubeObjects.ts';
+import type { ContainerState, Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { CONTAINER_UNKNOWN, type PodFailure, podFailureOf } from '../../../state/podFailure.ts';
 import { type PodReason, podReasonOf } from '../../task/collectedPod.ts';
 import {

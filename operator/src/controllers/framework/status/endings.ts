@@ -2,7 +2,7 @@ import type {
   MesosReason,
   MesosStatusSource,
   MesosTaskState,
-} from '../../../schema/mesos/event.ts';
+} from '../../../../../common/schema/mesos/event.ts';
 
 /** All ways a task can end, as far as its Pod shows them. */
 export const END_CAUSES = [

@@ -1,6 +1,6 @@
 import type { FrameworkId } from '../../../../../common/model/ids.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
-import type { SchedulerEvent, WireTaskStatus } from '../../../schema/mesos/event.ts';
+import type { SchedulerEvent, WireTaskStatus } from '../../../../../common/schema/mesos/event.ts';
 import type { CallCounts } from '../types.ts';
 import { stateFor } from './endings.ts';
 import type { RefusedTask } from './refusedTask.ts';

@@ -1,4 +1,4 @@
-import type { Pod } from '../../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { launchFailureOf } from '../../task/containerFacts.ts';
 import { LAUNCH_FAILED_PREFIX } from './endCause.ts';
 import type { PodWriter } from './podWriter.ts';

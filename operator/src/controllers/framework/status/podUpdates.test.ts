@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { ContainerState, Pod } from '../../../schema/kubeObjects.ts';
+import type { ContainerState, Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { END_CAUSES, ENDINGS, stateFor } from './endings.ts';
 import { updatesOf } from './podUpdates.ts';
 

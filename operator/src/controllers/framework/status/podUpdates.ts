@@ -1,15 +1,15 @@
 import { ANNOTATION } from '../../../../../common/model/labels.ts';
 import { amountOf } from '../../../../../common/model/resources.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type {
   MesosReason,
   MesosStatusSource,
   MesosTaskState,
   WireCheckStatus,
   WireTaskStatus,
-} from '../../../schema/mesos/event.ts';
-import { scalarFromAmount } from '../../../schema/mesos/resource.ts';
-import { resourcesFromKube } from '../../../schema/quantity.ts';
+} from '../../../../../common/schema/mesos/event.ts';
+import { scalarFromAmount } from '../../../../../common/schema/mesos/resource.ts';
+import { resourcesFromKube } from '../../../../../common/schema/quantity.ts';
 import { specOf, startedAtOf, stateOf, TASK_CONTAINER } from '../../task/containerFacts.ts';
 import { hasEndedFirst } from '../../task/endedFirst.ts';
 import { type HealthVerdict, verdictOf } from '../../task/taskHealth.ts';

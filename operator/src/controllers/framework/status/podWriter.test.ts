@@ -7,8 +7,8 @@ import { TASK_FINALIZER } from '../../../../../common/model/labels.ts';
 import { createSeededRng } from '../../../../../common/model/seededRng.ts';
 import { type DeleteOptions, type KubeApi, KubeApiError } from '../../../../../common/ports/kubeApi.ts';
 import { Cache } from '../../../runtime/cache.ts';
-import { PODS } from '../../../schema/kubeKinds.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
+import { PODS } from '../../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { PodWriter } from './podWriter.ts';
 
 const KEY = { name: 'p', namespace: 'tenants' };

@@ -1,5 +1,5 @@
 import type { TaskId } from '../../../../../common/model/ids.ts';
-import type { MesosReason, MesosTaskState } from '../../../schema/mesos/event.ts';
+import type { MesosReason, MesosTaskState } from '../../../../../common/schema/mesos/event.ts';
 import type { LaunchVerdict } from '../../scheduling/types.ts';
 import type { LaunchFailure } from '../../task/launcher.ts';
 import { limitRangeFault } from '../../task/podRefusal.ts';

@@ -8,10 +8,10 @@ import {
 import { POD_CONTEXT, parsedTask } from '../../../../../test/support/taskPods.ts';
 import { frameworkId } from '../../../../../common/model/ids.ts';
 import type { KubeObject } from '../../../../../common/ports/kubeApi.ts';
-import { NODES, PODS } from '../../../schema/kubeKinds.ts';
-import type { ContainerStatus, Pod } from '../../../schema/kubeObjects.ts';
-import type { WireTaskStatus } from '../../../schema/mesos/event.ts';
-import { ExecutorInfo } from '../../../schema/mesos/task.ts';
+import { NODES, PODS } from '../../../../../common/schema/kubeKinds.ts';
+import type { ContainerStatus, Pod } from '../../../../../common/schema/kubeObjects.ts';
+import type { WireTaskStatus } from '../../../../../common/schema/mesos/event.ts';
+import { ExecutorInfo } from '../../../../../common/schema/mesos/task.ts';
 import { taskGroupToPod } from '../pod/groupToPod.ts';
 import type { PodContext, Translated } from '../pod/podContext.ts';
 import { type TranslatedTask, taskToPod } from '../pod/taskToPod.ts';

@@ -2,8 +2,8 @@ import type { AgentId, FrameworkId, TaskId } from '../../../../../common/model/i
 import { ANNOTATION } from '../../../../../common/model/labels.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
-import type { MesosTaskState, WireTaskStatus } from '../../../schema/mesos/event.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import type { MesosTaskState, WireTaskStatus } from '../../../../../common/schema/mesos/event.ts';
 import { hasEnded, isSingle } from '../../task/containerFacts.ts';
 import { updateUuid } from '../names.ts';
 import { graceSecondsOf } from '../pod/killPolicy.ts';

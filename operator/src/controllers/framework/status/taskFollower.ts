@@ -1,7 +1,7 @@
 import type { AgentId, FrameworkId, TaskId } from '../../../../../common/model/ids.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
-import type { MesosTaskState } from '../../../schema/mesos/event.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import type { MesosTaskState } from '../../../../../common/schema/mesos/event.ts';
 
 export interface TaskStatus {
   readonly task: TaskId;

@@ -6,7 +6,7 @@ import {
   type TaskId,
 } from '../../../../../common/model/ids.ts';
 import { ANNOTATION, LABEL } from '../../../../../common/model/labels.ts';
-import type { Pod } from '../../../schema/kubeObjects.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { annotationOf } from '../../task/containerFacts.ts';
 import { isOfFramework } from '../../task/jobOfPod.ts';
 import { frameworkObjectName } from '../names.ts';

@@ -7,8 +7,8 @@ import {
   taskPod,
 } from '../../../../../test/support/operatorWorld.ts';
 import { agentId, frameworkId, offerId, rolePath } from '../../../../../common/model/ids.ts';
-import { PODS } from '../../../schema/kubeKinds.ts';
-import { AGENTS } from '../../../schema/mezzoKinds.ts';
+import { PODS } from '../../../../../common/schema/kubeKinds.ts';
+import { AGENTS } from '../../../../../common/schema/mezzoKinds.ts';
 import type { OutstandingOffer } from '../../../state/offerBook.ts';
 import { gatherSnapshot, type SnapshotInput } from '../../capacity/snapshot.ts';
 import { AgentCache } from './agentCache.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { type RolePath, rolePath } from '../../../../common/model/ids.ts';
+import { type RolePath, rolePath } from '../../model/ids.ts';
 import { Double, IdValue, listOf, optionalEnum } from './lenient.ts';
 import { MESOS_CAPABILITIES, type MesosCapability } from './words.ts';
 

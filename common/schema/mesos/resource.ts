@@ -8,8 +8,8 @@ import {
   resources,
   subtract,
   sumOf,
-} from '../../../../common/model/resources.ts';
-import { ok, type Result, refuse } from '../../../../common/model/result.ts';
+} from '../../model/resources.ts';
+import { ok, type Result, refuse } from '../../model/result.ts';
 import { Double, Integer, listOf, optionalEnum } from './lenient.ts';
 
 const ResourceLabels = z.object({

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import * as fc from '../../../../test/support/fastCheck.ts';
-import { resources } from '../../../../common/model/resources.ts';
+import * as fc from '../../../test/support/fastCheck.ts';
+import { resources } from '../../model/resources.ts';
 import {
   amountFromScalar,
   amountsFromMesos,

@@ -1,4 +1,4 @@
-import { ok, type Result, refuse } from '../../../../../common/model/result.ts';
+import { ok, type Result, refuse } from '../../../model/result.ts';
 import { type Field, MAX_MESSAGE_DEPTH, type MessageType, type ScalarType } from './types.ts';
 import { ProtoFault, WIRE, WireReader } from './wireReader.ts';
 

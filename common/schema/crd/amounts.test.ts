@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { rootSchemaOf } from '../../../../tools/generate/customResourceDefinition.ts';
-import type { StructuralSchema } from '../../../../tools/generate/structuralSchema.ts';
+import { rootSchemaOf } from '../../../tools/generate/customResourceDefinition.ts';
+import type { StructuralSchema } from '../../../tools/generate/structuralSchema.ts';
 import { KIND_TABLE, type KindEntry } from '../kindTable.ts';
 
-const POLICY = join(import.meta.dirname, '../../../../charts/mezzo/files/fractions.yaml');
+const POLICY = join(import.meta.dirname, '../../../charts/mezzo/files/fractions.yaml');
 
 /** JSON pointers to the maps of amounts below a field, with every index that a list may have. */
 function mapsIn(schema: StructuralSchema, at: string): readonly string[] {

@@ -1,7 +1,7 @@
-import type { NodeSelectorTerm } from '../../../common/model/podPlacement.ts';
-import type { PodRules } from '../../../common/model/podRules.ts';
-import type { Taint } from '../../../common/model/taints.ts';
-import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import type { NodeSelectorTerm } from '../model/podPlacement.ts';
+import type { PodRules } from '../model/podRules.ts';
+import type { Taint } from '../model/taints.ts';
+import type { KubeObject } from '../ports/kubeApi.ts';
 
 /** The parts of built-in objects that Mezzo reads or writes, as JSON has them (times are strings). */
 

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
+import type { KubeObject, ResourceRef } from '../ports/kubeApi.ts';
 import { KIND_TABLE, type KindEntry } from './kindTable.ts';
 
 /** Parts of objects that were found valid: most writes change status or metadata and keep the spec. */

@@ -1,4 +1,4 @@
-import { ok, type Result, refuse } from '../../../../../common/model/result.ts';
+import { ok, type Result, refuse } from '../../../model/result.ts';
 import { join, missing } from './decodeProto.ts';
 import type { Field, FieldType, MessageType, ScalarType } from './types.ts';
 

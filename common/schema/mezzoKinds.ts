@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
+import type { KubeObject, ResourceRef } from '../ports/kubeApi.ts';
 import { GROUP, VERSION } from './apiGroup.ts';
 import type { AdhocJob } from './crd/adhocJob.ts';
 import type { Agent } from './crd/agent.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import * as fc from '../../../../../test/support/fastCheck.ts';
+import * as fc from '../../../../test/support/fastCheck.ts';
 import { CALL_CODEC, EVENT_CODEC } from '../schedulerCodec.ts';
 import { createCodecs } from './codec.ts';
 import { linkSchema } from './schema.ts';

@@ -1,4 +1,4 @@
-import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
+import type { ResourceRef } from '../ports/kubeApi.ts';
 
 const core = (plural: string, kind: string, namespaced: boolean): ResourceRef => ({
   group: '',

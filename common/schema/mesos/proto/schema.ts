@@ -1,4 +1,4 @@
-import { invariant } from '../../../../../common/model/result.ts';
+import { invariant } from '../../../model/result.ts';
 import type { EnumType, Field, FieldType, MessageType, ScalarType, WireTables } from './types.ts';
 
 const SCALARS: ReadonlySet<string> = new Set<ScalarType>([

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { JOURNAL_KINDS, type JournalKind } from '../../../../common/ports/journal.ts';
+import { JOURNAL_KINDS, type JournalKind } from '../../ports/journal.ts';
 
 /** Path at which `operator journal serve` receives the calls of operators. */
 export const JOURNAL_CALL_PATH = '/journal/v1';

@@ -1,4 +1,4 @@
-import type { Result } from '../../../../../common/model/result.ts';
+import type { Result } from '../../../model/result.ts';
 import { decodeProto } from './decodeProto.ts';
 import { encodeProto } from './encodeProto.ts';
 import { readJson } from './readJson.ts';

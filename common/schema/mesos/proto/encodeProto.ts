@@ -1,4 +1,4 @@
-import { invariant } from '../../../../../common/model/result.ts';
+import { invariant } from '../../../model/result.ts';
 import type { Field, FieldType, MessageType, ScalarType, WireObject } from './types.ts';
 import { WIRE } from './wireReader.ts';
 import { WireWriter } from './wireWriter.ts';

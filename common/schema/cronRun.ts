@@ -1,4 +1,4 @@
-import { LABEL } from '../../../common/model/labels.ts';
+import { LABEL } from '../model/labels.ts';
 import { API_VERSION } from './apiGroup.ts';
 
 /** The parts of a CronJob that its runs are created from. */

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
+import type { ResourceRef } from '../ports/kubeApi.ts';
 import { AdhocJob } from './crd/adhocJob.ts';
 import { Agent } from './crd/agent.ts';
 import { CronJob } from './crd/cronJob.ts';

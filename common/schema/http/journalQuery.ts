@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { JOURNAL_KINDS, type JournalPosition, type JournalQuery } from '../../../../common/ports/journal.ts';
+import { JOURNAL_KINDS, type JournalPosition, type JournalQuery } from '../../ports/journal.ts';
 
 const MAX_ENTRIES = 1_000;
 const Name = z.string().min(1).max(512);

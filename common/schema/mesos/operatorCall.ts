@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { ok, type Result, refuse } from '../../../../common/model/result.ts';
+import { ok, type Result, refuse } from '../../model/result.ts';
 import { faultOf, IdValue } from './lenient.ts';
 import { OPERATOR_CALL_CODEC } from './operatorCodec.ts';
 import type { MASTER_TABLES } from './proto/tables/master.ts';

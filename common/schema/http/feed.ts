@@ -1,4 +1,4 @@
-import type { Resources } from '../../../../common/model/resources.ts';
+import type { Resources } from '../../model/resources.ts';
 
 /** Path on the operator where the console reads all rows, and then each change of them. */
 export const FEED_PATH = '/console/feed';

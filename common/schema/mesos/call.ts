@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { ok, type Result, refuse } from '../../../../common/model/result.ts';
+import { ok, type Result, refuse } from '../../model/result.ts';
 import { FrameworkInfo } from './framework.ts';
 import { Base64, Double, faultOf, IdValue, listOf } from './lenient.ts';
 import { OfferConstraints } from './offerConstraints.ts';

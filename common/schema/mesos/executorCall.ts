@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { ok, type Result, refuse } from '../../../../common/model/result.ts';
+import { ok, type Result, refuse } from '../../model/result.ts';
 import { uuidFromBase64 } from './call.ts';
 import type { MesosTaskState, WireId } from './event.ts';
 import { MESOS_TASK_STATES } from './event.ts';

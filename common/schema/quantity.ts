@@ -1,4 +1,4 @@
-import { amountOf, type Resources, resources } from '../../../common/model/resources.ts';
+import { amountOf, type Resources, resources } from '../model/resources.ts';
 
 const SUFFIX: { readonly [suffix: string]: number } = {
   n: 1e-9,
