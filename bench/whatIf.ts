@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { endWithReader } from '../cli/src/endWithReader.ts';
+import { endWithReader } from '../common/system/endWithReader.ts';
 import type { WhatIf } from '../operator/src/controllers/whatIf/types.ts';
 import { API_VERSION, ROLES } from '../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../test/support/controllers.ts';

@@ -1,4 +1,4 @@
-import { endWithReader } from '../cli/src/endWithReader.ts';
+import { endWithReader } from '../common/system/endWithReader.ts';
 import { clusterDir } from './support/paths.ts';
 import { alone } from './up/alone.ts';
 import { calling } from './up/calling.ts';

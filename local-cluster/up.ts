@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { endWithReader } from '../cli/src/endWithReader.ts';
+import { endWithReader } from '../common/system/endWithReader.ts';
 import { httpReady } from './support/httpReady.ts';
 import { clusterDir } from './support/paths.ts';
 import { alone } from './up/alone.ts';

@@ -1,6 +1,6 @@
 import { constants } from 'node:os';
 import { parseArgs } from 'node:util';
-import { endWithReader } from '../cli/src/endWithReader.ts';
+import { endWithReader } from '../common/system/endWithReader.ts';
 import {
   NEWEST_KUBERNETES,
   OLDEST_KUBERNETES,

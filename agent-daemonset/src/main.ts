@@ -1,7 +1,7 @@
 import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { Clock } from '../../common/ports/clock.ts';
 import type { Logger } from '../../common/ports/logger.ts';
-import { programVersion } from '../../operator/src/store/system/programVersion.ts';
+import { programVersion } from '../../common/system/programVersion.ts';
 import { readAccess } from './adapters/apiServerAccess.ts';
 import { HttpKubePatch } from './adapters/httpKubePatch.ts';
 import { HttpReportSender } from './adapters/httpReportSender.ts';

@@ -13,7 +13,7 @@ import {
   procFiles,
   v2Files,
 } from '../../agent-daemonset/src/fixtures/cgroupTrees.ts';
-import { endWithReader } from '../../cli/src/endWithReader.ts';
+import { endWithReader } from '../../common/system/endWithReader.ts';
 import { bundle, PROGRAMS } from '../../images/bundle.ts';
 import { AGENT_REPORT_PATH } from '../../common/schema/http/agentReport.ts';
 import { LENDING_REPORT_PATH } from '../../common/schema/http/lendingReport.ts';

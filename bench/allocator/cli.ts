@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { endWithReader } from '../../cli/src/endWithReader.ts';
+import { endWithReader } from '../../common/system/endWithReader.ts';
 
 /**
  * Measures what the image runs: one bundled module without the compiler that strips types, whose 30 to 40 MB would count

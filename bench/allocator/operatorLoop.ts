@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { endWithReader } from '../../cli/src/endWithReader.ts';
+import { endWithReader } from '../../common/system/endWithReader.ts';
 import { createFrameworkReservations } from '../../operator/src/controllers/reservation/frameworkReservations.ts';
 import {
   createScheduling,
@@ -14,7 +14,7 @@ import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
 import type { Clock } from '../../common/ports/clock.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
-import { createSystemClock } from '../../operator/src/store/system/systemClock.ts';
+import { createSystemClock } from '../../common/system/systemClock.ts';
 import { silentLog } from '../../test/support/frameworkHarness.ts';
 import { NO_METRICS, OperatorWorld } from '../../test/support/operatorWorld.ts';
 import { type JournalWritten, startJournalLoad } from './journalLoad.ts';

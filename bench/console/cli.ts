@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
-import { endWithReader } from '../../cli/src/endWithReader.ts';
+import { endWithReader } from '../../common/system/endWithReader.ts';
 import type { BusySize } from '../feed/busyFeed.ts';
 import { tableOf } from './goals.ts';
 import { measureConsole } from './measureConsole.ts';

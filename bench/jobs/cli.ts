@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { endWithReader } from '../../cli/src/endWithReader.ts';
+import { endWithReader } from '../../common/system/endWithReader.ts';
 import { bundle } from '../../images/bundle.ts';
 import { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { report } from '../launch/until.ts';

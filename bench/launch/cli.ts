@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { endWithReader } from '../../cli/src/endWithReader.ts';
+import { endWithReader } from '../../common/system/endWithReader.ts';
 import { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { Legs } from './legs.ts';
 

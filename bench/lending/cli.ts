@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { endWithReader } from '../../cli/src/endWithReader.ts';
+import { endWithReader } from '../../common/system/endWithReader.ts';
 import { isWorker, supervise } from '../../test/drill/supervise.ts';
 import { LendingNode } from './lendingNode.ts';
 import { type LendingPlan, measureLending } from './measureLending.ts';

@@ -6,7 +6,7 @@ import {
   mustBe,
   readFlags,
   WrongFlag,
-} from '../../operator/src/givenFlags.ts';
+} from '../../common/system/givenFlags.ts';
 import type { Result } from '../../common/model/result.ts';
 
 /** Flags of the console. */

@@ -1,5 +1,5 @@
 import { writeFile } from 'node:fs/promises';
-import { programVersion } from '../../operator/src/store/system/programVersion.ts';
+import { programVersion } from '../../common/system/programVersion.ts';
 import { fetchAll } from './fetchAll.ts';
 import { parseFetchSpec } from './fetchSpec.ts';
 

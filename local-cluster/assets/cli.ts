@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { endWithReader } from '../../cli/src/endWithReader.ts';
+import { endWithReader } from '../../common/system/endWithReader.ts';
 import { ASSET_NAMES, type AssetName, isAssetName, unitOf } from './catalog.ts';
 import { ensureAssets } from './ensure.ts';
 import { parseKubernetes } from './kubernetesVersions.ts';

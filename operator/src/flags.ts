@@ -7,7 +7,7 @@ import {
   mustBe,
   readFlags,
   WrongFlag,
-} from './givenFlags.ts';
+} from '../../common/system/givenFlags.ts';
 import { journalOf } from './journalFlag.ts';
 import { LIMIT_USAGE, limitsOf } from './limitFlags.ts';
 import type { PriorityClasses } from '../../common/model/job.ts';

@@ -1,4 +1,4 @@
-import { type Environment, type GivenFlags, WrongFlag } from './givenFlags.ts';
+import { type Environment, type GivenFlags, WrongFlag } from '../../common/system/givenFlags.ts';
 import { type JournalPlace, PLACE_RULE, placeOf } from './store/journal/journalPlace.ts';
 
 /** Parses the journal's location. Errors never repeat the value, which may contain a password. */

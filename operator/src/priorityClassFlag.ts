@@ -1,4 +1,4 @@
-import { mustBe } from './givenFlags.ts';
+import { mustBe } from '../../common/system/givenFlags.ts';
 import { type PriorityClasses, TIERS } from '../../common/model/job.ts';
 
 const ENTRY = new RegExp(`^(${TIERS.join('|')})=([a-z0-9]([-a-z0-9.]*[a-z0-9])?)$`);

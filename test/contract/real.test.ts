@@ -4,7 +4,7 @@ import { startTestCluster } from '../../local-cluster/testCluster.ts';
 import type { Logger } from '../../common/ports/logger.ts';
 import { NAMESPACES } from '../../common/schema/kubeKinds.ts';
 import { createKubeApi } from '../../operator/src/store/kube/createKubeApi.ts';
-import { createSystemClock } from '../../operator/src/store/system/systemClock.ts';
+import { createSystemClock } from '../../common/system/systemClock.ts';
 import { type ContractEnv, eventually, jobRef } from './fixtures.ts';
 import { kubeApiContract } from './kubeApi.contract.ts';
 

@@ -9,7 +9,7 @@ import { type Accounts, installRelease } from '../../local-cluster/up/release.ts
 import { PERSISTENT_VOLUME_CLAIMS, PODS } from '../../common/schema/kubeKinds.ts';
 import { AGENTS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { createKubeApi } from '../../operator/src/store/kube/createKubeApi.ts';
-import { createSystemClock } from '../../operator/src/store/system/systemClock.ts';
+import { createSystemClock } from '../../common/system/systemClock.ts';
 import { silentLog } from '../support/frameworkHarness.ts';
 import { Reader } from '../support/reader.ts';
 import { exampleJobsSuite } from './localCluster/exampleJobs.ts';

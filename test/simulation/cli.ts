@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
-import { endWithReader } from '../../cli/src/endWithReader.ts';
+import { endWithReader } from '../../common/system/endWithReader.ts';
 import { type CliOptions, parseCliOptions, USAGE } from './cliOptions.ts';
 import { ORACLES } from './oracles.ts';
 import { type RunRequest, runOne } from './runOne.ts';

@@ -10,7 +10,7 @@ import type { FrameworkHubConfig } from '../../operator/src/controllers/framewor
 import type { AgentReport } from '../../common/schema/http/agentReport.ts';
 import type { LendingReport } from '../../common/schema/http/lendingReport.ts';
 import { FRAMEWORKS } from '../../common/schema/mezzoKinds.ts';
-import { createSystemClock } from '../../operator/src/store/system/systemClock.ts';
+import { createSystemClock } from '../../common/system/systemClock.ts';
 import { CALM_CLUSTER, CALM_PROCESS } from './calmHealth.ts';
 import { AN_AGENT, clusterOf } from './clusterOf.ts';
 import { FrameworkHarness, silentLog } from './frameworkHarness.ts';

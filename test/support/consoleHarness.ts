@@ -6,7 +6,7 @@ import { createClusterClient } from '../../console/server/kube/clusterClient.ts'
 import type { LiveEvents, LogEvents, Session } from '../../console/wire.ts';
 import { type RunningServer, startServer } from '../../operator/src/api/server.ts';
 import { KubeConfig } from '../../operator/src/store/kube/kubeConfig.ts';
-import { createSystemIds } from '../../operator/src/store/system/systemIds.ts';
+import { createSystemIds } from '../../common/system/systemIds.ts';
 import { until } from './apiHarness.ts';
 import { type HttpFront, type HttpFrontOptions, startHttpFront } from './fakeApi/httpFront.ts';
 import { silentLog } from './frameworkHarness.ts';

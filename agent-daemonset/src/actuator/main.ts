@@ -4,7 +4,7 @@ import {
   LENDING_REPORT_PATH,
   type LendingReport,
 } from '../../../common/schema/http/lendingReport.ts';
-import { programVersion } from '../../../operator/src/store/system/programVersion.ts';
+import { programVersion } from '../../../common/system/programVersion.ts';
 import { HttpReportSender } from '../adapters/httpReportSender.ts';
 import { createJsonLogger } from '../adapters/jsonLogger.ts';
 import { createNodeCgroupFiles } from '../adapters/nodeCgroupFiles.ts';

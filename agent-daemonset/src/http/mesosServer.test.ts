@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { AgentView, AgentViewReply } from '../../../common/schema/http/agentView.ts';
-import { createSystemClock } from '../../../operator/src/store/system/systemClock.ts';
+import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { createNodeTaskFiles } from '../adapters/nodeTaskFiles.ts';
 import { RecordingLogger } from '../fixtures/recordingLogger.ts';
 import { TaskSandbox } from '../mesos/taskSandbox.ts';

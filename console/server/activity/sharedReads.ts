@@ -1,5 +1,5 @@
 import { type Clock, sleep } from '../../../common/ports/clock.ts';
-import { ExpiringCache } from '../../../operator/src/runtime/expiringCache.ts';
+import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 
 /** Pages read every few seconds; their data from the journal may be this old. */
 const KEPT_MS = 10_000;

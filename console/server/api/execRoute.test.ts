@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { Request, Response } from 'express';
-import { createSystemClock } from '../../../operator/src/store/system/systemClock.ts';
+import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import type { Cluster, Upgrades } from '../kube/cluster.ts';
 import type { Session } from '../session/sessions.ts';

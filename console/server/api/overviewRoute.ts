@@ -1,5 +1,5 @@
 import { sumOf } from '../../../common/model/resources.ts';
-import { ExpiringCache } from '../../../operator/src/runtime/expiringCache.ts';
+import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import type { FeedRows, FeedTable } from '../../../common/schema/http/feed.ts';
 import type { OperatorHealth } from '../../../common/schema/http/operatorHealth.ts';
 import type { History, Overview } from '../../wire.ts';

@@ -1,4 +1,4 @@
-import { ExpiringCache } from '../../../operator/src/runtime/expiringCache.ts';
+import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import {
   FEED_COLUMNS,
   FEED_TABLES,

@@ -1,5 +1,5 @@
 import { markPartial } from '../../../operator/src/api/markPartial.ts';
-import { ExpiringCache } from '../../../operator/src/runtime/expiringCache.ts';
+import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { decideWaste } from '../../decideWaste.ts';
 import type { Waste, WasteRow } from '../../wire.ts';
 import type { AnyRow } from '../feed/feedRows.ts';

@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { KubeConfig } from '../../../operator/src/store/kube/kubeConfig.ts';
-import { createSystemClock } from '../../../operator/src/store/system/systemClock.ts';
+import { createSystemClock } from '../../../common/system/systemClock.ts';
 import type { RunEvents } from '../../wire.ts';
 import { createClusterClient } from '../kube/clusterClient.ts';
 import { runCommand } from './runCommand.ts';

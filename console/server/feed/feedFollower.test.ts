@@ -2,7 +2,7 @@ import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { FEED_COLUMNS, type FeedRecord } from '../../../common/schema/http/feed.ts';
-import { createSystemClock } from '../../../operator/src/store/system/systemClock.ts';
+import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { until } from '../../../test/support/apiHarness.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import { createAuthority, issue } from '../../../local-cluster/pki/certificate.ts';
-import { createSystemClock } from '../../../operator/src/store/system/systemClock.ts';
+import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { createClusterClient } from './clusterClient.ts';
 import { whoIs } from './reviews.ts';
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { type CancelTimer, type Clock, repeat } from '../../../common/ports/clock.ts';
 import type { IdSource } from '../../../common/ports/idSource.ts';
-import { ExpiringCache } from '../../../operator/src/runtime/expiringCache.ts';
+import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import type { Cluster, Identity } from '../kube/cluster.ts';
 import { type Person, SessionEnded, whoIs } from '../kube/reviews.ts';
 

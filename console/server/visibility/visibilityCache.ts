@@ -2,7 +2,7 @@ import type { AccessQuestion } from '../../../operator/src/api/auth/accessReview
 import { type EntryScope, kindOfEntry } from '../../../operator/src/api/feed/entryKind.ts';
 import { ReviewUnavailable } from '../../../operator/src/api/operatorApi/visibility.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
-import { ExpiringCache } from '../../../operator/src/runtime/expiringCache.ts';
+import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import type { FeedFollower } from '../feed/feedFollower.ts';
 import { Refused } from '../http/reply.ts';
 import type { Cluster } from '../kube/cluster.ts';

@@ -8,7 +8,7 @@ import type { Journal } from '../../../common/ports/journal.ts';
 import { JOURNAL_CALL_PATH } from '../../../common/schema/http/journalCall.ts';
 import { createHttpJournal } from '../store/journal/httpJournal.ts';
 import { createSqlJournal } from '../store/journal/sqlJournal.ts';
-import { createSystemClock } from '../store/system/systemClock.ts';
+import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { createAuthenticator } from './auth/authenticator.ts';
 import { createJournalStoreApp } from './journalStore.ts';
 import { type RunningServer, startServer } from './server.ts';

@@ -5,7 +5,7 @@ import * as fc from '../../../test/support/fastCheck.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { rolePath } from '../../../common/model/ids.ts';
 import { type KubeApi, KubeApiError } from '../../../common/ports/kubeApi.ts';
-import { ExpiringCache } from '../runtime/expiringCache.ts';
+import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { createAccessReview } from './auth/accessReview.ts';
 import { createAuthenticator } from './auth/authenticator.ts';
 import { createBasicCheck } from './auth/basic.ts';

@@ -1,7 +1,7 @@
 import { createReadStream, createWriteStream, existsSync, renameSync, rmSync } from 'node:fs';
 import type { Readable, Writable } from 'node:stream';
 import { parseArgs } from 'node:util';
-import { type Environment, withoutPasswords } from '../givenFlags.ts';
+import { type Environment, withoutPasswords } from '../../../common/system/givenFlags.ts';
 import { ok, type Result, refuse } from '../../../common/model/result.ts';
 import type { Journal } from '../../../common/ports/journal.ts';
 import { copyInto, type JournalCopy, pagesOf } from '../runtime/copyJournal.ts';

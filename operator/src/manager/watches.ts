@@ -11,7 +11,7 @@ import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Rng } from '../../../common/ports/rng.ts';
 import { Cache, type CacheOptions, type Unreadable } from '../runtime/cache.ts';
-import { toOperatorError } from '../runtime/errors.ts';
+import { toOperatorError } from '../../../common/system/errors.ts';
 import { readObject, substituteFor } from '../runtime/readObject.ts';
 import { Reflector } from '../runtime/reflector.ts';
 import { whereAllowed } from '../runtime/whereAllowed.ts';

@@ -3,7 +3,7 @@ import type { IdSource } from '../../../common/ports/idSource.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { EVENTS } from '../../../common/schema/kubeKinds.ts';
-import { pauseAfter } from './errors.ts';
+import { pauseAfter } from '../../../common/system/errors.ts';
 import { EventBudget } from './eventBudget.ts';
 import {
   type EventInput,

@@ -5,7 +5,7 @@ import {
   type ResourceRef,
   type WriteOptions,
 } from '../../../common/ports/kubeApi.ts';
-import { OperatorError } from './errors.ts';
+import { OperatorError } from '../../../common/system/errors.ts';
 import type { Leadership } from './leaderElection.ts';
 
 export interface GuardedApiOptions {

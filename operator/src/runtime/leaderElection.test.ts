@@ -6,7 +6,7 @@ import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { type KubeApi, KubeApiError, type KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { LEASES, PODS } from '../../../common/schema/kubeKinds.ts';
-import { OperatorError } from './errors.ts';
+import { OperatorError } from '../../../common/system/errors.ts';
 import { createGuardedApi } from './guardedApi.ts';
 import { LeaderElection, type LeaderElectionOptions } from './leaderElection.ts';
 import type { Lease } from './lease.ts';

@@ -2,9 +2,9 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
-import { OperatorError } from './errors.ts';
+import { OperatorError } from '../../../common/system/errors.ts';
 import type { LeaderElection } from './leaderElection.ts';
-import { microTime } from './timestamps.ts';
+import { microTime } from '../../../common/system/timestamps.ts';
 
 /** Annotation of the lease: until this time no Pod is deleted. */
 const ANNOTATION = 'mezzo.dev/quarantined-until';

@@ -3,7 +3,7 @@ import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { KubeApiError } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import { OperatorError } from './errors.ts';
+import { OperatorError } from '../../../common/system/errors.ts';
 import { WorkQueue, type WorkQueueOptions, type WorkResult } from './workQueue.ts';
 
 const silentLog: Logger = {

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import type { Environment } from '../givenFlags.ts';
+import type { Environment } from '../../../common/system/givenFlags.ts';
 import { ok, type Result, refuse } from '../../../common/model/result.ts';
 import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { ignoreMissing } from './objects.ts';

@@ -18,7 +18,7 @@ import type { Logger } from '../../../common/ports/logger.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { AGENTS } from '../../../common/schema/mezzoKinds.ts';
 import { createKubeApi } from '../../../operator/src/store/kube/createKubeApi.ts';
-import { createSystemClock } from '../../../operator/src/store/system/systemClock.ts';
+import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { loadExamples } from '../crds/examples.ts';
 import { type OpenApi, SCHEMA_LOCATION, writeJsonSchemas } from './jsonSchemas.ts';

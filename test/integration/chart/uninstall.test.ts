@@ -12,7 +12,7 @@ import {
   type KubeApiClient,
 } from '../../../operator/src/store/kube/createKubeApi.ts';
 import { KubeConfig } from '../../../operator/src/store/kube/kubeConfig.ts';
-import { createSystemClock } from '../../../operator/src/store/system/systemClock.ts';
+import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { parseUninstallFlags, uninstallCommand } from '../../../operator/src/uninstall/command.ts';
 import { uninstall } from '../../../operator/src/uninstall/uninstall.ts';
 

@@ -7,7 +7,7 @@ import {
   createKubeApi,
   type KubeApiClient,
 } from '../../../operator/src/store/kube/createKubeApi.ts';
-import { createSystemClock } from '../../../operator/src/store/system/systemClock.ts';
+import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { silentLog } from '../../support/frameworkHarness.ts';
 
 const QUOTAS = {

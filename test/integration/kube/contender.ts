@@ -8,7 +8,7 @@ import { createGuardedApi } from '../../../operator/src/runtime/guardedApi.ts';
 import { LeaderElection } from '../../../operator/src/runtime/leaderElection.ts';
 import { CONFIG_MAPS } from '../../../common/schema/kubeKinds.ts';
 import { createKubeApi } from '../../../operator/src/store/kube/createKubeApi.ts';
-import { createSystemClock } from '../../../operator/src/store/system/systemClock.ts';
+import { createSystemClock } from '../../../common/system/systemClock.ts';
 
 interface Stamp extends KubeObject {
   readonly data: { readonly epoch: string; readonly count: string };

@@ -11,7 +11,7 @@ import {
   type KubeApiOptions,
 } from '../../../operator/src/store/kube/createKubeApi.ts';
 import { KubeConfig } from '../../../operator/src/store/kube/kubeConfig.ts';
-import { createSystemClock } from '../../../operator/src/store/system/systemClock.ts';
+import { createSystemClock } from '../../../common/system/systemClock.ts';
 
 export const clock = createSystemClock();
 

@@ -29,7 +29,7 @@ import {
   type KubeApiOptions,
 } from '../../../operator/src/store/kube/createKubeApi.ts';
 import { KubeConfig } from '../../../operator/src/store/kube/kubeConfig.ts';
-import { createSystemIds } from '../../../operator/src/store/system/systemIds.ts';
+import { createSystemIds } from '../../../common/system/systemIds.ts';
 import {
   clientFor,
   clock,

@@ -8,7 +8,7 @@ import type {
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi, KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
-import { ExpiringCache } from '../../runtime/expiringCache.ts';
+import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import { SUBJECT_ACCESS_REVIEWS } from '../../../../common/schema/kubeKinds.ts';
 import { GROUP, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 

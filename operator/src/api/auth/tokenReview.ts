@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi, KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
-import { ExpiringCache } from '../../runtime/expiringCache.ts';
+import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import { TOKEN_REVIEWS } from '../../../../common/schema/kubeKinds.ts';
 import type { AuthOutcome, CredentialCheck } from './types.ts';
 

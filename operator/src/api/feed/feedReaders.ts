@@ -6,7 +6,7 @@ import type { FeedRun } from '../../controllers/feed/feedRun.ts';
 import type { Principal } from '../../controllers/framework/types.ts';
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
-import { ExpiringCache } from '../../runtime/expiringCache.ts';
+import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import type { AccessReviewer } from '../auth/accessReview.ts';
 import { markPartial } from '../markPartial.ts';
 import { JSON_TYPE } from '../mediaType.ts';

@@ -5,7 +5,7 @@ import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import { RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { AGENT_VIEW_PATH, AgentViewReply } from '../../../../common/schema/http/agentView.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
-import { createSystemClock } from '../../store/system/systemClock.ts';
+import { createSystemClock } from '../../../../common/system/systemClock.ts';
 import type { AccessQuestion } from '../auth/accessReview.ts';
 
 let api: ApiHarness;

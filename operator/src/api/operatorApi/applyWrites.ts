@@ -6,7 +6,7 @@ import {
   type KubeErrorCode,
   type WriteOptions,
 } from '../../../../common/ports/kubeApi.ts';
-import { OperatorError } from '../../runtime/errors.ts';
+import { OperatorError } from '../../../../common/system/errors.ts';
 import type { AccessQuestion, AccessReviewer } from '../auth/accessReview.ts';
 
 export interface Writer {

@@ -1,5 +1,5 @@
 import type { BackOff } from '../../../../common/model/backOff.ts';
-import { REQUEUE_RULES } from '../../runtime/errors.ts';
+import { REQUEUE_RULES } from '../../../../common/system/errors.ts';
 import { WorkQueue, type WorkQueueOptions } from '../../runtime/workQueue.ts';
 
 export interface WriteQueueOptions

@@ -2,7 +2,7 @@ import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
-import { OperatorError } from '../../runtime/errors.ts';
+import { OperatorError } from '../../../../common/system/errors.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';

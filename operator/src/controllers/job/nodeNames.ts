@@ -1,6 +1,6 @@
 import { AGENT_GATE } from '../../../../common/model/labels.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
-import { ExpiringCache } from '../../runtime/expiringCache.ts';
+import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { isGated } from '../task/agentOfPod.ts';
 

@@ -1,7 +1,7 @@
 import { LABEL } from '../../../../common/model/labels.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type KubeApiError } from '../../../../common/ports/kubeApi.ts';
-import { ExpiringCache } from '../../runtime/expiringCache.ts';
+import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podRefusal } from '../task/podRefusal.ts';

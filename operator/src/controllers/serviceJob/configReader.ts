@@ -9,7 +9,7 @@ import {
   type ResourceRef,
 } from '../../../../common/ports/kubeApi.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
-import { ExpiringCache } from '../../runtime/expiringCache.ts';
+import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import { CONFIG_MAPS, SECRETS } from '../../../../common/schema/kubeKinds.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { ConfigFacts } from '../job/followedConfig.ts';

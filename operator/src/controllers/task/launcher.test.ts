@@ -6,7 +6,7 @@ import { taskId } from '../../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { add } from '../../../../common/model/resources.ts';
 import { type KubeApi, KubeApiError, type KubeErrorCode } from '../../../../common/ports/kubeApi.ts';
-import { OperatorError } from '../../runtime/errors.ts';
+import { OperatorError } from '../../../../common/system/errors.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { createLauncher, type LaunchQueue, type LaunchResult } from './launcher.ts';

@@ -5,7 +5,7 @@ import {
   type KubeApi,
   type ObjectKey,
 } from '../../../../common/ports/kubeApi.ts';
-import { OperatorError } from '../../runtime/errors.ts';
+import { OperatorError } from '../../../../common/system/errors.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { Intent } from '../../state/podState.ts';

@@ -16,7 +16,7 @@ import {
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { LEASES, NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import { ROLES } from '../../../../common/schema/mezzoKinds.ts';
-import { createSystemClock } from '../system/systemClock.ts';
+import { createSystemClock } from '../../../../common/system/systemClock.ts';
 import { createKubeApi, type KubeApiClient, type KubeApiOptions } from './createKubeApi.ts';
 import { KubeConfig } from './kubeConfig.ts';
 

@@ -4,7 +4,7 @@ import { isKubeError, type KubeApi } from '../../../../../common/ports/kubeApi.t
 import type { Logger } from '../../../../../common/ports/logger.ts';
 import type { Rng } from '../../../../../common/ports/rng.ts';
 import type { CacheEvent, CacheReader } from '../../../runtime/cache.ts';
-import { OperatorError } from '../../../runtime/errors.ts';
+import { OperatorError } from '../../../../../common/system/errors.ts';
 import type { WorkQueue } from '../../../runtime/workQueue.ts';
 import { RESERVATIONS, type ReservationObject } from '../../../../../common/schema/mezzoKinds.ts';
 import {

@@ -6,7 +6,7 @@ import { isKubeError, type KubeApi, type ObjectKey } from '../../../../../common
 import type { Logger } from '../../../../../common/ports/logger.ts';
 import type { Rng } from '../../../../../common/ports/rng.ts';
 import type { CacheReader } from '../../../runtime/cache.ts';
-import { OperatorError } from '../../../runtime/errors.ts';
+import { OperatorError } from '../../../../../common/system/errors.ts';
 import type { WorkQueue } from '../../../runtime/workQueue.ts';
 import type { FrameworkStatus } from '../../../../../common/schema/crd/framework.ts';
 import { MESOS_CAPABILITIES, type MesosCapability } from '../../../../../common/schema/mesos/framework.ts';

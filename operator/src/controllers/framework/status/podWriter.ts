@@ -4,7 +4,7 @@ import { isKubeError, type KubeApi, type ObjectKey } from '../../../../../common
 import type { Logger } from '../../../../../common/ports/logger.ts';
 import type { Rng } from '../../../../../common/ports/rng.ts';
 import type { CacheReader } from '../../../runtime/cache.ts';
-import { OperatorError } from '../../../runtime/errors.ts';
+import { OperatorError } from '../../../../../common/system/errors.ts';
 import type { WorkQueue } from '../../../runtime/workQueue.ts';
 import { PODS } from '../../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';

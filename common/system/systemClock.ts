@@ -1,4 +1,4 @@
-import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
+import type { CancelTimer, Clock } from '../ports/clock.ts';
 
 /** The longest delay Node's timers hold; a longer one fires after 1 ms. Source: Node.js `timers` documentation. */
 const MAX_DELAY_MS = 2 ** 31 - 1;

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { FakeClock } from '../../test/support/fakeClock.ts';
 import { ExpiringCache } from './expiringCache.ts';
 
 test('set evicts expired values even if they are never read again', async () => {

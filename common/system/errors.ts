@@ -1,4 +1,4 @@
-import { KubeApiError, type KubeErrorCode } from '../../../common/ports/kubeApi.ts';
+import { KubeApiError, type KubeErrorCode } from '../ports/kubeApi.ts';
 
 /**
  * Every kind of error in the operator's work: answers of the API server, and refusals by the operator itself.

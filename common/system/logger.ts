@@ -1,5 +1,5 @@
 import { type Logger as Pino, pino, stdTimeFunctions } from 'pino';
-import type { Logger } from '../../../common/ports/logger.ts';
+import type { Logger } from '../ports/logger.ts';
 
 /** Names of fields whose values are never logged. */
 const REDACTED = ['token', 'password', 'authorization', '*.token', '*.password', '*.authorization'];

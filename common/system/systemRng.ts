@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import type { Rng } from '../../../../common/ports/rng.ts';
+import type { Rng } from '../ports/rng.ts';
 
 /** Randomness of the machine, for jitter; reproducible decisions use a seeded generator instead. */
 export function createSystemRng(): Rng {

@@ -1,4 +1,4 @@
-import type { Webhook } from '../../../../common/ports/webhook.ts';
+import type { Webhook } from '../ports/webhook.ts';
 
 /** Longer answers are cut off. */
 const MAX_CHARS = 65_536;

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { ok, type Result, refuse } from '../../common/model/result.ts';
+import { ok, type Result, refuse } from '../model/result.ts';
 
 export type Environment = { readonly [name: string]: string | undefined };
 

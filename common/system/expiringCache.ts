@@ -1,4 +1,4 @@
-import type { Clock } from '../../../common/ports/clock.ts';
+import type { Clock } from '../ports/clock.ts';
 
 interface Entry<Value> {
   readonly value: Value;

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { IdSource } from '../../../../common/ports/idSource.ts';
+import type { IdSource } from '../ports/idSource.ts';
 
 /** Identifiers that never repeat. */
 export function createSystemIds(): IdSource {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { KubeApiError } from '../../../common/ports/kubeApi.ts';
+import { KubeApiError } from '../ports/kubeApi.ts';
 import { OperatorError, toOperatorError } from './errors.ts';
 
 describe('toOperatorError', () => {
