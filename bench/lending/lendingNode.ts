@@ -13,7 +13,7 @@ import {
 } from '../../local-cluster/up/hostProcesses.ts';
 import { type Accounts, installRelease } from '../../local-cluster/up/release.ts';
 import { AGENT_REPORT_PATH } from '../../common/schema/http/agentReport.ts';
-import type { KubeApiClient } from '../../operator/src/store/kube/createKubeApi.ts';
+import type { KubeApiClient } from '../../common/kube/createKubeApi.ts';
 import { clientFor } from '../../test/integration/kube/harness.ts';
 
 export interface LendingOptions {

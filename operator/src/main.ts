@@ -25,7 +25,7 @@ import { JournalBuffer } from './runtime/journalBuffer.ts';
 import { startJournalRetention } from './runtime/journalRetention.ts';
 import { shownFlags } from './shownFlags.ts';
 import { createThreadJournal } from './store/journal/threadJournal.ts';
-import { createKubeApi } from './store/kube/createKubeApi.ts';
+import { createKubeApi } from '../../common/kube/createKubeApi.ts';
 import { createHttpWebhook } from '../../common/system/httpWebhook.ts';
 import { programVersion } from '../../common/system/programVersion.ts';
 import { stopRequested } from '../../common/system/stopRequested.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { startTestCluster } from '../../local-cluster/testCluster.ts';
 import type { Logger } from '../../common/ports/logger.ts';
 import { NAMESPACES } from '../../common/schema/kubeKinds.ts';
-import { createKubeApi } from '../../operator/src/store/kube/createKubeApi.ts';
+import { createKubeApi } from '../../common/kube/createKubeApi.ts';
 import { createSystemClock } from '../../common/system/systemClock.ts';
 import { type ContractEnv, eventually, jobRef } from './fixtures.ts';
 import { kubeApiContract } from './kubeApi.contract.ts';

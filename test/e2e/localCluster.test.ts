@@ -8,7 +8,7 @@ import { type OperatorEndpoints, startOperator } from '../../local-cluster/up/ho
 import { type Accounts, installRelease } from '../../local-cluster/up/release.ts';
 import { PERSISTENT_VOLUME_CLAIMS, PODS } from '../../common/schema/kubeKinds.ts';
 import { AGENTS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
-import { createKubeApi } from '../../operator/src/store/kube/createKubeApi.ts';
+import { createKubeApi } from '../../common/kube/createKubeApi.ts';
 import { createSystemClock } from '../../common/system/systemClock.ts';
 import { silentLog } from '../support/frameworkHarness.ts';
 import { Reader } from '../support/reader.ts';

@@ -5,7 +5,7 @@ import { type Console, createConsole } from '../../console/server/createConsole.
 import { createClusterClient } from '../../console/server/kube/clusterClient.ts';
 import type { LiveEvents, LogEvents, Session } from '../../console/wire.ts';
 import { type RunningServer, startServer } from '../../operator/src/api/server.ts';
-import { KubeConfig } from '../../operator/src/store/kube/kubeConfig.ts';
+import { KubeConfig } from '../../common/kube/kubeConfig.ts';
 import { createSystemIds } from '../../common/system/systemIds.ts';
 import { until } from './apiHarness.ts';
 import { type HttpFront, type HttpFrontOptions, startHttpFront } from './fakeApi/httpFront.ts';

@@ -2,7 +2,7 @@ import { Agent } from 'node:https';
 import { type ApiAccess, adminAccess, apiCall } from '../../local-cluster/apiProbe.ts';
 import type { ControlPlane } from '../../local-cluster/controlPlane.ts';
 import type { ResourceRef } from '../../common/ports/kubeApi.ts';
-import { collectionPath, objectPath, withQuery } from '../../operator/src/store/kube/paths.ts';
+import { collectionPath, objectPath, withQuery } from '../../common/kube/paths.ts';
 
 /**
  * Reads what is in namespace default, and what is in none, as `kubectl get -o json` does. Who waits for something looks many

@@ -8,9 +8,9 @@ import {
   type PatchType,
   type ResourceRef,
 } from '../../../common/ports/kubeApi.ts';
-import { prepare } from '../../../operator/src/store/kube/objects.ts';
-import { objectPath, withQuery } from '../../../operator/src/store/kube/paths.ts';
-import { errorOfReply } from '../../../operator/src/store/kube/statusError.ts';
+import { prepare } from '../../../common/kube/objects.ts';
+import { objectPath, withQuery } from '../../../common/kube/paths.ts';
+import { errorOfReply } from '../../../common/kube/statusError.ts';
 import { type ApiServerAccess, readAccess } from './apiServerAccess.ts';
 import { HttpConnection, textOf } from './httpConnection.ts';
 

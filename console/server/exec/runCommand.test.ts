@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
-import { KubeConfig } from '../../../operator/src/store/kube/kubeConfig.ts';
+import { KubeConfig } from '../../../common/kube/kubeConfig.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
 import type { RunEvents } from '../../wire.ts';
 import { createClusterClient } from '../kube/clusterClient.ts';

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import type { ReplyReader } from '../../../operator/src/store/kube/exchange.ts';
+import type { ReplyReader } from '../../../common/kube/exchange.ts';
 
 /** Pattern of a name of an object or namespace. */
 export const OBJECT_NAME = '[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?';

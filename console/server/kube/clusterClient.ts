@@ -1,15 +1,15 @@
 import type { Dispatcher } from 'undici';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { KubeApiError } from '../../../common/ports/kubeApi.ts';
-import { Connections, type Purpose } from '../../../operator/src/store/kube/connections.ts';
+import { Connections, type Purpose } from '../../../common/kube/connections.ts';
 import {
   type Credential,
   Credentials,
   type KubeConfigSource,
   loadKubeConfig,
-} from '../../../operator/src/store/kube/credentials.ts';
-import { exchange, type ReplyReader } from '../../../operator/src/store/kube/exchange.ts';
-import { copyOf } from '../../../operator/src/store/kube/tokenFiles.ts';
+} from '../../../common/kube/credentials.ts';
+import { exchange, type ReplyReader } from '../../../common/kube/exchange.ts';
+import { copyOf } from '../../../common/kube/tokenFiles.ts';
 import type { Cluster, ClusterCall, Identity, Upgrades } from './cluster.ts';
 import { upgrade } from './upgrade.ts';
 

@@ -17,7 +17,7 @@ import { folderPod } from '../../../operator/src/controllers/volume/folderPod.ts
 import type { Logger } from '../../../common/ports/logger.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { AGENTS } from '../../../common/schema/mezzoKinds.ts';
-import { createKubeApi } from '../../../operator/src/store/kube/createKubeApi.ts';
+import { createKubeApi } from '../../../common/kube/createKubeApi.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { loadExamples } from '../crds/examples.ts';

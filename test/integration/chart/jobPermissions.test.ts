@@ -13,7 +13,7 @@ import {
   FRAMEWORKS,
   SERVICE_JOBS,
 } from '../../../common/schema/mezzoKinds.ts';
-import type { KubeApiClient } from '../../../operator/src/store/kube/createKubeApi.ts';
+import type { KubeApiClient } from '../../../common/kube/createKubeApi.ts';
 import { createCrds } from '../crds/createCrds.ts';
 import { clientFor } from '../kube/harness.ts';
 import { eventually } from '../operator/operatorCluster.ts';

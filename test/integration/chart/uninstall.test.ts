@@ -10,8 +10,8 @@ import type { Logger } from '../../../common/ports/logger.ts';
 import {
   createKubeApi,
   type KubeApiClient,
-} from '../../../operator/src/store/kube/createKubeApi.ts';
-import { KubeConfig } from '../../../operator/src/store/kube/kubeConfig.ts';
+} from '../../../common/kube/createKubeApi.ts';
+import { KubeConfig } from '../../../common/kube/kubeConfig.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { parseUninstallFlags, uninstallCommand } from '../../../operator/src/uninstall/command.ts';
 import { uninstall } from '../../../operator/src/uninstall/uninstall.ts';

@@ -1,5 +1,5 @@
 import { request } from 'node:https';
-import { KubeConfig } from '../../../operator/src/store/kube/kubeConfig.ts';
+import { KubeConfig } from '../../../common/kube/kubeConfig.ts';
 
 export interface Reply {
   readonly status: number;

@@ -7,7 +7,7 @@ import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { createGuardedApi } from '../../../operator/src/runtime/guardedApi.ts';
 import { LeaderElection } from '../../../operator/src/runtime/leaderElection.ts';
 import { CONFIG_MAPS } from '../../../common/schema/kubeKinds.ts';
-import { createKubeApi } from '../../../operator/src/store/kube/createKubeApi.ts';
+import { createKubeApi } from '../../../common/kube/createKubeApi.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
 
 interface Stamp extends KubeObject {

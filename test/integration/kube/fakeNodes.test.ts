@@ -5,7 +5,7 @@ import { waitFor } from '../../../local-cluster/support/waitFor.ts';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { KubeApiClient } from '../../../operator/src/store/kube/createKubeApi.ts';
+import type { KubeApiClient } from '../../../common/kube/createKubeApi.ts';
 import { clientFor } from './harness.ts';
 
 let cluster: TestCluster;

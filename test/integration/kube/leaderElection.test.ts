@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
 import type { Lease } from '../../../operator/src/runtime/lease.ts';
 import { CONFIG_MAPS, LEASES, NAMESPACES } from '../../../common/schema/kubeKinds.ts';
-import type { KubeApiClient } from '../../../operator/src/store/kube/createKubeApi.ts';
+import type { KubeApiClient } from '../../../common/kube/createKubeApi.ts';
 import { type ConfigMap, clientFor, clock, configMap, eventually } from './harness.ts';
 
 interface Line {

@@ -27,8 +27,8 @@ import {
   createKubeApi,
   type KubeApiClient,
   type KubeApiOptions,
-} from '../../../operator/src/store/kube/createKubeApi.ts';
-import { KubeConfig } from '../../../operator/src/store/kube/kubeConfig.ts';
+} from '../../../common/kube/createKubeApi.ts';
+import { KubeConfig } from '../../../common/kube/kubeConfig.ts';
 import { createSystemIds } from '../../../common/system/systemIds.ts';
 import {
   clientFor,

@@ -20,7 +20,7 @@ import {
 import { LEASES, NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
-import type { KubeApiClient } from '../../../operator/src/store/kube/createKubeApi.ts';
+import type { KubeApiClient } from '../../../common/kube/createKubeApi.ts';
 import { createCrds } from '../crds/createCrds.ts';
 import { clientFor } from '../kube/harness.ts';
 

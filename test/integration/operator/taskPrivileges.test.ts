@@ -10,7 +10,7 @@ import {
 import { isKubeError } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { KubeApiClient } from '../../../operator/src/store/kube/createKubeApi.ts';
+import type { KubeApiClient } from '../../../common/kube/createKubeApi.ts';
 import { silentLog } from '../../support/frameworkHarness.ts';
 import { dockerImage, POD_CONTEXT, translatedPod, withPorts } from '../../support/taskPods.ts';
 import { clientFor, clock } from '../kube/harness.ts';

@@ -8,7 +8,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import {
   createKubeApi,
   type KubeApiClient,
-} from '../../../operator/src/store/kube/createKubeApi.ts';
+} from '../../../common/kube/createKubeApi.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { silentLog } from '../../support/frameworkHarness.ts';
 

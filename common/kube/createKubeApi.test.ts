@@ -4,19 +4,19 @@ import type { AddressInfo, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
+import { FakeClock } from '../../test/support/fakeClock.ts';
+import type { Clock } from '../ports/clock.ts';
 import {
   type KubeApiError,
   type KubeErrorCode,
   type KubeObject,
   type WatchEvent,
   WRITTEN_BY,
-} from '../../../../common/ports/kubeApi.ts';
-import type { Logger } from '../../../../common/ports/logger.ts';
-import { LEASES, NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
-import { ROLES } from '../../../../common/schema/mezzoKinds.ts';
-import { createSystemClock } from '../../../../common/system/systemClock.ts';
+} from '../ports/kubeApi.ts';
+import type { Logger } from '../ports/logger.ts';
+import { LEASES, NODES, PODS } from '../schema/kubeKinds.ts';
+import { ROLES } from '../schema/mezzoKinds.ts';
+import { createSystemClock } from '../system/systemClock.ts';
 import { createKubeApi, type KubeApiClient, type KubeApiOptions } from './createKubeApi.ts';
 import { KubeConfig } from './kubeConfig.ts';
 

@@ -1,4 +1,4 @@
-import type { KubeErrorCode } from '../../../../common/ports/kubeApi.ts';
+import type { KubeErrorCode } from '../ports/kubeApi.ts';
 
 /** The kind of request. An eviction is a write that PodDisruptionBudgets may refuse. */
 export type Asked = 'read' | 'write' | 'eviction';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { KubeErrorCode } from '../../../../common/ports/kubeApi.ts';
+import type { KubeErrorCode } from '../ports/kubeApi.ts';
 import { type Asked, meaningOf } from './answers.ts';
 
 const pods = 'pods "shop-0-0" is forbidden: ';

@@ -1,4 +1,4 @@
-import { KubeApiError } from '../../../../common/ports/kubeApi.ts';
+import { KubeApiError } from '../ports/kubeApi.ts';
 import { type Asked, meaningOf } from './answers.ts';
 
 /** The parts of a `metav1.Status` that decide what went wrong. */

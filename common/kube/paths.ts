@@ -1,4 +1,4 @@
-import type { ObjectKey, ResourceRef } from '../../../../common/ports/kubeApi.ts';
+import type { ObjectKey, ResourceRef } from '../ports/kubeApi.ts';
 
 export type Query = { readonly [name: string]: string | number | boolean | undefined };
 

@@ -1,5 +1,5 @@
-import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
-import { Turns } from '../../../../common/system/semaphore.ts';
+import type { CancelTimer, Clock } from '../ports/clock.ts';
+import { Turns } from '../system/semaphore.ts';
 
 /** The most waiting callers. More means that a caller sends without waiting for responses. */
 export const MAX_WAITING = 10_000;

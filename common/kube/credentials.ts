@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { RequestOptions } from 'node:https';
-import type { Clock } from '../../../../common/ports/clock.ts';
-import { KubeApiError } from '../../../../common/ports/kubeApi.ts';
+import type { Clock } from '../ports/clock.ts';
+import { KubeApiError } from '../ports/kubeApi.ts';
 import { defaultFiles, KubeConfig } from './kubeConfig.ts';
 import { copyOf, withTokenFiles } from './tokenFiles.ts';
 

@@ -4,7 +4,7 @@ import {
   type ResourceRef,
   type WatchEvent,
   type WatchOptions,
-} from '../../../../common/ports/kubeApi.ts';
+} from '../ports/kubeApi.ts';
 import { parseObject, prepare } from './objects.ts';
 import { errorOfWatchStatus } from './statusError.ts';
 import { LineSplitter } from './watchLines.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import type { KubeObject, WatchEvent } from '../../../../common/ports/kubeApi.ts';
-import { CONFIG_MAPS, PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { KubeObject, WatchEvent } from '../ports/kubeApi.ts';
+import { CONFIG_MAPS, PODS } from '../schema/kubeKinds.ts';
 import { parseObject } from './objects.ts';
 import { WatchStream } from './watchStream.ts';
 

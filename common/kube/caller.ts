@@ -1,6 +1,6 @@
-import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
-import { KubeApiError } from '../../../../common/ports/kubeApi.ts';
-import { Semaphore } from '../../../../common/system/semaphore.ts';
+import type { CancelTimer, Clock } from '../ports/clock.ts';
+import { KubeApiError } from '../ports/kubeApi.ts';
+import { Semaphore } from '../system/semaphore.ts';
 import type { Asked } from './answers.ts';
 import type { Connections, Purpose } from './connections.ts';
 import type { Credentials } from './credentials.ts';

@@ -7,8 +7,8 @@ import {
   type ResourceRef,
   type SpecWriter,
   WRITTEN_BY,
-} from '../../../../common/ports/kubeApi.ts';
-import { GROUP } from '../../../../common/schema/mezzoKinds.ts';
+} from '../ports/kubeApi.ts';
+import { GROUP } from '../schema/mezzoKinds.ts';
 
 export const apiVersionOf = (ref: ResourceRef): string =>
   ref.group === '' ? ref.version : `${ref.group}/${ref.version}`;

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../../common/ports/clock.ts';
+import type { Clock } from '../ports/clock.ts';
 import {
   type DeleteOptions,
   type KubeApi,
@@ -14,9 +14,9 @@ import {
   type WatchEvent,
   type WatchOptions,
   type WriteOptions,
-} from '../../../../common/ports/kubeApi.ts';
-import type { Logger } from '../../../../common/ports/logger.ts';
-import { PODS } from '../../../../common/schema/kubeKinds.ts';
+} from '../ports/kubeApi.ts';
+import type { Logger } from '../ports/logger.ts';
+import { PODS } from '../schema/kubeKinds.ts';
 import { type Call, Caller, type KubeApiMetrics } from './caller.ts';
 import { Connections } from './connections.ts';
 import { Credentials, type KubeConfigSource, loadKubeConfig } from './credentials.ts';
