@@ -6,7 +6,7 @@ import {
   type TaskInfo,
   take,
 } from '../../client/index.ts';
-import { RecordReader } from '../../client/src/recordReader.ts';
+import { RecordReader } from '../../common/http/recordReader.ts';
 
 const PATH = '/api/v1/scheduler';
 const JSON_HEADERS = { 'content-type': 'application/json' };

@@ -3,7 +3,7 @@ import { type Codec, jsonCodec } from './codec.ts';
 import { EventHandling, type SchedulerHandlers } from './eventHandling.ts';
 import { createMemoryIdStore, type FrameworkIdStore } from './idStore.ts';
 import { Reconciliation } from './reconciliation.ts';
-import { RecordReader } from './recordReader.ts';
+import { RecordReader } from '../../common/http/recordReader.ts';
 import { errorOfEvent, SchedulerError } from './schedulerError.ts';
 import { type Credentials, Transport } from './transport.ts';
 import { Watchdog } from './watchdog.ts';

@@ -1,6 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { startServer } from '../../operator/src/api/server.ts';
+import { startServer } from '../../common/http/server.ts';
 import type { Logger } from '../../common/ports/logger.ts';
 import { programVersion } from '../../common/system/programVersion.ts';
 import { stopRequested } from '../../common/system/stopRequested.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type Console, createConsole } from '../../console/server/createConsole.ts';
 import { createClusterClient } from '../../console/server/kube/clusterClient.ts';
 import type { LiveEvents, LogEvents, Session } from '../../console/wire.ts';
-import { type RunningServer, startServer } from '../../operator/src/api/server.ts';
+import { type RunningServer, startServer } from '../../common/http/server.ts';
 import { KubeConfig } from '../../common/kube/kubeConfig.ts';
 import { createSystemIds } from '../../common/system/systemIds.ts';
 import { until } from './apiHarness.ts';

@@ -2,7 +2,7 @@ import { createApp } from '../../operator/src/api/app.ts';
 import type { AccessReviewer } from '../../operator/src/api/auth/accessReview.ts';
 import { createAuthenticator } from '../../operator/src/api/auth/authenticator.ts';
 import type { AppOptions } from '../../operator/src/api/context.ts';
-import { type RunningServer, startServer } from '../../operator/src/api/server.ts';
+import { type RunningServer, startServer } from '../../common/http/server.ts';
 import { createOperator, type Operator } from '../../operator/src/manager/operator.ts';
 import { DEFAULT_CONFIG } from '../../operator/src/manager/operatorConfig.ts';
 import type { Clock } from '../../common/ports/clock.ts';

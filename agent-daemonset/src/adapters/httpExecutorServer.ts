@@ -6,16 +6,16 @@ import {
   type ServerResponse,
 } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
-import { IDLE_OPTIONS, keepIdle } from '../../../operator/src/api/idleConnections.ts';
-import { parseJson, readBody } from '../../../operator/src/api/jsonBody.ts';
+import { IDLE_OPTIONS, keepIdle } from '../../../common/http/idleConnections.ts';
+import { parseJson, readBody } from '../../../common/http/jsonBody.ts';
 import {
   JSON_TYPE,
   PROTOBUF_TYPE,
   replyType,
   type WireType,
   wireTypeOf,
-} from '../../../operator/src/api/mediaType.ts';
-import { encodeJsonRecord, frameRecord } from '../../../operator/src/api/recordIo.ts';
+} from '../../../common/http/mediaType.ts';
+import { encodeJsonRecord, frameRecord } from '../../../common/http/recordIo.ts';
 import { type Clock, repeat } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import {

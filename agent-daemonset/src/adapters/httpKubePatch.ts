@@ -12,7 +12,7 @@ import { prepare } from '../../../common/kube/objects.ts';
 import { objectPath, withQuery } from '../../../common/kube/paths.ts';
 import { errorOfReply } from '../../../common/kube/statusError.ts';
 import { type ApiServerAccess, readAccess } from './apiServerAccess.ts';
-import { HttpConnection, textOf } from './httpConnection.ts';
+import { HttpConnection, textOf } from '../../../common/http/httpConnection.ts';
 
 export interface HttpKubePatchOptions {
   /** Absent: the ServiceAccount of the Pod. */

@@ -4,8 +4,8 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { AGENT_VIEW_PATH, AgentViewReply } from '../../../common/schema/http/agentView.ts';
 import type { NodeViews } from '../ports/nodeViews.ts';
-import { textOf } from './httpConnection.ts';
-import { OperatorConnection, redirectOf } from './operatorConnection.ts';
+import { textOf } from '../../../common/http/httpConnection.ts';
+import { OperatorConnection, redirectOf } from '../../../common/http/operatorConnection.ts';
 
 export interface HttpNodeViewsOptions {
   readonly node: string;

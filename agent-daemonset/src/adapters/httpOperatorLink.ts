@@ -9,8 +9,8 @@ import {
   RelayReply,
 } from '../../../common/schema/http/executorRelay.ts';
 import type { OperatorLink } from '../ports/operatorLink.ts';
-import { textOf } from './httpConnection.ts';
-import { OperatorConnection, redirectOf } from './operatorConnection.ts';
+import { textOf } from '../../../common/http/httpConnection.ts';
+import { OperatorConnection, redirectOf } from '../../../common/http/operatorConnection.ts';
 
 export interface HttpOperatorLinkOptions {
   /** Any address of the operator; the path is replaced. */

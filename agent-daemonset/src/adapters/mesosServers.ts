@@ -1,4 +1,4 @@
-import { systemFigures } from '../../../operator/src/api/operatorApi/systemFigures.ts';
+import { systemFigures } from '../../../common/http/systemFigures.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { AgentConfig } from '../config.ts';

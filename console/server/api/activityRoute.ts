@@ -1,4 +1,4 @@
-import { markPartial } from '../../../operator/src/api/markPartial.ts';
+import { markPartial } from '../../../common/http/markPartial.ts';
 import type { Activity, ActivityEntry } from '../../wire.ts';
 import { splitQuery } from '../activity/activityQuery.ts';
 import { readJournal } from '../activity/readJournal.ts';

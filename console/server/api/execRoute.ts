@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { parseJson, readBody } from '../../../operator/src/api/jsonBody.ts';
+import { parseJson, readBody } from '../../../common/http/jsonBody.ts';
 import { faultOf } from '../../../common/schema/mesos/lenient.ts';
 import { runCommand } from '../exec/runCommand.ts';
 import { EventStream } from '../http/eventStream.ts';

@@ -1,4 +1,4 @@
-import { parseJson, readBody } from '../../../operator/src/api/jsonBody.ts';
+import { parseJson, readBody } from '../../../common/http/jsonBody.ts';
 import { Refused, sendText, taken } from '../http/reply.ts';
 import { ask } from '../kube/cluster.ts';
 import { decideKubeCall } from '../kube/decideKubeCall.ts';

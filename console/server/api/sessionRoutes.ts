@@ -1,6 +1,6 @@
 import { Router } from 'express';
 import { z } from 'zod';
-import { parseJson, readBody } from '../../../operator/src/api/jsonBody.ts';
+import { parseJson, readBody } from '../../../common/http/jsonBody.ts';
 import { limitOf } from '../../../operator/src/api/routes/guard.ts';
 import type { Session as SessionAnswer } from '../../wire.ts';
 import { Refused, sendJson, taken } from '../http/reply.ts';

@@ -1,4 +1,4 @@
-import { markPartial } from '../../../operator/src/api/markPartial.ts';
+import { markPartial } from '../../../common/http/markPartial.ts';
 import type { TaskUsage } from '../../wire.ts';
 import { Refused, sendJson } from '../http/reply.ts';
 import { OBJECT_NAME as NAME } from '../kube/cluster.ts';

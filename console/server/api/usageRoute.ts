@@ -1,4 +1,4 @@
-import { markPartial } from '../../../operator/src/api/markPartial.ts';
+import { markPartial } from '../../../common/http/markPartial.ts';
 import type { PodUsage } from '../../wire.ts';
 import { SharedReads } from '../activity/sharedReads.ts';
 import { Refused, sendJson } from '../http/reply.ts';

@@ -1,4 +1,4 @@
-import { markPartial } from '../../../operator/src/api/markPartial.ts';
+import { markPartial } from '../../../common/http/markPartial.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { decideWaste } from '../../decideWaste.ts';
 import type { Waste, WasteRow } from '../../wire.ts';

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import { reasonOf } from '../../../client/src/reasons.ts';
+import { reasonOf } from '../../../common/http/reasons.ts';
 import type { RunEvents } from '../../wire.ts';
 import type { Identity, Upgrades } from '../kube/cluster.ts';
 import { MessageReader, pongFor } from './messages.ts';

@@ -1,5 +1,5 @@
-import { reasonOf } from '../../../client/src/reasons.ts';
-import { RecordReader } from '../../../client/src/recordReader.ts';
+import { reasonOf } from '../../../common/http/reasons.ts';
+import { RecordReader } from '../../../common/http/recordReader.ts';
 import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
 import { type CancelTimer, type Clock, sleep } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';

@@ -1,10 +1,10 @@
 import type { IncomingMessage } from 'node:http';
-import { textOf } from '../../../agent-daemonset/src/adapters/httpConnection.ts';
+import { textOf } from '../../../common/http/httpConnection.ts';
 import {
   OperatorConnection,
   redirectOf,
-} from '../../../agent-daemonset/src/adapters/operatorConnection.ts';
-import { messageIn, reasonOf } from '../../../client/src/reasons.ts';
+} from '../../../common/http/operatorConnection.ts';
+import { messageIn, reasonOf } from '../../../common/http/reasons.ts';
 
 export interface OperatorClientOptions {
   /** URL of any replica. */

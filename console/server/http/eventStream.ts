@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import { createReaderBound, type ReaderBound } from '../../../operator/src/api/readerBound.ts';
+import { createReaderBound, type ReaderBound } from '../../../common/http/readerBound.ts';
 import { type Clock, repeat } from '../../../common/ports/clock.ts';
 
 const HEARTBEAT_MS = 15_000;

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import type { BodyFault } from '../../../operator/src/api/jsonBody.ts';
+import type { BodyFault } from '../../../common/http/jsonBody.ts';
 import type { Result } from '../../../common/model/result.ts';
 import type { Refusal } from '../../wire.ts';
 

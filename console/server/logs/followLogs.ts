@@ -1,4 +1,4 @@
-import { reasonOf } from '../../../client/src/reasons.ts';
+import { reasonOf } from '../../../common/http/reasons.ts';
 import type { CancelTimer, Clock } from '../../../common/ports/clock.ts';
 import type { LogLine, LogPod } from '../../wire.ts';
 import type { EventStream } from '../http/eventStream.ts';

@@ -1,5 +1,5 @@
-import { HttpConnection, textOf } from '../../../agent-daemonset/src/adapters/httpConnection.ts';
-import { reasonOf } from '../../../client/src/reasons.ts';
+import { HttpConnection, textOf } from '../../../common/http/httpConnection.ts';
+import { reasonOf } from '../../../common/http/reasons.ts';
 
 export interface Prometheus {
   /** The body of a reply. `path` is below the address of Prometheus. Throws if there is none. */

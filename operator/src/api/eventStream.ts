@@ -4,9 +4,9 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { SchedulerEvent } from '../../../common/schema/mesos/event.ts';
 import { EVENT_CODEC } from '../../../common/schema/mesos/schedulerCodec.ts';
-import type { WireType } from './mediaType.ts';
+import type { WireType } from '../../../common/http/mediaType.ts';
 import { createPacedWriter, type Part } from './pacedWriter.ts';
-import { encodeJsonRecord, frameRecord } from './recordIo.ts';
+import { encodeJsonRecord, frameRecord } from '../../../common/http/recordIo.ts';
 
 export interface EventStreamOptions {
   readonly clock: Clock;

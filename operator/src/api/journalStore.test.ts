@@ -11,7 +11,7 @@ import { createSqlJournal } from '../store/journal/sqlJournal.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { createAuthenticator } from './auth/authenticator.ts';
 import { createJournalStoreApp } from './journalStore.ts';
-import { type RunningServer, startServer } from './server.ts';
+import { type RunningServer, startServer } from '../../../common/http/server.ts';
 
 /** A token is the name of its principal. */
 const serve = (journal: Journal): Promise<RunningServer> => {

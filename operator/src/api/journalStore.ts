@@ -7,7 +7,7 @@ import { faultOf } from '../../../common/schema/mesos/lenient.ts';
 import type { Authenticator } from './auth/types.ts';
 import { DEFAULT_LIMITS } from './context.ts';
 import { answerFault, pathOf, refuseMethod, sendError } from './errors.ts';
-import { parseJson, readBody } from './jsonBody.ts';
+import { parseJson, readBody } from '../../../common/http/jsonBody.ts';
 import { createGuard } from './routes/guard.ts';
 
 export interface JournalStoreOptions {

@@ -10,10 +10,10 @@ import { createAccessReview } from './auth/accessReview.ts';
 import { createAuthenticator } from './auth/authenticator.ts';
 import { createBasicCheck } from './auth/basic.ts';
 import { createTokenReview } from './auth/tokenReview.ts';
-import { isShallow } from './jsonBody.ts';
-import { accepts } from './mediaType.ts';
-import { RateLimit } from './rateLimit.ts';
-import { encodeJsonRecord } from './recordIo.ts';
+import { isShallow } from '../../../common/http/jsonBody.ts';
+import { accepts } from '../../../common/http/mediaType.ts';
+import { RateLimit } from '../../../common/http/rateLimit.ts';
+import { encodeJsonRecord } from '../../../common/http/recordIo.ts';
 
 let clock: FakeClock;
 beforeEach(() => {

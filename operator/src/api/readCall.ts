@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { type Result, refuse } from '../../../common/model/result.ts';
 import { sendError } from './errors.ts';
-import { type BodyFault, parseJson, readBody } from './jsonBody.ts';
-import { JSON_TYPE, PROTOBUF_TYPE, type WireType, wireTypeOf } from './mediaType.ts';
+import { type BodyFault, parseJson, readBody } from '../../../common/http/jsonBody.ts';
+import { JSON_TYPE, PROTOBUF_TYPE, type WireType, wireTypeOf } from '../../../common/http/mediaType.ts';
 
 /** The calls of one endpoint: their name in error messages, and a parser for each wire type. */
 export interface CallForm<Call> {

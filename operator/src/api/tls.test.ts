@@ -9,7 +9,7 @@ import { createAuthority, issue } from '../../../local-cluster/pki/certificate.t
 import { until } from '../../../test/support/apiHarness.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
-import { type RunningServer, startServer } from './server.ts';
+import { type RunningServer, startServer } from '../../../common/http/server.ts';
 
 const authority = createAuthority('test authority');
 let dir: string;

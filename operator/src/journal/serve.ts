@@ -2,7 +2,7 @@ import { parseArgs } from 'node:util';
 import { createAuthenticator } from '../api/auth/authenticator.ts';
 import { createTokenReview } from '../api/auth/tokenReview.ts';
 import { createJournalStoreApp } from '../api/journalStore.ts';
-import { startServer } from '../api/server.ts';
+import { startServer } from '../../../common/http/server.ts';
 import { ok, type Result, refuse } from '../../../common/model/result.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Journal } from '../../../common/ports/journal.ts';

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { AccessReviewer } from '../../../operator/src/api/auth/accessReview.ts';
-import { PARTIAL_HEADER } from '../../../operator/src/api/markPartial.ts';
+import { PARTIAL_HEADER } from '../../../common/http/markPartial.ts';
 import { READ_CALLS } from '../../../operator/src/api/operatorApi/replies.ts';
 import { SCHEDULER_PATHS } from '../../../operator/src/api/routes/scheduler.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';

@@ -4,7 +4,7 @@ import type { FeedRun } from '../../controllers/feed/feedRun.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
 import { FEED_COLUMNS, type FeedRecord } from '../../../../common/schema/http/feed.ts';
 import { packRecord, type StoredRecord, storedAsIs } from '../operatorApi/storedRecord.ts';
-import { frameRecord } from '../recordIo.ts';
+import { frameRecord } from '../../../../common/http/recordIo.ts';
 import type { FeedVisibility } from './feedVisibility.ts';
 
 /** Everything that some readers may see. */

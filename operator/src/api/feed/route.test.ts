@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { RecordReader } from '../../../../client/src/recordReader.ts';
+import { RecordReader } from '../../../../common/http/recordReader.ts';
 import { ApiHarness, until } from '../../../../test/support/apiHarness.ts';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';

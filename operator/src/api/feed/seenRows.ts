@@ -3,7 +3,7 @@ import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
 import type { Principal } from '../../controllers/framework/types.ts';
 import type { RouteContext } from '../context.ts';
 import { sendError } from '../errors.ts';
-import { markPartial } from '../markPartial.ts';
+import { markPartial } from '../../../../common/http/markPartial.ts';
 import { ReviewUnavailable } from '../operatorApi/visibility.ts';
 import { type FeedVisibility, feedVisibilityFor } from './feedVisibility.ts';
 

@@ -13,7 +13,7 @@ import { MESOS_VERSION } from '../../../../common/schema/mesos/version.ts';
 import type { AccessQuestion } from '../auth/accessReview.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
-import { parseJson, readBody } from '../jsonBody.ts';
+import { parseJson, readBody } from '../../../../common/http/jsonBody.ts';
 import { reporter } from '../routes/agent.ts';
 import { answeredElsewhere, createGuard, limitOf, tooManyRequests } from '../routes/guard.ts';
 import { rangesText, scalars } from './legacyResources.ts';

@@ -1,4 +1,4 @@
-import { asciiJson } from '../recordIo.ts';
+import { asciiJson } from '../../../../common/http/recordIo.ts';
 
 /** List elements per text. */
 const AT_ONCE = 64;

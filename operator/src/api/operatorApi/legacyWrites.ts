@@ -5,7 +5,7 @@ import { ok, type Result, refuse } from '../../../../common/model/result.ts';
 import { type OperatorCallType, parseOperatorCall } from '../../../../common/schema/mesos/operatorCall.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
-import { parseJson, readBody } from '../jsonBody.ts';
+import { parseJson, readBody } from '../../../../common/http/jsonBody.ts';
 import { answeredElsewhere, createGuard, limitOf, tooManyRequests } from '../routes/guard.ts';
 import { type CallWriter, statusOfWrite } from './callWriter.ts';
 import { ReviewUnavailable } from './visibility.ts';

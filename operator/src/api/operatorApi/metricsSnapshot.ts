@@ -8,7 +8,7 @@ import {
 } from '../../controllers/clusterView/types.ts';
 import { add, type Resources, sumOf } from '../../../../common/model/resources.ts';
 import { scalarFromAmount } from '../../../../common/schema/mesos/resource.ts';
-import { systemFigures } from './systemFigures.ts';
+import { systemFigures } from '../../../../common/http/systemFigures.ts';
 
 export interface SnapshotInput {
   /** The whole cluster, used for totals, which any authenticated caller may see. */

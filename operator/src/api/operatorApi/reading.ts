@@ -2,7 +2,7 @@ import type { ServerResponse } from 'node:http';
 import type { ClusterView } from '../../controllers/clusterView/types.ts';
 import type { Principal } from '../../controllers/framework/types.ts';
 import type { RouteContext } from '../context.ts';
-import { markPartial } from '../markPartial.ts';
+import { markPartial } from '../../../../common/http/markPartial.ts';
 import { visibilityFor, visiblePart } from './visibility.ts';
 
 export interface Reading {

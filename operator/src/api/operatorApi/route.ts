@@ -7,8 +7,8 @@ import type { WireObject } from '../../../../common/schema/mesos/proto/types.ts'
 import type { RouteContext } from '../context.ts';
 import { countStream } from '../countStream.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
-import { JSON_TYPE, PROTOBUF_TYPE, replyType, type WireType } from '../mediaType.ts';
-import type { RateLimit } from '../rateLimit.ts';
+import { JSON_TYPE, PROTOBUF_TYPE, replyType, type WireType } from '../../../../common/http/mediaType.ts';
+import type { RateLimit } from '../../../../common/http/rateLimit.ts';
 import { readCall } from '../readCall.ts';
 import {
   answeredElsewhere,

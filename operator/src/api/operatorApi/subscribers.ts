@@ -9,8 +9,8 @@ import { type CancelTimer, type Clock, sleep } from '../../../../common/ports/cl
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { WireObject } from '../../../../common/schema/mesos/proto/types.ts';
 import type { AccessReviewer } from '../auth/accessReview.ts';
-import { markPartial } from '../markPartial.ts';
-import type { WireType } from '../mediaType.ts';
+import { markPartial } from '../../../../common/http/markPartial.ts';
+import type { WireType } from '../../../../common/http/mediaType.ts';
 import { ClusterUpdate, type ObservedChange, recordOf } from './clusterUpdate.ts';
 import { diffEvents } from './diffEvents.ts';
 import { type StoredRecord, storedAsIs } from './storedRecord.ts';

@@ -9,7 +9,7 @@ import { LENDING_REPORT_PATH, LendingReport } from '../../../../common/schema/ht
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
-import { parseJson, readBody } from '../jsonBody.ts';
+import { parseJson, readBody } from '../../../../common/http/jsonBody.ts';
 import { answeredElsewhere, createGuard, type Guard, limitOf, tooManyRequests } from './guard.ts';
 
 const REPORT_BYTES = 1024 * 1024;

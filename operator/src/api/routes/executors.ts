@@ -13,8 +13,8 @@ import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
 import type { RouteContext } from '../context.ts';
 import { countStream } from '../countStream.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
-import { parseJson, readBody } from '../jsonBody.ts';
-import { createReaderBound } from '../readerBound.ts';
+import { parseJson, readBody } from '../../../../common/http/jsonBody.ts';
+import { createReaderBound } from '../../../../common/http/readerBound.ts';
 import { reporter } from './agent.ts';
 import { answeredElsewhere, createGuard, type Guard, limitOf, tooManyRequests } from './guard.ts';
 

@@ -4,7 +4,7 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import type { AuthOutcome } from '../auth/types.ts';
 import type { Leadership, RouteContext } from '../context.ts';
 import { sendError } from '../errors.ts';
-import { RateLimit } from '../rateLimit.ts';
+import { RateLimit } from '../../../../common/http/rateLimit.ts';
 
 const MAX_CLIENTS = 10_000;
 

@@ -16,7 +16,7 @@ import { wireQuota, wireWeights } from '../operatorApi/quotaWire.ts';
 import { FLAGS_QUESTION, type Reading, readFor } from '../operatorApi/reading.ts';
 import type { Subscribers } from '../operatorApi/subscribers.ts';
 import { ReviewUnavailable } from '../operatorApi/visibility.ts';
-import type { RateLimit } from '../rateLimit.ts';
+import type { RateLimit } from '../../../../common/http/rateLimit.ts';
 import { answeredElsewhere, createGuard, type Guard, limitOf, tooManyRequests } from './guard.ts';
 
 const both = (path: string): string[] => [path, `/master${path}`];

@@ -10,7 +10,7 @@ import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
 import { podAccess, podKeyOf } from '../feed/rowAccess.ts';
 import { type Caller, reviewVisibility, seenRows } from '../feed/seenRows.ts';
-import { parseJson, readBody } from '../jsonBody.ts';
+import { parseJson, readBody } from '../../../../common/http/jsonBody.ts';
 import { answeredElsewhere, createGuard, limitOf, tooManyRequests } from './guard.ts';
 
 /** The maximum size of an object in etcd. */

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { afterEach, expect, test } from '@jest/globals';
-import { until } from '../../../test/support/apiHarness.ts';
+import { until } from '../../test/support/apiHarness.ts';
 import { IDLE_OPTIONS, keepIdle } from './idleConnections.ts';
 
 const GET = 'GET / HTTP/1.1\r\nHost: x\r\n\r\n';

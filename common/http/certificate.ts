@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
-import type { CancelTimer, Clock } from '../../../common/ports/clock.ts';
-import type { Logger } from '../../../common/ports/logger.ts';
+import type { CancelTimer, Clock } from '../ports/clock.ts';
+import type { Logger } from '../ports/logger.ts';
 
 /** A certificate with its key, as PEM. */
 export interface KeyPair {

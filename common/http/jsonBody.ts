@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { ok, type Result, refuse } from '../../../common/model/result.ts';
+import { ok, type Result, refuse } from '../model/result.ts';
 
 /** Most levels of JSON; deeper JSON is refused before parsing, since recursive code could overflow the stack. */
 export const MAX_JSON_DEPTH = 64;

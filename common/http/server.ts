@@ -1,8 +1,8 @@
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createTlsServer, type Server as TlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import type { Clock } from '../../../common/ports/clock.ts';
-import type { Logger } from '../../../common/ports/logger.ts';
+import type { Clock } from '../ports/clock.ts';
+import type { Logger } from '../ports/logger.ts';
 import { readCertificate, watchCertificate } from './certificate.ts';
 import { IDLE_OPTIONS, keepIdle } from './idleConnections.ts';
 

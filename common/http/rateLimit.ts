@@ -1,4 +1,4 @@
-import type { Clock } from '../../../common/ports/clock.ts';
+import type { Clock } from '../ports/clock.ts';
 
 export interface RateLimitOptions {
   readonly clock: Clock;

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { createAuthority, issue } from '../../../local-cluster/pki/certificate.ts';
+import { createAuthority, issue } from '../../local-cluster/pki/certificate.ts';
 import { textOf } from './httpConnection.ts';
 import { OperatorConnection } from './operatorConnection.ts';
 

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../common/ports/clock.ts';
+import type { Clock } from '../ports/clock.ts';
 
 /**
  * Maximum time for which more than `bufferBytes` may be unread, and the factor by which a burst may

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { FakeClock } from '../../test/support/fakeClock.ts';
 import { createReaderBound } from './readerBound.ts';
 
 describe('slow reader detection', () => {

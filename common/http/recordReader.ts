@@ -1,4 +1,4 @@
-import { SchedulerError } from './schedulerError.ts';
+import { SchedulerError } from '../../client/src/schedulerError.ts';
 
 /** The longest accepted record; the largest legal one is an OFFERS event for a whole cluster. */
 const MAX_RECORD_BYTES = 64 * 1024 * 1024;
