@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { createApp, createProbeApp } from './api/app.ts';
-import { type AccessReviewer, createAccessReview } from './api/auth/accessReview.ts';
+import { type AccessReviewer, createAccessReview } from '../../common/access/accessReview.ts';
 import { createAuthenticator } from './api/auth/authenticator.ts';
 import { createBasicCheck } from './api/auth/basic.ts';
 import { createTokenReview } from './api/auth/tokenReview.ts';

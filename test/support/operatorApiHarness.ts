@@ -1,4 +1,4 @@
-import type { AccessQuestion } from '../../operator/src/api/auth/accessReview.ts';
+import type { AccessQuestion } from '../../common/access/accessReview.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import { NODES } from '../../common/schema/kubeKinds.ts';
 import { API_VERSION } from '../../common/schema/mezzoKinds.ts';

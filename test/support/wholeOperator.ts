@@ -1,5 +1,5 @@
 import { createApp } from '../../operator/src/api/app.ts';
-import type { AccessReviewer } from '../../operator/src/api/auth/accessReview.ts';
+import type { AccessReviewer } from '../../common/access/accessReview.ts';
 import { createAuthenticator } from '../../operator/src/api/auth/authenticator.ts';
 import type { AppOptions } from '../../operator/src/api/context.ts';
 import { type RunningServer, startServer } from '../../common/http/server.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { AccessQuestion } from '../../../operator/src/api/auth/accessReview.ts';
+import type { AccessQuestion } from '../../../common/access/accessReview.ts';
 import { ReviewUnavailable } from '../../../operator/src/api/operatorApi/visibility.ts';
 import { ask, type Cluster, type ClusterReply, type Identity } from './cluster.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { AccessQuestion } from '../../../operator/src/api/auth/accessReview.ts';
+import type { AccessQuestion } from '../../../common/access/accessReview.ts';
 import type { AnyRow, TableMaps } from '../feed/feedRows.ts';
 import { newNamespaces, visibilityOf } from './visibility.ts';
 

@@ -1,5 +1,5 @@
-import type { AccessQuestion } from '../../../operator/src/api/auth/accessReview.ts';
-import { JOB_KINDS } from '../../../operator/src/api/feed/entryKind.ts';
+import type { AccessQuestion } from '../../../common/access/accessReview.ts';
+import { JOB_KINDS } from '../../../common/access/entryKind.ts';
 import { namespacesOf } from '../../../operator/src/api/operatorApi/visibility.ts';
 import {
   FEED_TABLES,

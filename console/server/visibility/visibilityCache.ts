@@ -1,5 +1,5 @@
-import type { AccessQuestion } from '../../../operator/src/api/auth/accessReview.ts';
-import { type EntryScope, kindOfEntry } from '../../../operator/src/api/feed/entryKind.ts';
+import type { AccessQuestion } from '../../../common/access/accessReview.ts';
+import { type EntryScope, kindOfEntry } from '../../../common/access/entryKind.ts';
 import { ReviewUnavailable } from '../../../operator/src/api/operatorApi/visibility.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';

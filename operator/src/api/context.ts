@@ -8,7 +8,7 @@ import type { Journal } from '../../../common/ports/journal.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { AgentReport, MemoryShares } from '../../../common/schema/http/agentReport.ts';
 import type { LendingAnswer, LendingReport } from '../../../common/schema/http/lendingReport.ts';
-import type { AccessReviewer } from './auth/accessReview.ts';
+import type { AccessReviewer } from '../../../common/access/accessReview.ts';
 import type { Authenticator } from './auth/types.ts';
 import type { OperatorApiOptions } from './operatorApi/options.ts';
 

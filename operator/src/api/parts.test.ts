@@ -6,7 +6,7 @@ import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { rolePath } from '../../../common/model/ids.ts';
 import { type KubeApi, KubeApiError } from '../../../common/ports/kubeApi.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
-import { createAccessReview } from './auth/accessReview.ts';
+import { createAccessReview } from '../../../common/access/accessReview.ts';
 import { createAuthenticator } from './auth/authenticator.ts';
 import { createBasicCheck } from './auth/basic.ts';
 import { createTokenReview } from './auth/tokenReview.ts';

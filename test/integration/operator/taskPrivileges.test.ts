@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
-import { createAccessReview } from '../../../operator/src/api/auth/accessReview.ts';
+import { createAccessReview } from '../../../common/access/accessReview.ts';
 import { principalNamed } from '../../../operator/src/controllers/framework/pod/askedPrivileges.ts';
 import type { PodContext } from '../../../operator/src/controllers/framework/pod/podContext.ts';
 import {

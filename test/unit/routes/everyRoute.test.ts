@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { AccessReviewer } from '../../../operator/src/api/auth/accessReview.ts';
+import type { AccessReviewer } from '../../../common/access/accessReview.ts';
 import { PARTIAL_HEADER } from '../../../common/http/markPartial.ts';
 import { READ_CALLS } from '../../../operator/src/api/operatorApi/replies.ts';
 import { SCHEDULER_PATHS } from '../../../operator/src/api/routes/scheduler.ts';

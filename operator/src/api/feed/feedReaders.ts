@@ -7,7 +7,7 @@ import type { Principal } from '../../controllers/framework/types.ts';
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
-import type { AccessReviewer } from '../auth/accessReview.ts';
+import type { AccessReviewer } from '../../../../common/access/accessReview.ts';
 import { markPartial } from '../../../../common/http/markPartial.ts';
 import { JSON_TYPE } from '../../../../common/http/mediaType.ts';
 import type { StoredRecord } from '../operatorApi/storedRecord.ts';

@@ -3,7 +3,7 @@ import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
 import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { FRAMEWORKS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
-import type { AccessQuestion } from '../auth/accessReview.ts';
+import type { AccessQuestion } from '../../../../common/access/accessReview.ts';
 import { ReviewUnavailable } from '../operatorApi/visibility.ts';
 import { feedVisibilityFor } from './feedVisibility.ts';
 

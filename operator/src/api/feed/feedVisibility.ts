@@ -1,7 +1,7 @@
 import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
 import type { Principal } from '../../controllers/framework/types.ts';
 import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
-import type { AccessQuestion, AccessReviewer } from '../auth/accessReview.ts';
+import type { AccessQuestion, AccessReviewer } from '../../../../common/access/accessReview.ts';
 import { isAllowed, namespacesOf } from '../operatorApi/visibility.ts';
 
 /** What one reader may see of the feed. */

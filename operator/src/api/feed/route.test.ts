@@ -7,7 +7,7 @@ import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operat
 import { FEED_PATH, type FeedRecord } from '../../../../common/schema/http/feed.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { ROLES } from '../../../../common/schema/mezzoKinds.ts';
-import type { AccessQuestion } from '../auth/accessReview.ts';
+import type { AccessQuestion } from '../../../../common/access/accessReview.ts';
 
 // The feed of a cluster in memory, whose time the tests move, read over real sockets.
 

@@ -2,7 +2,7 @@ import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
 import type { JobView, PodScope } from '../../controllers/views/types.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { FRAMEWORKS } from '../../../../common/schema/mezzoKinds.ts';
-import { JOB_KINDS } from './entryKind.ts';
+import { JOB_KINDS } from '../../../../common/access/entryKind.ts';
 
 type Frameworks = ReadonlyMap<string, FeedAccess>;
 

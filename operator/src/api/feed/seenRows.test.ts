@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { ApiHarness } from '../../../../test/support/apiHarness.ts';
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
-import type { AccessReviewer } from '../auth/accessReview.ts';
+import type { AccessReviewer } from '../../../../common/access/accessReview.ts';
 
 const entry: JournalEntry = {
   id: 'task/a',

@@ -6,7 +6,7 @@ import { RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { AGENT_VIEW_PATH, AgentViewReply } from '../../../../common/schema/http/agentView.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { createSystemClock } from '../../../../common/system/systemClock.ts';
-import type { AccessQuestion } from '../auth/accessReview.ts';
+import type { AccessQuestion } from '../../../../common/access/accessReview.ts';
 
 let api: ApiHarness;
 let rights: (question: AccessQuestion) => boolean;

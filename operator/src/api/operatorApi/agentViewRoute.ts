@@ -10,7 +10,7 @@ import {
 } from '../../../../common/schema/http/agentView.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
 import { MESOS_VERSION } from '../../../../common/schema/mesos/version.ts';
-import type { AccessQuestion } from '../auth/accessReview.ts';
+import type { AccessQuestion } from '../../../../common/access/accessReview.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
 import { parseJson, readBody } from '../../../../common/http/jsonBody.ts';

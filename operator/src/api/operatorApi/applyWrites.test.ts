@@ -3,7 +3,7 @@ import { decideWeights } from '../../controllers/operatorCalls/decideWeights.ts'
 import type { PlannedWrite } from '../../controllers/operatorCalls/types.ts';
 import { KubeApiError, type KubeErrorCode, type WriteOptions } from '../../../../common/ports/kubeApi.ts';
 import { FRAMEWORKS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
-import type { AccessQuestion } from '../auth/accessReview.ts';
+import type { AccessQuestion } from '../../../../common/access/accessReview.ts';
 import { applyWrites, type Writer } from './applyWrites.ts';
 
 const WRITES: readonly PlannedWrite[] = [

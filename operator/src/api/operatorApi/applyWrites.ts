@@ -7,7 +7,7 @@ import {
   type WriteOptions,
 } from '../../../../common/ports/kubeApi.ts';
 import { OperatorError } from '../../../../common/system/errors.ts';
-import type { AccessQuestion, AccessReviewer } from '../auth/accessReview.ts';
+import type { AccessQuestion, AccessReviewer } from '../../../../common/access/accessReview.ts';
 
 export interface Writer {
   readonly kube: KubeApi;

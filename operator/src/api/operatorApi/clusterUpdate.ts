@@ -3,7 +3,7 @@ import type { Principal } from '../../controllers/framework/types.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { OPERATOR_EVENT_CODEC } from '../../../../common/schema/mesos/operatorCodec.ts';
 import type { WireObject } from '../../../../common/schema/mesos/proto/types.ts';
-import type { AccessReviewer } from '../auth/accessReview.ts';
+import type { AccessReviewer } from '../../../../common/access/accessReview.ts';
 import { JSON_TYPE, type WireType } from '../../../../common/http/mediaType.ts';
 import { encodeJsonRecord, frameRecord } from '../../../../common/http/recordIo.ts';
 import type { ClusterEvent } from './diffEvents.ts';

@@ -4,7 +4,7 @@ import { viewedExecutors } from '../../controllers/clusterView/gatherExecutors.t
 import type { ClusterView } from '../../controllers/clusterView/types.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import type { AccessReviewer } from '../auth/accessReview.ts';
+import type { AccessReviewer } from '../../../../common/access/accessReview.ts';
 import { getExecutors } from './v1.ts';
 import { visibilityFor, visiblePart } from './visibility.ts';
 

@@ -12,7 +12,7 @@ import {
   RESERVATIONS,
   ROLES,
 } from '../../../../common/schema/mezzoKinds.ts';
-import type { AccessQuestion } from '../auth/accessReview.ts';
+import type { AccessQuestion } from '../../../../common/access/accessReview.ts';
 
 let harness: OperatorApiHarness;
 let api: ApiHarness;

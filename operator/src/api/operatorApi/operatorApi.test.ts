@@ -29,7 +29,7 @@ import {
   QUOTAS,
   ROLES,
 } from '../../../../common/schema/mezzoKinds.ts';
-import type { AccessQuestion } from '../auth/accessReview.ts';
+import type { AccessQuestion } from '../../../../common/access/accessReview.ts';
 
 let api: ApiHarness;
 let rights: (question: AccessQuestion, who: string) => boolean;

@@ -7,7 +7,7 @@ import type {
   ViewedTask,
 } from '../../controllers/clusterView/types.ts';
 import type { AccessVerdict } from '../../controllers/framework/types.ts';
-import type { AccessQuestion } from '../auth/accessReview.ts';
+import type { AccessQuestion } from '../../../../common/access/accessReview.ts';
 
 const GIB = 2 ** 30;
 

@@ -8,7 +8,7 @@ import type { Principal } from '../../controllers/framework/types.ts';
 import { type CancelTimer, type Clock, sleep } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { WireObject } from '../../../../common/schema/mesos/proto/types.ts';
-import type { AccessReviewer } from '../auth/accessReview.ts';
+import type { AccessReviewer } from '../../../../common/access/accessReview.ts';
 import { markPartial } from '../../../../common/http/markPartial.ts';
 import type { WireType } from '../../../../common/http/mediaType.ts';
 import { ClusterUpdate, type ObservedChange, recordOf } from './clusterUpdate.ts';

@@ -13,7 +13,7 @@ import {
   QUOTAS,
   ROLES,
 } from '../../../../common/schema/mezzoKinds.ts';
-import type { AccessQuestion, AccessReviewer } from '../auth/accessReview.ts';
+import type { AccessQuestion, AccessReviewer } from '../../../../common/access/accessReview.ts';
 
 /**
  * The objects that a caller may see: everything it may list with kubectl, plus its own frameworks.

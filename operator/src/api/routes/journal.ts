@@ -5,7 +5,7 @@ import { JournalParameters } from '../../../../common/schema/http/journalQuery.t
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
-import { kindOfEntry } from '../feed/entryKind.ts';
+import { kindOfEntry } from '../../../../common/access/entryKind.ts';
 import { type Caller, seenRows } from '../feed/seenRows.ts';
 import { cursorOf, resolveCursor } from '../journalCursor.ts';
 import { createGuard } from './guard.ts';

@@ -1,5 +1,5 @@
-import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
-import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { ResourceRef } from '../ports/kubeApi.ts';
+import { PODS } from '../schema/kubeKinds.ts';
 import {
   ADHOC_JOBS,
   AGENTS,
@@ -7,7 +7,7 @@ import {
   FRAMEWORKS,
   ROLES,
   SERVICE_JOBS,
-} from '../../../../common/schema/mezzoKinds.ts';
+} from '../schema/mezzoKinds.ts';
 
 /** The fields of a journal entry that determine who may see it. */
 export interface EntryScope {

@@ -1,16 +1,16 @@
 import { z } from 'zod';
-import { PRIVILEGE_RESOURCE } from '../../controllers/framework/pod/privileges.ts';
+import { PRIVILEGE_RESOURCE } from '../../operator/src/controllers/framework/pod/privileges.ts';
 import type {
   AccessVerdict,
   FrameworkAuthorizer,
   Principal,
-} from '../../controllers/framework/types.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
-import type { KubeApi, KubeObject } from '../../../../common/ports/kubeApi.ts';
-import type { Logger } from '../../../../common/ports/logger.ts';
-import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
-import { SUBJECT_ACCESS_REVIEWS } from '../../../../common/schema/kubeKinds.ts';
-import { GROUP, ROLES } from '../../../../common/schema/mezzoKinds.ts';
+} from '../../operator/src/controllers/framework/types.ts';
+import type { Clock } from '../ports/clock.ts';
+import type { KubeApi, KubeObject } from '../ports/kubeApi.ts';
+import type { Logger } from '../ports/logger.ts';
+import { ExpiringCache } from '../system/expiringCache.ts';
+import { SUBJECT_ACCESS_REVIEWS } from '../schema/kubeKinds.ts';
+import { GROUP, ROLES } from '../schema/mezzoKinds.ts';
 
 const ALLOWED_MS = 60_000;
 const DENIED_MS = 5_000;
