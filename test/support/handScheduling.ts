@@ -40,7 +40,7 @@ import type { KubeApi } from '../../common/ports/kubeApi.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import type { ReservationObject } from '../../common/schema/mezzoKinds.ts';
-import type { InverseOffer } from '../../operator/src/state/inverseOfferBook.ts';
+import type { InverseOffer } from '../../operator/src/allocator/inverseOfferBook.ts';
 import {
   emptyOfferBook,
   type ReservedPart,
@@ -48,7 +48,7 @@ import {
   refusedOffers,
   stepOfferBook,
   type Unavailability,
-} from '../../operator/src/state/offerBook.ts';
+} from '../../operator/src/allocator/offerBook.ts';
 
 /** What launches are judged by. */
 type HandWorld = Pick<World, 'nodes' | 'namespaces' | 'pods' | 'roles' | 'quotas'>;

@@ -11,7 +11,7 @@ import { OfferBackOffs } from '../../../operator/src/controllers/scheduling/offe
 import { offersToMeetLimits } from '../../../operator/src/controllers/scheduling/rescindRules.ts';
 import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import { isEmpty, sumOf } from '../../../common/model/resources.ts';
-import type { OutstandingOffer } from '../../../operator/src/state/offerBook.ts';
+import type { OutstandingOffer } from '../../../operator/src/allocator/offerBook.ts';
 import { type AgentBook, REVOCABLE } from './agentBook.ts';
 import { Agents } from './agents.ts';
 import { hold, type Piece, recover, unhold, use } from './answers.ts';

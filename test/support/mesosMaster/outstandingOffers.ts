@@ -1,6 +1,6 @@
 import { type OfferId, offerId } from '../../../common/model/ids.ts';
 import { type Resources, sumOf } from '../../../common/model/resources.ts';
-import type { OutstandingOffer } from '../../../operator/src/state/offerBook.ts';
+import type { OutstandingOffer } from '../../../operator/src/allocator/offerBook.ts';
 import { type AgentBook, type Holding, REVOCABLE } from './agentBook.ts';
 import { counted } from './amounts.ts';
 

@@ -15,7 +15,7 @@ import {
   type MaintenanceWindowObject,
   SERVICE_JOBS,
 } from '../../../../common/schema/mezzoKinds.ts';
-import type { InverseAnswerRow } from '../../state/inverseOfferBook.ts';
+import type { InverseAnswerRow } from '../../allocator/inverseOfferBook.ts';
 import {
   createMaintenanceController,
   type MaintenanceController,

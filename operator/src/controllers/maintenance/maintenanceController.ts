@@ -7,7 +7,7 @@ import {
   type MaintenanceWindowObject,
   type ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
-import type { InverseAnswerRow } from '../../state/inverseOfferBook.ts';
+import type { InverseAnswerRow } from '../../allocator/inverseOfferBook.ts';
 import { otherPodsOn } from '../agent/otherPods.ts';
 import { emptiedBy } from '../capacity/emptiedAgents.ts';
 import { isoTime, withCondition } from '../shared/conditions.ts';

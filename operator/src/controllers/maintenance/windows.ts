@@ -1,5 +1,5 @@
 import type { MaintenanceWindowObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { Unavailability } from '../../state/offerBook.ts';
+import type { Unavailability } from '../../allocator/offerBook.ts';
 import { attributesOf } from '../capacity/agents.ts';
 import type { World } from '../shared/world.ts';
 

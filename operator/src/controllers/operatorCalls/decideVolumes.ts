@@ -5,7 +5,7 @@ import type { OfferOperation } from '../../../../common/schema/mesos/operation.t
 import type { OperatorCallOf } from '../../../../common/schema/mesos/operatorCall.ts';
 import { RESERVATIONS } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
-import type { ReservedPart } from '../../state/offerBook.ts';
+import type { ReservedPart } from '../../allocator/offerBook.ts';
 import {
   BUCKETS,
   type ClusterView,

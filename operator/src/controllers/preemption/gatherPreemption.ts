@@ -9,7 +9,7 @@ import { consumptionWithoutOffers } from '../../allocator/quotaCheck.ts';
 import type { Allocation, AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { isEmpty, type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
-import type { OutstandingOffer } from '../../state/offerBook.ts';
+import type { OutstandingOffer } from '../../allocator/offerBook.ts';
 import { PlacementRules } from '../../state/placement/placementRules.ts';
 import type { SeenCluster } from '../../state/placement/seen.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';

@@ -13,7 +13,7 @@ import {
 import { isAllocatableTo } from '../../../../common/model/rolePaths.ts';
 import { API_VERSION, RESERVATIONS, type ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
-import type { ReservedPart } from '../../state/offerBook.ts';
+import type { ReservedPart } from '../../allocator/offerBook.ts';
 import type { OperationRecord } from './operationRecords.ts';
 import { isVolume, type VolumeSource } from './volumeObjects.ts';
 

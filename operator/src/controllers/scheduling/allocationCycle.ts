@@ -6,7 +6,7 @@ import type {
   PlannedOffer,
 } from '../../allocator/types.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
-import type { OutstandingOffer, Unavailability } from '../../state/offerBook.ts';
+import type { OutstandingOffer, Unavailability } from '../../allocator/offerBook.ts';
 import type { AgentCache } from './agents/agentCache.ts';
 import type { ConnectedFrameworks } from './connectedFrameworks.ts';
 import { decideRescinds, newestFirst, type Rescind } from './decideRescinds.ts';

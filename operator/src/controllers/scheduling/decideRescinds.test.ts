@@ -7,7 +7,7 @@ import type {
 } from '../../allocator/types.ts';
 import { agentId, frameworkId, offerId, rolePath } from '../../../../common/model/ids.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
-import type { OutstandingOffer, Unavailability } from '../../state/offerBook.ts';
+import type { OutstandingOffer, Unavailability } from '../../allocator/offerBook.ts';
 import { decideRescinds } from './decideRescinds.ts';
 
 const offer = (

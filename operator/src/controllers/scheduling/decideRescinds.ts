@@ -2,7 +2,7 @@ import type { AllocateOptions, AllocatorSnapshot, RoleSpec } from '../../allocat
 import type { RolePath } from '../../../../common/model/ids.ts';
 import { equal } from '../../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
-import type { OutstandingOffer, Unavailability } from '../../state/offerBook.ts';
+import type { OutstandingOffer, Unavailability } from '../../allocator/offerBook.ts';
 import {
   blockingGuarantees,
   exceedingAgents,

@@ -10,7 +10,7 @@ import {
   inverseAnswers,
   nextInverseChangeMs,
   refreshInverseOffers,
-} from '../../state/inverseOfferBook.ts';
+} from '../../allocator/inverseOfferBook.ts';
 import type { ConnectedFrameworks } from './connectedFrameworks.ts';
 
 interface InverseOffersOptions {

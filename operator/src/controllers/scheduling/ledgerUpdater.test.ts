@@ -3,7 +3,7 @@ import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import type { PlannedOffer } from '../../allocator/types.ts';
 import { agentId, frameworkId, offerId, rolePath } from '../../../../common/model/ids.ts';
-import type { OutstandingOffer } from '../../state/offerBook.ts';
+import type { OutstandingOffer } from '../../allocator/offerBook.ts';
 import { AgentCache } from './agents/agentCache.ts';
 import { LedgerUpdater } from './ledgerUpdater.ts';
 

@@ -11,7 +11,7 @@ import {
   type RefusedOffer,
   refusedOffers,
   stepOfferBook,
-} from '../../state/offerBook.ts';
+} from '../../allocator/offerBook.ts';
 
 interface OutstandingOffersOptions {
   readonly epoch: () => number;

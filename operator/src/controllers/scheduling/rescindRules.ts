@@ -13,7 +13,7 @@ import {
 } from '../../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { tolerates } from '../../../../common/model/taints.ts';
-import type { OutstandingOffer } from '../../state/offerBook.ts';
+import type { OutstandingOffer } from '../../allocator/offerBook.ts';
 
 /**
  * Rules that find offers for resources that are no longer available. Each rule gets the offers

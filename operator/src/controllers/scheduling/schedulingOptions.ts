@@ -3,7 +3,7 @@ import type { PriorityClasses } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Metrics } from '../../../../common/ports/metrics.ts';
-import type { Unavailability } from '../../state/offerBook.ts';
+import type { Unavailability } from '../../allocator/offerBook.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import type { FrameworkReservations } from '../reservation/frameworkReservations.ts';
 import type { World } from '../shared/world.ts';

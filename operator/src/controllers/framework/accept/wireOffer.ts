@@ -13,8 +13,8 @@ import {
   type WireReservation,
 } from '../../../../../common/schema/mesos/resource.ts';
 import type { ReservationObject } from '../../../../../common/schema/mezzoKinds.ts';
-import type { InverseOffer } from '../../../state/inverseOfferBook.ts';
-import type { Unavailability } from '../../../state/offerBook.ts';
+import type { InverseOffer } from '../../../allocator/inverseOfferBook.ts';
+import type { Unavailability } from '../../../allocator/offerBook.ts';
 import { stackOf } from '../../reservation/planOperation.ts';
 import type { Offer } from '../../scheduling/types.ts';
 

@@ -9,7 +9,7 @@ import {
 import { agentId, frameworkId, offerId, rolePath } from '../../../../../common/model/ids.ts';
 import { PODS } from '../../../../../common/schema/kubeKinds.ts';
 import { AGENTS } from '../../../../../common/schema/mezzoKinds.ts';
-import type { OutstandingOffer } from '../../../state/offerBook.ts';
+import type { OutstandingOffer } from '../../../allocator/offerBook.ts';
 import { gatherSnapshot, type SnapshotInput } from '../../capacity/snapshot.ts';
 import { AgentCache } from './agentCache.ts';
 

@@ -10,7 +10,7 @@ import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Node, Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { AgentObject } from '../../../../../common/schema/mezzoKinds.ts';
-import type { OutstandingOffer } from '../../../state/offerBook.ts';
+import type { OutstandingOffer } from '../../../allocator/offerBook.ts';
 import { allocatorAgentOf, isRecent, REVOCABLE_MAX_AGE_MS } from '../../capacity/agents.ts';
 import type { CapacityHold } from '../../capacity/capacityHold.ts';
 import { hasEnded, type Ledger, launchKeyOf, ledgerOf } from '../../capacity/ledger.ts';
