@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ChangeCauses } from '../../operator/src/controllers/shared/changeCauses.ts';
-import { mezzoCaches, type World } from '../../operator/src/controllers/shared/world.ts';
+import { ChangeCauses } from '../../operator/src/runtime/changeCauses.ts';
+import { mezzoCaches, type World } from '../../operator/src/runtime/world.ts';
 import { JournalSource } from '../../operator/src/manager/journalSource.ts';
 import type { Clock } from '../../common/ports/clock.ts';
 import { JournalBuffer } from '../../operator/src/runtime/journalBuffer.ts';

@@ -1,5 +1,5 @@
 import { createAll } from '../../local-cluster/apiProbe.ts';
-import { tryEach } from '../../operator/src/controllers/shared/tryEach.ts';
+import { tryEach } from '../../operator/src/runtime/tryEach.ts';
 import { CONCURRENT_CREATIONS } from '../../operator/src/controllers/task/launcher.ts';
 import { MAX_DELETE_BATCH } from '../../operator/src/controllers/task/stopOrphans.ts';
 import { LABEL } from '../../common/model/labels.ts';

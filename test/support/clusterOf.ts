@@ -4,7 +4,7 @@ import { gatherClusterView } from '../../operator/src/controllers/clusterView/ga
 import type { ClusterView, ViewedAgent } from '../../operator/src/controllers/clusterView/types.ts';
 import type { PortRange } from '../../operator/src/controllers/framework/pod/podConfig.ts';
 import { reservedByAgent } from '../../operator/src/controllers/reservation/reservedByAgent.ts';
-import type { World } from '../../operator/src/controllers/shared/world.ts';
+import type { World } from '../../operator/src/runtime/world.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import { NAMESPACES, NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import * as kinds from '../../common/schema/mezzoKinds.ts';

@@ -3,7 +3,7 @@ import {
   type UsageBoard,
 } from '../../operator/src/controllers/capacity/usage.ts';
 import type { Offer } from '../../operator/src/controllers/scheduling/types.ts';
-import { ChangeCauses } from '../../operator/src/controllers/shared/changeCauses.ts';
+import { ChangeCauses } from '../../operator/src/runtime/changeCauses.ts';
 import {
   type ControllerName,
   type ControllerSet,

@@ -11,7 +11,7 @@ import type {
   FrameworkHubConfig,
   Principal,
 } from '../../operator/src/controllers/framework/types.ts';
-import type { World } from '../../operator/src/controllers/shared/world.ts';
+import type { World } from '../../operator/src/runtime/world.ts';
 import { POD_INDEXERS } from '../../operator/src/manager/watches.ts';
 import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { Clock } from '../../common/ports/clock.ts';

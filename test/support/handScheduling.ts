@@ -23,7 +23,7 @@ import type {
   PerformOutcome,
   Scheduling,
 } from '../../operator/src/controllers/scheduling/types.ts';
-import type { World } from '../../operator/src/controllers/shared/world.ts';
+import type { World } from '../../operator/src/runtime/world.ts';
 import { agentOfPod } from '../../operator/src/controllers/task/agentOfPod.ts';
 import type { LaunchFailure } from '../../operator/src/controllers/task/launcher.ts';
 import {

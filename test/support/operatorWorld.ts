@@ -1,5 +1,5 @@
-import type { Recorder } from '../../operator/src/controllers/shared/recorder.ts';
-import type { World } from '../../operator/src/controllers/shared/world.ts';
+import type { Recorder } from '../../operator/src/runtime/recorder.ts';
+import type { World } from '../../operator/src/runtime/world.ts';
 import { POD_CACHE } from '../../operator/src/manager/watches.ts';
 import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../common/model/labels.ts';
 import type { Clock } from '../../common/ports/clock.ts';

@@ -2,7 +2,7 @@ import { emptiedBy } from '../controllers/capacity/emptiedAgents.ts';
 import { isLeftToKubelet } from '../controllers/job/decideOrphan.ts';
 import { isFiguresOnly } from '../controllers/job/statusPace.ts';
 import { findJob, isOpen } from '../controllers/preemption/records.ts';
-import type { World } from '../controllers/shared/world.ts';
+import type { World } from '../runtime/world.ts';
 import { jobOfPod } from '../controllers/task/jobOfPod.ts';
 import { isAmbiguousEnd, isTaskPod, taskViewOf } from '../controllers/task/taskView.ts';
 import { VOLUME_LABEL } from '../controllers/volume/volumeNames.ts';

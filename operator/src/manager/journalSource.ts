@@ -10,8 +10,8 @@ import { decideRemovalEntry, decideTaskEntry } from '../controllers/journal/deci
 import { decideWriteEntries } from '../controllers/journal/decideWriteEntries.ts';
 import type { WrittenCall } from '../controllers/operatorCalls/types.ts';
 import { findJob } from '../controllers/preemption/records.ts';
-import type { ChangeCauses } from '../controllers/shared/changeCauses.ts';
-import { mezzoCaches, type World } from '../controllers/shared/world.ts';
+import type { ChangeCauses } from '../runtime/changeCauses.ts';
+import { mezzoCaches, type World } from '../runtime/world.ts';
 import { isTaskPod, type TaskView, taskViewOf } from '../controllers/task/taskView.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';

@@ -5,7 +5,7 @@ import type { ClusterListener, ClusterView } from '../controllers/clusterView/ty
 import { createFrameworkHub, type FrameworkHub } from '../controllers/framework/hub.ts';
 import { MasterCounts } from '../controllers/framework/masterCounts.ts';
 import type { FrameworkHubOptions } from '../controllers/framework/types.ts';
-import type { World } from '../controllers/shared/world.ts';
+import type { World } from '../runtime/world.ts';
 import type { ControllerSet } from './controllerSet.ts';
 import type { OperatorConfig } from './operatorConfig.ts';
 

@@ -1,5 +1,5 @@
-import type { ChangeCauses } from '../controllers/shared/changeCauses.ts';
-import type { World } from '../controllers/shared/world.ts';
+import type { ChangeCauses } from '../runtime/changeCauses.ts';
+import type { World } from '../runtime/world.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';

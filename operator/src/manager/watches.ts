@@ -1,6 +1,6 @@
 import { AVOIDING, isAvoiding } from '../controllers/capacity/seenCluster.ts';
-import { ChangeCauses } from '../controllers/shared/changeCauses.ts';
-import { mezzoCaches, type World } from '../controllers/shared/world.ts';
+import { ChangeCauses } from '../runtime/changeCauses.ts';
+import { mezzoCaches, type World } from '../runtime/world.ts';
 import { agentOfPod, WAITS_FOR_DEVICES, waitsForDevices } from '../controllers/task/agentOfPod.ts';
 import { withEarlierEnds } from '../controllers/task/endedFirst.ts';
 import { jobOfPod } from '../controllers/task/jobOfPod.ts';

@@ -7,7 +7,7 @@ import {
   type TaskShape,
 } from '../../../../test/support/operatorWorld.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import { isoTime } from '../shared/conditions.ts';
+import { isoTime } from '../../runtime/rules/conditions.ts';
 import { taskViewOf } from '../task/taskView.ts';
 import { type AdhocJobFacts, decideAdhocJob, expiryOf } from './decideAdhocJob.ts';
 

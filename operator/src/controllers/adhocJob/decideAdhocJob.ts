@@ -5,7 +5,7 @@ import { describeTrouble, describeUnready } from '../job/describeTask.ts';
 import { recentFailures } from '../job/recentFailures.ts';
 import type { JobFacts, JobPlan } from '../job/types.ts';
 import { pendingStatus, type WaitingInstances, whyWaiting } from '../job/whyWaiting.ts';
-import { type ConditionValue, withCondition } from '../shared/conditions.ts';
+import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
 import type { TaskView } from '../task/taskView.ts';
 
 type Spec = AdhocJobObject['spec'];

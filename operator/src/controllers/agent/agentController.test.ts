@@ -8,7 +8,7 @@ import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { NODES } from '../../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { AGENTS, type AgentObject, API_VERSION } from '../../../../common/schema/mezzoKinds.ts';
-import { isoTime } from '../shared/conditions.ts';
+import { isoTime } from '../../runtime/rules/conditions.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../task/taskView.ts';
 
 const GIB = 2 ** 30;

@@ -22,8 +22,8 @@ import {
 import { hardwareLabels } from '../capacity/hardwareLabels.ts';
 import type { AgentFigures } from '../capacity/snapshot.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
-import { type ConditionValue, isoTime, withCondition } from '../shared/conditions.ts';
-import { writeStatus } from '../shared/statusWriter.ts';
+import { type ConditionValue, isoTime, withCondition } from '../../runtime/rules/conditions.ts';
+import { writeStatus } from '../../runtime/statusWriter.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY, timeOf } from '../task/taskView.ts';
 import { decideNodeLabels } from './decideNodeLabels.ts';
 import { type LostOptions, maybeDeclareLost } from './declareLost.ts';

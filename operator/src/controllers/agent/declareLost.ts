@@ -3,9 +3,9 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
-import { isoTime } from '../shared/conditions.ts';
-import { tryEach } from '../shared/tryEach.ts';
-import type { World } from '../shared/world.ts';
+import { isoTime } from '../../runtime/rules/conditions.ts';
+import { tryEach } from '../../runtime/tryEach.ts';
+import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../task/agentOfPod.ts';
 import { isTaskPod, taskViewOf, timeOf } from '../task/taskView.ts';
 

@@ -3,7 +3,7 @@ import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import { isLendingLimit, type LendingLimit } from '../../../../common/schema/lendingLimit.ts';
 import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
 import { isRecent, revocableTarget } from '../capacity/agents.ts';
-import type { ConditionValue } from '../shared/conditions.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { timeOf } from '../task/taskView.ts';
 
 /** Messages that explain why no CPU is lent, with the remedy if something is wrong. */

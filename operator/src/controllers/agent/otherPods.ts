@@ -1,5 +1,5 @@
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../task/agentOfPod.ts';
 import { isTaskPod } from '../task/taskView.ts';
 import { VOLUME_LABEL } from '../volume/volumeNames.ts';

@@ -1,6 +1,6 @@
 import { type CancelTimer, type Clock, repeat } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { decideSuspects } from './decideSuspects.ts';
 
 export interface SuspectAgentsOptions {

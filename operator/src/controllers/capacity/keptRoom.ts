@@ -12,7 +12,7 @@ import {
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { taskViewOf } from '../task/taskView.ts';
 import { roleTableOf } from './roleTable.ts';
 

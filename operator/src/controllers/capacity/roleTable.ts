@@ -4,7 +4,7 @@ import type { Resources } from '../../../../common/model/resources.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { QuotaObject, RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseQuantity, parseResources } from '../../../../common/schema/quantity.ts';
-import type { ConditionValue } from '../shared/conditions.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 
 /** Roles and quotas joined by path, as the allocator uses them. */
 export interface RoleTable {

@@ -1,7 +1,7 @@
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { readPlacement } from '../../state/placement/placementOf.ts';
 import type { SeenCluster, SeenNode, SeenPod } from '../../state/placement/seen.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../task/agentOfPod.ts';
 import { hasEnded, launchKeyOf } from './ledger.ts';
 import { taintsOf } from './taintsOf.ts';

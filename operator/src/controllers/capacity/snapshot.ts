@@ -11,7 +11,7 @@ import { agentId, JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
 import { isEmpty, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { OutstandingOffer } from '../../allocator/offerBook.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import type { TaskView } from '../task/taskView.ts';
 import { allocatorAgentOf } from './agents.ts';
 import type { CapacityHold } from './capacityHold.ts';

@@ -4,7 +4,7 @@ import { rolePath } from '../../../../common/model/ids.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { formatQuantity } from '../../../../common/schema/quantity.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { taskViewOf } from '../task/taskView.ts';
 import { ledgerOf } from './ledger.ts';
 import { roleTableOf } from './roleTable.ts';

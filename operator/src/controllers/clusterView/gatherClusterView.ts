@@ -11,7 +11,7 @@ import type { FrameworkSummary } from '../framework/types.ts';
 import { reservesResources } from '../reservation/operationRecords.ts';
 import { isOnOneAgent } from '../reservation/planOperation.ts';
 import type { Offer } from '../scheduling/types.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { timeOf } from '../task/taskView.ts';
 import type { ViewInput } from '../views/gatherViews.ts';
 import { viewedExecutors } from './gatherExecutors.ts';

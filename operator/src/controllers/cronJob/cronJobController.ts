@@ -14,11 +14,11 @@ import { roleTableOf } from '../capacity/roleTable.ts';
 import { jobFault } from '../job/gatherJob.ts';
 import { groupOf } from '../job/groupOf.ts';
 import type { JobFault } from '../job/types.ts';
-import { isoTime, withCondition } from '../shared/conditions.ts';
-import { missingRight } from '../shared/missingRight.ts';
-import type { Recorder } from '../shared/recorder.ts';
-import { writeStatus } from '../shared/statusWriter.ts';
-import type { World } from '../shared/world.ts';
+import { isoTime, withCondition } from '../../runtime/rules/conditions.ts';
+import { missingRight } from '../../runtime/missingRight.ts';
+import type { Recorder } from '../../runtime/recorder.ts';
+import { writeStatus } from '../../runtime/statusWriter.ts';
+import type { World } from '../../runtime/world.ts';
 import type { SizingBook } from '../sizing/sizingBook.ts';
 import { withSizing } from '../sizing/sizingStatus.ts';
 import {

@@ -1,7 +1,7 @@
 import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type CronDecision, ON_TIME_MS } from '../../state/cron.ts';
 import type { JobFault } from '../job/types.ts';
-import { type ConditionValue, isoTime, withCondition } from '../shared/conditions.ts';
+import { type ConditionValue, isoTime, withCondition } from '../../runtime/rules/conditions.ts';
 import type { ScheduleMemory } from './decideScheduleMemory.ts';
 import type { CronRuns, RunView } from './gatherCronRuns.ts';
 

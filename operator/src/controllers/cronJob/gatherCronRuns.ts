@@ -10,7 +10,7 @@ import { STUCK_REASONS } from '../job/decideCommon.ts';
 import { slotPodOf } from '../job/decideSlotPlan.ts';
 import { tasksOf } from '../job/gatherJob.ts';
 import { templateHashOf } from '../job/revision.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { type TaskView, taskViewOf, timeOf } from '../task/taskView.ts';
 
 export const SCHEDULED_AT = 'mezzo.dev/scheduled-at';

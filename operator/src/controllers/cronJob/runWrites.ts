@@ -1,8 +1,8 @@
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { scheduledRunOf } from '../../../../common/schema/cronRun.ts';
 import { ADHOC_JOBS, type AdhocJobObject, type CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { isoTime, withCondition } from '../shared/conditions.ts';
-import { writeStatus } from '../shared/statusWriter.ts';
+import { isoTime, withCondition } from '../../runtime/rules/conditions.ts';
+import { writeStatus } from '../../runtime/statusWriter.ts';
 import { type RunView, SCHEDULED_AT } from './gatherCronRuns.ts';
 
 /** The AdhocJob of a scheduled run. */

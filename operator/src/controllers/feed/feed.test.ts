@@ -12,7 +12,7 @@ import { DEFAULT_CONFIG } from '../../manager/operatorConfig.ts';
 import { FEED_COLUMNS, type FeedTable } from '../../../../common/schema/http/feed.ts';
 import { NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import { CRON_JOBS, ROLES, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
-import { isoTime } from '../shared/conditions.ts';
+import { isoTime } from '../../runtime/rules/conditions.ts';
 import type { FeedRun } from './feedRun.ts';
 
 const TASK = { name: 'shop-0-0', namespace: 'apps' };

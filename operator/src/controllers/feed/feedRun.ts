@@ -4,7 +4,7 @@ import { inSlices } from '../../runtime/inSlices.ts';
 import { notReadySinceMs } from '../agent/declareLost.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import type { SchedulingLoop } from '../scheduling/scheduling.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { AgentRows } from './agentRows.ts';
 import { type FeedChanges, FeedHistory } from './feedChanges.ts';
 import { FeedTables } from './feedTables.ts';

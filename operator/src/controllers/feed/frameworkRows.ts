@@ -1,7 +1,7 @@
 import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
 import { AGENTS, FRAMEWORKS, type FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
 import { frameworkIdOf } from '../clusterView/gatherClusterView.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { frameworkRow } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
 import type { Sums } from './sums.ts';

@@ -4,7 +4,7 @@ import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../capacity/ledger.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { isTaskPod, type TaskView, taskViewOf } from '../task/taskView.ts';
 import { taskRow } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';

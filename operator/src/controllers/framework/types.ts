@@ -10,7 +10,7 @@ import type { MesosCapability } from '../../../../common/schema/mesos/framework.
 import type { ReservationOperation } from '../reservation/planOperation.ts';
 import type { VolumeOperation } from '../reservation/planVolume.ts';
 import type { Scheduling } from '../scheduling/types.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import type { FetcherConfig, PortRange } from './pod/podConfig.ts';
 import type { Privilege } from './pod/privileges.ts';
 import type { OfferRules } from './registration/offerRules.ts';

@@ -1,6 +1,6 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { nodeFault } from '../capacity/agents.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { isUnbound } from '../task/agentOfPod.ts';
 import { decideBinding } from '../task/decideBinding.ts';
 import type { TaskView } from '../task/taskView.ts';

@@ -4,7 +4,7 @@ import { decideSlots, type KillWhy, type SlotsDecision } from '../../state/jobSl
 import { podFailureOf } from '../../state/podFailure.ts';
 import { CRASH_LOOP, INTENT_STATES, type Intent } from '../../state/podState.ts';
 import type { RestartPolicy, SlotsInput } from '../../state/slots.ts';
-import type { ConditionValue } from '../shared/conditions.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { hasLeft } from '../task/discovery.ts';
 import { isStoppedByDeadline, type TaskView } from '../task/taskView.ts';
 import { demandOf, slotPodOf } from './decideSlotPlan.ts';

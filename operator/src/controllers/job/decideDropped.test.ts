@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { isoTime, type StoredCondition } from '../shared/conditions.ts';
+import { isoTime, type StoredCondition } from '../../runtime/rules/conditions.ts';
 import type { JobTemplateFields } from '../task/podTemplateOf.ts';
 import { droppedCondition, withDropped } from './decideDropped.ts';
 import { droppedFields } from './droppedFields.ts';

@@ -1,4 +1,4 @@
-import { type ConditionValue, type StoredCondition, withCondition } from '../shared/conditions.ts';
+import { type ConditionValue, type StoredCondition, withCondition } from '../../runtime/rules/conditions.ts';
 import type { JobTemplateFields } from '../task/podTemplateOf.ts';
 import { droppedFields } from './droppedFields.ts';
 import type { Trial } from './podTrials.ts';

@@ -1,6 +1,6 @@
 import { shortHash } from '../../../../common/model/hash.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { ConditionValue } from '../shared/conditions.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { type JobTemplateFields, podTemplateOf } from '../task/podTemplateOf.ts';
 import { configName, namedConfig } from './namedConfig.ts';
 

@@ -14,8 +14,8 @@ import type {
   ResourceSlice,
 } from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../capacity/ledger.ts';
-import { findObject } from '../shared/findObject.ts';
-import type { World } from '../shared/world.ts';
+import { findObject } from '../../runtime/findObject.ts';
+import type { World } from '../../runtime/world.ts';
 import { WAITS_FOR_DEVICES } from '../task/agentOfPod.ts';
 import { podTemplateOf } from '../task/podTemplateOf.ts';
 import type { ClaimsVerdict } from './decideClaims.ts';

@@ -1,5 +1,5 @@
 import { attributesOf } from '../capacity/agents.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 
 /** The host name in the agent's attributes, as constraints use it. */
 export function hostnameOf(world: Pick<World, 'nodes' | 'agents'>, name: string): string {

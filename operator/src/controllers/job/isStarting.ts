@@ -1,6 +1,6 @@
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { emptiedAgents } from '../capacity/emptiedAgents.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { tasksOf } from './gatherJob.ts';
 
 /** True for a job that is being deleted, or has a result. */

@@ -16,7 +16,7 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { attributesOf } from '../capacity/agents.ts';
 import { type CapacityHold } from '../capacity/capacityHold.ts';
 import type { FrameworkCallbacks, LaunchRequest, Offer, Scheduling } from '../scheduling/types.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import type { LaunchFailure } from '../task/launcher.ts';
 import { podRefusal } from '../task/podRefusal.ts';
 import { type TaskView, taskViewOf } from '../task/taskView.ts';

@@ -4,7 +4,7 @@ import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { ChangeCauses } from '../shared/changeCauses.ts';
+import { ChangeCauses } from '../../runtime/changeCauses.ts';
 import { RevisionBook } from './revisionBook.ts';
 
 const jobOf = (image: string, status: ServiceJobObject['status'] = {}): ServiceJobObject => ({

@@ -5,8 +5,8 @@ import { isKubeError, type KubeApi, type KubeObject } from '../../../../common/p
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { CONTROLLER_REVISIONS } from '../../../../common/schema/kubeKinds.ts';
 import { API_VERSION, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { ChangeCauses } from '../shared/changeCauses.ts';
-import { REFUSALS } from '../shared/refusalCodes.ts';
+import type { ChangeCauses } from '../../runtime/changeCauses.ts';
+import { REFUSALS } from '../../runtime/refusalCodes.ts';
 import { lastConfigChange } from './followedConfig.ts';
 import { isSameTemplate, type Revision, type RevisionSpec, templateHashOf } from './revision.ts';
 

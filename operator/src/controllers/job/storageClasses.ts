@@ -1,7 +1,7 @@
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { STORAGE_CLASSES } from '../../../../common/schema/kubeKinds.ts';
 import type { StorageClass } from '../../../../common/schema/kubeObjects.ts';
-import { findObject } from '../shared/findObject.ts';
+import { findObject } from '../../runtime/findObject.ts';
 
 const IS_DEFAULT = 'storageclass.kubernetes.io/is-default-class';
 

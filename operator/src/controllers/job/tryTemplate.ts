@@ -1,6 +1,6 @@
 import type { JobKind } from '../../../../common/model/job.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { buildTaskPod } from '../task/buildTaskPod.ts';
 import { hashedTemplateOf } from '../task/podTemplateOf.ts';
 import { droppedCondition } from './decideDropped.ts';

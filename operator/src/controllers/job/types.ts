@@ -1,7 +1,7 @@
 import type { JobKind, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import type { Intent } from '../../state/podState.ts';
 import type { ComingPod } from '../../state/slots.ts';
-import type { ConditionValue } from '../shared/conditions.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import type { MeasuredUsage } from '../sizing/sizingStatus.ts';
 import type { TaskView } from '../task/taskView.ts';
 import type { ChosenTemplates } from './chooseTemplate.ts';

@@ -2,7 +2,7 @@ import { jobKeyOf } from '../../../../common/model/job.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { MaintenanceWindowObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { hasLeft } from '../task/discovery.ts';
 import { isTaskPod, type TaskView, taskViewOf } from '../task/taskView.ts';
 import type { DrainInput, DrainTask } from './decideDrain.ts';

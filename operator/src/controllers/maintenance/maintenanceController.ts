@@ -10,10 +10,10 @@ import {
 import type { InverseAnswerRow } from '../../allocator/inverseOfferBook.ts';
 import { otherPodsOn } from '../agent/otherPods.ts';
 import { emptiedBy } from '../capacity/emptiedAgents.ts';
-import { isoTime, withCondition } from '../shared/conditions.ts';
-import type { Recorder } from '../shared/recorder.ts';
-import { writeStatus } from '../shared/statusWriter.ts';
-import type { World } from '../shared/world.ts';
+import { isoTime, withCondition } from '../../runtime/rules/conditions.ts';
+import type { Recorder } from '../../runtime/recorder.ts';
+import { writeStatus } from '../../runtime/statusWriter.ts';
+import type { World } from '../../runtime/world.ts';
 import { mustLeaveFirst } from '../task/discovery.ts';
 import type { TaskView } from '../task/taskView.ts';
 import { killTask } from '../task/taskWrites.ts';

@@ -1,5 +1,5 @@
 import type { MaintenanceWindowObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { ConditionValue } from '../shared/conditions.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { describeWaiting, formatNames, type WaitingJob } from './waitingJobs.ts';
 import type { Phase } from './windows.ts';
 

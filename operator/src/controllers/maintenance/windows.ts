@@ -1,7 +1,7 @@
 import type { MaintenanceWindowObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Unavailability } from '../../allocator/offerBook.ts';
 import { attributesOf } from '../capacity/agents.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 
 export type Phase = 'Scheduled' | 'Active' | 'Done';
 

@@ -4,7 +4,7 @@ import type { CapacityHold } from '../capacity/capacityHold.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import { byUrgency } from '../job/decideMatch.ts';
 import { preemptsFromMs } from '../job/mayPreempt.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { findJob, isOpen } from './records.ts';
 
 /** A job with this many open preemptions starts no more. */

@@ -1,7 +1,7 @@
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
-import type { Recorder } from '../shared/recorder.ts';
-import { writeStatus } from '../shared/statusWriter.ts';
-import type { World } from '../shared/world.ts';
+import type { Recorder } from '../../runtime/recorder.ts';
+import { writeStatus } from '../../runtime/statusWriter.ts';
+import type { World } from '../../runtime/world.ts';
 import type { TaskView } from '../task/taskView.ts';
 import { findJob, type JobObject, type Preempted, withPreempted } from './records.ts';
 

@@ -13,7 +13,7 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { type TaskView, taskViewOf } from '../task/taskView.ts';
 
 export type Preemption = z.infer<typeof PreemptionRecord>;

@@ -8,10 +8,10 @@ import { MAX_REPORTED_PODS } from '../../../../common/schema/http/reportBounds.t
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
-import { isoTime } from '../shared/conditions.ts';
-import type { Recorder } from '../shared/recorder.ts';
-import { tryEach } from '../shared/tryEach.ts';
-import type { World } from '../shared/world.ts';
+import { isoTime } from '../../runtime/rules/conditions.ts';
+import type { Recorder } from '../../runtime/recorder.ts';
+import { tryEach } from '../../runtime/tryEach.ts';
+import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../task/agentOfPod.ts';
 import { hasHealthCheck } from '../task/starved.ts';
 import { isTaskPod, type TaskView, taskViewOf } from '../task/taskView.ts';

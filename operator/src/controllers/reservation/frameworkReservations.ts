@@ -6,7 +6,7 @@ import type { Logger } from '../../../../common/ports/logger.ts';
 import { pauseAfter } from '../../../../common/system/errors.ts';
 import { RESERVATIONS, type ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import {
   annotationsWith,
   isUnreserved,

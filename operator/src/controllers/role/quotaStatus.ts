@@ -11,7 +11,7 @@ import {
   type RoleTable,
   unknownRole,
 } from '../capacity/roleTable.ts';
-import { type ConditionValue, withCondition } from '../shared/conditions.ts';
+import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
 import { formatWithZeros, shadowedBy } from './amountsInStatus.ts';
 import { GuaranteeTree, type QuotaVerdict } from './judgeQuotas.ts';
 

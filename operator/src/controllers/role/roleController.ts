@@ -7,10 +7,10 @@ import { QUOTAS, type QuotaObject, ROLES, type RoleObject } from '../../../../co
 import { ledgerOf } from '../capacity/ledger.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import type { RoleView } from '../capacity/roleView.ts';
-import { isoTime } from '../shared/conditions.ts';
-import { rememberFor } from '../shared/rememberFor.ts';
-import { writeStatus } from '../shared/statusWriter.ts';
-import type { World } from '../shared/world.ts';
+import { isoTime } from '../../runtime/rules/conditions.ts';
+import { rememberFor } from '../../runtime/rememberFor.ts';
+import { writeStatus } from '../../runtime/statusWriter.ts';
+import type { World } from '../../runtime/world.ts';
 import { isDecided, judgeQuotas, type QuotaVerdict } from './judgeQuotas.ts';
 import { quotaStatus } from './quotaStatus.ts';
 import { roleStatus } from './roleStatus.ts';

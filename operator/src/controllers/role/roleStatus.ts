@@ -3,7 +3,7 @@ import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import type { Amounts, RoleView } from '../capacity/roleView.ts';
-import { type ConditionValue, withCondition } from '../shared/conditions.ts';
+import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
 import { formatWithZeros, shadowedBy } from './amountsInStatus.ts';
 
 type RoleStatus = NonNullable<RoleObject['status']>;

@@ -10,7 +10,7 @@ import type {
 } from '../reservation/frameworkReservations.ts';
 import { planOperation, type ReservationOperation } from '../reservation/planOperation.ts';
 import { isVolumeOperation, planVolume, type VolumeOperation } from '../reservation/planVolume.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { isGated } from '../task/agentOfPod.ts';
 import type { Launcher } from '../task/launcher.ts';
 import { isTaskPod, taskViewOf } from '../task/taskView.ts';

@@ -1,6 +1,6 @@
 import type { Logger } from '../../../../common/ports/logger.ts';
-import type { Recorder } from '../shared/recorder.ts';
-import type { World } from '../shared/world.ts';
+import type { Recorder } from '../../runtime/recorder.ts';
+import type { World } from '../../runtime/world.ts';
 import type { BackOff } from './offerBackOffs.ts';
 
 interface Reporters {

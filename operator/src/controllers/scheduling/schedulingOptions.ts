@@ -6,7 +6,7 @@ import type { Metrics } from '../../../../common/ports/metrics.ts';
 import type { Unavailability } from '../../allocator/offerBook.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import type { FrameworkReservations } from '../reservation/frameworkReservations.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import type { Launcher } from '../task/launcher.ts';
 import type { BackOff } from './offerBackOffs.ts';
 

@@ -1,7 +1,7 @@
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type FollowedConfig, lastConfigChange } from '../job/followedConfig.ts';
 import { configName } from '../job/namedConfig.ts';
-import type { ConditionValue } from '../shared/conditions.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import type { ConfigSnapshot } from './decideFollowed.ts';
 
 /** Type of the condition about the config that a job follows. */

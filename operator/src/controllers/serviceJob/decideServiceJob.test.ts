@@ -7,7 +7,7 @@ import {
   type TaskShape,
 } from '../../../../test/support/operatorWorld.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import { isoTime } from '../shared/conditions.ts';
+import { isoTime } from '../../runtime/rules/conditions.ts';
 import { decideServiceJob } from './decideServiceJob.ts';
 import type { ServiceJobFacts } from './types.ts';
 

@@ -4,7 +4,7 @@ import { countStates, decideCommon, faultCondition, findProblemTask } from '../j
 import { describeUnready } from '../job/describeTask.ts';
 import type { JobPlan, KillOrder } from '../job/types.ts';
 import { type WaitingInstances, whyWaiting } from '../job/whyWaiting.ts';
-import type { ConditionValue } from '../shared/conditions.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { mustLeaveFirst } from '../task/discovery.ts';
 import type { TaskView } from '../task/taskView.ts';
 import { askedHashOf, isPinned, isStopped } from './currentUpdate.ts';

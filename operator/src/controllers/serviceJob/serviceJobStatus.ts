@@ -2,7 +2,7 @@ import type { Resources } from '../../../../common/model/resources.ts';
 import { encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { recentFailures } from '../job/recentFailures.ts';
 import { pendingStatus, type WaitingInstances } from '../job/whyWaiting.ts';
-import { type ConditionValue, type StoredCondition, withCondition } from '../shared/conditions.ts';
+import { type ConditionValue, type StoredCondition, withCondition } from '../../runtime/rules/conditions.ts';
 import { withSizing } from '../sizing/sizingStatus.ts';
 import { CONFIG_FOLLOWED } from './configCondition.ts';
 import { DISCOVERABLE } from './servicesOf.ts';

@@ -2,7 +2,7 @@ import { LABEL } from '../../../../common/model/labels.ts';
 import type { Service } from '../../../../common/schema/kubeObjects.ts';
 import { API_VERSION, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { RevisionSpec } from '../job/revision.ts';
-import type { ConditionValue } from '../shared/conditions.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { instancesServiceOf } from '../task/discovery.ts';
 import { podTemplateOf } from '../task/podTemplateOf.ts';
 import type { TaskView } from '../task/taskView.ts';

@@ -3,7 +3,7 @@ import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import type { Webhook, WebhookAnswer } from '../../../../common/ports/webhook.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { StepAnswer } from '../job/types.ts';
-import { isoTime } from '../shared/conditions.ts';
+import { isoTime } from '../../runtime/rules/conditions.ts';
 import { isAllowedAddress } from './isAllowedAddress.ts';
 import { imagesOf } from './updateMessages.ts';
 

@@ -7,7 +7,7 @@ import {
   taskPod,
 } from '../../../../test/support/operatorWorld.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { isoTime } from '../shared/conditions.ts';
+import { isoTime } from '../../runtime/rules/conditions.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../task/taskView.ts';
 import { decideMemoryShares } from './decideMemoryShares.ts';
 

@@ -21,7 +21,7 @@ import {
   SERVICE_JOBS,
   type ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
-import { isoTime } from '../shared/conditions.ts';
+import { isoTime } from '../../runtime/rules/conditions.ts';
 import { taskViewOf } from '../task/taskView.ts';
 import { SizingBook } from './sizingBook.ts';
 import { type SizingStatus, withSizing } from './sizingStatus.ts';

@@ -8,7 +8,7 @@ import {
 } from '../../../../common/schema/quantity.ts';
 import { decideSuggestion, type Suggestion } from '../../state/rightSizing.ts';
 import { asksForMore, EMPTY_HISTORY, type Highs, type UseHistory } from '../../state/useHistory.ts';
-import { type ConditionValue, type StoredCondition, withCondition } from '../shared/conditions.ts';
+import { type ConditionValue, type StoredCondition, withCondition } from '../../runtime/rules/conditions.ts';
 
 export type SizingStatus = NonNullable<NonNullable<ServiceJobObject['status']>['sizing']>;
 /**

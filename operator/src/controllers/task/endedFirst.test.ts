@@ -3,7 +3,7 @@ import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { ended, OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { isoTime } from '../shared/conditions.ts';
+import { isoTime } from '../../runtime/rules/conditions.ts';
 import { hasEndedFirst, withEarlierEnds } from './endedFirst.ts';
 import { createEndRecorder } from './endRecorder.ts';
 import { taskViewOf } from './taskView.ts';

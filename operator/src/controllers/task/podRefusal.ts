@@ -1,5 +1,5 @@
 import type { Tier } from '../../../../common/model/job.ts';
-import { missingRight } from '../shared/missingRight.ts';
+import { missingRight } from '../../runtime/missingRight.ts';
 
 /**
  * Matches LimitRange rejection messages, which mention neither the LimitRange's name nor its kind.

@@ -6,7 +6,7 @@ import { type KubeApi, KubeApiError, type KubeObject } from '../../../../common/
 import { DISRUPTION_BUDGETS, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { API_VERSION } from '../../../../common/schema/mezzoKinds.ts';
-import { isoTime } from '../shared/conditions.ts';
+import { isoTime } from '../../runtime/rules/conditions.ts';
 import { isEndingSlowerThan, isUnexplainedDeletion, taskViewOf } from './taskView.ts';
 import {
   explainDeletion,

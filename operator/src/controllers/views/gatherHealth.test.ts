@@ -6,7 +6,7 @@ import { rolePath } from '../../../../common/model/ids.ts';
 import type { KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { ADHOC_JOBS, AGENTS, CRON_JOBS, QUOTAS, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
-import { isoTime } from '../shared/conditions.ts';
+import { isoTime } from '../../runtime/rules/conditions.ts';
 import { type ClusterHealth, clusterHealth } from './gatherHealth.ts';
 
 /** Tests of the figures on which cluster alerts are based. */

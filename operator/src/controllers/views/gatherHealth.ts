@@ -5,7 +5,7 @@ import type { Resources } from '../../../../common/model/resources.ts';
 import { SILENT_REASONS } from '../capacity/agents.ts';
 import { quotaInEffect, roleTableOf } from '../capacity/roleTable.ts';
 import { GuaranteeTree } from '../role/judgeQuotas.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { requestsAsked } from '../task/podRequests.ts';
 import { podTemplateOf } from '../task/podTemplateOf.ts';
 import { needsOf } from '../task/shortTemplate.ts';

@@ -10,7 +10,7 @@ import type { RoleView } from '../capacity/roleView.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import type { FeedAccess } from '../feed/feedAccess.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import type { JobSizing, SizingBook } from '../sizing/sizingBook.ts';
 import type { TaskView } from '../task/taskView.ts';
 import type { AgentView, JobView, TaskRow } from './types.ts';

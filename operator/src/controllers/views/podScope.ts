@@ -1,4 +1,4 @@
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { isTaskPod, taskViewOf } from '../task/taskView.ts';
 import type { PodScope, Views } from './types.ts';
 

@@ -1,6 +1,6 @@
 import type { KubeApi, KubeObject, ObjectKey } from '../../../../common/ports/kubeApi.ts';
 import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from '../../../../common/schema/kubeKinds.ts';
-import { findObject } from '../shared/findObject.ts';
+import { findObject } from '../../runtime/findObject.ts';
 import {
   type ClaimedVolume,
   type PersistentVolumeObject,

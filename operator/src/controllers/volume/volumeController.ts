@@ -22,7 +22,7 @@ import {
   VOLUME_FINALIZER,
   volumeSize,
 } from '../reservation/volumeObjects.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { isTaskPod, taskViewOf } from '../task/taskView.ts';
 import type { PersistentVolumeObject } from './claims.ts';
 import { ensureClaim } from './ensureClaim.ts';

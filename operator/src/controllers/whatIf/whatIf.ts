@@ -22,7 +22,7 @@ import { refusalsOf } from '../job/refusals.ts';
 import type { JobFault } from '../job/types.ts';
 import type { PreemptionController } from '../preemption/preemptionController.ts';
 import type { SchedulingLoop } from '../scheduling/scheduling.ts';
-import type { World } from '../shared/world.ts';
+import type { World } from '../../runtime/world.ts';
 import { podTemplateOf } from '../task/podTemplateOf.ts';
 import type { TaskView } from '../task/taskView.ts';
 import { decideStarts } from './decideStarts.ts';

@@ -11,7 +11,7 @@ import type { WorkQueue } from '../../../runtime/workQueue.ts';
 import type { FrameworkStatus } from '../../../../../common/schema/crd/framework.ts';
 import { MESOS_CAPABILITIES, type MesosCapability } from '../../../../../common/schema/mesos/framework.ts';
 import { API_VERSION, FRAMEWORKS, type FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
-import { type ConditionValue, isoTime, withCondition } from '../../shared/conditions.ts';
+import { type ConditionValue, isoTime, withCondition } from '../../../runtime/rules/conditions.ts';
 import { frameworkObjectName } from '../names.ts';
 import type { FrameworkPlace, FrameworkProfile } from '../types.ts';
 import { writeQueue } from '../writeQueue.ts';

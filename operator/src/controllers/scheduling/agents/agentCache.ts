@@ -15,7 +15,7 @@ import { allocatorAgentOf, isRecent, REVOCABLE_MAX_AGE_MS } from '../../capacity
 import type { CapacityHold } from '../../capacity/capacityHold.ts';
 import { hasEnded, type Ledger, launchKeyOf, ledgerOf } from '../../capacity/ledger.ts';
 import { allocationsOn, openHoldsNow } from '../../capacity/snapshot.ts';
-import type { World } from '../../shared/world.ts';
+import type { World } from '../../../runtime/world.ts';
 import { agentOfPod } from '../../task/agentOfPod.ts';
 import type { Launcher } from '../../task/launcher.ts';
 import { isTaskPod, timeOf } from '../../task/taskView.ts';

@@ -1,4 +1,4 @@
-import { isKubeError, type KubeObject } from '../../../../common/ports/kubeApi.ts';
+import { isKubeError, type KubeObject } from '../../../common/ports/kubeApi.ts';
 
 /** Awaits a `get` request; returns undefined if the object does not exist. */
 export async function findObject<T extends KubeObject>(

@@ -1,4 +1,4 @@
-import type { KubeErrorCode } from '../../../../common/ports/kubeApi.ts';
+import type { KubeErrorCode } from '../../../common/ports/kubeApi.ts';
 
 /**
  * Error codes for a write that validation, authorization or admission rejected. The API server

@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 
 /** Records events on objects (`kubectl describe`, `kubectl events`). Best effort: may drop events, never blocks. */
 export interface Recorder {

@@ -1,6 +1,6 @@
-import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
-import type { CacheReader } from '../../runtime/cache.ts';
-import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import type { CacheReader } from './cache.ts';
+import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import type {
   AdhocJobObject,
   AgentObject,
@@ -11,7 +11,7 @@ import type {
   ReservationObject,
   RoleObject,
   ServiceJobObject,
-} from '../../../../common/schema/mezzoKinds.ts';
+} from '../../../common/schema/mezzoKinds.ts';
 
 /** Caches of everything that the operator watches. Reads never block; writes go to the API server. */
 export interface World {

@@ -1,6 +1,6 @@
-import { CHANGE_CAUSE, CHANGE_CAUSE_AT } from '../../../../common/model/labels.ts';
-import { type KubeObject, type ObjectMeta, WRITTEN_BY } from '../../../../common/ports/kubeApi.ts';
-import type { CacheReader } from '../../runtime/cache.ts';
+import { CHANGE_CAUSE, CHANGE_CAUSE_AT } from '../../../common/model/labels.ts';
+import { type KubeObject, type ObjectMeta, WRITTEN_BY } from '../../../common/ports/kubeApi.ts';
+import type { CacheReader } from './cache.ts';
 
 interface LastChange {
   readonly generation: number;

@@ -1,5 +1,5 @@
-import { equalJson } from '../../../../common/model/hash.ts';
-import type { KubeApi, KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
+import { equalJson } from '../../../common/model/hash.ts';
+import type { KubeApi, KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 
 /**
  * Writes `status` when it differs from that of the object; returns the current object.

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { KubeApiError } from '../../../../common/ports/kubeApi.ts';
+import { KubeApiError } from '../../../common/ports/kubeApi.ts';
 import { tryEach } from './tryEach.ts';
 
 const refusal = new KubeApiError('tooManyRequests', 'slow down', { retryAfterMs: 1_000 });

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { silentLog } from '../../../../test/support/frameworkHarness.ts';
-import { type ObjectMeta, WRITTEN_BY } from '../../../../common/ports/kubeApi.ts';
-import { Cache } from '../../runtime/cache.ts';
+import { silentLog } from '../../../test/support/frameworkHarness.ts';
+import { type ObjectMeta, WRITTEN_BY } from '../../../common/ports/kubeApi.ts';
+import { Cache } from './cache.ts';
 import { ChangeCauses } from './changeCauses.ts';
 
 const TEN = '2026-01-01T10:00:00Z';

@@ -1,4 +1,4 @@
-import type { Clock } from '../../../../common/ports/clock.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
 
 /**
  * Caches a computed value for `ms`. Intended for displayed figures, where staleness does not

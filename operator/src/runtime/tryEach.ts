@@ -1,5 +1,5 @@
-import { isKubeError } from '../../../../common/ports/kubeApi.ts';
-import { toOperatorError } from '../../../../common/system/errors.ts';
+import { isKubeError } from '../../../common/ports/kubeApi.ts';
+import { toOperatorError } from '../../../common/system/errors.ts';
 
 /**
  * Runs `work` for each item, `concurrency` at a time, and continues if some fail: a Pod that a
