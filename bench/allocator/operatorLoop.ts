@@ -6,8 +6,8 @@ import {
   type SchedulingLoop,
 } from '../../operator/src/controllers/scheduling/scheduling.ts';
 import type { Offer } from '../../operator/src/controllers/scheduling/types.ts';
-import { AssumedPods } from '../../operator/src/controllers/task/assumedPods.ts';
-import type { LaunchQueue } from '../../operator/src/controllers/task/launcher.ts';
+import { AssumedPods } from '../../operator/src/tasks/assumedPods.ts';
+import type { LaunchQueue } from '../../operator/src/tasks/launcher.ts';
 import { DEFAULT_CONFIG } from '../../operator/src/manager/operatorConfig.ts';
 import { frameworkId, rolePath, taskId } from '../../common/model/ids.ts';
 import { ANNOTATION, LABEL } from '../../common/model/labels.ts';

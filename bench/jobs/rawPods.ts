@@ -1,7 +1,7 @@
 import { createAll } from '../../local-cluster/apiProbe.ts';
 import { tryEach } from '../../operator/src/runtime/tryEach.ts';
-import { CONCURRENT_CREATIONS } from '../../operator/src/controllers/task/launcher.ts';
-import { MAX_DELETE_BATCH } from '../../operator/src/controllers/task/stopOrphans.ts';
+import { CONCURRENT_CREATIONS } from '../../operator/src/tasks/launcher.ts';
+import { MAX_DELETE_BATCH } from '../../operator/src/tasks/stopOrphans.ts';
 import { LABEL } from '../../common/model/labels.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';

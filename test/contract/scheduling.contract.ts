@@ -7,7 +7,7 @@ import type {
   PerformOutcome,
   Scheduling,
 } from '../../operator/src/controllers/scheduling/types.ts';
-import type { LaunchFailure } from '../../operator/src/controllers/task/launcher.ts';
+import type { LaunchFailure } from '../../operator/src/tasks/launcher.ts';
 import {
   agentId,
   type FrameworkId,

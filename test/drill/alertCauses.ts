@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { SchedulerClient } from '../../client/index.ts';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { OPERATOR_NAMESPACE } from '../../local-cluster/up/apply.ts';
-import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../../operator/src/controllers/task/taskView.ts';
+import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../../operator/src/tasks/taskView.ts';
 import { TASK_FINALIZER } from '../../common/model/labels.ts';
 import { isKubeError } from '../../common/ports/kubeApi.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';

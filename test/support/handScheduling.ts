@@ -24,8 +24,8 @@ import type {
   Scheduling,
 } from '../../operator/src/controllers/scheduling/types.ts';
 import type { World } from '../../operator/src/runtime/world.ts';
-import { agentOfPod } from '../../operator/src/controllers/task/agentOfPod.ts';
-import type { LaunchFailure } from '../../operator/src/controllers/task/launcher.ts';
+import { agentOfPod } from '../../operator/src/tasks/agentOfPod.ts';
+import type { LaunchFailure } from '../../operator/src/tasks/launcher.ts';
 import {
   type AgentId,
   agentId,

@@ -1,6 +1,6 @@
 import type { JobFacts } from '../../operator/src/controllers/job/types.ts';
 import { isoTime } from '../../operator/src/runtime/rules/conditions.ts';
-import { taskViewOf } from '../../operator/src/controllers/task/taskView.ts';
+import { taskViewOf } from '../../operator/src/tasks/taskView.ts';
 import { rolePath } from '../../common/model/ids.ts';
 import { jobKeyOf } from '../../common/model/job.ts';
 import { type TaskShape, taskPod } from './operatorWorld.ts';

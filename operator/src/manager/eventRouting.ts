@@ -3,8 +3,8 @@ import { isLeftToKubelet } from '../controllers/job/decideOrphan.ts';
 import { isFiguresOnly } from '../controllers/job/statusPace.ts';
 import { findJob, isOpen } from '../controllers/preemption/records.ts';
 import type { World } from '../runtime/world.ts';
-import { jobOfPod } from '../controllers/task/jobOfPod.ts';
-import { isAmbiguousEnd, isTaskPod, taskViewOf } from '../controllers/task/taskView.ts';
+import { jobOfPod } from '../tasks/jobOfPod.ts';
+import { isAmbiguousEnd, isTaskPod, taskViewOf } from '../tasks/taskView.ts';
 import { VOLUME_LABEL } from '../controllers/volume/volumeNames.ts';
 import { equalJson, stableJson } from '../../../common/model/hash.ts';
 import { jobKeyOf } from '../../../common/model/job.ts';
@@ -18,7 +18,7 @@ import type {
   QuotaObject,
   ServiceJobObject,
 } from '../../../common/schema/mezzoKinds.ts';
-import { isReachable } from '../state/taskLifecycle.ts';
+import { isReachable } from '../tasks/rules/taskLifecycle.ts';
 import type { TaskState } from '../../../common/model/taskState.ts';
 import type { ControllerName } from './controllerSet.ts';
 

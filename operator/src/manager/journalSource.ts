@@ -12,7 +12,7 @@ import type { WrittenCall } from '../controllers/operatorCalls/types.ts';
 import { findJob } from '../controllers/preemption/records.ts';
 import type { ChangeCauses } from '../runtime/changeCauses.ts';
 import { mezzoCaches, type World } from '../runtime/world.ts';
-import { isTaskPod, type TaskView, taskViewOf } from '../controllers/task/taskView.ts';
+import { isTaskPod, type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
 import type { Logger } from '../../../common/ports/logger.ts';

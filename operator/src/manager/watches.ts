@@ -1,9 +1,9 @@
 import { AVOIDING, isAvoiding } from '../controllers/capacity/seenCluster.ts';
 import { ChangeCauses } from '../runtime/changeCauses.ts';
 import { mezzoCaches, type World } from '../runtime/world.ts';
-import { agentOfPod, WAITS_FOR_DEVICES, waitsForDevices } from '../controllers/task/agentOfPod.ts';
-import { withEarlierEnds } from '../controllers/task/endedFirst.ts';
-import { jobOfPod } from '../controllers/task/jobOfPod.ts';
+import { agentOfPod, WAITS_FOR_DEVICES, waitsForDevices } from '../tasks/agentOfPod.ts';
+import { withEarlierEnds } from '../tasks/endedFirst.ts';
+import { jobOfPod } from '../tasks/jobOfPod.ts';
 import { LABEL } from '../../../common/model/labels.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi, KubeObject, ObjectKey, ResourceRef } from '../../../common/ports/kubeApi.ts';

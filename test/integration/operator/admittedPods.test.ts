@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { podRefusal } from '../../../operator/src/controllers/task/podRefusal.ts';
-import { podOfShortTemplate } from '../../../operator/src/controllers/task/shortTemplate.ts';
+import { podRefusal } from '../../../operator/src/tasks/podRefusal.ts';
+import { podOfShortTemplate } from '../../../operator/src/tasks/shortTemplate.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';

@@ -8,7 +8,7 @@ import {
 } from '../../../../test/support/operatorWorld.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { isoTime } from '../../runtime/rules/conditions.ts';
-import { taskViewOf } from '../task/taskView.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
 import { type AdhocJobFacts, decideAdhocJob, expiryOf } from './decideAdhocJob.ts';
 
 type Spec = AdhocJobFacts['spec'];

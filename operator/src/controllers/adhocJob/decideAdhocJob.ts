@@ -6,7 +6,7 @@ import { recentFailures } from '../job/recentFailures.ts';
 import type { JobFacts, JobPlan } from '../job/types.ts';
 import { pendingStatus, type WaitingInstances, whyWaiting } from '../job/whyWaiting.ts';
 import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
-import type { TaskView } from '../task/taskView.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 
 type Spec = AdhocJobObject['spec'];
 type Status = NonNullable<AdhocJobObject['status']>;

@@ -9,7 +9,7 @@ import { NODES } from '../../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { AGENTS, type AgentObject, API_VERSION } from '../../../../common/schema/mezzoKinds.ts';
 import { isoTime } from '../../runtime/rules/conditions.ts';
-import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../task/taskView.ts';
+import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../../tasks/taskView.ts';
 
 const GIB = 2 ** 30;
 const LENDS_NOTHING = { type: 'Lending', status: 'False', reason: 'NoNodeAgent' };

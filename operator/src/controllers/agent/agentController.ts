@@ -24,7 +24,7 @@ import type { AgentFigures } from '../capacity/snapshot.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import { type ConditionValue, isoTime, withCondition } from '../../runtime/rules/conditions.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
-import { REVOCABLE_CPU, REVOCABLE_MEMORY, timeOf } from '../task/taskView.ts';
+import { REVOCABLE_CPU, REVOCABLE_MEMORY, timeOf } from '../../tasks/taskView.ts';
 import { decideNodeLabels } from './decideNodeLabels.ts';
 import { type LostOptions, maybeDeclareLost } from './declareLost.ts';
 import { lendingCondition } from './lendingCondition.ts';

@@ -6,8 +6,8 @@ import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { isoTime } from '../../runtime/rules/conditions.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { World } from '../../runtime/world.ts';
-import { hasNode } from '../task/agentOfPod.ts';
-import { isTaskPod, taskViewOf, timeOf } from '../task/taskView.ts';
+import { hasNode } from '../../tasks/agentOfPod.ts';
+import { isTaskPod, taskViewOf, timeOf } from '../../tasks/taskView.ts';
 
 export interface LostOptions {
   readonly world: World;

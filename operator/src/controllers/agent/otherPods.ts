@@ -1,7 +1,7 @@
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { World } from '../../runtime/world.ts';
-import { hasNode } from '../task/agentOfPod.ts';
-import { isTaskPod } from '../task/taskView.ts';
+import { hasNode } from '../../tasks/agentOfPod.ts';
+import { isTaskPod } from '../../tasks/taskView.ts';
 import { VOLUME_LABEL } from '../volume/volumeNames.ts';
 
 /** Pods on an agent that are neither tasks nor daemons. */

@@ -11,7 +11,7 @@ import { type Taint, type Toleration, tolerates } from '../../../../common/model
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseCount, resourcesFromKube } from '../../../../common/schema/quantity.ts';
-import { REVOCABLE_CPU, REVOCABLE_MEMORY, timeOf } from '../task/taskView.ts';
+import { REVOCABLE_CPU, REVOCABLE_MEMORY, timeOf } from '../../tasks/taskView.ts';
 import { hardwareLabels } from './hardwareLabels.ts';
 import type { Ledger } from './ledger.ts';
 import { podLimitOf } from './podPlaces.ts';

@@ -13,7 +13,7 @@ import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { World } from '../../runtime/world.ts';
-import { taskViewOf } from '../task/taskView.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
 import { roleTableOf } from './roleTable.ts';
 
 /** Quota headroom that a job's update sets aside for a rollback. */

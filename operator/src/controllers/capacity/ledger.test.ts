@@ -5,7 +5,7 @@ import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Taint } from '../../../../common/model/taints.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
-import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../task/taskView.ts';
+import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../../tasks/taskView.ts';
 import { type AgentInput, allocatorAgentOf, revocableTarget } from './agents.ts';
 import { ledgerOf } from './ledger.ts';
 import { podLimitOf } from './podPlaces.ts';

@@ -2,7 +2,7 @@ import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { readPlacement } from '../../state/placement/placementOf.ts';
 import type { SeenCluster, SeenNode, SeenPod } from '../../state/placement/seen.ts';
 import type { World } from '../../runtime/world.ts';
-import { agentOfPod } from '../task/agentOfPod.ts';
+import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { hasEnded, launchKeyOf } from './ledger.ts';
 import { taintsOf } from './taintsOf.ts';
 

@@ -12,7 +12,7 @@ import { isEmpty, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { OutstandingOffer } from '../../allocator/offerBook.ts';
 import type { World } from '../../runtime/world.ts';
-import type { TaskView } from '../task/taskView.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import { allocatorAgentOf } from './agents.ts';
 import type { CapacityHold } from './capacityHold.ts';
 import { type Ledger, ledgerOf } from './ledger.ts';

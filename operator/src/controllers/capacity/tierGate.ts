@@ -5,7 +5,7 @@ import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { formatQuantity } from '../../../../common/schema/quantity.ts';
 import type { World } from '../../runtime/world.ts';
-import { taskViewOf } from '../task/taskView.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
 import { ledgerOf } from './ledger.ts';
 import { roleTableOf } from './roleTable.ts';
 

@@ -12,7 +12,7 @@ import { reservesResources } from '../reservation/operationRecords.ts';
 import { isOnOneAgent } from '../reservation/planOperation.ts';
 import type { Offer } from '../scheduling/types.ts';
 import type { World } from '../../runtime/world.ts';
-import { timeOf } from '../task/taskView.ts';
+import { timeOf } from '../../tasks/taskView.ts';
 import type { ViewInput } from '../views/gatherViews.ts';
 import { viewedExecutors } from './gatherExecutors.ts';
 import { viewedRoles } from './gatherRoles.ts';

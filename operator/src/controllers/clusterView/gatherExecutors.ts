@@ -1,6 +1,6 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { isTaskPod, taskViewOf } from '../task/taskView.ts';
+import { isTaskPod, taskViewOf } from '../../tasks/taskView.ts';
 import type { ViewedExecutor } from './types.ts';
 
 /**

@@ -16,9 +16,9 @@ import { hostPortsOf, rangesOf } from '../framework/pod/portRanges.ts';
 import { amountsOf } from '../framework/pod/taskResources.ts';
 import { containerIdOf } from '../framework/status/wireStatus.ts';
 import type { FrameworkSummary } from '../framework/types.ts';
-import { TASK_CONTAINER } from '../task/containerFacts.ts';
-import { verdictOf } from '../task/taskHealth.ts';
-import { isTaskPod, splitRevocable, type TaskView, taskViewOf } from '../task/taskView.ts';
+import { TASK_CONTAINER } from '../../tasks/containerFacts.ts';
+import { verdictOf } from '../../tasks/taskHealth.ts';
+import { isTaskPod, splitRevocable, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { MESOS_STATES } from './mesosTaskState.ts';
 import { BUCKETS, type ViewedStatus, type ViewedTask } from './types.ts';
 

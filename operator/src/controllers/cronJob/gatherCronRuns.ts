@@ -11,7 +11,7 @@ import { slotPodOf } from '../job/decideSlotPlan.ts';
 import { tasksOf } from '../job/gatherJob.ts';
 import { templateHashOf } from '../job/revision.ts';
 import type { World } from '../../runtime/world.ts';
-import { type TaskView, taskViewOf, timeOf } from '../task/taskView.ts';
+import { type TaskView, taskViewOf, timeOf } from '../../tasks/taskView.ts';
 
 export const SCHEDULED_AT = 'mezzo.dev/scheduled-at';
 const MINUTE_MS = 60_000;

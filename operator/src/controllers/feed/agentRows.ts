@@ -5,7 +5,7 @@ import { AGENTS, FRAMEWORKS } from '../../../../common/schema/mezzoKinds.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import type { SchedulingLoop } from '../scheduling/scheduling.ts';
 import type { Offer } from '../scheduling/types.ts';
-import type { TaskView } from '../task/taskView.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import { agentRow, offerRow } from './decideRows.ts';
 import type { FeedAccess } from './feedAccess.ts';
 import type { FeedTables } from './feedTables.ts';

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { taskPod } from '../../../../test/support/operatorWorld.ts';
 import { agentId, frameworkId, offerId, rolePath } from '../../../../common/model/ids.ts';
 import { FEED_COLUMNS, type FeedSums, type FeedTable } from '../../../../common/schema/http/feed.ts';
-import { taskViewOf } from '../task/taskView.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
 import {
   adhocJobRow,
   agentRow,

@@ -13,7 +13,7 @@ import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { AgentFigures } from '../capacity/snapshot.ts';
 import { ZONE } from '../job/jobPlaces.ts';
 import type { Offer } from '../scheduling/types.ts';
-import { type TaskView, timeOf } from '../task/taskView.ts';
+import { type TaskView, timeOf } from '../../tasks/taskView.ts';
 
 // Builds the rows of the feed from the objects they show. Readers see these rows change with their objects.
 

@@ -5,7 +5,7 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../capacity/ledger.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import type { World } from '../../runtime/world.ts';
-import { isTaskPod, type TaskView, taskViewOf } from '../task/taskView.ts';
+import { isTaskPod, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { taskRow } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
 import type { Part, Sums } from './sums.ts';

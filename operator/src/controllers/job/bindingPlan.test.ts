@@ -6,7 +6,7 @@ import type { Toleration } from '../../../../common/model/taints.ts';
 import { NODES } from '../../../../common/schema/kubeKinds.ts';
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import { API_VERSION } from '../../../../common/schema/mezzoKinds.ts';
-import { type TaskView, taskViewOf } from '../task/taskView.ts';
+import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { bindingPlanOf } from './bindingPlan.ts';
 
 const JOB = { apiVersion: API_VERSION, kind: 'ServiceJob', name: 'shop', uid: 'uid-shop' };

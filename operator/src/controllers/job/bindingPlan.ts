@@ -1,9 +1,9 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { nodeFault } from '../capacity/agents.ts';
 import type { World } from '../../runtime/world.ts';
-import { isUnbound } from '../task/agentOfPod.ts';
-import { decideBinding } from '../task/decideBinding.ts';
-import type { TaskView } from '../task/taskView.ts';
+import { isUnbound } from '../../tasks/agentOfPod.ts';
+import { decideBinding } from '../../tasks/decideBinding.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import type { ClaimsVerdict } from './decideClaims.ts';
 import type { Prepared } from './gatherJob.ts';
 import type { JobFacts, KillOrder } from './types.ts';

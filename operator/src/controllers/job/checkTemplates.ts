@@ -3,7 +3,7 @@ import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import type { World } from '../../runtime/world.ts';
-import { podTemplateOf } from '../task/podTemplateOf.ts';
+import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import type { ClaimsVerdict } from './decideClaims.ts';
 import { gatherClaims } from './gatherClaims.ts';
 import { jobFault, type Prepared, tasksOf, withTemplate } from './gatherJob.ts';

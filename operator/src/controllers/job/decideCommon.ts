@@ -1,12 +1,12 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { DEFAULT_BACKOFF } from '../../state/flapping.ts';
 import { decideSlots, type KillWhy, type SlotsDecision } from '../../state/jobSlots.ts';
-import { podFailureOf } from '../../state/podFailure.ts';
-import { CRASH_LOOP, INTENT_STATES, type Intent } from '../../state/podState.ts';
+import { podFailureOf } from '../../tasks/rules/podFailure.ts';
+import { CRASH_LOOP, INTENT_STATES, type Intent } from '../../tasks/rules/podState.ts';
 import type { RestartPolicy, SlotsInput } from '../../state/slots.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
-import { hasLeft } from '../task/discovery.ts';
-import { isStoppedByDeadline, type TaskView } from '../task/taskView.ts';
+import { hasLeft } from '../../tasks/discovery.ts';
+import { isStoppedByDeadline, type TaskView } from '../../tasks/taskView.ts';
 import { demandOf, slotPodOf } from './decideSlotPlan.ts';
 import { withoutHopeless } from './refusals.ts';
 import type { DemandSlot, JobFacts, KillOrder } from './types.ts';

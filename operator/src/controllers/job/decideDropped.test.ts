@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { isoTime, type StoredCondition } from '../../runtime/rules/conditions.ts';
-import type { JobTemplateFields } from '../task/podTemplateOf.ts';
+import type { JobTemplateFields } from '../../tasks/podTemplateOf.ts';
 import { droppedCondition, withDropped } from './decideDropped.ts';
 import { droppedFields } from './droppedFields.ts';
 import type { Trial } from './podTrials.ts';

@@ -1,5 +1,5 @@
 import { type ConditionValue, type StoredCondition, withCondition } from '../../runtime/rules/conditions.ts';
-import type { JobTemplateFields } from '../task/podTemplateOf.ts';
+import type { JobTemplateFields } from '../../tasks/podTemplateOf.ts';
 import { droppedFields } from './droppedFields.ts';
 import type { Trial } from './podTrials.ts';
 import type { JobFacts, JobPlan } from './types.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { taskPod } from '../../../../test/support/operatorWorld.ts';
-import { taskViewOf } from '../task/taskView.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
 import { describeKept, withKept } from './decideKept.ts';
 
 const DELETED = { deletionTimestamp: '2026-01-01T00:10:00Z' };

@@ -1,4 +1,4 @@
-import type { TaskView } from '../task/taskView.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import type { JobPlan } from './types.ts';
 
 /**

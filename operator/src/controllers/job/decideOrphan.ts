@@ -1,4 +1,4 @@
-import type { TaskView } from '../task/taskView.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 
 /** The next step for a task whose job was deleted. */
 export type OrphanStep =

@@ -1,8 +1,8 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { PendingSlot } from '../../state/jobSlots.ts';
 import type { SlotPod } from '../../state/slots.ts';
-import { wasNotBound } from '../task/agentOfPod.ts';
-import type { TaskView } from '../task/taskView.ts';
+import { wasNotBound } from '../../tasks/agentOfPod.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import type { DemandSlot, JobTemplate } from './types.ts';
 
 /** `<job>-<hash of the job's uid>-<instance>-<generation>`: the same decision always gives the same name. */

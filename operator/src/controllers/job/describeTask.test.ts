@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { taskPod } from '../../../../test/support/operatorWorld.ts';
 import type { Container, Pod } from '../../../../common/schema/kubeObjects.ts';
-import { taskViewOf } from '../task/taskView.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
 import { describeTrouble, describeUnready } from './describeTask.ts';
 
 const STARTED = '2026-01-01T00:00:00Z';

@@ -1,10 +1,10 @@
-import { isOfTemplate } from '../../state/podFailure.ts';
-import { CREATING } from '../../state/podState.ts';
-import { TASK_CONTAINER } from '../task/containerFacts.ts';
-import { type Crash, lastCrashOf } from '../task/crashes.ts';
-import { isOfPodTemplate } from '../task/podTemplateOf.ts';
-import { diedUnhealthy, endedLikeUnhealthy } from '../task/taskHealth.ts';
-import type { TaskView } from '../task/taskView.ts';
+import { isOfTemplate } from '../../tasks/rules/podFailure.ts';
+import { CREATING } from '../../tasks/rules/podState.ts';
+import { TASK_CONTAINER } from '../../tasks/containerFacts.ts';
+import { type Crash, lastCrashOf } from '../../tasks/crashes.ts';
+import { isOfPodTemplate } from '../../tasks/podTemplateOf.ts';
+import { diedUnhealthy, endedLikeUnhealthy } from '../../tasks/taskHealth.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 
 /** The field paths that remedy messages refer to, for one kind of template. */
 interface Fields {

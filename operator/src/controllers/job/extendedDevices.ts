@@ -2,7 +2,7 @@ import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { DEVICE_CLASSES } from '../../../../common/schema/kubeKinds.ts';
 import type { DeviceClass } from '../../../../common/schema/kubeObjects.ts';
 import type { World } from '../../runtime/world.ts';
-import { podTemplateOf } from '../task/podTemplateOf.ts';
+import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import type { ClaimsVerdict } from './decideClaims.ts';
 import type { RevisionSpec } from './revision.ts';
 

@@ -1,7 +1,7 @@
 import { shortHash } from '../../../../common/model/hash.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
-import { type JobTemplateFields, podTemplateOf } from '../task/podTemplateOf.ts';
+import { type JobTemplateFields, podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import { configName, namedConfig } from './namedConfig.ts';
 
 /** `status.config`: the config maps and secrets that a job follows. */

@@ -16,8 +16,8 @@ import type {
 import { hasEnded } from '../capacity/ledger.ts';
 import { findObject } from '../../runtime/findObject.ts';
 import type { World } from '../../runtime/world.ts';
-import { WAITS_FOR_DEVICES } from '../task/agentOfPod.ts';
-import { podTemplateOf } from '../task/podTemplateOf.ts';
+import { WAITS_FOR_DEVICES } from '../../tasks/agentOfPod.ts';
+import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import type { ClaimsVerdict } from './decideClaims.ts';
 import { decideDevices, type RequestedDevices } from './decideDevices.ts';
 import { hostnameOf } from './hostnameOf.ts';

@@ -20,7 +20,7 @@ import { allocationsOn, type GatheredSnapshot } from '../capacity/snapshot.ts';
 import { type ConditionValue, isoTime } from '../../runtime/rules/conditions.ts';
 import type { World } from '../../runtime/world.ts';
 import type { MeasuredUsage } from '../sizing/sizingStatus.ts';
-import { type TaskView, taskViewOf, timeOf } from '../task/taskView.ts';
+import { type TaskView, taskViewOf, timeOf } from '../../tasks/taskView.ts';
 import type { ChosenTemplates } from './chooseTemplate.ts';
 import { clusterFigures, keptAt, kindsOf, type TaskKind } from './clusterFigures.ts';
 import {

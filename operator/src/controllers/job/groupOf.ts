@@ -3,9 +3,9 @@ import { type JobKind, jobKeyOf, type TaskGroup } from '../../../../common/model
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { placementOf } from '../../state/placement/placementOf.ts';
-import { requestsAsked } from '../task/podRequests.ts';
-import { hashedTemplateOf, podTemplateOf } from '../task/podTemplateOf.ts';
-import { needsOf } from '../task/shortTemplate.ts';
+import { requestsAsked } from '../../tasks/podRequests.ts';
+import { hashedTemplateOf, podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import { needsOf } from '../../tasks/shortTemplate.ts';
 import type { Trial } from './podTrials.ts';
 import { templateHashOf } from './revision.ts';
 

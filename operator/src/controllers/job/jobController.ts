@@ -12,23 +12,23 @@ import type { Recorder } from '../../runtime/recorder.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { World } from '../../runtime/world.ts';
-import { buildTaskPod, graceSecondsOf } from '../task/buildTaskPod.ts';
-import { handOver } from '../task/handOver.ts';
-import { hashedTemplateOf, type JobTemplateFields, podTemplateOf } from '../task/podTemplateOf.ts';
-import { stopOrphans } from '../task/stopOrphans.ts';
+import { buildTaskPod, graceSecondsOf } from '../../tasks/buildTaskPod.ts';
+import { handOver } from '../../tasks/handOver.ts';
+import { hashedTemplateOf, type JobTemplateFields, podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import { stopOrphans } from '../../tasks/stopOrphans.ts';
 import {
   isEndingSlowerThan,
   isUnexplainedDeletion,
   type TaskView,
   taskViewOf,
-} from '../task/taskView.ts';
+} from '../../tasks/taskView.ts';
 import {
   explainDeletion,
   killTask,
   releaseTask,
   removeTaskFinalizer,
   shortenGracePeriod,
-} from '../task/taskWrites.ts';
+} from '../../tasks/taskWrites.ts';
 import { bindingPlanOf } from './bindingPlan.ts';
 import { checkTemplates } from './checkTemplates.ts';
 import { droppedCondition, withDropped } from './decideDropped.ts';

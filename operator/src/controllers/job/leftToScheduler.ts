@@ -1,5 +1,5 @@
 import type { Pod, PodVolume } from '../../../../common/schema/kubeObjects.ts';
-import { type JobTemplateFields, podTemplateOf } from '../task/podTemplateOf.ts';
+import { type JobTemplateFields, podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import type { Trial } from './podTrials.ts';
 
 /**

@@ -4,7 +4,7 @@ import { isKubeError, type KubeApi, type KubeApiError } from '../../../../common
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { podRefusal } from '../task/podRefusal.ts';
+import { podRefusal } from '../../tasks/podRefusal.ts';
 import { exceedsQuotaAlone } from './exceedsQuotaAlone.ts';
 import type { JobFault } from './types.ts';
 

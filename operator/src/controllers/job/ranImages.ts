@@ -1,5 +1,5 @@
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { podTemplateOf } from '../task/podTemplateOf.ts';
+import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import type { RevisionSpec } from './revision.ts';
 
 const DIGEST = /@sha256:[0-9a-f]{64}$/;

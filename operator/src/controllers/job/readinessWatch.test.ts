@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { taskViewOf } from '../task/taskView.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
 import { ReadinessWatch } from './readinessWatch.ts';
 
 test.each([-300, 0, 300])(

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../../common/ports/clock.ts';
-import { lastCrashOf } from '../task/crashes.ts';
-import type { TaskView } from '../task/taskView.ts';
+import { lastCrashOf } from '../../tasks/crashes.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 
 /**
  * Tracks since when each task has been ready or not ready, as observed by this process, because

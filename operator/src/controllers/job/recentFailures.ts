@@ -1,7 +1,7 @@
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { failedStatusOf } from '../task/containerFacts.ts';
-import { lastCrashOf } from '../task/crashes.ts';
-import type { TaskView } from '../task/taskView.ts';
+import { failedStatusOf } from '../../tasks/containerFacts.ts';
+import { lastCrashOf } from '../../tasks/crashes.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import type { JobFacts } from './types.ts';
 
 type RecentFailures = NonNullable<NonNullable<ServiceJobObject['status']>['recentFailures']>;

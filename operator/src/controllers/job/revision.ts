@@ -1,7 +1,7 @@
 import { equalJson, shortHash, stableJson } from '../../../../common/model/hash.ts';
 import { hashWithConfig } from '../../../../common/model/templateHash.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { podTemplateOf } from '../task/podTemplateOf.ts';
+import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import { configMarkOf } from './followedConfig.ts';
 import { POD_TEMPLATE, type Rules, shortestForm } from './templateForm.ts';
 

@@ -1,8 +1,8 @@
 import type { JobKind } from '../../../../common/model/job.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { World } from '../../runtime/world.ts';
-import { buildTaskPod } from '../task/buildTaskPod.ts';
-import { hashedTemplateOf } from '../task/podTemplateOf.ts';
+import { buildTaskPod } from '../../tasks/buildTaskPod.ts';
+import { hashedTemplateOf } from '../../tasks/podTemplateOf.ts';
 import { droppedCondition } from './decideDropped.ts';
 import { withTemplate } from './gatherJob.ts';
 import { groupOf } from './groupOf.ts';

@@ -1,9 +1,9 @@
 import type { JobKind, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import type { Intent } from '../../state/podState.ts';
+import type { Intent } from '../../tasks/rules/podState.ts';
 import type { ComingPod } from '../../state/slots.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import type { MeasuredUsage } from '../sizing/sizingStatus.ts';
-import type { TaskView } from '../task/taskView.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import type { ChosenTemplates } from './chooseTemplate.ts';
 import type { ClaimStarts } from './decideClaims.ts';
 import type { PendingReport } from './decidePendingReport.ts';

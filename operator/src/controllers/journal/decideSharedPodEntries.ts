@@ -11,8 +11,8 @@ import {
 } from '../framework/executor/executorRecord.ts';
 import { podTasks } from '../framework/pod/podMetadata.ts';
 import { updatesOf } from '../framework/status/podUpdates.ts';
-import { stateOf } from '../task/containerFacts.ts';
-import { taskViewOf } from '../task/taskView.ts';
+import { stateOf } from '../../tasks/containerFacts.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
 import { MAX_OUTPUT_LENGTH } from './decideTaskEntry.ts';
 
 /** A version of a Pod and its previous version. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { ended, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { taskViewOf } from '../task/taskView.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
 import { decideRemovalEntry, decideTaskEntry } from './decideTaskEntry.ts';
 
 const NOW_MS = Date.UTC(2026, 0, 1, 1);

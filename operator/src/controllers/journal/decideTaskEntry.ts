@@ -1,13 +1,13 @@
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
-import { INTENT_STATES, type PodTaskState, UNEXPLAINED } from '../../state/podState.ts';
-import { isReachable } from '../../state/taskLifecycle.ts';
+import { INTENT_STATES, type PodTaskState, UNEXPLAINED } from '../../tasks/rules/podState.ts';
+import { isReachable } from '../../tasks/rules/taskLifecycle.ts';
 import type { TaskState } from '../../../../common/model/taskState.ts';
 import {
   DELETED_BY_OTHERS,
   isUnexplainedDeletion,
   podViewOf,
   type TaskView,
-} from '../task/taskView.ts';
+} from '../../tasks/taskView.ts';
 
 export interface TaskChange {
   /** Absent when the task is seen for the first time. */

@@ -1,4 +1,4 @@
-import type { TaskView } from '../task/taskView.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 
 /** The resource that a node still lacks after its node agent has throttled the revocable tasks. */
 export type RevocationNeed =

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { rolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup, Tier } from '../../../../common/model/job.ts';
-import { type TaskView, taskViewOf } from '../task/taskView.ts';
+import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { evictionCheck } from './gatherPreemption.ts';
 
 const group = (tier: Tier, priority = 0): TaskGroup => ({

@@ -23,7 +23,7 @@ import {
 } from '../capacity/snapshot.ts';
 import { brokenConstraint } from '../job/constraints.ts';
 import { groupPlacement } from '../job/groupPlacement.ts';
-import type { TaskView } from '../task/taskView.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import type { Claim } from './records.ts';
 
 /**

@@ -2,7 +2,7 @@ import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { World } from '../../runtime/world.ts';
-import type { TaskView } from '../task/taskView.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import { findJob, type JobObject, type Preempted, withPreempted } from './records.ts';
 
 export interface Loss {

@@ -14,7 +14,7 @@ import {
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import type { World } from '../../runtime/world.ts';
-import { type TaskView, taskViewOf } from '../task/taskView.ts';
+import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 
 export type Preemption = z.infer<typeof PreemptionRecord>;
 export type Preempted = z.infer<typeof PreemptedRecord>;

@@ -7,7 +7,7 @@ import { type KubeApi, KubeApiError, type KubeObject } from '../../../../common/
 import { DISRUPTION_BUDGETS, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { ADHOC_JOBS, type AdhocJobObject, API_VERSION } from '../../../../common/schema/mezzoKinds.ts';
-import { taskViewOf } from '../task/taskView.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
 
 let clock: FakeClock;
 let all: OperatorWorld;

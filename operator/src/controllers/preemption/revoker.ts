@@ -12,10 +12,10 @@ import { isoTime } from '../../runtime/rules/conditions.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { World } from '../../runtime/world.ts';
-import { hasNode } from '../task/agentOfPod.ts';
-import { hasHealthCheck } from '../task/starved.ts';
-import { isTaskPod, type TaskView, taskViewOf } from '../task/taskView.ts';
-import { keyOf, killTask } from '../task/taskWrites.ts';
+import { hasNode } from '../../tasks/agentOfPod.ts';
+import { hasHealthCheck } from '../../tasks/starved.ts';
+import { isTaskPod, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { keyOf, killTask } from '../../tasks/taskWrites.ts';
 import { type BorrowingTask, decideRevocation, type RevocationNeed } from './decideRevocation.ts';
 import { recordLoss } from './recordLoss.ts';
 

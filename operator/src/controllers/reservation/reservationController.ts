@@ -13,7 +13,7 @@ import { type ConditionValue, isoTime, withCondition } from '../../runtime/rules
 import { rememberFor } from '../../runtime/rememberFor.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { World } from '../../runtime/world.ts';
-import { timeOf } from '../task/taskView.ts';
+import { timeOf } from '../../tasks/taskView.ts';
 import { type BindAgent, type Binding, bindReservations } from './bindReservations.ts';
 import { reservesResources } from './operationRecords.ts';
 import { reservedByAgent } from './reservedByAgent.ts';

@@ -2,8 +2,8 @@ import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Container, ContainerStatus, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { formatQuantity, parseQuantity } from '../../../../common/schema/quantity.ts';
 import type { Ledger } from '../capacity/ledger.ts';
-import { agentOfPod, neverRuns } from '../task/agentOfPod.ts';
-import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../task/taskView.ts';
+import { agentOfPod, neverRuns } from '../../tasks/agentOfPod.ts';
+import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../../tasks/taskView.ts';
 
 /**
  * Recomputes the ledger with independent code, from the Pods as the API server stores them. The

@@ -11,9 +11,9 @@ import type {
 import { planOperation, type ReservationOperation } from '../reservation/planOperation.ts';
 import { isVolumeOperation, planVolume, type VolumeOperation } from '../reservation/planVolume.ts';
 import type { World } from '../../runtime/world.ts';
-import { isGated } from '../task/agentOfPod.ts';
-import type { Launcher } from '../task/launcher.ts';
-import { isTaskPod, taskViewOf } from '../task/taskView.ts';
+import { isGated } from '../../tasks/agentOfPod.ts';
+import type { Launcher } from '../../tasks/launcher.ts';
+import { isTaskPod, taskViewOf } from '../../tasks/taskView.ts';
 import type { AcceptedPool } from './acceptedPool.ts';
 import type { ConnectedFrameworks } from './connectedFrameworks.ts';
 import { LaunchRoom } from './launchRoom.ts';

@@ -4,7 +4,7 @@ import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
 import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
-import { isGated } from '../task/agentOfPod.ts';
+import { isGated } from '../../tasks/agentOfPod.ts';
 import type { LaunchRequest } from './types.ts';
 
 /**

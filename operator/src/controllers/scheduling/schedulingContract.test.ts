@@ -3,7 +3,7 @@ import { describeScheduling } from '../../../../test/contract/scheduling.contrac
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import { NO_METRICS } from '../../../../test/support/operatorWorld.ts';
 import { createFrameworkReservations } from '../reservation/frameworkReservations.ts';
-import { createLauncher } from '../task/launcher.ts';
+import { createLauncher } from '../../tasks/launcher.ts';
 import { createScheduling } from './scheduling.ts';
 
 describe('the allocation cycle', () => {

@@ -7,7 +7,7 @@ import type { Unavailability } from '../../allocator/offerBook.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import type { FrameworkReservations } from '../reservation/frameworkReservations.ts';
 import type { World } from '../../runtime/world.ts';
-import type { Launcher } from '../task/launcher.ts';
+import type { Launcher } from '../../tasks/launcher.ts';
 import type { BackOff } from './offerBackOffs.ts';
 
 /** Dependencies and settings of the allocation cycle. */

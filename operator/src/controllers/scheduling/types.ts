@@ -12,7 +12,7 @@ import type { PodPlaces } from '../capacity/podPlaces.ts';
 import type { OperationResult } from '../reservation/frameworkReservations.ts';
 import type { ReservationOperation } from '../reservation/planOperation.ts';
 import type { VolumeOperation } from '../reservation/planVolume.ts';
-import type { LaunchFailure } from '../task/launcher.ts';
+import type { LaunchFailure } from '../../tasks/launcher.ts';
 
 /**
  * The interface between the allocation cycle and frameworks: the same for Mezzo's own job scheduler and

@@ -16,7 +16,7 @@ import type { ConfigFacts } from '../job/followedConfig.ts';
 import { configName, type NamedConfig, namedConfig } from '../job/namedConfig.ts';
 import { isoTime } from '../../runtime/rules/conditions.ts';
 import { rememberFor } from '../../runtime/rememberFor.ts';
-import { podTemplateOf } from '../task/podTemplateOf.ts';
+import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import { configCondition } from './configCondition.ts';
 import { type ConfigSnapshot, decideFollowed } from './decideFollowed.ts';
 

@@ -1,5 +1,5 @@
 import type { UpdateDecision } from '../../state/jobUpdate.ts';
-import type { TaskView } from '../task/taskView.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import { isReturning, ownUpdate } from './currentUpdate.ts';
 import { heldUpdate, missedPulse, pulseDueMs } from './heldUpdate.ts';
 import { failedUpdate, judgeUpdate } from './judgeUpdate.ts';

@@ -1,10 +1,10 @@
 import { isSameButConfig } from '../../../../common/model/templateHash.ts';
 import { decodeIndexRanges, encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { type Attempt, decideUpdateVerdict, isOverBudget } from '../../state/updateVerdict.ts';
-import { TASK_CONTAINER } from '../task/containerFacts.ts';
-import { lastCrashOf } from '../task/crashes.ts';
-import { diedUnhealthy, endedLikeUnhealthy } from '../task/taskHealth.ts';
-import type { TaskView } from '../task/taskView.ts';
+import { TASK_CONTAINER } from '../../tasks/containerFacts.ts';
+import { lastCrashOf } from '../../tasks/crashes.ts';
+import { diedUnhealthy, endedLikeUnhealthy } from '../../tasks/taskHealth.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import { isReturning, ownUpdate } from './currentUpdate.ts';
 import { troubleOf } from './lostImage.ts';
 import type { ServiceJobFacts, UpdateStatus } from './types.ts';

@@ -1,6 +1,6 @@
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { describeTrouble } from '../job/describeTask.ts';
-import type { TaskView } from '../task/taskView.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import { isPinned, isRollback } from './currentUpdate.ts';
 import type { ServiceJobFacts } from './types.ts';
 

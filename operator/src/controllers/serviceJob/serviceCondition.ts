@@ -2,7 +2,7 @@ import type { KubeApiError, KubeErrorCode } from '../../../../common/ports/kubeA
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { missingRight } from '../../runtime/missingRight.ts';
-import { instancesServiceOf } from '../task/discovery.ts';
+import { instancesServiceOf } from '../../tasks/discovery.ts';
 import { DISCOVERABLE } from './servicesOf.ts';
 
 /** The result of applying the Services of a job. */

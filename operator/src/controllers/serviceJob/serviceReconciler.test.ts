@@ -5,7 +5,7 @@ import { type KubeApi, KubeApiError } from '../../../../common/ports/kubeApi.ts'
 import { SERVICES } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod, Service } from '../../../../common/schema/kubeObjects.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { taskViewOf } from '../task/taskView.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
 import { ServiceReconciler } from './serviceReconciler.ts';
 
 const container = (name: string, ...ports: readonly object[]): object => ({

@@ -6,7 +6,7 @@ import type { Service } from '../../../../common/schema/kubeObjects.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { REFUSALS } from '../../runtime/refusalCodes.ts';
-import { instancesServiceOf } from '../task/discovery.ts';
+import { instancesServiceOf } from '../../tasks/discovery.ts';
 import { conditionOf, describeRefusal, notUpdated } from './serviceCondition.ts';
 import type { OfferedPort, ServicePort } from './servicePorts.ts';
 import {

@@ -3,9 +3,9 @@ import type { Service } from '../../../../common/schema/kubeObjects.ts';
 import { API_VERSION, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { RevisionSpec } from '../job/revision.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
-import { instancesServiceOf } from '../task/discovery.ts';
-import { podTemplateOf } from '../task/podTemplateOf.ts';
-import type { TaskView } from '../task/taskView.ts';
+import { instancesServiceOf } from '../../tasks/discovery.ts';
+import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import {
   type OfferedPort,
   portsOfPod,

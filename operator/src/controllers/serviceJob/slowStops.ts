@@ -1,5 +1,5 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import { podViewOf, type TaskView } from '../task/taskView.ts';
+import { podViewOf, type TaskView } from '../../tasks/taskView.ts';
 import type { ServiceJobFacts } from './types.ts';
 
 /** Most tasks that were never ready finish stopping within this time. */

@@ -1,4 +1,4 @@
-import type { TaskView } from '../task/taskView.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import { ownUpdate } from './currentUpdate.ts';
 import type { ServiceJobFacts, Stall } from './types.ts';
 import type { UpdateProgress } from './updateProgress.ts';

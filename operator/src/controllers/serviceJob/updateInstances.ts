@@ -1,5 +1,5 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
-import type { TaskView } from '../task/taskView.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import { isStopped, ownUpdate } from './currentUpdate.ts';
 import { maxExtraInstances } from './extraInstances.ts';
 import { givenUp } from './slowStops.ts';

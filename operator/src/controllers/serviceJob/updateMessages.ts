@@ -3,7 +3,7 @@ import { lastConfigChange } from '../job/followedConfig.ts';
 import { looseImages, ranImages } from '../job/ranImages.ts';
 import type { RevisionSpec } from '../job/revision.ts';
 import type { JobFault } from '../job/types.ts';
-import { podTemplateOf } from '../task/podTemplateOf.ts';
+import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import { askedHashOf, isPinned, isRollback } from './currentUpdate.ts';
 import { lostImage } from './lostImage.ts';
 import { patchLine } from './patchLine.ts';

@@ -1,7 +1,7 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { PendingSlot } from '../../state/jobSlots.ts';
 import { type Absences, decideJobUpdate, type UpdateDecision } from '../../state/jobUpdate.ts';
-import type { TaskView } from '../task/taskView.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import { isReturning, ownUpdate } from './currentUpdate.ts';
 import { toleratedFailures } from './judgeUpdate.ts';
 import type { ServiceJobFacts } from './types.ts';

@@ -8,7 +8,7 @@ import {
 } from '../../../../test/support/operatorWorld.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { isoTime } from '../../runtime/rules/conditions.ts';
-import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../task/taskView.ts';
+import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../../tasks/taskView.ts';
 import { decideMemoryShares } from './decideMemoryShares.ts';
 
 const GIB = 2 ** 30;

@@ -3,8 +3,8 @@ import type { MemoryShares } from '../../../../common/schema/http/agentReport.ts
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { nodeCapacity } from '../capacity/agents.ts';
 import { hasEnded } from '../capacity/ledger.ts';
-import { podRequests } from '../task/podRequests.ts';
-import { isTaskPod, type TaskView, taskViewOf, timeOf } from '../task/taskView.ts';
+import { podRequests } from '../../tasks/podRequests.ts';
+import { isTaskPod, type TaskView, taskViewOf, timeOf } from '../../tasks/taskView.ts';
 
 export interface MemorySharesInput {
   readonly node: Node;

@@ -22,7 +22,7 @@ import {
   type ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { isoTime } from '../../runtime/rules/conditions.ts';
-import { taskViewOf } from '../task/taskView.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
 import { SizingBook } from './sizingBook.ts';
 import { type SizingStatus, withSizing } from './sizingStatus.ts';
 

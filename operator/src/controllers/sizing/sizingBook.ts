@@ -19,7 +19,7 @@ import {
 import { nodeCapacity } from '../capacity/agents.ts';
 import type { PodUsage } from '../capacity/usage.ts';
 import type { World } from '../../runtime/world.ts';
-import { isTaskPod, type TaskView, taskViewOf, timeOf } from '../task/taskView.ts';
+import { isTaskPod, type TaskView, taskViewOf, timeOf } from '../../tasks/taskView.ts';
 import { killedAtBytes, mayBeThrottled } from './podSigns.ts';
 import { historyOf, type MeasuredUsage, measuredOf } from './sizingStatus.ts';
 

@@ -6,10 +6,10 @@ import { SILENT_REASONS } from '../capacity/agents.ts';
 import { quotaInEffect, roleTableOf } from '../capacity/roleTable.ts';
 import { GuaranteeTree } from '../role/judgeQuotas.ts';
 import type { World } from '../../runtime/world.ts';
-import { requestsAsked } from '../task/podRequests.ts';
-import { podTemplateOf } from '../task/podTemplateOf.ts';
-import { needsOf } from '../task/shortTemplate.ts';
-import { timeOf } from '../task/taskView.ts';
+import { requestsAsked } from '../../tasks/podRequests.ts';
+import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import { needsOf } from '../../tasks/shortTemplate.ts';
+import { timeOf } from '../../tasks/taskView.ts';
 import { decideOwedTasks, type WaitingInstances } from './decideOwedTasks.ts';
 
 /** Pending instances of a role. */

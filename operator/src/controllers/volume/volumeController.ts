@@ -23,7 +23,7 @@ import {
   volumeSize,
 } from '../reservation/volumeObjects.ts';
 import type { World } from '../../runtime/world.ts';
-import { isTaskPod, taskViewOf } from '../task/taskView.ts';
+import { isTaskPod, taskViewOf } from '../../tasks/taskView.ts';
 import type { PersistentVolumeObject } from './claims.ts';
 import { ensureClaim } from './ensureClaim.ts';
 import { folderPod, type VolumeConfig } from './folderPod.ts';

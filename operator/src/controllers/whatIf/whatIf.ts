@@ -23,8 +23,8 @@ import type { JobFault } from '../job/types.ts';
 import type { PreemptionController } from '../preemption/preemptionController.ts';
 import type { SchedulingLoop } from '../scheduling/scheduling.ts';
 import type { World } from '../../runtime/world.ts';
-import { podTemplateOf } from '../task/podTemplateOf.ts';
-import type { TaskView } from '../task/taskView.ts';
+import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import { decideStarts } from './decideStarts.ts';
 import type { ImaginedJob, WhatIf } from './types.ts';
 

@@ -23,7 +23,7 @@ import type {
   OperationVerdict,
   Scheduling,
 } from '../../scheduling/types.ts';
-import type { LaunchFailure } from '../../task/launcher.ts';
+import type { LaunchFailure } from '../../../tasks/launcher.ts';
 import type { ExecutorLaunches } from '../executor/executorLaunches.ts';
 import { taskGroupToPod } from '../pod/groupToPod.ts';
 import type { FetcherConfig } from '../pod/podConfig.ts';

@@ -2,7 +2,7 @@ import type { AgentId, FrameworkId, OfferId } from '../../../../../common/model/
 import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { WireOffer } from '../../../../../common/schema/mesos/event.ts';
-import { hasPodEnded } from '../../task/containerFacts.ts';
+import { hasPodEnded } from '../../../tasks/containerFacts.ts';
 import type { PortRange } from '../pod/podConfig.ts';
 import { hostPortsOf, minus, without } from '../pod/portRanges.ts';
 import { PORTS } from '../pod/ports.ts';

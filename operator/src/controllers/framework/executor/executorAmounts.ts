@@ -17,7 +17,7 @@ import {
   parseResources,
   resourcesFromKube,
 } from '../../../../../common/schema/quantity.ts';
-import { specOf, statusOf, TASK_CONTAINER } from '../../task/containerFacts.ts';
+import { specOf, statusOf, TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
 import {
   type ExecutorView,
   hasTaskEnded,

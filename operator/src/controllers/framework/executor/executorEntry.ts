@@ -8,10 +8,10 @@ import type {
   MesosTaskState,
 } from '../../../../../common/schema/mesos/event.ts';
 import { TERMINAL_STATES } from '../../../../../common/schema/mesos/executorCall.ts';
-import { hasPodEnded, stateOf, TASK_CONTAINER } from '../../task/containerFacts.ts';
+import { hasPodEnded, stateOf, TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
 import { updateUuid } from '../names.ts';
 import type { PendingUpdate } from '../resend.ts';
-import { endOf } from '../status/endCause.ts';
+import { endOf } from '../../../tasks/endCause.ts';
 import { ENDINGS, type EndCause, type EndingRule } from '../status/endings.ts';
 import { type ExecutorView, hasTaskEnded, type StoredStatus } from './executorRecord.ts';
 

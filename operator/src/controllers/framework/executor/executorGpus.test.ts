@@ -5,7 +5,7 @@ import {
   inExecutor,
 } from '../../../../../test/support/executorHarness.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
-import { taskViewOf } from '../../task/taskView.ts';
+import { taskViewOf } from '../../../tasks/taskView.ts';
 
 /**
  * Tests for resources that cannot be added to a running container: GPUs and other extended

@@ -1,5 +1,5 @@
 import type { CancelTimer, Clock } from '../../../../../common/ports/clock.ts';
-import { stateOf, TASK_CONTAINER } from '../../task/containerFacts.ts';
+import { stateOf, TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
 import { type ExecutorEntry, isExecutorAlive } from './executorEntry.ts';
 import type { ExecutorLinks } from './executorLinks.ts';
 import { hasNoUpdate } from './executorRecord.ts';

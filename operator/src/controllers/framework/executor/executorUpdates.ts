@@ -10,7 +10,7 @@ import type {
   SchedulerEvent,
   WireTaskStatus,
 } from '../../../../../common/schema/mesos/event.ts';
-import { TASK_CONTAINER } from '../../task/containerFacts.ts';
+import { TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
 import { resendUntilAcknowledged, stopResending } from '../resend.ts';
 import type { Audience } from '../status/audience.ts';
 import { stateFor } from '../status/endings.ts';

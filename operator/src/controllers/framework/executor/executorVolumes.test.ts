@@ -7,7 +7,7 @@ import {
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import { rolePath } from '../../../../../common/model/ids.ts';
 import type { ReservationObject } from '../../../../../common/schema/mezzoKinds.ts';
-import { taskViewOf } from '../../task/taskView.ts';
+import { taskViewOf } from '../../../tasks/taskView.ts';
 
 /**
  * Tests persistent volumes in an executor, with an exclusive 16 MB volume and a shared 8 MB volume.

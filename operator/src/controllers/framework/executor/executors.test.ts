@@ -16,7 +16,7 @@ import type { RelayReply } from '../../../../../common/schema/http/executorRelay
 import { PODS } from '../../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { WireTaskStatus } from '../../../../../common/schema/mesos/event.ts';
-import { taskViewOf } from '../../task/taskView.ts';
+import { taskViewOf } from '../../../tasks/taskView.ts';
 
 let clock: FakeClock;
 let harness: ExecutorHarness;

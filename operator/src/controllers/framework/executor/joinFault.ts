@@ -3,7 +3,7 @@ import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { amountsFromMesos } from '../../../../../common/schema/mesos/resource.ts';
 import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { resourcesFromKube } from '../../../../../common/schema/quantity.ts';
-import { specOf, TASK_CONTAINER } from '../../task/containerFacts.ts';
+import { specOf, TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
 import type { PersistentVolumes } from '../pod/persistentVolumes.ts';
 import { COUNTED, RESIZED } from './executorAmounts.ts';
 import { joiningPortsFault } from './executorPorts.ts';

@@ -1,7 +1,7 @@
 import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { Container } from '../../../../../common/schema/kubeObjects.ts';
 import type { CommandInfo } from '../../../../../common/schema/mesos/command.ts';
-import { literal } from '../../task/literal.ts';
+import { literal } from '../../../tasks/literal.ts';
 import type { Translated } from './podContext.ts';
 
 export interface ImageChoice {

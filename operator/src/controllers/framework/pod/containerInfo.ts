@@ -2,7 +2,7 @@ import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { Container, Pod, PodVolume, VolumeMount } from '../../../../../common/schema/kubeObjects.ts';
 import type { ContainerInfo, LinuxInfo } from '../../../../../common/schema/mesos/container.ts';
 import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
-import { RESTRICTED_CONTAINER } from '../../task/buildTaskPod.ts';
+import { RESTRICTED_CONTAINER } from '../../../tasks/buildTaskPod.ts';
 import { type ParameterEffects, parameterEffects } from './dockerParameters.ts';
 import { DNS_LABEL, type PodContext, type Translated } from './podContext.ts';
 import { capabilityFault, privilegeFault } from './privileges.ts';

@@ -1,7 +1,7 @@
 import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { EnvVar, Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { DockerParameter } from '../../../../../common/schema/mesos/container.ts';
-import { literal } from '../../task/literal.ts';
+import { literal } from '../../../tasks/literal.ts';
 import { DNS_LABEL, type PodContext, type Translated } from './podContext.ts';
 import { capabilityFault, type Privilege, privilegeFault } from './privileges.ts';
 

@@ -6,8 +6,8 @@ import type { TaskAmounts } from '../../../../../common/schema/mesos/resource.ts
 import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { API_VERSION } from '../../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../../common/schema/quantity.ts';
-import { roleLabel } from '../../task/buildTaskPod.ts';
-import { TASK_CONTAINER } from '../../task/containerFacts.ts';
+import { roleLabel } from '../../../tasks/buildTaskPod.ts';
+import { TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
 import { frameworkObjectName } from '../names.ts';
 import type { PodContext } from './podContext.ts';
 

@@ -8,7 +8,7 @@ import {
 } from '../../../../../common/schema/mesos/resource.ts';
 import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { formatQuantity } from '../../../../../common/schema/quantity.ts';
-import { containerResources } from '../../task/buildTaskPod.ts';
+import { containerResources } from '../../../tasks/buildTaskPod.ts';
 import type { Translated } from './podContext.ts';
 import { PORTS } from './ports.ts';
 

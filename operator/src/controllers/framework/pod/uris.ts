@@ -2,8 +2,8 @@ import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { Container } from '../../../../../common/schema/kubeObjects.ts';
 import type { CommandUri } from '../../../../../common/schema/mesos/command.ts';
 import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
-import { OWNS_NOTHING, RESTRICTED_CONTAINER } from '../../task/buildTaskPod.ts';
-import { literal } from '../../task/literal.ts';
+import { OWNS_NOTHING, RESTRICTED_CONTAINER } from '../../../tasks/buildTaskPod.ts';
+import { literal } from '../../../tasks/literal.ts';
 import type { FetcherConfig } from './podConfig.ts';
 import { type PodContext, SANDBOX, type Translated } from './podContext.ts';
 

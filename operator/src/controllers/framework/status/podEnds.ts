@@ -1,6 +1,6 @@
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
-import { launchFailureOf } from '../../task/containerFacts.ts';
-import { LAUNCH_FAILED_PREFIX } from './endCause.ts';
+import { launchFailureOf } from '../../../tasks/containerFacts.ts';
+import { LAUNCH_FAILED_PREFIX } from '../../../tasks/endCause.ts';
 import type { PodWriter } from './podWriter.ts';
 
 /** Deletes a Pod whose updates are no longer needed. A running Pod gets its grace period. */

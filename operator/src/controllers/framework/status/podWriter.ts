@@ -8,7 +8,7 @@ import { OperatorError } from '../../../../../common/system/errors.ts';
 import type { WorkQueue } from '../../../runtime/workQueue.ts';
 import { PODS } from '../../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
-import { annotationOf, hasEnded, hasPodEnded } from '../../task/containerFacts.ts';
+import { annotationOf, hasEnded, hasPodEnded } from '../../../tasks/containerFacts.ts';
 import { podTasks } from '../pod/podMetadata.ts';
 import { writeQueue } from '../writeQueue.ts';
 import { stepRank, type UpdateStep } from './podUpdates.ts';

@@ -1,8 +1,8 @@
 import type { TaskId } from '../../../../../common/model/ids.ts';
 import type { MesosReason, MesosTaskState } from '../../../../../common/schema/mesos/event.ts';
 import type { LaunchVerdict } from '../../scheduling/types.ts';
-import type { LaunchFailure } from '../../task/launcher.ts';
-import { limitRangeFault } from '../../task/podRefusal.ts';
+import type { LaunchFailure } from '../../../tasks/launcher.ts';
+import { limitRangeFault } from '../../../tasks/podRefusal.ts';
 
 /** A task that will not run, with the status to send to its framework. */
 export interface RefusedTask {

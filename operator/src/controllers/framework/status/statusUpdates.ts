@@ -4,7 +4,7 @@ import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { MesosTaskState, WireTaskStatus } from '../../../../../common/schema/mesos/event.ts';
-import { hasEnded, isSingle } from '../../task/containerFacts.ts';
+import { hasEnded, isSingle } from '../../../tasks/containerFacts.ts';
 import { updateUuid } from '../names.ts';
 import { graceSecondsOf } from '../pod/killPolicy.ts';
 import { podTasks } from '../pod/podMetadata.ts';

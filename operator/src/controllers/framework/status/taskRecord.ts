@@ -7,8 +7,8 @@ import {
 } from '../../../../../common/model/ids.ts';
 import { ANNOTATION, LABEL } from '../../../../../common/model/labels.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
-import { annotationOf } from '../../task/containerFacts.ts';
-import { isOfFramework } from '../../task/jobOfPod.ts';
+import { annotationOf } from '../../../tasks/containerFacts.ts';
+import { isOfFramework } from '../../../tasks/jobOfPod.ts';
 import { frameworkObjectName } from '../names.ts';
 import { type PodTask, podTasks } from '../pod/podMetadata.ts';
 import type { PendingUpdate } from '../resend.ts';

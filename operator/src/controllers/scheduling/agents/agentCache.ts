@@ -16,9 +16,9 @@ import type { CapacityHold } from '../../capacity/capacityHold.ts';
 import { hasEnded, type Ledger, launchKeyOf, ledgerOf } from '../../capacity/ledger.ts';
 import { allocationsOn, openHoldsNow } from '../../capacity/snapshot.ts';
 import type { World } from '../../../runtime/world.ts';
-import { agentOfPod } from '../../task/agentOfPod.ts';
-import type { Launcher } from '../../task/launcher.ts';
-import { isTaskPod, timeOf } from '../../task/taskView.ts';
+import { agentOfPod } from '../../../tasks/agentOfPod.ts';
+import type { Launcher } from '../../../tasks/launcher.ts';
+import { isTaskPod, timeOf } from '../../../tasks/taskView.ts';
 
 export interface AgentCacheSources {
   readonly world: World;

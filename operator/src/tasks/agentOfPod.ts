@@ -1,0 +1,52 @@
+import { AGENT_GATE, ANNOTATION } from '../../../common/model/labels.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { ownerOf } from './jobOfPod.ts';
+
+/**
+ * Returns the agent that a Pod is charged to: the node it is bound to. Before binding, this is the
+ * agent that Mezzo chose or, for other Pods, the node that kube-scheduler nominated. Mezzo's tasks
+ * have a nominated node too; Mezzo's choice takes precedence, so each Pod counts once.
+ */
+export const agentOfPod = (pod: Pod): string | undefined =>
+  pod.spec.nodeName || chosenAgentOf(pod) || pod.status?.nominatedNodeName || undefined;
+
+/**
+ * Returns the agent that Mezzo chose. Applies only to Pods that a job owns, because the job stops
+ * them if they are not bound in time.
+ */
+function chosenAgentOf(pod: Pod): string | undefined {
+  const chosen = pod.metadata.annotations?.[ANNOTATION.agent];
+  return chosen === undefined || ownerOf(pod) === undefined ? undefined : chosen;
+}
+
+export const hasNode = ({ spec }: Pod): boolean => Boolean(spec.nodeName);
+
+/** True for a task that kube-scheduler has not bound yet. */
+export const isUnbound = (pod: Pod): boolean => !hasNode(pod) && chosenAgentOf(pod) !== undefined;
+
+/**
+ * Name (and only value) of the index of tasks that are waiting for kube-scheduler to allocate
+ * devices.
+ */
+export const WAITS_FOR_DEVICES = 'waitsForDevices';
+
+export const waitsForDevices = (pod: Pod): boolean =>
+  (pod.spec.resourceClaims ?? []).length > 0 && isUnbound(pod);
+
+/** True while kube-scheduler must ignore the task. */
+export const isGated = ({ spec }: Pod): boolean =>
+  spec.schedulingGates?.some(({ name }) => name === AGENT_GATE) === true;
+
+/**
+ * Returns the name of another controller's scheduling gate on the Pod; undefined if there is none.
+ */
+export const foreignGateOf = ({ spec }: Pod): string | undefined =>
+  spec.schedulingGates?.find(({ name }) => name !== AGENT_GATE)?.name;
+
+/** True for a Pod that was deleted before it had a node: it is never bound, and no kubelet will report its end. */
+export const neverRuns = (pod: Pod): boolean =>
+  pod.metadata.deletionTimestamp !== undefined && !hasNode(pod);
+
+/** True for a task that was stopped because kube-scheduler did not bind it in time. */
+export const wasNotBound = (pod: Pod): boolean =>
+  isUnbound(pod) && pod.metadata.annotations?.[ANNOTATION.notBound] !== undefined;

@@ -1,0 +1,235 @@
+import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
+import { AGENT_GATE, ANNOTATION, LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
+import { amountOf, isEmpty, type Resources } from '../../../common/model/resources.ts';
+import type { OwnerReference } from '../../../common/ports/kubeApi.ts';
+import type { Container, EnvVar, Pod, PodTemplateSpec } from '../../../common/schema/kubeObjects.ts';
+import { formatResources, resourcesToKube } from '../../../common/schema/quantity.ts';
+import { DRAIN_SECONDS, instancesServiceOf, isWithoutPreStop } from './discovery.ts';
+import { envVar } from './taskInputs.ts';
+import { REVOCABLE_CPU, REVOCABLE_MEMORY } from './taskView.ts';
+
+export interface JobTaskInput {
+  readonly task: PendingTask;
+  readonly namespace: string;
+  readonly jobName: string;
+  readonly jobKind: string;
+  readonly owner: OwnerReference;
+  readonly template: PodTemplateSpec;
+  readonly templateHash: string;
+  readonly flaps: number;
+  readonly failures: number;
+  /** Whether the instance gets a DNS name. */
+  readonly isDiscoverable?: boolean;
+  /**
+   * Whether the instance serves clients, and so must leave its Services before SIGTERM. Default:
+   * `isDiscoverable`.
+   */
+  readonly isCalled?: boolean;
+  /**
+   * Whether kube-scheduler binds the Pod, together with its claims, to the agent that Mezzo chose.
+   */
+  readonly isBoundLater?: boolean;
+  readonly extraEnv?: readonly { readonly name: string; readonly value: string }[];
+}
+
+/** The Kubernetes default. */
+const DEFAULT_GRACE_SECONDS = 30;
+
+/** The grace period must include the time before SIGTERM. */
+export function graceSecondsOf({ spec }: PodTemplateSpec, isCalled = false): number {
+  const drains = isCalled && spec.containers.some(isWithoutPreStop);
+  return (
+    (spec.terminationGracePeriodSeconds ?? DEFAULT_GRACE_SECONDS) + (drains ? DRAIN_SECONDS : 0)
+  );
+}
+
+/**
+ * The Pod of one instance of a job, complete except for `spec.nodeName`.
+ * Guarantees: labels and annotations that identify the instance come from Mezzo, whatever the template contains.
+ */
+export function buildTaskPod(input: JobTaskInput): Pod {
+  const { task, template } = input;
+  const { labels, annotations, finalizers = [] } = template.metadata ?? {};
+  const { spec } = template;
+  return {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: {
+      name: task.podName,
+      namespace: input.namespace,
+      labels: { ...labels, ...jobLabels(input) },
+      annotations: {
+        ...annotations,
+        [ANNOTATION.rolePath]: task.group.role,
+        [ANNOTATION.priority]: String(task.group.priority),
+        [ANNOTATION.flaps]: String(input.flaps),
+        [ANNOTATION.failures]: String(input.failures),
+        ...revocableAnnotation(task.group.resources, task.group.revocable),
+      },
+      finalizers: [
+        ...finalizers.filter((finalizer) => finalizer !== TASK_FINALIZER),
+        TASK_FINALIZER,
+      ],
+      ownerReferences: [input.owner],
+    },
+    spec: {
+      ...spec,
+      ...(input.isBoundLater === true ? { schedulingGates: [{ name: AGENT_GATE }] } : {}),
+      // Mezzo retries the instances of an AdhocJob, since it counts their failures.
+      ...(input.jobKind === 'AdhocJob' ? { restartPolicy: 'Never' } : {}),
+      terminationGracePeriodSeconds: graceSecondsOf(template, leavesFirst(input)),
+      ...(input.isDiscoverable === true ? nameOf(input) : {}),
+      ...(spec.initContainers === undefined
+        ? {}
+        : { initContainers: spec.initContainers.map((container) => markedFor(container, input)) }),
+      containers: spec.containers.map((container) => containerOf(container, input)),
+    },
+  };
+}
+
+const leavesFirst = ({ isCalled, isDiscoverable }: JobTaskInput): boolean =>
+  (isCalled ?? isDiscoverable) === true;
+
+/** The DNS name of the instance, unless the template sets one. */
+function nameOf({ template: { spec }, ...input }: JobTaskInput): Partial<Pod['spec']> {
+  return spec.hostname === undefined && spec.subdomain === undefined
+    ? {
+        hostname: `${input.jobName}-${input.task.instance}`,
+        subdomain: instancesServiceOf(input.jobName),
+      }
+    : {};
+}
+
+function containerOf(container: Container, input: JobTaskInput): Container {
+  const drains = leavesFirst(input) && isWithoutPreStop(container);
+  const preStop = { sleep: { seconds: DRAIN_SECONDS } };
+  return {
+    ...markedFor(container, input),
+    ...(drains ? { lifecycle: { ...container.lifecycle, preStop } } : {}),
+  };
+}
+
+type MessagePolicy = NonNullable<Container['terminationMessagePolicy']>;
+
+/**
+ * Adds Mezzo's environment variables and termination message policy to a container or init
+ * container.
+ */
+const markedFor = (container: Container, input: JobTaskInput): Container => ({
+  ...container,
+  env: envOf(container, input),
+  terminationMessagePolicy: messagePolicyOf(container),
+});
+
+/**
+ * Chooses a policy that stores the last output of a failed container, so that
+ * `status.recentFailures` can show it after the log is gone. `File` is kept only if the user chose
+ * it; exported templates contain both fields with their defaults. The policy is not written into
+ * the template, so that upgrading Mezzo creates no new revisions.
+ */
+function messagePolicyOf(container: Container): MessagePolicy {
+  const { terminationMessagePath: path, terminationMessagePolicy: policy } = container;
+  const isExported = policy === 'File' && path === '/dev/termination-log';
+  return policy === undefined || isExported ? 'FallbackToLogsOnError' : policy;
+}
+
+/**
+ * Later variables take precedence, so a template cannot override the variables that Mezzo appends.
+ */
+const envOf = (
+  { env = [] }: Container,
+  { extraEnv = [], task, jobName }: JobTaskInput,
+): readonly EnvVar[] => [
+  ...env,
+  ...extraEnv.map(envVar),
+  { name: 'MEZZO_INSTANCE', value: String(task.instance) },
+  { name: 'MEZZO_JOB', value: jobName },
+];
+
+/** Defaults for task Pods: the restricted Pod Security level, without an API token. */
+export const RESTRICTED_POD = {
+  restartPolicy: 'Never',
+  automountServiceAccountToken: false,
+  enableServiceLinks: false,
+  securityContext: {
+    runAsNonRoot: true,
+    seccompProfile: { type: 'RuntimeDefault' },
+  },
+} as const;
+
+export const RESTRICTED_CONTAINER = {
+  allowPrivilegeEscalation: false,
+  capabilities: { drop: ['ALL'] },
+} as const;
+
+function jobLabels({ task, ...input }: JobTaskInput): { [key: string]: string } {
+  return {
+    ...groupLabels(task.group),
+    [LABEL.instance]: String(task.instance),
+    [LABEL.generation]: String(task.generation),
+    [LABEL.templateHash]: input.templateHash,
+  };
+}
+
+/** Labels of all tasks of a group. */
+export function groupLabels({
+  role,
+  jobKey,
+  jobUid,
+  tier,
+}: Pick<TaskGroup, 'role' | 'jobKey' | 'jobUid' | 'tier'>): { [key: string]: string } {
+  const [kind = '', , name = ''] = jobKey.split('/');
+  return {
+    [LABEL.framework]: 'mezzo-jobs',
+    [LABEL.role]: roleLabel(role),
+    [LABEL.job]: name,
+    [LABEL.jobKind]: kind,
+    [LABEL.jobUid]: jobUid,
+    [LABEL.tier]: tier,
+  };
+}
+
+/** A role path as a label value, which begins and ends with a letter or digit: `eng/web` → `eng.web`, `*` → `default`. */
+export function roleLabel(role: string): string {
+  return role === '*'
+    ? 'default'
+    : role
+        .replaceAll('/', '.')
+        .replace(/^[^A-Za-z0-9]+/, '')
+        .slice(0, 63)
+        .replace(/[^A-Za-z0-9]+$/, '');
+}
+
+function revocableAnnotation(plain: Resources, revocable: Resources): { [key: string]: string } {
+  return isEmpty(revocable)
+    ? {}
+    : { [ANNOTATION.resources]: JSON.stringify(formatResources(plain)) };
+}
+
+/** Makes a container BestEffort, even if a LimitRange sets defaults. */
+export const OWNS_NOTHING = {
+  requests: { cpu: '0', memory: '0' },
+  limits: { cpu: '0', memory: '0' },
+} as const;
+
+/**
+ * Returns container resources with requests equal to limits. A revocable task requests only the
+ * extended resources that its node publishes, so it is BestEffort and gets only the capacity that
+ * other Pods leave unused.
+ */
+export function containerResources(
+  plain: Resources,
+  revocable: Resources,
+): NonNullable<Container['resources']> {
+  const amounts = isEmpty(revocable) ? resourcesToKube(plain) : revocableRequests(revocable);
+  return { requests: amounts, limits: amounts };
+}
+
+function revocableRequests(revocable: Resources): { [name: string]: string } {
+  const requests: { [name: string]: string } = { ...OWNS_NOTHING.requests };
+  if (amountOf(revocable, 'cpus') > 0)
+    requests[REVOCABLE_CPU] = String(amountOf(revocable, 'cpus'));
+  if (amountOf(revocable, 'mem') > 0)
+    requests[REVOCABLE_MEMORY] = String(amountOf(revocable, 'mem'));
+  return requests;
+}

@@ -1,0 +1,91 @@
+import type { Container, ContainerStatus, Pod } from '../../../common/schema/kubeObjects.ts';
+import { CONTAINER_UNKNOWN } from './rules/podFailure.ts';
+
+/** A container that exited and is restarted in place, while its Pod lives on. */
+export interface Crash {
+  readonly container: string;
+  /** How many times containers of the Pod have exited. */
+  readonly count: number;
+  readonly ranMs: number;
+  readonly atMs: number;
+  readonly reason: string;
+  /** The kubelet killed it, probably after a failed health check. */
+  readonly isUnhealthy: boolean;
+  /** The container, its exit code and its last output. */
+  readonly message: string;
+  readonly output: string;
+}
+
+/**
+ * Termination reasons that are not the program's fault: the agent restarted or lost track of the
+ * container.
+ */
+const AGENT_FAULTS: ReadonlySet<string> = new Set(['Unknown', CONTAINER_UNKNOWN]);
+/**
+ * Exit codes for SIGKILL and SIGTERM (128 + signal). The kubelet also sends these signals after
+ * failed health checks.
+ */
+export const KILL_CODES: ReadonlySet<number> = new Set([137, 143]);
+
+/** The last crash in a Pod whose containers are restarted in place; undefined when there was none. */
+export function lastCrashOf({ spec, status }: Pod): Crash | undefined {
+  if (status?.phase === 'Succeeded' || status?.phase === 'Failed') return undefined;
+  const ends = (
+    statuses: readonly ContainerStatus[] = [],
+    containers: readonly Container[] = [],
+    isInit: boolean,
+  ) =>
+    statuses.flatMap((entry) => {
+      const container = containers.find(({ name }) => name === entry.name);
+      const policy = (isInit ? container?.restartPolicy : undefined) ?? spec.restartPolicy;
+      return crashOf(entry, {
+        container,
+        policy,
+        runsOnce: isInit && container?.restartPolicy !== 'Always',
+      });
+    });
+  const all = [
+    ...ends(status?.initContainerStatuses, spec.initContainers, true),
+    ...ends(status?.containerStatuses, spec.containers, false),
+  ];
+  const last = all.toSorted((left, right) => left.atMs - right.atMs).at(-1);
+  return last && { ...last, count: all.reduce((sum, crash) => sum + crash.count, 0) };
+}
+
+interface Kind {
+  readonly container: Container | undefined;
+  readonly policy: string | undefined;
+  /** True for an init container that is not a sidecar. */
+  readonly runsOnce: boolean;
+}
+
+function crashOf(
+  { name, restartCount = 0, state, lastState }: ContainerStatus,
+  { container, policy, runsOnce }: Kind,
+): readonly Crash[] {
+  if (policy === 'Never') return [];
+  const now = state?.terminated;
+  const isDone = now?.exitCode === 0 && (runsOnce || policy === 'OnFailure');
+  const end = now === undefined || isDone ? lastState?.terminated : now;
+  if (end === undefined || AGENT_FAULTS.has(end.reason ?? '')) return [];
+  const atMs = Date.parse(end.finishedAt ?? '') || 0;
+  const output = (end.message ?? '').trim();
+  const lastLine = output.split('\n').at(-1)?.trim().slice(0, MAX_LINE_LENGTH);
+  return [
+    {
+      container: name,
+      count: restartCount + (state?.running !== undefined || isDone ? 0 : 1),
+      ranMs: Math.max(atMs - (Date.parse(end.startedAt ?? '') || atMs), 0),
+      atMs,
+      reason: end.reason ?? 'Error',
+      isUnhealthy: container?.livenessProbe !== undefined && KILL_CODES.has(end.exitCode),
+      message:
+        `${runsOnce ? 'init container' : 'container'} ${name} exited with ${end.exitCode}` +
+        (lastLine ? `, last output: \`${lastLine}\`` : ''),
+      output,
+    },
+  ];
+}
+
+/** Maximum number of output characters in a message; `status.recentFailures` has more. */
+const MAX_LINE_LENGTH = 200;

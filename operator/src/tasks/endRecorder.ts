@@ -1,0 +1,57 @@
+import { ANNOTATION, TASK_FINALIZER } from '../../../common/model/labels.ts';
+import type { KubeApi } from '../../../common/ports/kubeApi.ts';
+import type { WorkResult } from '../runtime/workQueue.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { World } from '../runtime/world.ts';
+import { isTaskPod } from './taskView.ts';
+import { isGoneOrReplaced, keyOf } from './taskWrites.ts';
+
+export interface EndRecorderOptions {
+  readonly world: Pick<World, 'pods'>;
+  readonly kube: Pick<KubeApi, 'patch'>;
+}
+
+/**
+ * Delay before recording. Pods that Mezzo deletes itself are gone by then, which saves the write.
+ */
+const RECORD_DELAY_MS = 1_000;
+
+/**
+ * Records on a Pod that its task had ended before the deletion (`withEarlierEnds`), so that the next leader knows too. Keys
+ * are `namespace/name`.
+ */
+export function createEndRecorder({ world, kube }: EndRecorderOptions): {
+  reconcile(key: string): Promise<WorkResult>;
+} {
+  const seen = new WeakSet<Pod>();
+  return {
+    async reconcile(key) {
+      const [namespace = '', name = ''] = key.split('/');
+      const pod = world.pods.get({ namespace, name });
+      const endedFirst = pod?.metadata.annotations?.[ANNOTATION.endedFirst];
+      if (pod === undefined || endedFirst === undefined || !isHeldTask(pod)) return DONE;
+      if (!seen.has(pod)) {
+        seen.add(pod);
+        return { kind: 'requeueAfter', delayMs: RECORD_DELAY_MS };
+      }
+      const { uid } = pod.metadata;
+      const annotations = { [ANNOTATION.endedFirst]: endedFirst };
+      try {
+        await kube.patch(PODS, keyOf(pod), 'merge', { metadata: { uid, annotations } });
+      } catch (error) {
+        if (!isGoneOrReplaced(error)) throw error;
+      }
+      return DONE;
+    },
+  };
+}
+
+const DONE: WorkResult = { kind: 'awaitChange' };
+
+/**
+ * True for a task Pod with Mezzo's finalizer. A Pod without it disappears on deletion, so there is
+ * nothing to record.
+ */
+const isHeldTask = (pod: Pod): boolean =>
+  isTaskPod(pod) && pod.metadata.finalizers?.includes(TASK_FINALIZER) === true;

@@ -1,0 +1,22 @@
+import { AGENT_GATE } from '../../../common/model/labels.ts';
+import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+
+/**
+ * Whether a Pod was rejected only because it sets `nodeName`. A policy may forbid that, or a
+ * webhook may add a scheduling gate. The error does not show this reliably, so a dry run is made
+ * without the node.
+ */
+export async function isNodeRefused(kube: Pick<KubeApi, 'create'>, pod: Pod): Promise<boolean> {
+  const { nodeName, ...spec } = pod.spec;
+  if (nodeName === undefined) return false;
+  const unnamed = { ...pod, spec: { ...spec, schedulingGates: [{ name: AGENT_GATE }] } };
+  try {
+    await kube.create(PODS, unnamed, { dryRun: true });
+    return true;
+  } catch (error) {
+    if (isKubeError(error)) return false;
+    throw error;
+  }
+}

@@ -1,0 +1,57 @@
+import { type JobKind, jobKeyOf } from '../../../common/model/job.ts';
+import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
+import type { OwnerReference } from '../../../common/ports/kubeApi.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
+
+/** The job and instance of a Pod. */
+export interface JobOfPod {
+  readonly key: string;
+  readonly uid: string | undefined;
+  readonly instance: number;
+  readonly generation: number;
+}
+
+/** Name suffix of every Pod of a job: see `podNameOf`. */
+const SLOT = /-(\d+)-(\d+)$/;
+
+/**
+ * Returns the job, instance and generation of a Pod; undefined for Pods that belong to no job.
+ *
+ * Uses the owner and name, which cannot change, because users can edit labels. Labels are used only
+ * for a Pod without an owner, as after `kubectl delete --cascade=orphan`.
+ */
+export function jobOfPod(pod: Pod): JobOfPod | undefined {
+  const { name: podName, namespace = '', labels = {} } = pod.metadata;
+  const owner = ownerOf(pod);
+  const kind = owner?.kind ?? labels[LABEL.jobKind];
+  const name = owner?.name ?? labels[LABEL.job];
+  if (kind === undefined || name === undefined) return undefined;
+  const [, instance, generation] = (owner && SLOT.exec(podName)) ?? [];
+  return {
+    key: jobKeyOf(kind as JobKind, namespace, name),
+    uid: owner?.uid ?? labels[LABEL.jobUid],
+    instance: Number(instance ?? labels[LABEL.instance] ?? 0) || 0,
+    generation: Number(generation ?? labels[LABEL.generation] ?? 0) || 0,
+  };
+}
+
+/**
+ * Returns the owning job if the Pod's name also matches that job. Other clients may create Pods
+ * with the same owner.
+ */
+export const ownerOf = ({ metadata }: Pod): OwnerReference | undefined =>
+  metadata.ownerReferences?.find(
+    ({ apiVersion, kind, name }) =>
+      apiVersion === API_VERSION &&
+      (kind === 'ServiceJob' || kind === 'AdhocJob') &&
+      metadata.name.startsWith(`${name}-`) &&
+      SLOT.test(metadata.name),
+  );
+
+/** True for a Pod of an external framework, regardless of its labels. */
+export const isOfFramework = ({ metadata }: Pod): boolean =>
+  metadata.annotations?.[ANNOTATION.frameworkId] !== undefined &&
+  metadata.ownerReferences?.some(
+    ({ apiVersion, kind }) => apiVersion === API_VERSION && kind === 'Framework',
+  ) === true;

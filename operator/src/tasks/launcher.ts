@@ -1,0 +1,403 @@
+import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
+import type { TaskId } from '../../../common/model/ids.ts';
+import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
+import type { Resources } from '../../../common/model/resources.ts';
+import { type Clock, sleep } from '../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
+import { toOperatorError } from '../../../common/system/errors.ts';
+import { Semaphore } from '../../../common/system/semaphore.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { formatResources } from '../../../common/schema/quantity.ts';
+import { AssumedPods } from './assumedPods.ts';
+import { isNodeRefused } from './isNodeRefused.ts';
+import { jobOfPod } from './jobOfPod.ts';
+
+export interface Launch {
+  readonly task: TaskId;
+  /** The complete Pod, including `spec.nodeName`. */
+  readonly pod: Pod;
+  /** Resources that defaults and webhooks will add to its requests; counted until the Pod exists. */
+  readonly added?: Resources | undefined;
+  readonly impersonate?: string | undefined;
+  /** See `LaunchRequest.instead`. */
+  readonly instead?: ((placed: Pod) => Promise<LaunchFailure | undefined>) | undefined;
+}
+
+/** Why the Pod of a launch could not be created. */
+export interface LaunchFailure {
+  readonly reason:
+    | 'Forbidden'
+    | 'Invalid'
+    | 'QuotaExceeded'
+    | 'AgentLost'
+    | 'AlreadyExists'
+    | 'Unavailable';
+  readonly message: string;
+  /** The Pod was rejected only because it sets `nodeName`. */
+  readonly isForNode?: boolean;
+}
+
+export type LaunchResult =
+  | { readonly kind: 'created'; readonly pod: Pod }
+  | { readonly kind: 'failed'; readonly failure: LaunchFailure }
+  /** This process may no longer write; the next leader finds out whether the Pod exists. */
+  | { readonly kind: 'stopped' };
+
+export interface Launcher {
+  launch(launch: Launch, done: (result: LaunchResult) => void): void;
+  /**
+   * Returns the Pods that are being created, or whose creation has no known result yet, optionally
+   * for one agent. The ledger counts them.
+   */
+  assumed(agent?: string): readonly Pod[];
+}
+
+/** A launcher with a bounded number of concurrent creations. */
+export interface LaunchQueue extends Launcher {
+  /** Number of queued creations. Callers should defer other writes while it is not zero. */
+  waiting(): number;
+  /**
+   * Returns the assumed Pods, plus Pods whose create request got no response and may still take
+   * effect.
+   */
+  coming(): readonly Pod[];
+}
+
+export interface LauncherOptions {
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly epoch: () => number;
+  readonly signal: AbortSignal;
+  /** Adds a Pod that already existed to the cache, which then counts it in place of `assumed`. */
+  readonly observe: (pod: Pod) => void;
+  /** The Pod of this name in the cache. */
+  readonly cached: (pod: Pod) => Pod | undefined;
+  /**
+   * How long to remember an unanswered create request. Must exceed the longest possible request.
+   */
+  readonly retentionMs: number;
+}
+
+const RETRY: BackOff = { firstMs: 200, longestMs: 5_000 };
+/**
+ * Maximum number of concurrent creations: three quarters of the transport's limit. Further
+ * creations queue here. If they queued in the transport, they would delay other requests and time
+ * out, so a burst of thousands of launches would fail.
+ */
+export const CONCURRENT_CREATIONS = 24;
+/**
+ * After the API server answers a write with an internal error, the write takes effect within this
+ * time or never. The server aborts writes after 34 s and responds at that point.
+ */
+const WRITE_LIMIT_MS = 15_000;
+/** A launch fails when the API server does not answer for this long; its resources are offered again. */
+const UNAVAILABLE_LIMIT_MS = 30_000;
+
+/**
+ * Creates task Pods. Their names are deterministic, so a retry after a lost response cannot create
+ * a second Pod. The result is always checked, never assumed.
+ */
+export function createLauncher(options: LauncherOptions): LaunchQueue {
+  const assumed = new AssumedPods();
+  const unanswered = new UnansweredCreates(options);
+  const places = new Semaphore(CONCURRENT_CREATIONS);
+  return {
+    launch(launch, done) {
+      const pod = stamped(launch.pod, options.epoch());
+      const key = `${pod.metadata.namespace ?? ''}/${pod.metadata.name}`;
+      assumed.add(withAdded(pod, launch.added));
+      const finish = (result: LaunchResult): void => {
+        if (result.kind !== 'stopped') assumed.delete(pod);
+        done(result);
+      };
+      const starting = { ...launch, pod };
+      started({ ...options, onDoubt: () => unanswered.add(pod) }, starting, places)
+        .then((result) => withNodeRefusalFlag(options.kube, pod, result))
+        .then(finish, (error: unknown) => {
+          options.log.error('launch failed with an unexpected error', { pod: key, error });
+          finish({ kind: 'failed', failure: { reason: 'Unavailable', message: String(error) } });
+        });
+    },
+    assumed: (agent) => assumed.list(agent),
+    coming: () => [...assumed.list(), ...unanswered.pods()],
+    waiting: () => places.waiting,
+  };
+}
+
+/**
+ * Marks a failure that was caused by setting `nodeName`. Only Pods of jobs can do without it; an
+ * external framework has accepted an offer for that specific node.
+ */
+async function withNodeRefusalFlag(
+  kube: KubeApi,
+  pod: Pod,
+  result: LaunchResult,
+): Promise<LaunchResult> {
+  const mayBeNode =
+    result.kind === 'failed' && ['Forbidden', 'Invalid'].includes(result.failure.reason);
+  if (!mayBeNode || jobOfPod(pod) === undefined || !(await isNodeRefused(kube, pod))) return result;
+  return { kind: 'failed', failure: { ...result.failure, isForNode: true } };
+}
+
+const stamped = (pod: Pod, epoch: number): Pod =>
+  annotated(pod, { [ANNOTATION.epoch]: String(epoch) });
+
+const withAdded = (pod: Pod, added: Resources | undefined): Pod =>
+  added === undefined
+    ? pod
+    : annotated(pod, { [ANNOTATION.resources]: JSON.stringify(formatResources(added)) });
+
+function annotated(pod: Pod, more: Readonly<Record<string, string>>): Pod {
+  const annotations = { ...pod.metadata.annotations, ...more };
+  return { ...pod, metadata: { ...pod.metadata, annotations } };
+}
+
+async function started(
+  options: AttemptOptions,
+  launch: Launch,
+  places: Semaphore,
+): Promise<LaunchResult> {
+  if (launch.instead === undefined) return await attempt(options, launch, places);
+  const failure = await launch.instead(launch.pod);
+  return failure === undefined ? { kind: 'created', pod: launch.pod } : { kind: 'failed', failure };
+}
+
+interface AttemptOptions extends LauncherOptions {
+  /** Called when a request without a reply may still take effect. */
+  readonly onDoubt: () => void;
+}
+
+/** Pods whose creation got no reply, for as long as the request may still take effect. */
+class UnansweredCreates {
+  readonly #options: Pick<LauncherOptions, 'clock' | 'retentionMs'>;
+  readonly #pods: { readonly pod: Pod; readonly untilMs: number }[] = [];
+
+  constructor(options: Pick<LauncherOptions, 'clock' | 'retentionMs'>) {
+    this.#options = options;
+  }
+
+  add(pod: Pod): void {
+    const { clock, retentionMs } = this.#options;
+    this.#pods.push({ pod, untilMs: clock.monotonicMs() + retentionMs });
+  }
+
+  pods(): readonly Pod[] {
+    const nowMs = this.#options.clock.monotonicMs();
+    while ((this.#pods[0]?.untilMs ?? Number.POSITIVE_INFINITY) <= nowMs) this.#pods.shift();
+    return this.#pods.map(({ pod }) => pod);
+  }
+}
+
+async function attempt(
+  options: AttemptOptions,
+  launch: Launch,
+  places: Semaphore,
+): Promise<LaunchResult> {
+  let release = await places.acquire();
+  const startedMs = options.clock.monotonicMs();
+  let inDoubt = false;
+  let fault: ServerFault | undefined;
+  for (let tries = 1; ; tries += 1) {
+    const trying: Promise<Attempt> =
+      fault === undefined
+        ? createOrFind(options, launch, inDoubt)
+        : findAfterFault(options, launch, fault);
+    const outcome = await trying.finally(release);
+    if (outcome.kind !== 'again') return outcome;
+    inDoubt ||= outcome.inDoubt;
+    fault ??= outcome.fault;
+    if (outcome.inDoubt) options.onDoubt();
+    const waitedMs = options.clock.monotonicMs() - startedMs;
+    if (!inDoubt && waitedMs > UNAVAILABLE_LIMIT_MS) {
+      return { kind: 'failed', failure: { reason: 'Unavailable', message: outcome.message } };
+    }
+    try {
+      const pauseMs = Math.max(backOffMs(RETRY, tries), outcome.retryAfterMs ?? 0);
+      await sleep(options.clock, pauseMs, options.signal);
+    } catch {
+      return { kind: 'stopped' };
+    }
+    release = await places.acquire();
+  }
+}
+
+/** Creates the Pod once, or finds it. The caller holds a slot of the semaphore. */
+async function createOrFind(
+  options: LauncherOptions,
+  launch: Launch,
+  inDoubt: boolean,
+): Promise<Attempt> {
+  // Once the Pod has been seen, the launch is complete. The Pod may end and disappear before a
+  // further attempt, which would then create it again.
+  const seen = options.cached(launch.pod);
+  if (seen !== undefined && isSameSlot(seen, launch.pod)) return { kind: 'created', pod: seen };
+  const tried = await tryOnce(options, launch);
+  // A refusal after a lost reply does not mean that the first attempt failed: quotas are checked before names.
+  return tried.kind === 'failed' && inDoubt ? await findOut(options, launch, tried) : tried;
+}
+
+type Attempt =
+  | LaunchResult
+  | {
+      readonly kind: 'again';
+      readonly inDoubt: boolean;
+      readonly message: string;
+      /** The delay requested by the API server. */
+      readonly retryAfterMs?: number | undefined;
+      readonly fault?: ServerFault | undefined;
+    };
+
+/** The API server reported an internal error, so it is unknown whether the Pod was created. */
+interface ServerFault {
+  readonly atMs: number;
+  readonly message: string;
+}
+
+/** Searches for the Pod instead of creating it again, until it is certain that it was not created. */
+async function findAfterFault(
+  options: LauncherOptions,
+  launch: Launch,
+  fault: ServerFault,
+): Promise<Attempt> {
+  const { message } = fault;
+  const isCertain = options.clock.monotonicMs() - fault.atMs >= WRITE_LIMIT_MS;
+  const nothing: Attempt = isCertain
+    ? { kind: 'failed', failure: { reason: 'Unavailable', message } }
+    : { kind: 'again', inDoubt: false, message };
+  const seen = options.cached(launch.pod);
+  if (seen !== undefined && isSameSlot(seen, launch.pod)) return { kind: 'created', pod: seen };
+  try {
+    const { isOurs, pod } = await find(options, launch);
+    return isOurs ? { kind: 'created', pod } : nothing;
+  } catch (error) {
+    return isKubeError(error, 'notFound') ? nothing : { kind: 'again', inDoubt: false, message };
+  }
+}
+
+async function tryOnce(options: LauncherOptions, launch: Launch): Promise<Attempt> {
+  const { kube, signal } = options;
+  if (signal.aborted) return { kind: 'stopped' };
+  try {
+    const impersonate =
+      launch.impersonate === undefined ? {} : { impersonate: { user: launch.impersonate } };
+    return { kind: 'created', pod: await kube.create(PODS, launch.pod, impersonate) };
+  } catch (error) {
+    if (isKubeError(error, 'alreadyExists')) return await adopt(options, launch);
+    const verdict = verdictOf(error);
+    const isFault = isKubeError(error, 'unknownOutcome') && error.status >= 500;
+    if (verdict.kind !== 'again' || !isFault) return verdict;
+    return { ...verdict, fault: { atMs: options.clock.monotonicMs(), message: verdict.message } };
+  }
+}
+
+/**
+ * Handles a name that is already taken. A Pod of the same slot is adopted (it results from a lost
+ * response or a previous leader). Any other Pod blocks the launch.
+ */
+async function adopt(options: LauncherOptions, launch: Launch): Promise<Attempt> {
+  try {
+    const found = await find(options, launch);
+    if (found.isOurs) return { kind: 'created', pod: found.pod };
+    const { namespace, name } = launch.pod.metadata;
+    if (isFormerTask(found.pod, launch.pod)) {
+      const message = `the Pod ${name} of an earlier launch is still there`;
+      return { kind: 'again', inDoubt: false, message };
+    }
+    const message = `a Pod named ${name} exists in namespace ${namespace} and is not this task's; delete or rename it`;
+    return { kind: 'failed', failure: { reason: 'AlreadyExists', message } };
+  } catch (error) {
+    if (isKubeError(error, 'notFound'))
+      return { kind: 'again', inDoubt: true, message: error.message };
+    return verdictOf(error);
+  }
+}
+
+/** Finds out whether an earlier attempt created the Pod although the last one was refused. */
+async function findOut(
+  options: LauncherOptions,
+  launch: Launch,
+  refused: LaunchResult,
+): Promise<Attempt> {
+  try {
+    const { isOurs, pod } = await find(options, launch);
+    return isOurs ? { kind: 'created', pod } : refused;
+  } catch (error) {
+    if (isKubeError(error, 'notFound')) return refused;
+    const verdict = verdictOf(error);
+    return verdict.kind === 'failed' ? refused : verdict;
+  }
+}
+
+/** Gets the Pod with the launch's name. Errors: the same as `KubeApi.get`. */
+async function find(
+  { kube, observe }: LauncherOptions,
+  launch: Launch,
+): Promise<{ readonly pod: Pod; readonly isOurs: boolean }> {
+  const { namespace, name } = launch.pod.metadata;
+  const key = { name, ...(namespace === undefined ? {} : { namespace }) };
+  const pod = await kube.get<Pod>(PODS, key);
+  const isOurs = isSameSlot(pod, launch.pod);
+  if (isOurs) observe(pod);
+  return { pod, isOurs };
+}
+
+function isSameSlot(found: Pod, wanted: Pod): boolean {
+  const of = (pod: Pod): string => {
+    const { labels = {}, annotations = {} } = pod.metadata;
+    const job = jobOfPod(pod);
+    // Pods of executors have a generation but no job.
+    const whose =
+      job === undefined
+        ? [labels[LABEL.framework], labels[LABEL.generation]]
+        : [job.uid, job.instance, job.generation];
+    return JSON.stringify([
+      ...whose,
+      annotations[ANNOTATION.taskId],
+      annotations[ANNOTATION.launch],
+    ]);
+  };
+  return of(found) === of(wanted);
+}
+
+/**
+ * True if the Pod belongs to an earlier task with the same id; that Pod will be deleted soon.
+ * External frameworks may reuse an id after its task has ended.
+ */
+function isFormerTask(found: Pod, wanted: Pod): boolean {
+  const framework = wanted.metadata.annotations?.[ANNOTATION.frameworkId];
+  return (
+    framework !== undefined && found.metadata.annotations?.[ANNOTATION.frameworkId] === framework
+  );
+}
+
+function verdictOf(error: unknown): Attempt {
+  const known = toOperatorError(error);
+  if (known.code === 'notLeader') return { kind: 'stopped' };
+  if (!isKubeError(error)) {
+    return { kind: 'failed', failure: { reason: 'Unavailable', message: known.message } };
+  }
+  switch (error.code) {
+    case 'forbidden':
+      return { kind: 'failed', failure: { reason: 'Forbidden', message: error.message } };
+    case 'invalid':
+    case 'badRequest':
+    case 'notFound':
+      return { kind: 'failed', failure: { reason: 'Invalid', message: error.message } };
+    case 'quotaExceeded':
+      return { kind: 'failed', failure: { reason: 'QuotaExceeded', message: error.message } };
+    // Not retried immediately: the result would be the same, and other tasks can use the capacity
+    // in the meantime.
+    case 'undecided':
+      return { kind: 'failed', failure: { reason: 'Unavailable', message: error.message } };
+    case 'unknownOutcome':
+      return { kind: 'again', inDoubt: true, message: error.message };
+    // `unauthorized` concerns the operator's own token, which is reloaded, and not the Pod.
+    default: {
+      const { message, retryAfterMs } = error;
+      return { kind: 'again', inDoubt: false, message, retryAfterMs };
+    }
+  }
+}

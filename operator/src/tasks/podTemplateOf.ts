@@ -1,0 +1,56 @@
+import { invariant } from '../../../common/model/result.ts';
+import type { Pod, PodTemplateSpec } from '../../../common/schema/kubeObjects.ts';
+import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
+import { podOfShortTemplate } from './shortTemplate.ts';
+
+/** The fields of a job's spec that define its instances. */
+export type JobTemplateFields = Pick<ServiceJobObject['spec'], 'template' | 'podTemplate' | 'tier'>;
+
+/** Returns a job's Pod template, built from either `template` or `podTemplate`. */
+export function podTemplateOf({ template, podTemplate, tier }: JobTemplateFields): PodTemplateSpec {
+  const written = podTemplate ?? template;
+  invariant(written !== undefined, 'a job has template or podTemplate');
+  const known = read.get(written);
+  if (known !== undefined && known.tier === tier) return known.pod;
+  const pod =
+    podTemplate === undefined && template !== undefined
+      ? podOfShortTemplate(template, tier)
+      : (withoutNulls(podTemplate) as PodTemplateSpec);
+  read.set(written, { tier, pod });
+  return pod;
+}
+
+/** The label by which Kubernetes and its users distinguish Pods of different templates. */
+const POD_TEMPLATE_HASH = 'pod-template-hash';
+
+/**
+ * Returns the job's Pod template. A podTemplate also gets the `pod-template-hash` label, as in a
+ * Deployment.
+ */
+export function hashedTemplateOf(fields: JobTemplateFields, hash: string): PodTemplateSpec {
+  const pod = podTemplateOf(fields);
+  if (fields.podTemplate === undefined) return pod;
+  const labels = { ...pod.metadata?.labels, [POD_TEMPLATE_HASH]: hash };
+  return { ...pod, metadata: { ...pod.metadata, labels } };
+}
+
+/** True for the Pod of a job that has a podTemplate. */
+export const isOfPodTemplate = ({ metadata }: Pod): boolean =>
+  metadata.labels?.[POD_TEMPLATE_HASH] !== undefined;
+
+/** Objects are immutable, so each template is converted once. */
+const read = new WeakMap<
+  object,
+  { readonly tier: string | undefined; readonly pod: PodTemplateSpec }
+>();
+
+/** Removes null fields. Rendered charts contain them, and Kubernetes ignores them. */
+function withoutNulls(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutNulls);
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(
+    Object.entries(value)
+      .filter(([, field]) => field !== null)
+      .map(([name, field]) => [name, withoutNulls(field)]),
+  );
+}

@@ -1,0 +1,89 @@
+import type { z } from 'zod';
+import type { Tier } from '../../../common/model/job.ts';
+import { type Resources, resources } from '../../../common/model/resources.ts';
+import type { TaskTemplate } from '../../../common/schema/crd/common.ts';
+import type { Container, PodTemplateSpec, Probe } from '../../../common/schema/kubeObjects.ts';
+import { parseResources } from '../../../common/schema/quantity.ts';
+import { containerResources, RESTRICTED_CONTAINER, RESTRICTED_POD } from './buildTaskPod.ts';
+import { TASK_CONTAINER } from './containerFacts.ts';
+import { literal } from './literal.ts';
+import { envSource, envVar, fileGroupOf, podVolume, volumeMount } from './taskInputs.ts';
+
+type Template = z.infer<typeof TaskTemplate>;
+
+/** User of task containers whose template names none: `nobody`. */
+const DEFAULT_USER = 65534;
+/** As in Aurora: 30 s between SIGTERM and SIGKILL. */
+const DEFAULT_GRACE_SECONDS = 30;
+
+/** The Pod for a short template: one container, with the restricted security settings. */
+export function podOfShortTemplate(template: Template, tier: Tier | undefined): PodTemplateSpec {
+  return {
+    ...(template.labels === undefined ? {} : { metadata: { labels: template.labels } }),
+    spec: {
+      ...RESTRICTED_POD,
+      securityContext: {
+        ...RESTRICTED_POD.securityContext,
+        runAsUser: template.runAsUser ?? DEFAULT_USER,
+        ...fileGroupOf(template),
+      },
+      terminationGracePeriodSeconds: template.killGraceSeconds ?? DEFAULT_GRACE_SECONDS,
+      ...(template.serviceAccountName === undefined
+        ? {}
+        : { serviceAccountName: template.serviceAccountName }),
+      ...(template.imagePullSecrets === undefined
+        ? {}
+        : { imagePullSecrets: template.imagePullSecrets }),
+      containers: [container(template, tier)],
+      ...(template.volumes === undefined ? {} : { volumes: template.volumes.map(podVolume) }),
+    },
+  };
+}
+
+/**
+ * Resources of one instance. A revocable task borrows its CPU, and owns its memory unless its
+ * template sets `borrowsMemory`.
+ */
+export function needsOf(
+  template: Pick<Template, 'resources' | 'borrowsMemory'>,
+  tier: Tier | undefined,
+): { readonly resources: Resources; readonly revocable: Resources } {
+  const wanted = parseResources(template.resources);
+  if (tier !== 'revocable') return { resources: wanted, revocable: {} };
+  const { cpus, mem, ...others } = wanted;
+  return template.borrowsMemory === true
+    ? { resources: resources(others), revocable: resources({ cpus, mem }) }
+    : { resources: resources({ ...others, mem }), revocable: resources({ cpus }) };
+}
+
+function container(template: Template, tier: Tier | undefined): Container {
+  const probe = template.health === undefined ? undefined : probeOf(template.health);
+  const needs = needsOf(template, tier);
+  return {
+    name: TASK_CONTAINER,
+    image: template.image,
+    imagePullPolicy: template.imagePullPolicy ?? 'IfNotPresent',
+    ...(template.command === undefined ? {} : { command: template.command.map(literal) }),
+    ...(template.args === undefined ? {} : { args: template.args.map(literal) }),
+    ...(template.env === undefined ? {} : { env: template.env.map(envVar) }),
+    ...(template.envFrom === undefined ? {} : { envFrom: template.envFrom.map(envSource) }),
+    ...(template.ports === undefined ? {} : { ports: template.ports }),
+    ...(template.volumes === undefined ? {} : { volumeMounts: template.volumes.map(volumeMount) }),
+    resources: containerResources(needs.resources, needs.revocable),
+    ...(probe === undefined ? {} : { readinessProbe: probe, livenessProbe: probe }),
+    securityContext: RESTRICTED_CONTAINER,
+  };
+}
+
+function probeOf(health: NonNullable<Template['health']>): Probe | undefined {
+  const timing = {
+    initialDelaySeconds: health.initialDelaySeconds ?? 15,
+    periodSeconds: health.intervalSeconds ?? 10,
+    timeoutSeconds: health.timeoutSeconds ?? 1,
+    failureThreshold: (health.maxConsecutiveFailures ?? 0) + 1,
+  };
+  if (health.http) return { httpGet: health.http, ...timing };
+  if (health.tcp) return { tcpSocket: health.tcp, ...timing };
+  if (health.command) return { exec: { command: health.command.map(literal) }, ...timing };
+  return undefined;
+}

@@ -1,0 +1,112 @@
+import { LABEL } from '../../../common/model/labels.ts';
+import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
+import { newestVersion } from '../runtime/resourceVersion.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { tryEach } from '../runtime/tryEach.ts';
+import { taskViewOf } from './taskView.ts';
+import { isGoneOrReplaced, keyOf, removeTaskFinalizer, uidOf } from './taskWrites.ts';
+
+interface StopOptions {
+  readonly kube: Pick<KubeApi, 'patch' | 'delete' | 'deleteAll'>;
+  /**
+   * Whether all Pods labelled with this job uid really belong to the job. Users can edit labels.
+   */
+  readonly isLabelTrue: (jobUid: string) => boolean;
+  /** Maximum number of concurrent writes. */
+  readonly atOnce: number;
+}
+
+/**
+ * Maximum number of Pods per delete request. The API server deletes them sequentially, so larger
+ * batches would give less write concurrency than launches have, and a busy server could miss the
+ * request's deadline.
+ */
+export const MAX_DELETE_BATCH = 25;
+
+const SERVER_UNAVAILABLE = ['tooManyRequests', 'unavailable', 'unauthorized'] as const;
+
+/**
+ * Pod versions that were already deleted. The cache still shows them until the watch reports the
+ * deletion.
+ */
+const deleted = new WeakSet<Pod>();
+
+/**
+ * Stops tasks of one namespace whose jobs were deleted. Removes their finalizers first, so that each Pod disappears once its
+ * kubelet is done, without further writes. Deletes many Pods per request, which costs the API server a quarter less than single
+ * requests.
+ * Guarantees: a Pod that cannot be deleted does not block others.
+ * Errors: as `tryEach`.
+ */
+export async function stopOrphans(options: StopOptions, pods: readonly Pod[]): Promise<void> {
+  const running = pods.filter((pod) => !deleted.has(pod));
+  const batches = Array.from({ length: Math.ceil(running.length / MAX_DELETE_BATCH) }, (_, index) =>
+    running.slice(index * MAX_DELETE_BATCH, (index + 1) * MAX_DELETE_BATCH),
+  );
+  const atOnce = Math.max(Math.floor(options.atOnce / Math.max(batches.length, 1)), 1);
+  await tryEach(batches, (batch) => stopBatch({ ...options, atOnce }, batch), options.atOnce);
+}
+
+async function stopBatch(options: StopOptions, batch: readonly Pod[]): Promise<void> {
+  const free: Pod[] = [];
+  const release = async (pod: Pod): Promise<void> => {
+    const left = await removeTaskFinalizer(options.kube, pod);
+    // The garbage collector of Kubernetes deletes them too, one by one.
+    if (left !== undefined && left.metadata.deletionTimestamp === undefined) free.push(left);
+  };
+  const steps = [() => tryEach(batch, release, options.atOnce), () => deleteFree(options, free)];
+  await tryEach(steps, (step) => step());
+}
+
+async function deleteFree(options: StopOptions, pods: readonly Pod[]): Promise<void> {
+  await tryEach(Map.groupBy(pods, labelledJobUid), async ([jobUid, own]) => {
+    if (jobUid === undefined || !(await deleteTogether(options, jobUid, own)))
+      await deleteEach(options, own);
+  });
+}
+
+/** Returns the uid of a Pod's job; undefined if the Pod's label has a different uid. */
+function labelledJobUid(pod: Pod): string | undefined {
+  const { jobUid } = taskViewOf(pod);
+  return pod.metadata.labels?.[LABEL.jobUid] === jobUid ? jobUid : undefined;
+}
+
+/**
+ * Deletes Pods of a job with one request, selected by labels: other Pods with these labels belong to the same deleted job.
+ * Output: false when each must be deleted separately.
+ */
+async function deleteTogether(
+  { kube, isLabelTrue }: StopOptions,
+  jobUid: string,
+  pods: readonly Pod[],
+): Promise<boolean> {
+  const instances = pods.flatMap(({ metadata }) => metadata.labels?.[LABEL.instance] ?? []);
+  const namespace = pods[0]?.metadata.namespace;
+  const areNamed = namespace !== undefined && instances.length === pods.length;
+  if (!areNamed || pods.length === 1 || !isLabelTrue(jobUid)) return false;
+  const labelSelector = `${LABEL.jobUid}=${jobUid},${LABEL.instance} in (${instances.join(',')})`;
+  const resourceVersion = pods
+    .map(({ metadata }) => metadata.resourceVersion ?? '0')
+    .reduce(newestVersion);
+  try {
+    await kube.deleteAll(PODS, { namespace, labelSelector, resourceVersion });
+  } catch (error) {
+    // Do not send a request for each Pod to an API server that is down or overloaded.
+    if (!isKubeError(error) || isKubeError(error, ...SERVER_UNAVAILABLE)) throw error;
+    // One Pod is protected, or the permission to delete collections is missing.
+    return false;
+  }
+  for (const pod of pods) deleted.add(pod);
+  return true;
+}
+
+async function deleteEach({ kube, atOnce }: StopOptions, pods: readonly Pod[]): Promise<void> {
+  const remove = async (pod: Pod): Promise<void> => {
+    await kube.delete(PODS, keyOf(pod), uidOf(pod)).catch((error: unknown) => {
+      if (!isGoneOrReplaced(error)) throw error;
+    });
+    deleted.add(pod);
+  };
+  await tryEach(pods, remove, atOnce);
+}

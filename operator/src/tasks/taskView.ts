@@ -1,0 +1,441 @@
+import {
+  type AgentId,
+  agentId,
+  type FrameworkId,
+  frameworkId,
+  JOBS_FRAMEWORK,
+  type RolePath,
+  rolePath,
+  type TaskId,
+  taskId,
+} from '../../../common/model/ids.ts';
+import type { Tier } from '../../../common/model/job.ts';
+import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
+import { add, type Resources, resources } from '../../../common/model/resources.ts';
+import type { ContainerState, ContainerStatus, Pod } from '../../../common/schema/kubeObjects.ts';
+import { parseResources } from '../../../common/schema/quantity.ts';
+import { CONTAINER_UNKNOWN } from './rules/podFailure.ts';
+import { CRASH_LOOP, type PodTaskState, type PodView, taskStateOf } from './rules/podState.ts';
+import { isTerminal } from '../../../common/model/taskState.ts';
+import { agentOfPod, isUnbound, neverRuns } from './agentOfPod.ts';
+import { podReasonOf } from './collectedPod.ts';
+import { lastCrashOf } from './crashes.ts';
+import { hasPodEndedFirst } from './endedFirst.ts';
+import { isOfFramework, jobOfPod, ownerOf } from './jobOfPod.ts';
+import { podRequests } from './podRequests.ts';
+import { wasStarved } from './starved.ts';
+import { whyUnbound } from './whyUnbound.ts';
+
+/** Extended resources under which a node publishes revocable capacity, in milli-CPU and bytes. */
+export const REVOCABLE_CPU = 'mezzo.dev/revocable-cpu';
+export const REVOCABLE_MEMORY = 'mezzo.dev/revocable-memory';
+
+/** The properties of a task that controllers and ledger need, read from its Pod. */
+export interface TaskView {
+  readonly pod: Pod;
+  /** `namespace/name` of the Pod. */
+  readonly key: string;
+  readonly task: TaskId;
+  readonly agent: AgentId;
+  readonly framework: FrameworkId;
+  readonly role: RolePath;
+  readonly tier: Tier;
+  readonly priority: number;
+  readonly resources: Resources;
+  readonly revocable: Resources;
+  /** The part of `resources` that is charged to reservations. */
+  readonly reserved: Resources;
+  /** Names of its persistent volumes. */
+  readonly volumes: readonly string[];
+  readonly flaps: number;
+  readonly failures: number;
+  readonly jobUid: string | undefined;
+  /** `kind/namespace/name`; undefined for tasks of external frameworks. */
+  readonly jobKey: string | undefined;
+  readonly instance: number;
+  readonly generation: number;
+  readonly templateHash: string;
+  readonly state: PodTaskState;
+  /** True if the task has ended, so its resources are free. */
+  readonly terminal: boolean;
+  readonly deleting: boolean;
+  readonly held: boolean;
+  readonly createdAtMs: number;
+  readonly startedAtMs: number | undefined;
+  /** When the Pod became Ready; undefined while it is not Ready. */
+  readonly readySinceMs: number | undefined;
+  readonly terminalAtMs: number | undefined;
+}
+
+const views = new WeakMap<Pod, TaskView>();
+
+/**
+ * True for Pods that Mezzo created: they have its framework label, or a job or framework owns them.
+ * For other Pods, Mezzo only counts the resources.
+ */
+export function isTaskPod(pod: Pod): boolean {
+  return (
+    pod.metadata.labels?.[LABEL.framework] !== undefined ||
+    ownerOf(pod) !== undefined ||
+    isOfFramework(pod)
+  );
+}
+
+/** The task of one of Mezzo's Pods. Objects are immutable, so each is read once. */
+export function taskViewOf(pod: Pod): TaskView {
+  const known = views.get(pod);
+  if (known) return known;
+  const view = readTask(pod);
+  views.set(pod, view);
+  return view;
+}
+
+function readTask(pod: Pod): TaskView {
+  const labels = pod.metadata.labels ?? {};
+  const annotations = pod.metadata.annotations ?? {};
+  const amounts = taskAmounts(pod);
+  const view = podViewOf(pod);
+  const state = taskStateOf(view);
+  const terminal = isTerminal(state.state);
+  const job = jobOfPod(pod);
+  return {
+    pod,
+    key: `${pod.metadata.namespace ?? ''}/${pod.metadata.name}`,
+    task: taskId(annotations[ANNOTATION.taskId] ?? pod.metadata.name),
+    agent: agentId(agentOfPod(pod) ?? ''),
+    framework: frameworkId(
+      annotations[ANNOTATION.frameworkId] ??
+        (ownerOf(pod) === undefined ? (labels[LABEL.framework] ?? '') : JOBS_FRAMEWORK),
+    ),
+    role: rolePath(annotations[ANNOTATION.rolePath] ?? labels[LABEL.role] ?? '*'),
+    tier: tierOf(labels[LABEL.tier]),
+    priority: Number(annotations[ANNOTATION.priority] ?? 0) || 0,
+    resources: amounts.resources,
+    revocable: amounts.revocable,
+    reserved: parseAnnotation(annotations[ANNOTATION.reserved]),
+    volumes: volumesOf(pod),
+    flaps: Number(annotations[ANNOTATION.flaps] ?? 0) || 0,
+    failures: Number(annotations[ANNOTATION.failures] ?? 0) || 0,
+    jobUid: job?.uid,
+    jobKey: job?.key,
+    instance: job?.instance ?? 0,
+    generation: job?.generation ?? 0,
+    templateHash: labels[LABEL.templateHash] ?? '',
+    state,
+    terminal,
+    deleting: pod.metadata.deletionTimestamp !== undefined,
+    held: pod.metadata.finalizers?.includes(TASK_FINALIZER) ?? false,
+    createdAtMs: timeOf(pod.metadata.creationTimestamp) ?? 0,
+    startedAtMs: startOf(pod),
+    readySinceMs: readySince(pod),
+    terminalAtMs: terminal ? terminalTime(pod, view) : undefined,
+  };
+}
+
+/** The resources of a task: its requests, or the annotation of a revocable task, which has no requests. */
+function taskAmounts(pod: Pod): { resources: Resources; revocable: Resources } {
+  const requested = splitRevocable(podRequests(pod));
+  const annotated = pod.metadata.annotations?.[ANNOTATION.resources];
+  if (annotated === undefined) return requested;
+  return { ...requested, resources: add(requested.resources, parseAnnotation(annotated)) };
+}
+
+/** An invalid annotation counts as empty; the requests of the Pod still count. */
+function parseAnnotation(text: string | undefined): Resources {
+  if (text === undefined) return {};
+  try {
+    const value: unknown = JSON.parse(text);
+    return value !== null && typeof value === 'object' && !Array.isArray(value)
+      ? parseResources(value as { [name: string]: string })
+      : {};
+  } catch {
+    return {};
+  }
+}
+
+/** Names of the persistent volumes of a Pod; none if its annotation is invalid. */
+export function volumesOf({ metadata }: Pod): readonly string[] {
+  const text = metadata.annotations?.[ANNOTATION.volumes];
+  if (text === undefined) return NO_VOLUMES;
+  try {
+    const value: unknown = JSON.parse(text);
+    return Array.isArray(value) ? value.filter((name) => typeof name === 'string') : NO_VOLUMES;
+  } catch {
+    return NO_VOLUMES;
+  }
+}
+
+const NO_VOLUMES: readonly string[] = Object.freeze([]);
+
+/** Separates revocable extended resources from the others and gives them their Mesos names. */
+export function splitRevocable(amounts: Resources): { resources: Resources; revocable: Resources } {
+  const { [REVOCABLE_CPU]: cpu, [REVOCABLE_MEMORY]: memory, ...plain } = amounts;
+  // Extended resources are integers: milli-CPU and bytes.
+  return {
+    resources: resources(plain),
+    revocable: resources({ cpus: (cpu ?? 0) / 1000, mem: (memory ?? 0) / 1000 }),
+  };
+}
+
+function tierOf(label: string | undefined): Tier {
+  return label === 'production' || label === 'revocable' ? label : 'preemptible';
+}
+
+export function timeOf(text: string | undefined): number | undefined {
+  if (text === undefined) return undefined;
+  const ms = times.get(text) ?? readTime(text);
+  return Number.isNaN(ms) ? undefined : ms;
+}
+
+/** Cache of parsed timestamps. Kubernetes writes whole seconds, so the same strings repeat. */
+const times = new Map<string, number>();
+const MAX_TIMES = 1_000;
+
+function readTime(text: string): number {
+  const ms = Date.parse(text);
+  if (times.size >= MAX_TIMES) times.clear();
+  times.set(text, ms);
+  return ms;
+}
+
+/**
+ * When the first container started. Not `status.startTime`, which a kubelet also sets when it refuses a Pod: a refusal must
+ * not count as a run.
+ */
+function startOf(pod: Pod): number | undefined {
+  let firstMs: number | undefined;
+  for (const { state, lastState } of pod.status?.containerStatuses ?? [])
+    for (const ms of [startedMs(state) ?? startOfUnknown(pod, state), startedMs(lastState)])
+      if (ms !== undefined) firstMs = Math.min(firstMs ?? ms, ms);
+  return firstMs;
+}
+
+/** Undefined for a container that could not be started, for which the kubelet writes the year 1970 or 1. */
+function startedMs(state: ContainerStatus['state']): number | undefined {
+  const ms = timeOf(state?.running?.startedAt ?? state?.terminated?.startedAt);
+  return ms !== undefined && ms > 0 ? ms : undefined;
+}
+
+/**
+ * Returns the Pod's start time for a container that the kubelet lost track of, because it most
+ * likely ran.
+ */
+function startOfUnknown(pod: Pod, state: ContainerStatus['state']): number | undefined {
+  const isUnknown = state?.terminated?.reason === CONTAINER_UNKNOWN;
+  return isUnknown ? timeOf(pod.status?.startTime) : undefined;
+}
+
+function readySince(pod: Pod): number | undefined {
+  const ready = pod.status?.conditions?.find(
+    (condition) => condition.type === 'Ready' && condition.status === 'True',
+  );
+  return ready === undefined ? undefined : (timeOf(ready.lastTransitionTime) ?? 0);
+}
+
+/**
+ * Returns when the task ended, by the node's clock if known. Never earlier than the Pod's creation,
+ * because a dead Pod's name must stay taken for long enough.
+ */
+function terminalTime(pod: Pod, view: PodView): number {
+  const lostAtMs = timeOf(pod.metadata.annotations?.[ANNOTATION.lost]);
+  const endedMs =
+    view.finishedAtMs ??
+    lostAtMs ??
+    view.deletionTimestampMs ??
+    unreadySince(pod) ??
+    timeOf(pod.status?.startTime) ??
+    0;
+  return Math.max(endedMs, timeOf(pod.metadata.creationTimestamp) ?? 0);
+}
+
+/** The only sign of when an evicted Pod ended: its containers are gone before their state is read. */
+function unreadySince({ status }: Pod): number | undefined {
+  const unready = status?.conditions?.find(
+    (condition) => condition.type === 'Ready' && condition.status === 'False',
+  );
+  return timeOf(unready?.lastTransitionTime);
+}
+
+function lastEnded(statuses: readonly ContainerStatus[]): ContainerStatus['state'] {
+  let last: ContainerStatus['state'];
+  let lastMs = -1;
+  for (const { state } of statuses) {
+    const endedMs = timeOf(state?.terminated?.finishedAt) ?? 0;
+    if (state?.terminated && endedMs > lastMs) {
+      last = state;
+      lastMs = endedMs;
+    }
+  }
+  return last;
+}
+
+/** Reads the fields that determine the state of a task. */
+export function podViewOf(pod: Pod): PodView {
+  const { initContainerStatuses: inits = [], containerStatuses: own = [] } = pod.status ?? {};
+  const statuses = inits.length === 0 ? own : [...inits, ...own];
+  const waiting = statuses.find((container) => container.state?.waiting)?.state?.waiting;
+  const ended = lastEnded(statuses)?.terminated;
+  const finishedAtMs = timeOf(ended?.finishedAt);
+  const deletion = deletionOf(pod, finishedAtMs);
+  const { reason: podReason, message: podMessage } = podReasonOf(pod);
+  const view: WritableView = {
+    phase: pod.status?.phase ?? 'Pending',
+    ready:
+      pod.status?.conditions?.some(
+        (condition) => condition.type === 'Ready' && condition.status === 'True',
+      ) ?? false,
+    wasReady: wasReady(pod),
+    containersStarted: statuses.some(
+      (container) => container.state?.running || container.state?.terminated,
+    ),
+    annotations: pod.metadata.annotations ?? {},
+    ...deletion,
+  };
+  noteUnbound(pod, view);
+  // Fields are set one by one without temporary objects, since this runs for every version of every Pod.
+  if (waiting?.reason !== undefined) view.waitingReason = waiting.reason;
+  const waitingMessage = waiting && waitingMessageOf(pod, waiting);
+  if (waitingMessage !== undefined) view.waitingMessage = waitingMessage;
+  if (ended?.exitCode !== undefined) view.exitCode = ended.exitCode;
+  if (ended?.reason !== undefined) view.terminatedReason = ended.reason;
+  if (ended?.message !== undefined) view.terminatedMessage = ended.message;
+  if (finishedAtMs !== undefined) view.finishedAtMs = finishedAtMs;
+  if (podReason !== undefined) view.podReason = podReason;
+  if (podMessage !== undefined) view.podMessage = podMessage;
+  if (wasStarved(pod)) view.starved = true;
+  return view;
+}
+
+type WritableView = { -readonly [Field in keyof PodView]: PodView[Field] };
+
+function noteUnbound(pod: Pod, view: WritableView): void {
+  if (!isUnbound(pod)) return;
+  if (neverRuns(pod)) view.neverRuns = true;
+  view.waitingReason = 'NotBound';
+  view.waitingMessage = whyUnbound(pod);
+}
+
+/** Why a container is waiting, with more details than the kubelet gives. */
+function waitingMessageOf(
+  pod: Pod,
+  { reason, message }: NonNullable<ContainerState['waiting']>,
+): string | undefined {
+  if (reason === 'PodInitializing') return runningInit(pod) ?? message;
+  return reason === CRASH_LOOP ? (lastCrashOf(pod)?.message ?? message) : message;
+}
+
+/** Describes the running init container that the other containers are waiting for. */
+function runningInit({ spec, status }: Pod): string | undefined {
+  const running = status?.initContainerStatuses?.find(
+    ({ name, state }) =>
+      state?.running !== undefined &&
+      spec.initContainers?.find((container) => container.name === name)?.restartPolicy !== 'Always',
+  );
+  return (
+    running && `init container ${running.name} runs since ${running.state?.running?.startedAt}`
+  );
+}
+
+/**
+ * True if the Pod was ready and no longer is. Pods start unready, so a later transition means that
+ * it was ready in between.
+ */
+function wasReady(pod: Pod): boolean {
+  const ready = pod.status?.conditions?.find((condition) => condition.type === 'Ready');
+  const changedMs = ready?.status === 'True' ? undefined : timeOf(ready?.lastTransitionTime);
+  return changedMs !== undefined && changedMs > (startOf(pod) ?? Number.POSITIVE_INFINITY);
+}
+
+/**
+ * Returns when the deletion was requested; empty if the task had already ended. If Mezzo killed the
+ * task or saw it alive during the deletion, its end counts as later than the deletion, regardless
+ * of the node's clock. Otherwise only timestamps can be compared. The kubelet's final deletion
+ * resets the grace period to zero and the timestamp to the current time, so the spec's grace period
+ * is used as an estimate.
+ */
+function deletionOf(
+  pod: Pod,
+  finishedAtMs: number | undefined,
+): Pick<PodView, 'deletionTimestampMs' | 'deletionGracePeriodMs'> {
+  const deletionMs = timeOf(pod.metadata.deletionTimestamp);
+  if (deletionMs === undefined || hasPodEndedFirst(pod)) return {};
+  const killedAtMs = timeOf(pod.metadata.annotations?.[ANNOTATION.killedAt]);
+  if (killedAtMs !== undefined)
+    return { deletionTimestampMs: Math.min(killedAtMs, finishedAtMs ?? killedAtMs) };
+  if (wasAliveWhenDeleted(pod))
+    return { deletionTimestampMs: Math.min(deletionMs, finishedAtMs ?? deletionMs) };
+  const graceSeconds = Math.max(
+    pod.metadata.deletionGracePeriodSeconds ?? 0,
+    pod.spec.terminationGracePeriodSeconds ?? 0,
+  );
+  return {
+    deletionTimestampMs: deletionMs,
+    deletionGracePeriodMs: (graceSeconds + FINAL_DELETE_SECONDS) * 1000,
+  };
+}
+
+/**
+ * True when the Pod was alive at its deletion, since the API server gives ended Pods no grace period. Source: Kubernetes
+ * `pkg/registry/core/pod/strategy.go`, CheckGracefulDelete.
+ */
+function wasAliveWhenDeleted({ metadata, status }: Pod): boolean {
+  const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';
+  return !hasEnded || (metadata.deletionGracePeriodSeconds ?? 0) > 0;
+}
+
+/**
+ * The `activeDeadlineSeconds` value that stops a running task immediately without deleting its Pod.
+ */
+export const STOP_DEADLINE_SECONDS = 1;
+
+/** True for a Pod that is or was stopped by this deadline. */
+export const isStoppedByDeadline = ({ spec }: Pod): boolean =>
+  spec.activeDeadlineSeconds === STOP_DEADLINE_SECONDS;
+
+/** The kill reason for Pods that another client deleted. */
+export const DELETED_BY_OTHERS = 'its Pod was deleted by somebody else';
+
+/**
+ * True for a live Pod that another client deleted. Detectable only until the kubelet's final
+ * deletion.
+ */
+export function isUnexplainedDeletion(pod: Pod): boolean {
+  const { deletionTimestamp, annotations } = pod.metadata;
+  return (
+    deletionTimestamp !== undefined &&
+    annotations?.[ANNOTATION.killedAt] === undefined &&
+    wasAliveWhenDeleted(pod)
+  );
+}
+
+/**
+ * True for a terminating Pod whose grace period is longer than its job's current grace period,
+ * unless the delete request set that period.
+ */
+export function isEndingSlowerThan({ metadata, spec, status }: Pod, graceSeconds: number): boolean {
+  const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';
+  const given = metadata.deletionGracePeriodSeconds ?? 0;
+  return (
+    metadata.deletionTimestamp !== undefined &&
+    !hasEnded &&
+    given > graceSeconds &&
+    given === spec.terminationGracePeriodSeconds
+  );
+}
+
+/**
+ * True if only timestamps can show whether a task ended before its Pod was deleted, so its state is
+ * uncertain.
+ */
+export function isAmbiguousEnd(pod: Pod): boolean {
+  const { deletionTimestamp, annotations } = pod.metadata;
+  return (
+    deletionTimestamp !== undefined &&
+    annotations?.[ANNOTATION.killedAt] === undefined &&
+    !wasAliveWhenDeleted(pod) &&
+    !hasPodEndedFirst(pod)
+  );
+}
+
+/** Time between the end of the last container and the kubelet's final deletion. */
+const FINAL_DELETE_SECONDS = 3;

@@ -1,0 +1,293 @@
+import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
+import {
+  type DeleteOptions,
+  isKubeError,
+  type KubeApi,
+  type ObjectKey,
+} from '../../../common/ports/kubeApi.ts';
+import { OperatorError } from '../../../common/system/errors.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { Intent } from './rules/podState.ts';
+import { isoTime } from '../runtime/rules/conditions.ts';
+import { missingRight } from '../runtime/missingRight.ts';
+import { hasLeft } from './discovery.ts';
+import { jobOfPod } from './jobOfPod.ts';
+import { DELETED_BY_OTHERS, STOP_DEADLINE_SECONDS, type TaskView } from './taskView.ts';
+
+export const keyOf = (pod: Pod): ObjectKey => ({
+  name: pod.metadata.name,
+  ...(pod.metadata.namespace === undefined ? {} : { namespace: pod.metadata.namespace }),
+});
+
+/**
+ * Value for the `managedFields` of a Pod that will be deleted soon. The API server then no longer tracks who wrote which
+ * field, which makes the last writes considerably cheaper.
+ * Source: Kubernetes, Server-Side Apply, "Clearing managedFields".
+ */
+const UNTRACKED = [{}] as const;
+
+/**
+ * Stops a task: writes the kill reason on its Pod, then deletes the Pod. Changes only the Pod
+ * version on which the decision was based. A Pod that is gone counts as stopped.
+ * Guarantees: a Pod that has a kill reason and is being deleted had not ended before, so it does
+ * not count as exiting on its own. Timestamps cannot show this, because the operator's and the
+ * node's clocks differ.
+ * Preemptions and drains respect the PodDisruptionBudget, and are retried by the next reconcile.
+ * Kills by the owning job ignore it.
+ * Errors: `conflict` when the Pod has changed; the next reconcile decides again.
+ */
+export async function killTask(
+  kube: Pick<KubeApi, 'patch' | 'delete' | 'evict'>,
+  task: TaskView,
+  order: KillTaskOrder,
+): Promise<KillOutcome> {
+  try {
+    return IS_EVICTION[order.intent]
+      ? await evictTask(kube, task, order)
+      : await deleteTask(kube, task, order);
+  } catch (error) {
+    if (!isGoneOrReplaced(error)) throw error;
+    return { kind: 'stopped' };
+  }
+}
+
+export interface KillTaskOrder {
+  readonly intent: Intent;
+  readonly why: string;
+  readonly nowMs: number;
+  readonly annotations?: { readonly [key: string]: string };
+  readonly graceSeconds?: number;
+  /** Stops a started task by the deadline of its Pod instead of a deletion, so that its logs stay as long as the Pod. */
+  readonly keepsLogs?: boolean;
+  /** Only writes the reason and removes the task from the Services of its job; a later order stops it. */
+  readonly leavesFirst?: boolean;
+  /** Called when the task may be stopped, before any change. */
+  readonly onAllowed?: () => Promise<void>;
+}
+
+export type KillOutcome =
+  | { readonly kind: 'stopped' }
+  /** A PodDisruptionBudget, a webhook or a missing permission prevents it for now; nothing was changed. */
+  | { readonly kind: 'blocked'; readonly message: string };
+
+/**
+ * Whether each intent uses the eviction API. It does when the task is stopped for something other
+ * than its own job.
+ */
+const IS_EVICTION = {
+  kill: false,
+  restart: false,
+  preempt: true,
+  drain: true,
+} as const satisfies Record<Intent, boolean>;
+
+async function deleteTask(
+  kube: Pick<KubeApi, 'patch' | 'delete'>,
+  task: TaskView,
+  order: KillTaskOrder,
+): Promise<KillOutcome> {
+  await order.onAllowed?.();
+  if (order.keepsLogs === true && task.startedAtMs !== undefined) {
+    await writeKillReason(kube, task, order, {
+      spec: { activeDeadlineSeconds: STOP_DEADLINE_SECONDS },
+    });
+    return { kind: 'stopped' };
+  }
+  const pod = await writeKillReason(kube, task, order);
+  if (order.leavesFirst !== true) await kube.delete(PODS, keyOf(task.pod), deletionOf(pod, order));
+  return { kind: 'stopped' };
+}
+
+async function evictTask(
+  kube: Pick<KubeApi, 'patch' | 'evict'>,
+  task: TaskView,
+  order: KillTaskOrder,
+): Promise<KillOutcome> {
+  // A reason from an earlier attempt that was interrupted before it could be cleared.
+  let marked =
+    task.pod.metadata.annotations?.[ANNOTATION.intent] === undefined ? undefined : task.pod;
+  try {
+    // A dry run comes first: a Pod with a kill reason that keeps running would be misread.
+    await kube.evict(keyOf(task.pod), { ...deletionOf(task.pod, order), dryRun: true });
+    await order.onAllowed?.();
+    marked = await writeKillReason(kube, task, order);
+    if (order.leavesFirst !== true) await kube.evict(keyOf(task.pod), deletionOf(marked, order));
+    return { kind: 'stopped' };
+  } catch (error) {
+    if (!isKubeError(error, 'disruptionForbidden', 'forbidden', 'undecided')) throw error;
+    if (marked !== undefined) await clearKillReason(kube, marked);
+    return { kind: 'blocked', message: missingRight(error.message) };
+  }
+}
+
+function deletionOf({ metadata }: Pod, { graceSeconds }: KillTaskOrder): DeleteOptions {
+  const { uid, resourceVersion } = metadata;
+  return {
+    ...(uid === undefined ? {} : { uid }),
+    ...(resourceVersion === undefined ? {} : { resourceVersion }),
+    ...(graceSeconds === undefined ? {} : { gracePeriodSeconds: graceSeconds }),
+  };
+}
+
+async function writeKillReason(
+  kube: Pick<KubeApi, 'patch'>,
+  task: TaskView,
+  order: KillTaskOrder,
+  more: object = {},
+): Promise<Pod> {
+  const { uid, resourceVersion } = task.pod.metadata;
+  const annotations = {
+    [ANNOTATION.intent]: order.intent,
+    [ANNOTATION.killReason]: order.why,
+    [ANNOTATION.killedAt]: isoTime(order.nowMs),
+    ...order.annotations,
+  };
+  return await kube.patch<Pod>(PODS, keyOf(task.pod), 'merge', {
+    ...more,
+    metadata: {
+      uid,
+      resourceVersion,
+      annotations,
+      ...(order.leavesFirst === true ? { labels: { [LABEL.jobUid]: null } } : {}),
+      managedFields: UNTRACKED,
+    },
+  });
+}
+
+/**
+ * Clears the kill reason and returns the task to the Services of its job. If interrupted, the next reconcile stops the task
+ * or clears it again.
+ */
+async function clearKillReason(kube: Pick<KubeApi, 'patch'>, pod: Pod): Promise<void> {
+  const { uid, resourceVersion } = pod.metadata;
+  const keys = [
+    ANNOTATION.intent,
+    ANNOTATION.killReason,
+    ANNOTATION.killedAt,
+    ANNOTATION.preemptedBy,
+  ];
+  const annotations = Object.fromEntries(keys.map((name) => [name, null]));
+  const jobUid = hasLeft(pod) ? jobOfPod(pod)?.uid : undefined;
+  const labels = jobUid === undefined ? {} : { labels: { [LABEL.jobUid]: jobUid } };
+  await kube.patch(PODS, keyOf(pod), 'merge', {
+    metadata: { uid, resourceVersion, annotations, ...labels },
+  });
+}
+
+/**
+ * Records that a task was alive when another client deleted its Pod. The Pod no longer shows this
+ * after the kubelet's final deletion. If the Pod has changed, the next reconcile retries.
+ */
+export async function explainDeletion(
+  kube: Pick<KubeApi, 'patch'>,
+  pod: Pod,
+  nowMs: number,
+): Promise<void> {
+  const { uid, resourceVersion } = pod.metadata;
+  const annotations = {
+    [ANNOTATION.intent]: 'kill' satisfies Intent,
+    [ANNOTATION.killReason]: DELETED_BY_OTHERS,
+    [ANNOTATION.killedAt]: isoTime(nowMs),
+    // A reason that was written before takes precedence.
+    ...pod.metadata.annotations,
+  };
+  try {
+    await kube.patch(PODS, keyOf(pod), 'merge', {
+      metadata: { uid, resourceVersion, annotations },
+    });
+  } catch (error) {
+    if (!isKubeError(error, 'notFound', 'conflict')) throw error;
+  }
+}
+
+/** Shortens the grace period of a task that is being stopped; Kubernetes counts it from the first request. */
+export async function shortenGracePeriod(
+  kube: Pick<KubeApi, 'delete'>,
+  pod: Pod,
+  gracePeriodSeconds: number,
+): Promise<void> {
+  const { uid } = pod.metadata;
+  try {
+    await kube.delete(PODS, keyOf(pod), {
+      ...(uid === undefined ? {} : { uid }),
+      gracePeriodSeconds,
+    });
+  } catch (error) {
+    if (!isGoneOrReplaced(error)) throw error;
+  }
+}
+
+/**
+ * Releases a dead Pod whose end was recorded. Deletes it first, so that it disappears when its
+ * finalizer is removed. Uses no grace period, because nothing is running and the kubelet may be
+ * gone.
+ * A task that exited on its own after its kill reason was written, but before the deletion, does
+ * not count as killed.
+ */
+export async function releaseTask(
+  kube: Pick<KubeApi, 'patch' | 'delete'>,
+  pod: Pod,
+): Promise<void> {
+  if (done.has(pod)) return;
+  try {
+    if (hasUnusedKillReason(pod)) await clearKillReason(kube, pod);
+    if (!isDeletedForGood(pod))
+      await kube.delete(PODS, keyOf(pod), { ...uidOf(pod), gracePeriodSeconds: 0 });
+  } catch (error) {
+    if (!isGoneOrReplaced(error)) throw error;
+    return;
+  }
+  await removeTaskFinalizer(kube, pod);
+  done.add(pod);
+}
+
+/** True when only finalizers keep the Pod: the kubelet is done, or it never ran. */
+const isDeletedForGood = ({ metadata }: Pod): boolean =>
+  metadata.deletionTimestamp !== undefined && metadata.deletionGracePeriodSeconds === 0;
+
+/**
+ * Pod versions that were fully released. The cache still shows them until the watch reports the
+ * change.
+ */
+const done = new WeakSet<Pod>();
+
+/** Removes Mezzo's finalizer from a Pod; resolves to the changed Pod, or undefined when it is gone. */
+export async function removeTaskFinalizer(
+  kube: Pick<KubeApi, 'patch'>,
+  pod: Pod,
+): Promise<Pod | undefined> {
+  const index = pod.metadata.finalizers?.indexOf(TASK_FINALIZER) ?? -1;
+  if (index < 0) return pod;
+  try {
+    return await kube.patch<Pod>(PODS, keyOf(pod), 'json', [
+      { op: 'test', path: '/metadata/uid', value: pod.metadata.uid },
+      { op: 'test', path: `/metadata/finalizers/${index}`, value: TASK_FINALIZER },
+      { op: 'remove', path: `/metadata/finalizers/${index}` },
+      { op: 'add', path: '/metadata/managedFields', value: UNTRACKED },
+    ]);
+  } catch (error) {
+    // The API server reports a failed JSON patch test as invalid. It means that the finalizers
+    // changed after the Pod was read.
+    if (isKubeError(error, 'invalid'))
+      throw new OperatorError('conflict', error.message, { cause: error });
+    if (!isGoneOrReplaced(error)) throw error;
+    return undefined;
+  }
+}
+
+export const uidOf = ({ metadata: { uid } }: Pod): Pick<DeleteOptions, 'uid'> =>
+  uid === undefined ? {} : { uid };
+
+const hasUnusedKillReason = ({ metadata, status }: Pod): boolean =>
+  metadata.deletionTimestamp === undefined &&
+  metadata.annotations?.[ANNOTATION.killedAt] !== undefined &&
+  status?.reason !== 'DeadlineExceeded';
+
+/** True when the Pod is gone or was replaced by another one with the same name, so that nothing is left to do. */
+export function isGoneOrReplaced(error: unknown): boolean {
+  return (
+    isKubeError(error, 'notFound') ||
+    (isKubeError(error, 'conflict') && error.message.includes('UID in precondition'))
+  );
+}
