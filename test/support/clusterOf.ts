@@ -1,5 +1,5 @@
-import { gatherSnapshot } from '../../operator/src/controllers/capacity/snapshot.ts';
-import { createUsageBoard } from '../../operator/src/controllers/capacity/usage.ts';
+import { gatherSnapshot } from '../../operator/src/capacity/snapshot.ts';
+import { createUsageBoard } from '../../operator/src/capacity/usage.ts';
 import { gatherClusterView } from '../../operator/src/controllers/clusterView/gatherClusterView.ts';
 import type { ClusterView, ViewedAgent } from '../../operator/src/controllers/clusterView/types.ts';
 import type { PortRange } from '../../operator/src/controllers/framework/pod/podConfig.ts';

@@ -1,7 +1,7 @@
 import {
   createUsageBoard,
   type UsageBoard,
-} from '../../operator/src/controllers/capacity/usage.ts';
+} from '../../operator/src/capacity/usage.ts';
 import type { Offer } from '../../operator/src/controllers/scheduling/types.ts';
 import { ChangeCauses } from '../../operator/src/runtime/changeCauses.ts';
 import {

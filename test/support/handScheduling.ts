@@ -1,7 +1,7 @@
 import type { TierMeter } from '../../operator/src/allocator/tierCheck.ts';
-import { PodPlaces } from '../../operator/src/controllers/capacity/podPlaces.ts';
+import { PodPlaces } from '../../operator/src/capacity/podPlaces.ts';
 import { CachedCluster } from '../../operator/src/controllers/capacity/seenCluster.ts';
-import { TierGate } from '../../operator/src/controllers/capacity/tierGate.ts';
+import { TierGate } from '../../operator/src/capacity/tierGate.ts';
 import type { OperationResult } from '../../operator/src/controllers/reservation/frameworkReservations.ts';
 import { partOf } from '../../operator/src/controllers/reservation/planOperation.ts';
 import {

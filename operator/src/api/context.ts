@@ -1,4 +1,4 @@
-import type { UsageBoard } from '../controllers/capacity/usage.ts';
+import type { UsageBoard } from '../capacity/usage.ts';
 import type { Feed } from '../controllers/feed/feed.ts';
 import type { FrameworkHub } from '../controllers/framework/hub.ts';
 import type { Views } from '../controllers/views/types.ts';

@@ -1,4 +1,4 @@
-import { emptiedBy } from '../controllers/capacity/emptiedAgents.ts';
+import { emptiedBy } from '../capacity/emptiedAgents.ts';
 import { isLeftToKubelet } from '../controllers/job/decideOrphan.ts';
 import { isFiguresOnly } from '../controllers/job/statusPace.ts';
 import { findJob, isOpen } from '../controllers/preemption/records.ts';

@@ -1,4 +1,4 @@
-import type { UsageBoard } from '../controllers/capacity/usage.ts';
+import type { UsageBoard } from '../capacity/usage.ts';
 import { departedTasks } from '../controllers/clusterView/departedTasks.ts';
 import { gatherClusterView } from '../controllers/clusterView/gatherClusterView.ts';
 import type { ClusterListener, ClusterView } from '../controllers/clusterView/types.ts';

@@ -1,4 +1,4 @@
-import { createUsageBoard, type UsageBoard } from '../controllers/capacity/usage.ts';
+import { createUsageBoard, type UsageBoard } from '../capacity/usage.ts';
 import type { ClusterListener, ClusterView } from '../controllers/clusterView/types.ts';
 import type { FrameworkHub } from '../controllers/framework/hub.ts';
 import type { FrameworkAuthorizer } from '../controllers/framework/types.ts';

@@ -1,5 +1,5 @@
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
-import type { UsageBoard } from '../controllers/capacity/usage.ts';
+import type { UsageBoard } from '../capacity/usage.ts';
 import type { FrameworkHub } from '../controllers/framework/hub.ts';
 import { clusterHealth } from '../controllers/views/gatherHealth.ts';
 import {

@@ -4,7 +4,7 @@ import { POD_INDEXERS } from '../manager/watches.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
-import { ledgerOf } from '../controllers/capacity/ledger.ts';
+import { ledgerOf } from '../capacity/ledger.ts';
 import { driftOfAmounts } from '../controllers/scheduling/decideLedgerDrift.ts';
 import { agentOfPod } from './agentOfPod.ts';
 

@@ -3,7 +3,7 @@ import { ApiHarness, type RawStream, until } from '../../../../test/support/apiH
 import { clusterOf } from '../../../../test/support/clusterOf.ts';
 import { launchOf, silentLog, taskInfo } from '../../../../test/support/frameworkHarness.ts';
 import { nodeOf, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { createUsageBoard } from '../../controllers/capacity/usage.ts';
+import { createUsageBoard } from '../../capacity/usage.ts';
 import { departedTasks } from '../../controllers/clusterView/departedTasks.ts';
 import type {
   ClusterListener,

@@ -1,5 +1,5 @@
 import { type RequestHandler, Router } from 'express';
-import type { Amounts, RoleView } from '../../controllers/capacity/roleView.ts';
+import type { Amounts, RoleView } from '../../capacity/roleView.ts';
 import type { JobSizing } from '../../controllers/sizing/sizingBook.ts';
 import type { AgentView, JobView, TaskRow } from '../../controllers/views/types.ts';
 import { times } from '../../../../common/model/resources.ts';

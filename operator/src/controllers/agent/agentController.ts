@@ -18,10 +18,10 @@ import {
   REVOCABLE_MAX_AGE_MS,
   revocableTarget,
   type SilentReason,
-} from '../capacity/agents.ts';
-import { hardwareLabels } from '../capacity/hardwareLabels.ts';
-import type { AgentFigures } from '../capacity/snapshot.ts';
-import type { UsageBoard } from '../capacity/usage.ts';
+} from '../../capacity/agents.ts';
+import { hardwareLabels } from '../../capacity/hardwareLabels.ts';
+import type { AgentFigures } from '../../capacity/snapshot.ts';
+import type { UsageBoard } from '../../capacity/usage.ts';
 import { type ConditionValue, isoTime, withCondition } from '../../runtime/rules/conditions.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY, timeOf } from '../../tasks/taskView.ts';

@@ -1,5 +1,5 @@
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
-import { FEATURE_PREFIX } from '../capacity/hardwareLabels.ts';
+import { FEATURE_PREFIX } from '../../capacity/hardwareLabels.ts';
 
 /** Names of the labels that Mezzo wrote, without their common prefix. */
 export const OWN_LABELS = 'mezzo.dev/hardware-labels';

@@ -2,7 +2,7 @@ import { amountOf, type Resources } from '../../../../common/model/resources.ts'
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import { isLendingLimit, type LendingLimit } from '../../../../common/schema/lendingLimit.ts';
 import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
-import { isRecent, revocableTarget } from '../capacity/agents.ts';
+import { isRecent, revocableTarget } from '../../capacity/agents.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { timeOf } from '../../tasks/taskView.ts';
 

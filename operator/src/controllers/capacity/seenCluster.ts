@@ -3,8 +3,8 @@ import { readPlacement } from '../../state/placement/placementOf.ts';
 import type { SeenCluster, SeenNode, SeenPod } from '../../state/placement/seen.ts';
 import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
-import { hasEnded, launchKeyOf } from './ledger.ts';
-import { taintsOf } from './taintsOf.ts';
+import { hasEnded, launchKeyOf } from '../../capacity/ledger.ts';
+import { taintsOf } from '../../capacity/taintsOf.ts';
 
 /** The index of Pods with required anti-affinity, and its only value. */
 export const AVOIDING = 'avoiding';

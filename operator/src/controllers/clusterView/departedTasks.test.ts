@@ -3,7 +3,7 @@ import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { taskPod } from '../../../../test/support/operatorWorld.ts';
 import { ANNOTATION, EXECUTOR_TASK_PREFIX, LABEL } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { createUsageBoard } from '../capacity/usage.ts';
+import { createUsageBoard } from '../../capacity/usage.ts';
 import { departedTasks } from './departedTasks.ts';
 
 const usage = createUsageBoard(new FakeClock());

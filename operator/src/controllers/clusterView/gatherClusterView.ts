@@ -3,7 +3,7 @@ import { LABEL } from '../../../../common/model/labels.ts';
 import { type Resources, sumOf } from '../../../../common/model/resources.ts';
 import type { FrameworkObject, ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
-import { attributesOf } from '../capacity/agents.ts';
+import { attributesOf } from '../../capacity/agents.ts';
 import { DEFAULT_AGENT_PORT, hostnameOf, ipOf } from '../framework/accept/wireOffer.ts';
 import type { PortRange } from '../framework/pod/podConfig.ts';
 import { joined } from '../framework/pod/portRanges.ts';

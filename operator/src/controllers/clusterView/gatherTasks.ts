@@ -4,7 +4,7 @@ import { isEmpty, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { MesosTaskState } from '../../../../common/schema/mesos/event.ts';
 import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
-import type { UsageBoard } from '../capacity/usage.ts';
+import type { UsageBoard } from '../../capacity/usage.ts';
 import { portsIn } from '../framework/executor/executorPorts.ts';
 import {
   type ExecutorView,

@@ -10,7 +10,7 @@ import {
   type CronInput,
   decideCronRuns,
 } from '../../state/cron.ts';
-import { roleTableOf } from '../capacity/roleTable.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
 import { jobFault } from '../job/gatherJob.ts';
 import { groupOf } from '../job/groupOf.ts';
 import type { JobFault } from '../job/types.ts';

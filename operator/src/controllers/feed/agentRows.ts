@@ -2,7 +2,7 @@ import { type AgentId, JOBS_FRAMEWORK, type OfferId } from '../../../../common/m
 import { sumOf } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { AGENTS, FRAMEWORKS } from '../../../../common/schema/mezzoKinds.ts';
-import type { UsageBoard } from '../capacity/usage.ts';
+import type { UsageBoard } from '../../capacity/usage.ts';
 import type { SchedulingLoop } from '../scheduling/scheduling.ts';
 import type { Offer } from '../scheduling/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';

@@ -10,7 +10,7 @@ import type {
   ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
-import type { AgentFigures } from '../capacity/snapshot.ts';
+import type { AgentFigures } from '../../capacity/snapshot.ts';
 import { ZONE } from '../job/jobPlaces.ts';
 import type { Offer } from '../scheduling/types.ts';
 import { type TaskView, timeOf } from '../../tasks/taskView.ts';

@@ -2,7 +2,7 @@ import { type CancelTimer, type Clock, sleep } from '../../../../common/ports/cl
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { inSlices } from '../../runtime/inSlices.ts';
 import { notReadySinceMs } from '../agent/declareLost.ts';
-import type { UsageBoard } from '../capacity/usage.ts';
+import type { UsageBoard } from '../../capacity/usage.ts';
 import type { SchedulingLoop } from '../scheduling/scheduling.ts';
 import type { World } from '../../runtime/world.ts';
 import { AgentRows } from './agentRows.ts';

@@ -1,7 +1,7 @@
 import type { RoleSpec } from '../../allocator/types.ts';
 import { rolePath } from '../../../../common/model/ids.ts';
 import { ROLES } from '../../../../common/schema/mezzoKinds.ts';
-import { DEFAULT_ROLE, type RoleTable, roleTableOf } from '../capacity/roleTable.ts';
+import { DEFAULT_ROLE, type RoleTable, roleTableOf } from '../../capacity/roleTable.ts';
 import type { World } from '../../runtime/world.ts';
 import { roleRow } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';

@@ -1,5 +1,5 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import { nodeFault } from '../capacity/agents.ts';
+import { nodeFault } from '../../capacity/agents.ts';
 import type { World } from '../../runtime/world.ts';
 import { isUnbound } from '../../tasks/agentOfPod.ts';
 import { decideBinding } from '../../tasks/decideBinding.ts';

@@ -1,7 +1,7 @@
 import type { JobKind } from '../../../../common/model/job.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { roleTableOf } from '../capacity/roleTable.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { World } from '../../runtime/world.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import type { ClaimsVerdict } from './decideClaims.ts';

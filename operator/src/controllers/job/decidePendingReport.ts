@@ -6,7 +6,7 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { amountOf, isEmpty, type Resources, shortfall, sumOf } from '../../../../common/model/resources.ts';
 import { taintText, untolerated } from '../../../../common/model/taints.ts';
 import type { PlacementRules } from '../../state/placement/placementRules.ts';
-import { tierExcessSentence } from '../capacity/tierGate.ts';
+import { tierExcessSentence } from '../../capacity/tierGate.ts';
 import { brokenConstraint } from './constraints.ts';
 import type { Refusal } from './refusals.ts';
 

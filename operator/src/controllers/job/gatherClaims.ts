@@ -1,7 +1,7 @@
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from '../../../../common/schema/kubeKinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../../common/schema/kubeObjects.ts';
-import { hasEnded } from '../capacity/ledger.ts';
+import { hasEnded } from '../../capacity/ledger.ts';
 import { findObject } from '../../runtime/findObject.ts';
 import { missingRight } from '../../runtime/missingRight.ts';
 import type { World } from '../../runtime/world.ts';

@@ -13,7 +13,7 @@ import type {
   ResourceClaimTemplate,
   ResourceSlice,
 } from '../../../../common/schema/kubeObjects.ts';
-import { hasEnded } from '../capacity/ledger.ts';
+import { hasEnded } from '../../capacity/ledger.ts';
 import { findObject } from '../../runtime/findObject.ts';
 import type { World } from '../../runtime/world.ts';
 import { WAITS_FOR_DEVICES } from '../../tasks/agentOfPod.ts';

@@ -9,7 +9,7 @@ import {
   type RoleObject,
   type ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
-import { roleTableOf } from '../capacity/roleTable.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
 import { type GatherOptions, gatherJob, jobFault } from './gatherJob.ts';
 import { groupOf } from './groupOf.ts';
 import { templateHashOf } from './revision.ts';

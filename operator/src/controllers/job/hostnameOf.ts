@@ -1,4 +1,4 @@
-import { attributesOf } from '../capacity/agents.ts';
+import { attributesOf } from '../../capacity/agents.ts';
 import type { World } from '../../runtime/world.ts';
 
 /** The host name in the agent's attributes, as constraints use it. */

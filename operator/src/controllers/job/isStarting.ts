@@ -1,5 +1,5 @@
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { emptiedAgents } from '../capacity/emptiedAgents.ts';
+import { emptiedAgents } from '../../capacity/emptiedAgents.ts';
 import type { World } from '../../runtime/world.ts';
 import { tasksOf } from './gatherJob.ts';
 

@@ -10,7 +10,7 @@ import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { readPlacement } from '../../state/placement/placementOf.ts';
-import type { CapacityHold } from '../capacity/capacityHold.ts';
+import type { CapacityHold } from '../../capacity/capacityHold.ts';
 import type { LaunchFailure } from '../../tasks/launcher.ts';
 import { createJobFramework, type Demand, type JobFramework } from './jobFramework.ts';
 import { StartTimes } from './startTimes.ts';

@@ -9,7 +9,7 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import type { InverseAnswerRow } from '../../allocator/inverseOfferBook.ts';
 import { otherPodsOn } from '../agent/otherPods.ts';
-import { emptiedBy } from '../capacity/emptiedAgents.ts';
+import { emptiedBy } from '../../capacity/emptiedAgents.ts';
 import { isoTime, withCondition } from '../../runtime/rules/conditions.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';

@@ -1,6 +1,6 @@
 import type { MaintenanceWindowObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Unavailability } from '../../allocator/offerBook.ts';
-import { attributesOf } from '../capacity/agents.ts';
+import { attributesOf } from '../../capacity/agents.ts';
 import type { World } from '../../runtime/world.ts';
 
 export type Phase = 'Scheduled' | 'Active' | 'Done';

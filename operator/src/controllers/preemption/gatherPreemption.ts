@@ -12,15 +12,15 @@ import { isEmpty, type Resources, subtract, sumOf } from '../../../../common/mod
 import type { OutstandingOffer } from '../../allocator/offerBook.ts';
 import { PlacementRules } from '../../state/placement/placementRules.ts';
 import type { SeenCluster } from '../../state/placement/seen.ts';
-import type { CapacityHold } from '../capacity/capacityHold.ts';
-import type { PodPlaces } from '../capacity/podPlaces.ts';
-import { reservedForOthers } from '../capacity/reservedForOthers.ts';
+import type { CapacityHold } from '../../capacity/capacityHold.ts';
+import type { PodPlaces } from '../../capacity/podPlaces.ts';
+import { reservedForOthers } from '../../capacity/reservedForOthers.ts';
 import {
   allocationsOn,
   type GatheredSnapshot,
   holdAllocation,
   openHolds,
-} from '../capacity/snapshot.ts';
+} from '../../capacity/snapshot.ts';
 import { brokenConstraint } from '../job/constraints.ts';
 import { groupPlacement } from '../job/groupPlacement.ts';
 import type { TaskView } from '../../tasks/taskView.ts';

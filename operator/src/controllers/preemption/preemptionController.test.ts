@@ -7,7 +7,7 @@ import { type KubeApi, KubeApiError, type KubeObject } from '../../../../common/
 import { DISRUPTION_BUDGETS, NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { QUOTAS, ROLES, SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { PodPlaces } from '../capacity/podPlaces.ts';
+import { PodPlaces } from '../../capacity/podPlaces.ts';
 import { holdsOf } from './records.ts';
 
 const VIP = 'ServiceJob/apps/vip';

@@ -12,7 +12,7 @@ import {
   type ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
-import type { CapacityHold } from '../capacity/capacityHold.ts';
+import type { CapacityHold } from '../../capacity/capacityHold.ts';
 import type { World } from '../../runtime/world.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 

@@ -7,7 +7,7 @@ import type { LendingAnswer, LendingReport } from '../../../../common/schema/htt
 import { MAX_REPORTED_PODS } from '../../../../common/schema/http/reportBounds.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import type { UsageBoard } from '../capacity/usage.ts';
+import type { UsageBoard } from '../../capacity/usage.ts';
 import { isoTime } from '../../runtime/rules/conditions.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import { tryEach } from '../../runtime/tryEach.ts';

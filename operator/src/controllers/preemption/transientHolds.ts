@@ -1,5 +1,5 @@
 import type { Clock } from '../../../../common/ports/clock.ts';
-import type { CapacityHold } from '../capacity/capacityHold.ts';
+import type { CapacityHold } from '../../capacity/capacityHold.ts';
 
 const HOLD_MS = 10_000;
 

@@ -9,7 +9,7 @@ import {
   quotaAsked,
   quotaInEffect,
   type RoleTable,
-} from '../capacity/roleTable.ts';
+} from '../../capacity/roleTable.ts';
 
 export interface JudgeInput {
   readonly table: Pick<RoleTable, 'quotaOf'>;

@@ -10,9 +10,9 @@ import {
   quotaInEffect,
   type RoleTable,
   unknownRole,
-} from '../capacity/roleTable.ts';
+} from '../../capacity/roleTable.ts';
 import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
-import { formatWithZeros, shadowedBy } from './amountsInStatus.ts';
+import { formatWithZeros, shadowedBy } from '../../capacity/amountsInStatus.ts';
 import { GuaranteeTree, type QuotaVerdict } from './judgeQuotas.ts';
 
 export interface QuotaFigures {

@@ -4,8 +4,8 @@ import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.t
 import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { QUOTAS, type QuotaObject, ROLES, type RoleObject } from '../../../../common/schema/mezzoKinds.ts';
-import { roleTableOf } from '../capacity/roleTable.ts';
-import type { RoleView } from '../capacity/roleView.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
+import type { RoleView } from '../../capacity/roleView.ts';
 import { createRoleController } from './roleController.ts';
 
 const view = (role: string, more: Partial<RoleView> = {}): RoleView => ({

@@ -2,9 +2,9 @@ import { amountOf, isEmpty, type Resources, subtract, sumOf } from '../../../../
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
-import type { Amounts, RoleView } from '../capacity/roleView.ts';
+import type { Amounts, RoleView } from '../../capacity/roleView.ts';
 import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
-import { formatWithZeros, shadowedBy } from './amountsInStatus.ts';
+import { formatWithZeros, shadowedBy } from '../../capacity/amountsInStatus.ts';
 
 type RoleStatus = NonNullable<RoleObject['status']>;
 

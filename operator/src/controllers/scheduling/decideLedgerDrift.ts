@@ -1,7 +1,7 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Container, ContainerStatus, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { formatQuantity, parseQuantity } from '../../../../common/schema/quantity.ts';
-import type { Ledger } from '../capacity/ledger.ts';
+import type { Ledger } from '../../capacity/ledger.ts';
 import { agentOfPod, neverRuns } from '../../tasks/agentOfPod.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../../tasks/taskView.ts';
 

@@ -4,8 +4,8 @@ import type { Resources } from '../../../../common/model/resources.ts';
 import { ok, type Result, refuse } from '../../../../common/model/result.ts';
 import type { ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { OutstandingOffer } from '../../allocator/offerBook.ts';
-import type { PodPlaces } from '../capacity/podPlaces.ts';
-import type { TierGate } from '../capacity/tierGate.ts';
+import type { PodPlaces } from '../../capacity/podPlaces.ts';
+import type { TierGate } from '../../capacity/tierGate.ts';
 import { AcceptedPool, type PartKind } from './acceptedPool.ts';
 import type { LaunchRequest, RefusedLaunch } from './types.ts';
 

@@ -5,7 +5,7 @@ import { ended, OperatorWorld, taskPod } from '../../../../test/support/operator
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { type Ledger, ledgerOf } from '../capacity/ledger.ts';
+import { type Ledger, ledgerOf } from '../../capacity/ledger.ts';
 import { REVOCABLE_CPU } from '../../tasks/taskView.ts';
 import { driftOfAmounts } from './decideLedgerDrift.ts';
 import { createLedgerAudit, type LedgerAudit } from './ledgerAudit.ts';

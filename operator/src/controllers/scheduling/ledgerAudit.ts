@@ -4,7 +4,7 @@ import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Metrics } from '../../../../common/ports/metrics.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import type { Ledger } from '../capacity/ledger.ts';
+import type { Ledger } from '../../capacity/ledger.ts';
 import { confirmedDrifts, type Drift, driftOfAmounts, driftOfPods } from './decideLedgerDrift.ts';
 
 export interface LedgerAuditOptions {

@@ -17,7 +17,7 @@ import type {
 import type { AgentId, FrameworkId, RolePath } from '../../../../common/model/ids.ts';
 import { isEmpty } from '../../../../common/model/resources.ts';
 import type { OutstandingOffer } from '../../allocator/offerBook.ts';
-import { offerAllocation } from '../capacity/snapshot.ts';
+import { offerAllocation } from '../../capacity/snapshot.ts';
 import type { AgentCache } from './agents/agentCache.ts';
 
 interface LedgerUpdaterOptions {

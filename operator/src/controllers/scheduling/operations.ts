@@ -2,8 +2,8 @@ import type { AgentId, FrameworkId } from '../../../../common/model/ids.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
 import type { Metrics } from '../../../../common/ports/metrics.ts';
 import type { OutstandingOffer } from '../../allocator/offerBook.ts';
-import { PodPlaces } from '../capacity/podPlaces.ts';
-import type { TierGate } from '../capacity/tierGate.ts';
+import { PodPlaces } from '../../capacity/podPlaces.ts';
+import type { TierGate } from '../../capacity/tierGate.ts';
 import type {
   FrameworkReservations,
   OperationResult,

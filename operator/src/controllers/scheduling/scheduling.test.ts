@@ -24,7 +24,7 @@ import { AGENTS, QUOTAS, type QuotaObject } from '../../../../common/schema/mezz
 import type { InverseOffer } from '../../allocator/inverseOfferBook.ts';
 import type { Unavailability } from '../../allocator/offerBook.ts';
 import { matchesNode } from '../../state/placement/nodeSelector.ts';
-import type { CapacityHold } from '../capacity/capacityHold.ts';
+import type { CapacityHold } from '../../capacity/capacityHold.ts';
 import { createFrameworkReservations } from '../reservation/frameworkReservations.ts';
 import type { Launch, Launcher, LaunchFailure, LaunchResult } from '../../tasks/launcher.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';

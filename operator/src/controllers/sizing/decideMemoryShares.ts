@@ -1,8 +1,8 @@
 import { amountOf, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { MemoryShares } from '../../../../common/schema/http/agentReport.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
-import { nodeCapacity } from '../capacity/agents.ts';
-import { hasEnded } from '../capacity/ledger.ts';
+import { nodeCapacity } from '../../capacity/agents.ts';
+import { hasEnded } from '../../capacity/ledger.ts';
 import { podRequests } from '../../tasks/podRequests.ts';
 import { isTaskPod, type TaskView, taskViewOf, timeOf } from '../../tasks/taskView.ts';
 

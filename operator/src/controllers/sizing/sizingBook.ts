@@ -16,8 +16,8 @@ import {
   withTime,
   withUse,
 } from '../../state/useHistory.ts';
-import { nodeCapacity } from '../capacity/agents.ts';
-import type { PodUsage } from '../capacity/usage.ts';
+import { nodeCapacity } from '../../capacity/agents.ts';
+import type { PodUsage } from '../../capacity/usage.ts';
 import type { World } from '../../runtime/world.ts';
 import { isTaskPod, type TaskView, taskViewOf, timeOf } from '../../tasks/taskView.ts';
 import { killedAtBytes, mayBeThrottled } from './podSigns.ts';

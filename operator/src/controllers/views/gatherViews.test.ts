@@ -7,7 +7,7 @@ import { LABEL } from '../../../../common/model/labels.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { FRAMEWORKS, QUOTAS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
-import { createUsageBoard } from '../capacity/usage.ts';
+import { createUsageBoard } from '../../capacity/usage.ts';
 import {
   agentViews,
   frameworkAccesses,

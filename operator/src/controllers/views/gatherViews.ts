@@ -4,11 +4,11 @@ import type { AllocationPlan, AllocatorSnapshot, RoleShare } from '../../allocat
 import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
 import { NO_RESOURCES, type Resources, sumOf, times } from '../../../../common/model/resources.ts';
 import { AGENTS, FRAMEWORKS } from '../../../../common/schema/mezzoKinds.ts';
-import { nodeCapacity } from '../capacity/agents.ts';
-import { roleTableOf } from '../capacity/roleTable.ts';
-import type { RoleView } from '../capacity/roleView.ts';
-import type { GatheredSnapshot } from '../capacity/snapshot.ts';
-import type { UsageBoard } from '../capacity/usage.ts';
+import { nodeCapacity } from '../../capacity/agents.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
+import type { RoleView } from '../../capacity/roleView.ts';
+import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
+import type { UsageBoard } from '../../capacity/usage.ts';
 import type { FeedAccess } from '../feed/feedAccess.ts';
 import type { World } from '../../runtime/world.ts';
 import type { JobSizing, SizingBook } from '../sizing/sizingBook.ts';

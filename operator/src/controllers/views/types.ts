@@ -1,5 +1,5 @@
 import type { Resources } from '../../../../common/model/resources.ts';
-import type { Amounts, RoleView } from '../capacity/roleView.ts';
+import type { Amounts, RoleView } from '../../capacity/roleView.ts';
 import type { FeedAccess } from '../feed/feedAccess.ts';
 import type { RoleReasons } from '../scheduling/decideOfferReasons.ts';
 import type { FoundDrifts } from '../scheduling/ledgerAudit.ts';

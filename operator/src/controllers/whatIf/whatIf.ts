@@ -3,7 +3,7 @@ import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
-import { roleTableOf } from '../capacity/roleTable.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
 import { type ClaimsVerdict, withClaims } from '../job/decideClaims.ts';
 import type { Placement } from '../job/decideMatch.ts';
 import {

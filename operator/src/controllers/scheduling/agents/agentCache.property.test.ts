@@ -8,8 +8,8 @@ import { NODES, PODS } from '../../../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { AGENTS } from '../../../../../common/schema/mezzoKinds.ts';
 import type { OutstandingOffer } from '../../../allocator/offerBook.ts';
-import type { CapacityHold } from '../../capacity/capacityHold.ts';
-import { gatherSnapshot } from '../../capacity/snapshot.ts';
+import type { CapacityHold } from '../../../capacity/capacityHold.ts';
+import { gatherSnapshot } from '../../../capacity/snapshot.ts';
 import { AgentCache } from './agentCache.ts';
 
 const NODE_NAMES = ['n1', 'n2', 'n3'];

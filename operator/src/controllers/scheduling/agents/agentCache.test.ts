@@ -10,7 +10,7 @@ import { agentId, frameworkId, offerId, rolePath } from '../../../../../common/m
 import { PODS } from '../../../../../common/schema/kubeKinds.ts';
 import { AGENTS } from '../../../../../common/schema/mezzoKinds.ts';
 import type { OutstandingOffer } from '../../../allocator/offerBook.ts';
-import { gatherSnapshot, type SnapshotInput } from '../../capacity/snapshot.ts';
+import { gatherSnapshot, type SnapshotInput } from '../../../capacity/snapshot.ts';
 import { AgentCache } from './agentCache.ts';
 
 const NAMES = ['node-1', 'node-2', 'node-3'];

@@ -1,6 +1,6 @@
-import type { Resources } from '../../../../common/model/resources.ts';
-import { formatQuantity, formatResources } from '../../../../common/schema/quantity.ts';
-import type { ConditionValue } from '../../runtime/rules/conditions.ts';
+import type { Resources } from '../../../common/model/resources.ts';
+import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
+import type { ConditionValue } from '../runtime/rules/conditions.ts';
 
 /** Formats every name in `names` or `amounts`, zeros included. */
 export function formatWithZeros(names: Resources, amounts: Resources): { [name: string]: string } {

@@ -1,11 +1,11 @@
-import type { AgentId } from '../../../../common/model/ids.ts';
-import { agentId } from '../../../../common/model/ids.ts';
-import { ANNOTATION } from '../../../../common/model/labels.ts';
-import { add, NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
-import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { agentOfPod, neverRuns } from '../../tasks/agentOfPod.ts';
-import { podRequests } from '../../tasks/podRequests.ts';
-import { isTaskPod, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import type { AgentId } from '../../../common/model/ids.ts';
+import { agentId } from '../../../common/model/ids.ts';
+import { ANNOTATION } from '../../../common/model/labels.ts';
+import { add, NO_RESOURCES, type Resources } from '../../../common/model/resources.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { agentOfPod, neverRuns } from '../tasks/agentOfPod.ts';
+import { podRequests } from '../tasks/podRequests.ts';
+import { isTaskPod, type TaskView, taskViewOf } from '../tasks/taskView.ts';
 
 /** The allocated resources of nodes, always computed from live Pods. */
 export interface Ledger {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { rolePath } from '../../../../common/model/ids.ts';
-import type { QuotaObject, RoleObject } from '../../../../common/schema/mezzoKinds.ts';
+import { rolePath } from '../../../common/model/ids.ts';
+import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { roleTableOf } from './roleTable.ts';
 
 const role = (

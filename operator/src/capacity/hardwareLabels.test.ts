@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import type { Node } from '../../../../common/schema/kubeObjects.ts';
-import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { Node } from '../../../common/schema/kubeObjects.ts';
+import type { AgentObject } from '../../../common/schema/mezzoKinds.ts';
 import { attributesOf } from './agents.ts';
 import { hardwareLabels } from './hardwareLabels.ts';
 

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type { HardwareInventory } from '../../../../common/schema/crd/hardwareInventory.ts';
+import type { HardwareInventory } from '../../../common/schema/crd/hardwareInventory.ts';
 
 type Hardware = z.infer<typeof HardwareInventory>;
 type Labels = { readonly [name: string]: string };

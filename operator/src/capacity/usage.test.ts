@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { createUsageBoard, type PodUsage, type UsageBoard } from './usage.ts';
 
 let clock: FakeClock;

@@ -1,6 +1,6 @@
-import type { Resources } from '../../../../common/model/resources.ts';
-import { resources } from '../../../../common/model/resources.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
+import type { Resources } from '../../../common/model/resources.ts';
+import { resources } from '../../../common/model/resources.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
 
 export interface PodUsage {
   readonly uid: string;

@@ -1,17 +1,17 @@
-import type { AgentReservation, AllocatorAgent } from '../../allocator/types.ts';
-import { type AgentId, agentId } from '../../../../common/model/ids.ts';
+import type { AgentReservation, AllocatorAgent } from '../allocator/types.ts';
+import { type AgentId, agentId } from '../../../common/model/ids.ts';
 import {
   amountOf,
   NO_RESOURCES,
   type Resources,
   resources,
   subtract,
-} from '../../../../common/model/resources.ts';
-import { type Taint, type Toleration, tolerates } from '../../../../common/model/taints.ts';
-import type { Node } from '../../../../common/schema/kubeObjects.ts';
-import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
-import { parseCount, resourcesFromKube } from '../../../../common/schema/quantity.ts';
-import { REVOCABLE_CPU, REVOCABLE_MEMORY, timeOf } from '../../tasks/taskView.ts';
+} from '../../../common/model/resources.ts';
+import { type Taint, type Toleration, tolerates } from '../../../common/model/taints.ts';
+import type { Node } from '../../../common/schema/kubeObjects.ts';
+import type { AgentObject } from '../../../common/schema/mezzoKinds.ts';
+import { parseCount, resourcesFromKube } from '../../../common/schema/quantity.ts';
+import { REVOCABLE_CPU, REVOCABLE_MEMORY, timeOf } from '../tasks/taskView.ts';
 import { hardwareLabels } from './hardwareLabels.ts';
 import type { Ledger } from './ledger.ts';
 import { podLimitOf } from './podPlaces.ts';

@@ -6,13 +6,13 @@ import type {
   AllocatorFramework,
   AllocatorSnapshot,
   OfferFilter,
-} from '../../allocator/types.ts';
-import { agentId, JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
-import { isEmpty, NO_RESOURCES } from '../../../../common/model/resources.ts';
-import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
-import type { OutstandingOffer } from '../../allocator/offerBook.ts';
-import type { World } from '../../runtime/world.ts';
-import type { TaskView } from '../../tasks/taskView.ts';
+} from '../allocator/types.ts';
+import { agentId, JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
+import { isEmpty, NO_RESOURCES } from '../../../common/model/resources.ts';
+import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import type { OutstandingOffer } from '../allocator/offerBook.ts';
+import type { World } from '../runtime/world.ts';
+import type { TaskView } from '../tasks/taskView.ts';
 import { allocatorAgentOf } from './agents.ts';
 import type { CapacityHold } from './capacityHold.ts';
 import { type Ledger, ledgerOf } from './ledger.ts';

@@ -1,5 +1,5 @@
-import type { Taint } from '../../../../common/model/taints.ts';
-import type { Node } from '../../../../common/schema/kubeObjects.ts';
+import type { Taint } from '../../../common/model/taints.ts';
+import type { Node } from '../../../common/schema/kubeObjects.ts';
 
 /** The taint that Kubernetes adds to a cordoned node with a short delay. */
 const CORDONED: Taint = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' };

@@ -1,5 +1,5 @@
-import type { AgentId, RolePath } from '../../../../common/model/ids.ts';
-import type { Resources } from '../../../../common/model/resources.ts';
+import type { AgentId, RolePath } from '../../../common/model/ids.ts';
+import type { Resources } from '../../../common/model/resources.ts';
 
 /** Capacity freed by a preemption and held for the instance that caused it. */
 export interface CapacityHold {

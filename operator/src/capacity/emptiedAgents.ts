@@ -1,5 +1,5 @@
-import type { MaintenanceWindowObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { World } from '../../runtime/world.ts';
+import type { MaintenanceWindowObject } from '../../../common/schema/mezzoKinds.ts';
+import type { World } from '../runtime/world.ts';
 
 /** Returns the agents that a window is draining while respecting the SLAs of their jobs. */
 export function emptiedBy({ spec, status }: MaintenanceWindowObject): readonly string[] {

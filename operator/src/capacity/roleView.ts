@@ -1,4 +1,4 @@
-import type { Resources } from '../../../../common/model/resources.ts';
+import type { Resources } from '../../../common/model/resources.ts';
 
 /** Allocated, offered, used and revocable amounts are separate; `used` is undefined while no task is measured. */
 export interface Amounts {

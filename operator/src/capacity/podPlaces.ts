@@ -1,7 +1,7 @@
-import type { AgentId } from '../../../../common/model/ids.ts';
-import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
-import { parseCount } from '../../../../common/schema/quantity.ts';
-import type { World } from '../../runtime/world.ts';
+import type { AgentId } from '../../../common/model/ids.ts';
+import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import { parseCount } from '../../../common/schema/quantity.ts';
+import type { World } from '../runtime/world.ts';
 import { ledgerOf } from './ledger.ts';
 
 /** How many Pods the kubelet of a node accepts. */

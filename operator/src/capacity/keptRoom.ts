@@ -1,6 +1,6 @@
-import type { RoleConsumption } from '../../allocator/quotaCheck.ts';
-import type { RoleSpec } from '../../allocator/types.ts';
-import { type RolePath, rolePath } from '../../../../common/model/ids.ts';
+import type { RoleConsumption } from '../allocator/quotaCheck.ts';
+import type { RoleSpec } from '../allocator/types.ts';
+import { type RolePath, rolePath } from '../../../common/model/ids.ts';
 import {
   add,
   isEmpty,
@@ -8,12 +8,12 @@ import {
   type Resources,
   shortfall,
   sumOf,
-} from '../../../../common/model/resources.ts';
-import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
-import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { parseResources } from '../../../../common/schema/quantity.ts';
-import type { World } from '../../runtime/world.ts';
-import { taskViewOf } from '../../tasks/taskView.ts';
+} from '../../../common/model/resources.ts';
+import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
+import { parseResources } from '../../../common/schema/quantity.ts';
+import type { World } from '../runtime/world.ts';
+import { taskViewOf } from '../tasks/taskView.ts';
 import { roleTableOf } from './roleTable.ts';
 
 /** Quota headroom that a job's update sets aside for a rollback. */
