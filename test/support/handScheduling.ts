@@ -1,6 +1,6 @@
 import type { TierMeter } from '../../operator/src/allocator/tierCheck.ts';
 import { PodPlaces } from '../../operator/src/capacity/podPlaces.ts';
-import { CachedCluster } from '../../operator/src/controllers/capacity/seenCluster.ts';
+import { CachedCluster } from '../../operator/src/placement/gather/seenCluster.ts';
 import { TierGate } from '../../operator/src/capacity/tierGate.ts';
 import type { OperationResult } from '../../operator/src/controllers/reservation/frameworkReservations.ts';
 import { partOf } from '../../operator/src/controllers/reservation/planOperation.ts';

@@ -1,4 +1,4 @@
-import { AVOIDING, isAvoiding } from '../controllers/capacity/seenCluster.ts';
+import { AVOIDING, isAvoiding } from '../placement/gather/seenCluster.ts';
 import { ChangeCauses } from '../runtime/changeCauses.ts';
 import { mezzoCaches, type World } from '../runtime/world.ts';
 import { agentOfPod, WAITS_FOR_DEVICES, waitsForDevices } from '../tasks/agentOfPod.ts';

@@ -11,7 +11,7 @@ import type {
 } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { AgentFigures } from '../../capacity/snapshot.ts';
-import { ZONE } from '../job/jobPlaces.ts';
+import { ZONE } from '../../placement/jobPlaces.ts';
 import type { Offer } from '../scheduling/types.ts';
 import { type TaskView, timeOf } from '../../tasks/taskView.ts';
 

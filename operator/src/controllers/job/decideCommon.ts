@@ -8,7 +8,7 @@ import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { hasLeft } from '../../tasks/discovery.ts';
 import { isStoppedByDeadline, type TaskView } from '../../tasks/taskView.ts';
 import { demandOf, slotPodOf } from './decideSlotPlan.ts';
-import { withoutHopeless } from './refusals.ts';
+import { withoutHopeless } from '../../placement/refusals.ts';
 import type { DemandSlot, JobFacts, KillOrder } from './types.ts';
 
 /** The part of the plan that ServiceJobs and AdhocJobs share. */

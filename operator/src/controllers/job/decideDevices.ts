@@ -5,7 +5,7 @@ import type {
   ResourceClaim,
   ResourceSlice,
 } from '../../../../common/schema/kubeObjects.ts';
-import { matchesNode } from '../../state/placement/nodeSelector.ts';
+import { matchesNode } from '../../placement/podRules/nodeSelector.ts';
 import type { ClaimsVerdict } from './decideClaims.ts';
 import { type DeviceNode, DeviceRoom } from './deviceRoom.ts';
 

@@ -6,7 +6,7 @@ import type {
   ResourceClaim,
   ResourceSlice,
 } from '../../../../common/schema/kubeObjects.ts';
-import { matchesNode } from '../../state/placement/nodeSelector.ts';
+import { matchesNode } from '../../placement/podRules/nodeSelector.ts';
 
 /** The name and labels of a node, which determine the devices it can use. */
 export interface DeviceNode {

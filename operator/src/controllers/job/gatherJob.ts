@@ -9,20 +9,20 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
-import { PlacementRules } from '../../state/placement/placementRules.ts';
+import { PlacementRules } from '../../placement/podRules/placementRules.ts';
 import { attributesOf } from '../../capacity/agents.ts';
 import { emptiedAgents } from '../../capacity/emptiedAgents.ts';
 import { type KeptRoom, keptForUpdates, withKeptRoom } from '../../capacity/keptRoom.ts';
 import { reservedForOthers } from '../../capacity/reservedForOthers.ts';
 import { DEFAULT_ROLE, type RoleTable, roleTableOf } from '../../capacity/roleTable.ts';
-import { CachedCluster } from '../capacity/seenCluster.ts';
+import { CachedCluster } from '../../placement/gather/seenCluster.ts';
 import { allocationsOn, type GatheredSnapshot } from '../../capacity/snapshot.ts';
 import { type ConditionValue, isoTime } from '../../runtime/rules/conditions.ts';
 import type { World } from '../../runtime/world.ts';
 import type { MeasuredUsage } from '../sizing/sizingStatus.ts';
 import { type TaskView, taskViewOf, timeOf } from '../../tasks/taskView.ts';
 import type { ChosenTemplates } from './chooseTemplate.ts';
-import { clusterFigures, keptAt, kindsOf, type TaskKind } from './clusterFigures.ts';
+import { clusterFigures, keptAt, kindsOf, type TaskKind } from '../../placement/clusterFigures.ts';
 import {
   type ClaimStarts,
   type ClaimsVerdict,
@@ -36,15 +36,15 @@ import {
   FIRST_PENDING_REPORT_MS,
   judgeAgents,
   type PendingReportInput,
-} from './decidePendingReport.ts';
-import { decideReplaceable } from './decideReplaceable.ts';
+} from '../../placement/decidePendingReport.ts';
+import { decideReplaceable } from '../../placement/decideReplaceable.ts';
 import type { ConfigFacts } from './followedConfig.ts';
 import { groupOf } from './groupOf.ts';
-import { groupPlacement } from './groupPlacement.ts';
+import { groupPlacement } from '../../placement/groupPlacement.ts';
 import { isLeftToScheduler } from './leftToScheduler.ts';
 import { whyNotPreempting } from './mayPreempt.ts';
 import type { Trial } from './podTrials.ts';
-import { refusalsOf } from './refusals.ts';
+import { refusalsOf } from '../../placement/refusals.ts';
 import { type Revision, type RevisionSpec, templateHashOf } from './revision.ts';
 import { roomBeingMade } from './roomBeingMade.ts';
 import { templateFault } from './templateFault.ts';

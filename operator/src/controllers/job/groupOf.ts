@@ -2,7 +2,7 @@ import { rolePath } from '../../../../common/model/ids.ts';
 import { type JobKind, jobKeyOf, type TaskGroup } from '../../../../common/model/job.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { placementOf } from '../../state/placement/placementOf.ts';
+import { placementOf } from '../../placement/podRules/placementOf.ts';
 import { requestsAsked } from '../../tasks/podRequests.ts';
 import { hashedTemplateOf, podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import { needsOf } from '../../tasks/shortTemplate.ts';

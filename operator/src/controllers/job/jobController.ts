@@ -34,7 +34,7 @@ import { checkTemplates } from './checkTemplates.ts';
 import { droppedCondition, withDropped } from './decideDropped.ts';
 import { describeKept, withKept } from './decideKept.ts';
 import { decideOrphan, type OrphanStep } from './decideOrphan.ts';
-import { FIRST_PENDING_REPORT_MS, WAITING_FOR_OFFER } from './decidePendingReport.ts';
+import { FIRST_PENDING_REPORT_MS, WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
 import { type GatherOptions, gatherJob, type Prepared } from './gatherJob.ts';
 import type { Demand, JobFramework } from './jobFramework.ts';
 import { jobOwner } from './jobOwner.ts';

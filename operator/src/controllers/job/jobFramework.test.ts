@@ -9,7 +9,7 @@ import type { Toleration } from '../../../../common/model/taints.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { readPlacement } from '../../state/placement/placementOf.ts';
+import { readPlacement } from '../../placement/podRules/placementOf.ts';
 import type { CapacityHold } from '../../capacity/capacityHold.ts';
 import type { LaunchFailure } from '../../tasks/launcher.ts';
 import { createJobFramework, type Demand, type JobFramework } from './jobFramework.ts';

@@ -20,11 +20,11 @@ import type { World } from '../../runtime/world.ts';
 import type { LaunchFailure } from '../../tasks/launcher.ts';
 import { podRefusal } from '../../tasks/podRefusal.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import { byUrgency, decideMatch, type Placement } from './decideMatch.ts';
-import type { MatchInput } from './matchInput.ts';
+import { byUrgency, decideMatch, type Placement } from '../../placement/decideMatch.ts';
+import type { MatchInput } from '../../placement/matchInput.ts';
 import { NodeNames } from './nodeNames.ts';
 import { OfferPace } from './offerPace.ts';
-import { refusalsOf } from './refusals.ts';
+import { refusalsOf } from '../../placement/refusals.ts';
 import type { StartTimes } from './startTimes.ts';
 import type { JobFault } from './types.ts';
 

@@ -6,8 +6,8 @@ import type { MeasuredUsage } from '../sizing/sizingStatus.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { ChosenTemplates } from './chooseTemplate.ts';
 import type { ClaimStarts } from './decideClaims.ts';
-import type { PendingReport } from './decidePendingReport.ts';
-import type { Replaceable, ReplaceableInput } from './decideReplaceable.ts';
+import type { PendingReport } from '../../placement/decidePendingReport.ts';
+import type { Replaceable, ReplaceableInput } from '../../placement/decideReplaceable.ts';
 import type { ConfigFacts } from './followedConfig.ts';
 import type { RevisionSpec } from './revision.ts';
 

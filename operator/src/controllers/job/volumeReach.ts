@@ -1,5 +1,5 @@
 import type { PersistentVolume } from '../../../../common/schema/kubeObjects.ts';
-import { matchesNode } from '../../state/placement/nodeSelector.ts';
+import { matchesNode } from '../../placement/podRules/nodeSelector.ts';
 
 interface Place {
   readonly name: string;

@@ -1,5 +1,5 @@
 import type { PendingSlot } from '../../state/jobSlots.ts';
-import { WAITING_FOR_OFFER } from './decidePendingReport.ts';
+import { WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
 import type { JobFacts } from './types.ts';
 
 /** Pending instances of a job, grouped by the reason they wait. */

@@ -1,6 +1,6 @@
 import { shortHash } from '../../../../common/model/hash.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import { byUrgency } from '../job/decideMatch.ts';
+import { byUrgency } from '../../placement/decideMatch.ts';
 
 /**
  * Waiting instances of one group. The decision is the same for all of them, so if one fails, the

@@ -10,8 +10,8 @@ import type { Allocation, AllocatorAgent, AllocatorSnapshot } from '../../alloca
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { isEmpty, type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
 import type { OutstandingOffer } from '../../allocator/offerBook.ts';
-import { PlacementRules } from '../../state/placement/placementRules.ts';
-import type { SeenCluster } from '../../state/placement/seen.ts';
+import { PlacementRules } from '../../placement/podRules/placementRules.ts';
+import type { SeenCluster } from '../../placement/podRules/seen.ts';
 import type { CapacityHold } from '../../capacity/capacityHold.ts';
 import type { PodPlaces } from '../../capacity/podPlaces.ts';
 import { reservedForOthers } from '../../capacity/reservedForOthers.ts';
@@ -21,8 +21,8 @@ import {
   holdAllocation,
   openHolds,
 } from '../../capacity/snapshot.ts';
-import { brokenConstraint } from '../job/constraints.ts';
-import { groupPlacement } from '../job/groupPlacement.ts';
+import { brokenConstraint } from '../../placement/constraints.ts';
+import { groupPlacement } from '../../placement/groupPlacement.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Claim } from './records.ts';
 

@@ -3,7 +3,7 @@ import { agentId, taskId } from '../../../../common/model/ids.ts';
 import { AGENT_GATE, ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
 import { NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { matchesNode } from '../../state/placement/nodeSelector.ts';
+import { matchesNode } from '../../placement/podRules/nodeSelector.ts';
 import { placedPod } from './placedPod.ts';
 
 const place = (spec: Partial<Pod['spec']>, isOnlyHere = false): Pod => {

@@ -23,7 +23,7 @@ import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { AGENTS, QUOTAS, type QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { InverseOffer } from '../../allocator/inverseOfferBook.ts';
 import type { Unavailability } from '../../allocator/offerBook.ts';
-import { matchesNode } from '../../state/placement/nodeSelector.ts';
+import { matchesNode } from '../../placement/podRules/nodeSelector.ts';
 import type { CapacityHold } from '../../capacity/capacityHold.ts';
 import { createFrameworkReservations } from '../reservation/frameworkReservations.ts';
 import type { Launch, Launcher, LaunchFailure, LaunchResult } from '../../tasks/launcher.ts';

@@ -17,7 +17,7 @@ import { type OutstandingOffer, refusalSentence } from '../../allocator/offerBoo
 import type { CapacityHold } from '../../capacity/capacityHold.ts';
 import type { PodPlaces } from '../../capacity/podPlaces.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
-import { CachedCluster } from '../capacity/seenCluster.ts';
+import { CachedCluster } from '../../placement/gather/seenCluster.ts';
 import { type AgentFigures, type GatheredSnapshot, openHoldsNow } from '../../capacity/snapshot.ts';
 import { TierGate } from '../../capacity/tierGate.ts';
 import { AgentCache } from './agents/agentCache.ts';

@@ -7,7 +7,7 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { InverseOffer } from '../../allocator/inverseOfferBook.ts';
 import type { OutstandingOffer } from '../../allocator/offerBook.ts';
-import type { SeenCluster } from '../../state/placement/seen.ts';
+import type { SeenCluster } from '../../placement/podRules/seen.ts';
 import type { PodPlaces } from '../../capacity/podPlaces.ts';
 import type { OperationResult } from '../reservation/frameworkReservations.ts';
 import type { ReservationOperation } from '../reservation/planOperation.ts';

@@ -1,6 +1,6 @@
 import type { JobKind } from '../../../../common/model/job.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { PendingReport } from '../job/decidePendingReport.ts';
+import type { PendingReport } from '../../placement/decidePendingReport.ts';
 
 /** A hypothetical job: either a new job or a change to an existing job. */
 export interface ImaginedJob {

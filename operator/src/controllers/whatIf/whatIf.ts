@@ -5,27 +5,27 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { type ClaimsVerdict, withClaims } from '../job/decideClaims.ts';
-import type { Placement } from '../job/decideMatch.ts';
+import type { Placement } from '../../placement/decideMatch.ts';
 import {
   decidePendingReport,
   type JudgedAgents,
   judgeAgents,
   type PendingReportInput,
-} from '../job/decidePendingReport.ts';
+} from '../../placement/decidePendingReport.ts';
 import { gatherClaims } from '../job/gatherClaims.ts';
 import { jobFault, type LateCreates, reportInput, tasksOf } from '../job/gatherJob.ts';
 import { groupOf } from '../job/groupOf.ts';
-import { groupPlacement } from '../job/groupPlacement.ts';
+import { groupPlacement } from '../../placement/groupPlacement.ts';
 import { hostnameOf } from '../job/hostnameOf.ts';
 import { preemptsFromMs } from '../job/mayPreempt.ts';
-import { refusalsOf } from '../job/refusals.ts';
+import { refusalsOf } from '../../placement/refusals.ts';
 import type { JobFault } from '../job/types.ts';
 import type { PreemptionController } from '../preemption/preemptionController.ts';
 import type { SchedulingLoop } from '../scheduling/scheduling.ts';
 import type { World } from '../../runtime/world.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { decideStarts } from './decideStarts.ts';
+import { decideStarts } from '../../placement/decideStarts.ts';
 import type { ImaginedJob, WhatIf } from './types.ts';
 
 export interface WhatIfOptions {

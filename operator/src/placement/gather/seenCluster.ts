@@ -1,6 +1,6 @@
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
-import { readPlacement } from '../../state/placement/placementOf.ts';
-import type { SeenCluster, SeenNode, SeenPod } from '../../state/placement/seen.ts';
+import { readPlacement } from '../podRules/placementOf.ts';
+import type { SeenCluster, SeenNode, SeenPod } from '../podRules/seen.ts';
 import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { hasEnded, launchKeyOf } from '../../capacity/ledger.ts';

@@ -1,9 +1,9 @@
-import { guaranteeInTheWay } from '../../allocator/guaranteeCheck.ts';
-import { type RoleConsumption, wouldExceed } from '../../allocator/quotaCheck.ts';
-import { tierExcess } from '../../allocator/tierCheck.ts';
-import type { AllocatorAgent } from '../../allocator/types.ts';
-import type { AgentId } from '../../../../common/model/ids.ts';
-import type { Tier } from '../../../../common/model/job.ts';
+import { guaranteeInTheWay } from '../allocator/guaranteeCheck.ts';
+import { type RoleConsumption, wouldExceed } from '../allocator/quotaCheck.ts';
+import { tierExcess } from '../allocator/tierCheck.ts';
+import type { AllocatorAgent } from '../allocator/types.ts';
+import type { AgentId } from '../../../common/model/ids.ts';
+import type { Tier } from '../../../common/model/job.ts';
 import {
   add,
   isEmpty,
@@ -11,11 +11,11 @@ import {
   type Resources,
   subtract,
   sumOf,
-} from '../../../../common/model/resources.ts';
-import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
-import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import type { PlacementRules } from '../../state/placement/placementRules.ts';
-import { seenPodOf } from '../capacity/seenCluster.ts';
+} from '../../../common/model/resources.ts';
+import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { PlacementRules } from './podRules/placementRules.ts';
+import { seenPodOf } from './gather/seenCluster.ts';
 import {
   decidePendingReport,
   freeInCluster,

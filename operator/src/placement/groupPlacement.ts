@@ -1,7 +1,7 @@
-import type { TaskGroup } from '../../../../common/model/job.ts';
-import type { PodPlacement } from '../../../../common/model/podPlacement.ts';
-import { readPlacement } from '../../state/placement/placementOf.ts';
-import { groupLabels } from '../../tasks/buildTaskPod.ts';
+import type { TaskGroup } from '../../../common/model/job.ts';
+import type { PodPlacement } from '../../../common/model/podPlacement.ts';
+import { readPlacement } from './podRules/placementOf.ts';
+import { groupLabels } from '../tasks/buildTaskPod.ts';
 
 const known = new WeakMap<TaskGroup, PodPlacement>();
 

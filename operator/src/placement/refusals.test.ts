@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { taskPod } from '../../../../test/support/operatorWorld.ts';
-import { ANNOTATION } from '../../../../common/model/labels.ts';
-import { API_VERSION } from '../../../../common/schema/mezzoKinds.ts';
-import type { PendingSlot } from '../../state/jobSlots.ts';
-import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { taskPod } from '../../../test/support/operatorWorld.ts';
+import { ANNOTATION } from '../../../common/model/labels.ts';
+import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
+import type { PendingSlot } from '../state/jobSlots.ts';
+import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import { refusalsOf, withoutHopeless } from './refusals.ts';
 
 const MADE_MS = Date.parse('2026-01-01T00:00:00Z');

@@ -3,7 +3,7 @@ import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { NAMESPACES } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import type { SeenPod } from '../../state/placement/seen.ts';
+import type { SeenPod } from '../podRules/seen.ts';
 import { CachedCluster } from './seenCluster.ts';
 
 const terms = [{ topologyKey: 'zone', labelSelector: {} }];

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { PlacementConstraint } from '../../../../common/model/job.ts';
+import type { PlacementConstraint } from '../../../common/model/job.ts';
 import { brokenConstraint } from './constraints.ts';
 
 interface Row {

@@ -1,6 +1,6 @@
-import type { AgentId, OfferId } from '../../../../common/model/ids.ts';
-import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import { PlacementPass } from '../../state/placement/placementPass.ts';
+import type { AgentId, OfferId } from '../../../common/model/ids.ts';
+import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
+import { PlacementPass } from './podRules/placementPass.ts';
 import { groupPlacement } from './groupPlacement.ts';
 import { JobPlaces, JobSpread } from './jobPlaces.ts';
 import type { MatchInput } from './matchInput.ts';

@@ -1,4 +1,4 @@
-import type { PlacementConstraint } from '../../../../common/model/job.ts';
+import type { PlacementConstraint } from '../../../common/model/job.ts';
 
 type Attributes = Readonly<Record<string, string>>;
 

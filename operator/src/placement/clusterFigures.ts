@@ -1,9 +1,9 @@
-import { consumptionWithoutOffers, type RoleConsumption } from '../../allocator/quotaCheck.ts';
-import type { AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
-import { type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
-import { type KeptRoom, type KeptRoomSources, keptForUpdates } from '../../capacity/keptRoom.ts';
-import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
-import type { TaskView } from '../../tasks/taskView.ts';
+import { consumptionWithoutOffers, type RoleConsumption } from '../allocator/quotaCheck.ts';
+import type { AllocatorAgent, AllocatorSnapshot } from '../allocator/types.ts';
+import { type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
+import { type KeptRoom, type KeptRoomSources, keptForUpdates } from '../capacity/keptRoom.ts';
+import type { GatheredSnapshot } from '../capacity/snapshot.ts';
+import type { TaskView } from '../tasks/taskView.ts';
 
 /**
  * Cluster-wide task totals that job decisions need. Computed once per snapshot and shared by all

@@ -1,8 +1,8 @@
-import type { AgentId } from '../../../../common/model/ids.ts';
-import type { PendingSlot } from '../../state/jobSlots.ts';
-import { isOfTemplate, podFailureOf } from '../../tasks/rules/podFailure.ts';
-import { wasNotBound } from '../../tasks/agentOfPod.ts';
-import type { TaskView } from '../../tasks/taskView.ts';
+import type { AgentId } from '../../../common/model/ids.ts';
+import type { PendingSlot } from '../state/jobSlots.ts';
+import { isOfTemplate, podFailureOf } from '../tasks/rules/podFailure.ts';
+import { wasNotBound } from '../tasks/agentOfPod.ts';
+import type { TaskView } from '../tasks/taskView.ts';
 
 export interface Refusal {
   /** The reason of the kubelet, or `NotBound`. */
