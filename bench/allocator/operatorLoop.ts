@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import { endWithReader } from '../../common/system/endWithReader.ts';
-import { createFrameworkReservations } from '../../operator/src/controllers/reservation/frameworkReservations.ts';
+import { createFrameworkReservations } from '../../operator/src/reservations/frameworkReservations.ts';
 import {
   createScheduling,
   type SchedulingLoop,

@@ -2,12 +2,12 @@ import type { TierMeter } from '../../operator/src/allocator/tierCheck.ts';
 import { PodPlaces } from '../../operator/src/capacity/podPlaces.ts';
 import { CachedCluster } from '../../operator/src/placement/gather/seenCluster.ts';
 import { TierGate } from '../../operator/src/capacity/tierGate.ts';
-import type { OperationResult } from '../../operator/src/controllers/reservation/frameworkReservations.ts';
-import { partOf } from '../../operator/src/controllers/reservation/planOperation.ts';
+import type { OperationResult } from '../../operator/src/reservations/frameworkReservations.ts';
+import { partOf } from '../../operator/src/reservations/planOperation.ts';
 import {
   volumeNames,
   volumeObject,
-} from '../../operator/src/controllers/reservation/planVolume.ts';
+} from '../../operator/src/reservations/planVolume.ts';
 import type { AcceptedPool } from '../../operator/src/controllers/scheduling/acceptedPool.ts';
 import { ConnectedFrameworks } from '../../operator/src/controllers/scheduling/connectedFrameworks.ts';
 import { LaunchRoom } from '../../operator/src/controllers/scheduling/launchRoom.ts';

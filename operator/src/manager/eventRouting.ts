@@ -5,7 +5,7 @@ import { findJob, isOpen } from '../controllers/preemption/records.ts';
 import type { World } from '../runtime/world.ts';
 import { jobOfPod } from '../tasks/jobOfPod.ts';
 import { isAmbiguousEnd, isTaskPod, taskViewOf } from '../tasks/taskView.ts';
-import { VOLUME_LABEL } from '../controllers/volume/volumeNames.ts';
+import { VOLUME_LABEL } from '../reservations/volumes/volumeNames.ts';
 import { equalJson, stableJson } from '../../../common/model/hash.ts';
 import { jobKeyOf } from '../../../common/model/job.ts';
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';

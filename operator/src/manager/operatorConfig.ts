@@ -1,5 +1,5 @@
 import type { FrameworkHubConfig } from '../controllers/framework/types.ts';
-import type { VolumeConfig } from '../controllers/volume/folderPod.ts';
+import type { VolumeConfig } from '../reservations/volumes/folderPod.ts';
 import type { PriorityClasses } from '../../../common/model/job.ts';
 
 /** Every setting of the operator; times in milliseconds. */

@@ -12,8 +12,8 @@ import { mutatingPolicyVersion } from '../../../local-cluster/up/apply.ts';
 import {
   persistentVolume,
   persistentVolumeClaim,
-} from '../../../operator/src/controllers/volume/claims.ts';
-import { folderPod } from '../../../operator/src/controllers/volume/folderPod.ts';
+} from '../../../operator/src/reservations/volumes/claims.ts';
+import { folderPod } from '../../../operator/src/reservations/volumes/folderPod.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { AGENTS } from '../../../common/schema/mezzoKinds.ts';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
-import { ensureClaim } from '../../../operator/src/controllers/volume/ensureClaim.ts';
-import { claimName } from '../../../operator/src/controllers/volume/volumeNames.ts';
+import { ensureClaim } from '../../../operator/src/reservations/volumes/ensureClaim.ts';
+import { claimName } from '../../../operator/src/reservations/volumes/volumeNames.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { NODES, PERSISTENT_VOLUME_CLAIMS, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';

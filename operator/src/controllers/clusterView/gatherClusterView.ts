@@ -8,8 +8,8 @@ import { DEFAULT_AGENT_PORT, hostnameOf, ipOf } from '../framework/accept/wireOf
 import type { PortRange } from '../framework/pod/podConfig.ts';
 import { joined } from '../framework/pod/portRanges.ts';
 import type { FrameworkSummary } from '../framework/types.ts';
-import { reservesResources } from '../reservation/operationRecords.ts';
-import { isOnOneAgent } from '../reservation/planOperation.ts';
+import { reservesResources } from '../../reservations/operationRecords.ts';
+import { isOnOneAgent } from '../../reservations/planOperation.ts';
 import type { Offer } from '../scheduling/types.ts';
 import type { World } from '../../runtime/world.ts';
 import { timeOf } from '../../tasks/taskView.ts';

@@ -1,7 +1,7 @@
 import { type FrameworkId, frameworkId, type OfferId } from '../../../../common/model/ids.ts';
 import type { RelayedCall, RelayHello, RelayReply } from '../../../../common/schema/http/executorRelay.ts';
 import type { CallOf } from '../../../../common/schema/mesos/call.ts';
-import type { OperationRecord } from '../reservation/operationRecords.ts';
+import type { OperationRecord } from '../../reservations/operationRecords.ts';
 import { OfferCalls } from './accept/offerCalls.ts';
 import { type OfferEventsOptions, offerEvents } from './accept/offerEvents.ts';
 import { OperationCalls } from './accept/operationCalls.ts';

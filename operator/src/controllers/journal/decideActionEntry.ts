@@ -3,8 +3,8 @@ import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import { MAX_ID_LENGTH } from '../../../../common/schema/mesos/framework.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import type { ActingCall, ActingFramework, FrameworkAction } from '../framework/types.ts';
-import type { ReservationOperation } from '../reservation/planOperation.ts';
-import type { VolumeOperation, VolumeRequest } from '../reservation/planVolume.ts';
+import type { ReservationOperation } from '../../reservations/planOperation.ts';
+import type { VolumeOperation, VolumeRequest } from '../../reservations/planVolume.ts';
 
 export interface ActionEntryInput {
   readonly framework: ActingFramework;

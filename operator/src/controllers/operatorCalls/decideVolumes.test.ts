@@ -5,7 +5,7 @@ import { FrameworkHarness } from '../../../../test/support/frameworkHarness.ts';
 import { parseOperatorCall } from '../../../../common/schema/mesos/operatorCall.ts';
 import { RESERVATIONS, type ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { ClusterView } from '../clusterView/types.ts';
-import { DESTROYED } from '../reservation/volumeObjects.ts';
+import { DESTROYED } from '../../reservations/volumeObjects.ts';
 import { planCall, type WriteCall } from './planCall.ts';
 import type { CallPlan, PlannedWrite } from './types.ts';
 

@@ -13,10 +13,10 @@ import {
   type ViewedTask,
 } from '../clusterView/types.ts';
 import { type VolumeOperationType, volumesAsked } from '../framework/accept/volumeOperations.ts';
-import type { ReservationChange } from '../reservation/planOperation.ts';
-import { planVolume } from '../reservation/planVolume.ts';
-import { usedByReservation } from '../reservation/reservedUse.ts';
-import { DESTROYED, type VolumeSource, writtenSources } from '../reservation/volumeObjects.ts';
+import type { ReservationChange } from '../../reservations/planOperation.ts';
+import { planVolume } from '../../reservations/planVolume.ts';
+import { usedByReservation } from '../../reservations/reservedUse.ts';
+import { DESTROYED, type VolumeSource, writtenSources } from '../../reservations/volumeObjects.ts';
 import { refuseAs } from './planning.ts';
 import type { CallPlan, PlannedWrite } from './types.ts';
 

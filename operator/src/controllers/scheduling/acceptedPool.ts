@@ -1,6 +1,6 @@
 import { add, fits, isEmpty, min, type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
 import type { OutstandingOffer, ReservedPart } from '../../allocator/offerBook.ts';
-import type { OfferPool } from '../reservation/planOperation.ts';
+import type { OfferPool } from '../../reservations/planOperation.ts';
 
 /** How a reservation is used: in amounts, or as a volume, exclusive or shared. */
 export type PartKind = 'plain' | 'volume' | 'sharedVolume';

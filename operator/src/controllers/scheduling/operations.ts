@@ -7,9 +7,9 @@ import type { TierGate } from '../../capacity/tierGate.ts';
 import type {
   FrameworkReservations,
   OperationResult,
-} from '../reservation/frameworkReservations.ts';
-import { planOperation, type ReservationOperation } from '../reservation/planOperation.ts';
-import { isVolumeOperation, planVolume, type VolumeOperation } from '../reservation/planVolume.ts';
+} from '../../reservations/frameworkReservations.ts';
+import { planOperation, type ReservationOperation } from '../../reservations/planOperation.ts';
+import { isVolumeOperation, planVolume, type VolumeOperation } from '../../reservations/planVolume.ts';
 import type { World } from '../../runtime/world.ts';
 import { isGated } from '../../tasks/agentOfPod.ts';
 import type { Launcher } from '../../tasks/launcher.ts';

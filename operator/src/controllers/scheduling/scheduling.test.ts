@@ -25,7 +25,7 @@ import type { InverseOffer } from '../../allocator/inverseOfferBook.ts';
 import type { Unavailability } from '../../allocator/offerBook.ts';
 import { matchesNode } from '../../placement/podRules/nodeSelector.ts';
 import type { CapacityHold } from '../../capacity/capacityHold.ts';
-import { createFrameworkReservations } from '../reservation/frameworkReservations.ts';
+import { createFrameworkReservations } from '../../reservations/frameworkReservations.ts';
 import type { Launch, Launcher, LaunchFailure, LaunchResult } from '../../tasks/launcher.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import type { BackOff } from './offerBackOffs.ts';

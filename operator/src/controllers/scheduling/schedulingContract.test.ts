@@ -2,7 +2,7 @@ import { describe } from '@jest/globals';
 import { describeScheduling } from '../../../../test/contract/scheduling.contract.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import { NO_METRICS } from '../../../../test/support/operatorWorld.ts';
-import { createFrameworkReservations } from '../reservation/frameworkReservations.ts';
+import { createFrameworkReservations } from '../../reservations/frameworkReservations.ts';
 import { createLauncher } from '../../tasks/launcher.ts';
 import { createScheduling } from './scheduling.ts';
 

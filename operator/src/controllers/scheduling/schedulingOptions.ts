@@ -5,7 +5,7 @@ import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Metrics } from '../../../../common/ports/metrics.ts';
 import type { Unavailability } from '../../allocator/offerBook.ts';
 import type { CapacityHold } from '../../capacity/capacityHold.ts';
-import type { FrameworkReservations } from '../reservation/frameworkReservations.ts';
+import type { FrameworkReservations } from '../../reservations/frameworkReservations.ts';
 import type { World } from '../../runtime/world.ts';
 import type { Launcher } from '../../tasks/launcher.ts';
 import type { BackOff } from './offerBackOffs.ts';

@@ -9,9 +9,9 @@ import type { InverseOffer } from '../../allocator/inverseOfferBook.ts';
 import type { OutstandingOffer } from '../../allocator/offerBook.ts';
 import type { SeenCluster } from '../../placement/podRules/seen.ts';
 import type { PodPlaces } from '../../capacity/podPlaces.ts';
-import type { OperationResult } from '../reservation/frameworkReservations.ts';
-import type { ReservationOperation } from '../reservation/planOperation.ts';
-import type { VolumeOperation } from '../reservation/planVolume.ts';
+import type { OperationResult } from '../../reservations/frameworkReservations.ts';
+import type { ReservationOperation } from '../../reservations/planOperation.ts';
+import type { VolumeOperation } from '../../reservations/planVolume.ts';
 import type { LaunchFailure } from '../../tasks/launcher.ts';
 
 /**

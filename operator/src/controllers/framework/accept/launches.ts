@@ -13,9 +13,9 @@ import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { type CallOf, refuseMsOf } from '../../../../../common/schema/mesos/call.ts';
 import type { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
-import type { OperationResult } from '../../reservation/frameworkReservations.ts';
-import type { ReservationOperation } from '../../reservation/planOperation.ts';
-import type { VolumeOperation } from '../../reservation/planVolume.ts';
+import type { OperationResult } from '../../../reservations/frameworkReservations.ts';
+import type { ReservationOperation } from '../../../reservations/planOperation.ts';
+import type { VolumeOperation } from '../../../reservations/planVolume.ts';
 import type {
   LaunchRequest,
   Offer,

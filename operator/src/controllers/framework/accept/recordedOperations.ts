@@ -13,7 +13,7 @@ import {
   recordsOn,
   type StoredRecord,
   UNACKNOWLEDGED,
-} from '../../reservation/operationRecords.ts';
+} from '../../../reservations/operationRecords.ts';
 import { writeQueue } from '../writeQueue.ts';
 import { type OperationStatuses, operationUuid } from './operationStatuses.ts';
 

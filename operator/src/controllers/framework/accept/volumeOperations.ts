@@ -7,7 +7,7 @@ import {
   amountsFromMesos,
   type MesosResource,
 } from '../../../../../common/schema/mesos/resource.ts';
-import type { VolumeOperation, VolumeRequest } from '../../reservation/planVolume.ts';
+import type { VolumeOperation, VolumeRequest } from '../../../reservations/planVolume.ts';
 import { type AcceptContext, stackOfResource } from './operationResources.ts';
 
 type Unnamed<Operation> = Operation extends unknown ? Omit<Operation, 'operation'> : never;

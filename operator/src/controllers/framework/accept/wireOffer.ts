@@ -15,7 +15,7 @@ import {
 import type { ReservationObject } from '../../../../../common/schema/mezzoKinds.ts';
 import type { InverseOffer } from '../../../allocator/inverseOfferBook.ts';
 import type { Unavailability } from '../../../allocator/offerBook.ts';
-import { stackOf } from '../../reservation/planOperation.ts';
+import { stackOf } from '../../../reservations/planOperation.ts';
 import type { Offer } from '../../scheduling/types.ts';
 
 /** Port and path where old clients expect a Mesos agent. */

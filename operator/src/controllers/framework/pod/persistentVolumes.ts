@@ -3,7 +3,7 @@ import type { PodVolume, VolumeMount } from '../../../../../common/schema/kubeOb
 import { printable } from '../../../../../common/schema/mesos/framework.ts';
 import { amountFromScalar, type MesosResource } from '../../../../../common/schema/mesos/resource.ts';
 import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
-import { claimName } from '../../volume/volumeNames.ts';
+import { claimName } from '../../../reservations/volumes/volumeNames.ts';
 import type { HeldVolume } from './podConfig.ts';
 import type { PodContext, Translated } from './podContext.ts';
 import { mountPathOf } from './volumes.ts';

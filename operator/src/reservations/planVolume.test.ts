@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { agentId, frameworkId } from '../../../../common/model/ids.ts';
-import type { ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
-import { parseResources } from '../../../../common/schema/quantity.ts';
+import { agentId, frameworkId } from '../../../common/model/ids.ts';
+import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import { parseResources } from '../../../common/schema/quantity.ts';
 import { bindReservations } from './bindReservations.ts';
 import { type OfferPool, type OperationPlan, partOf } from './planOperation.ts';
 import { planVolume, type VolumeOperation, type VolumeRequest } from './planVolume.ts';

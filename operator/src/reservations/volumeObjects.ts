@@ -1,6 +1,6 @@
-import type { Resources } from '../../../../common/model/resources.ts';
-import type { ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
-import { formatQuantity, parseQuantity } from '../../../../common/schema/quantity.ts';
+import type { Resources } from '../../../common/model/resources.ts';
+import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import { formatQuantity, parseQuantity } from '../../../common/schema/quantity.ts';
 
 /** Fields and annotations of a persistent volume on its Reservation object. */
 

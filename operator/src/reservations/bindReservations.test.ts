@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { resources as amounts } from '../../../../common/model/resources.ts';
-import type { ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
+import { resources as amounts } from '../../../common/model/resources.ts';
+import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { type BindAgent, bindReservations } from './bindReservations.ts';
 import { reservedByAgent } from './reservedByAgent.ts';
 

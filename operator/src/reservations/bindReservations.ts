@@ -9,10 +9,10 @@ import {
   shortfall,
   subtract,
   sumOf,
-} from '../../../../common/model/resources.ts';
-import { isAllocatableTo } from '../../../../common/model/rolePaths.ts';
-import type { ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
-import { formatQuantity, parseResources } from '../../../../common/schema/quantity.ts';
+} from '../../../common/model/resources.ts';
+import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
+import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import { formatQuantity, parseResources } from '../../../common/schema/quantity.ts';
 import { isVolume, sourcesOf, type VolumeSource } from './volumeObjects.ts';
 
 /** Why a reservation is not fully bound; `Bound` when it is. */

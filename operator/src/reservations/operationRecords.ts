@@ -1,5 +1,5 @@
-import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
-import type { ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { isDestroyed } from './volumeObjects.ts';
 
 /** An operation with an id, whose outcome must be reported to its framework. */

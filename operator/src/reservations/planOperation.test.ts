@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { agentId, frameworkId, rolePath } from '../../../../common/model/ids.ts';
-import type { Resources } from '../../../../common/model/resources.ts';
-import type { ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
+import { agentId, frameworkId, rolePath } from '../../../common/model/ids.ts';
+import type { Resources } from '../../../common/model/resources.ts';
+import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import {
   type OfferPool,
   planOperation,

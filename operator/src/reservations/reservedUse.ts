@@ -1,7 +1,7 @@
-import type { AgentReservation } from '../../allocator/types.ts';
-import { add, isEmpty, min, type Resources, subtract } from '../../../../common/model/resources.ts';
-import { isAllocatableTo } from '../../../../common/model/rolePaths.ts';
-import type { TaskView } from '../../tasks/taskView.ts';
+import type { AgentReservation } from '../allocator/types.ts';
+import { add, isEmpty, min, type Resources, subtract } from '../../../common/model/resources.ts';
+import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
+import type { TaskView } from '../tasks/taskView.ts';
 
 /**
  * Resources that tasks use of each reservation, by its id, over all agents. A task is charged to the reservation of the

@@ -13,7 +13,7 @@ import type { WorkResult } from '../../runtime/workQueue.ts';
 import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { API_VERSION, RESERVATIONS, type ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
-import { recordsOn, UNACKNOWLEDGED } from '../reservation/operationRecords.ts';
+import { recordsOn, UNACKNOWLEDGED } from '../operationRecords.ts';
 import {
   DESTROYED,
   FOLDER_MADE,
@@ -21,7 +21,7 @@ import {
   isVolume,
   VOLUME_FINALIZER,
   volumeSize,
-} from '../reservation/volumeObjects.ts';
+} from '../volumeObjects.ts';
 import type { World } from '../../runtime/world.ts';
 import { isTaskPod, taskViewOf } from '../../tasks/taskView.ts';
 import type { PersistentVolumeObject } from './claims.ts';

@@ -1,5 +1,5 @@
-import { shortHash } from '../../../../common/model/hash.ts';
-import type { AgentId, FrameworkId, RolePath } from '../../../../common/model/ids.ts';
+import { shortHash } from '../../../common/model/hash.ts';
+import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import {
   add,
   equal,
@@ -9,11 +9,11 @@ import {
   type Resources,
   shortfall,
   subtract,
-} from '../../../../common/model/resources.ts';
-import { isAllocatableTo } from '../../../../common/model/rolePaths.ts';
-import { API_VERSION, RESERVATIONS, type ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
-import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
-import type { ReservedPart } from '../../allocator/offerBook.ts';
+} from '../../../common/model/resources.ts';
+import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
+import { API_VERSION, RESERVATIONS, type ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import { formatResources, parseResources } from '../../../common/schema/quantity.ts';
+import type { ReservedPart } from '../allocator/offerBook.ts';
 import type { OperationRecord } from './operationRecords.ts';
 import { isVolume, type VolumeSource } from './volumeObjects.ts';
 

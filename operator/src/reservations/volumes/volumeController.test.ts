@@ -7,9 +7,9 @@ import type { KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.t
 import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { RESERVATIONS, type ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
-import { UNACKNOWLEDGED } from '../reservation/operationRecords.ts';
-import { volumeObject } from '../reservation/planVolume.ts';
-import { DESTROYED, FOLDER_MADE } from '../reservation/volumeObjects.ts';
+import { UNACKNOWLEDGED } from '../operationRecords.ts';
+import { volumeObject } from '../planVolume.ts';
+import { DESTROYED, FOLDER_MADE } from '../volumeObjects.ts';
 import type { PersistentVolumeObject } from './claims.ts';
 import { createVolumeController, type VolumeController } from './volumeController.ts';
 
