@@ -4,8 +4,8 @@ import { createFrameworkReservations } from '../../operator/src/reservations/fra
 import {
   createScheduling,
   type SchedulingLoop,
-} from '../../operator/src/controllers/scheduling/scheduling.ts';
-import type { Offer } from '../../operator/src/controllers/scheduling/types.ts';
+} from '../../operator/src/offers/scheduling.ts';
+import type { Offer } from '../../operator/src/offers/types.ts';
 import { AssumedPods } from '../../operator/src/tasks/assumedPods.ts';
 import type { LaunchQueue } from '../../operator/src/tasks/launcher.ts';
 import { DEFAULT_CONFIG } from '../../operator/src/manager/operatorConfig.ts';

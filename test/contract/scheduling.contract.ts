@@ -6,7 +6,7 @@ import type {
   Offer,
   PerformOutcome,
   Scheduling,
-} from '../../operator/src/controllers/scheduling/types.ts';
+} from '../../operator/src/offers/types.ts';
 import type { LaunchFailure } from '../../operator/src/tasks/launcher.ts';
 import {
   agentId,

@@ -2,7 +2,7 @@ import {
   createUsageBoard,
   type UsageBoard,
 } from '../../operator/src/capacity/usage.ts';
-import type { Offer } from '../../operator/src/controllers/scheduling/types.ts';
+import type { Offer } from '../../operator/src/offers/types.ts';
 import { ChangeCauses } from '../../operator/src/runtime/changeCauses.ts';
 import {
   type ControllerName,

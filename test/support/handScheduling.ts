@@ -8,10 +8,10 @@ import {
   volumeNames,
   volumeObject,
 } from '../../operator/src/reservations/planVolume.ts';
-import type { AcceptedPool } from '../../operator/src/controllers/scheduling/acceptedPool.ts';
-import { ConnectedFrameworks } from '../../operator/src/controllers/scheduling/connectedFrameworks.ts';
-import { LaunchRoom } from '../../operator/src/controllers/scheduling/launchRoom.ts';
-import { placedPod } from '../../operator/src/controllers/scheduling/placedPod.ts';
+import type { AcceptedPool } from '../../operator/src/offers/acceptedPool.ts';
+import { ConnectedFrameworks } from '../../operator/src/offers/connectedFrameworks.ts';
+import { LaunchRoom } from '../../operator/src/offers/launchRoom.ts';
+import { placedPod } from '../../operator/src/offers/placedPod.ts';
 import type {
   FrameworkCallbacks,
   FrameworkRegistration,
@@ -22,7 +22,7 @@ import type {
   OperationVerdict,
   PerformOutcome,
   Scheduling,
-} from '../../operator/src/controllers/scheduling/types.ts';
+} from '../../operator/src/offers/types.ts';
 import type { World } from '../../operator/src/runtime/world.ts';
 import { agentOfPod } from '../../operator/src/tasks/agentOfPod.ts';
 import type { LaunchFailure } from '../../operator/src/tasks/launcher.ts';

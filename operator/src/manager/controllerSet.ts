@@ -30,9 +30,9 @@ import { createFrameworkReservations } from '../reservations/frameworkReservatio
 import { createReservationController } from '../reservations/reservationController.ts';
 import { reservedNow } from '../reservations/reservedByAgent.ts';
 import { createRoleController } from '../controllers/role/roleController.ts';
-import { createLedgerAudit, type LedgerAudit } from '../controllers/scheduling/ledgerAudit.ts';
-import { reportBackOff } from '../controllers/scheduling/reportBackOff.ts';
-import { createScheduling, type SchedulingLoop } from '../controllers/scheduling/scheduling.ts';
+import { createLedgerAudit, type LedgerAudit } from '../offers/ledgerAudit.ts';
+import { reportBackOff } from '../offers/reportBackOff.ts';
+import { createScheduling, type SchedulingLoop } from '../offers/scheduling.ts';
 import { decideServiceJob } from '../controllers/serviceJob/decideServiceJob.ts';
 import { prepareServiceJobs } from '../controllers/serviceJob/prepareServiceJobs.ts';
 import type { ChangeCauses } from '../runtime/changeCauses.ts';

@@ -5,7 +5,7 @@ import { OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
 import { frameworkId, type OfferId, rolePath, taskId } from '../../../common/model/ids.ts';
 import { type KubeApi, KubeApiError } from '../../../common/ports/kubeApi.ts';
 import { RESERVATIONS, type ReservationObject } from '../../../common/schema/mezzoKinds.ts';
-import type { FrameworkCallbacks, Offer, OfferOperation } from '../controllers/scheduling/types.ts';
+import type { FrameworkCallbacks, Offer, OfferOperation } from '../offers/types.ts';
 import type { OperationResult } from './frameworkReservations.ts';
 
 const F = frameworkId('f');

@@ -5,7 +5,7 @@ import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
-import { driftOfAmounts } from '../controllers/scheduling/decideLedgerDrift.ts';
+import { driftOfAmounts } from '../offers/decideLedgerDrift.ts';
 import { agentOfPod } from './agentOfPod.ts';
 
 /** The nodes that a Pod can refer to: bound, chosen and nominated. */

@@ -6,9 +6,9 @@ import {
   decideRescinds,
   newestFirst,
   type RescindReason,
-} from '../../../operator/src/controllers/scheduling/decideRescinds.ts';
-import { OfferBackOffs } from '../../../operator/src/controllers/scheduling/offerBackOffs.ts';
-import { offersToMeetLimits } from '../../../operator/src/controllers/scheduling/rescindRules.ts';
+} from '../../../operator/src/offers/decideRescinds.ts';
+import { OfferBackOffs } from '../../../operator/src/offers/offerBackOffs.ts';
+import { offersToMeetLimits } from '../../../operator/src/offers/rescindRules.ts';
 import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import { isEmpty, sumOf } from '../../../common/model/resources.ts';
 import type { OutstandingOffer } from '../../../operator/src/allocator/offerBook.ts';

@@ -10,7 +10,7 @@ import { joined } from '../framework/pod/portRanges.ts';
 import type { FrameworkSummary } from '../framework/types.ts';
 import { reservesResources } from '../../reservations/operationRecords.ts';
 import { isOnOneAgent } from '../../reservations/planOperation.ts';
-import type { Offer } from '../scheduling/types.ts';
+import type { Offer } from '../../offers/types.ts';
 import type { World } from '../../runtime/world.ts';
 import { timeOf } from '../../tasks/taskView.ts';
 import type { ViewInput } from '../views/gatherViews.ts';

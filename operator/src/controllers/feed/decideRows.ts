@@ -12,7 +12,7 @@ import type {
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { AgentFigures } from '../../capacity/snapshot.ts';
 import { ZONE } from '../../placement/jobPlaces.ts';
-import type { Offer } from '../scheduling/types.ts';
+import type { Offer } from '../../offers/types.ts';
 import { type TaskView, timeOf } from '../../tasks/taskView.ts';
 
 // Builds the rows of the feed from the objects they show. Readers see these rows change with their objects.

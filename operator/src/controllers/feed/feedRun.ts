@@ -3,7 +3,7 @@ import type { Logger } from '../../../../common/ports/logger.ts';
 import { inSlices } from '../../runtime/inSlices.ts';
 import { notReadySinceMs } from '../agent/declareLost.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
-import type { SchedulingLoop } from '../scheduling/scheduling.ts';
+import type { SchedulingLoop } from '../../offers/scheduling.ts';
 import type { World } from '../../runtime/world.ts';
 import { AgentRows } from './agentRows.ts';
 import { type FeedChanges, FeedHistory } from './feedChanges.ts';

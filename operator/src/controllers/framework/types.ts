@@ -9,7 +9,7 @@ import type { MesosReason, MesosTaskState, SchedulerEvent } from '../../../../co
 import type { MesosCapability } from '../../../../common/schema/mesos/framework.ts';
 import type { ReservationOperation } from '../../reservations/planOperation.ts';
 import type { VolumeOperation } from '../../reservations/planVolume.ts';
-import type { Scheduling } from '../scheduling/types.ts';
+import type { Scheduling } from '../../offers/types.ts';
 import type { World } from '../../runtime/world.ts';
 import type { FetcherConfig, PortRange } from './pod/podConfig.ts';
 import type { Privilege } from './pod/privileges.ts';

@@ -15,7 +15,7 @@ import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { attributesOf } from '../../capacity/agents.ts';
 import { type CapacityHold } from '../../capacity/capacityHold.ts';
-import type { FrameworkCallbacks, LaunchRequest, Offer, Scheduling } from '../scheduling/types.ts';
+import type { FrameworkCallbacks, LaunchRequest, Offer, Scheduling } from '../../offers/types.ts';
 import type { World } from '../../runtime/world.ts';
 import type { LaunchFailure } from '../../tasks/launcher.ts';
 import { podRefusal } from '../../tasks/podRefusal.ts';

@@ -14,7 +14,7 @@ import { type CapacityHold } from '../../capacity/capacityHold.ts';
 import type { Ledger } from '../../capacity/ledger.ts';
 import { type PodPlaces, podLimitOf } from '../../capacity/podPlaces.ts';
 import type { JobFramework } from '../job/jobFramework.ts';
-import type { SchedulingLoop } from '../scheduling/scheduling.ts';
+import type { SchedulingLoop } from '../../offers/scheduling.ts';
 import { isoTime } from '../../runtime/rules/conditions.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';

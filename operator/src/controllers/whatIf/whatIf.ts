@@ -21,7 +21,7 @@ import { preemptsFromMs } from '../job/mayPreempt.ts';
 import { refusalsOf } from '../../placement/refusals.ts';
 import type { JobFault } from '../job/types.ts';
 import type { PreemptionController } from '../preemption/preemptionController.ts';
-import type { SchedulingLoop } from '../scheduling/scheduling.ts';
+import type { SchedulingLoop } from '../../offers/scheduling.ts';
 import type { World } from '../../runtime/world.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import type { TaskView } from '../../tasks/taskView.ts';

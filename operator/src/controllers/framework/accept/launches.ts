@@ -22,7 +22,7 @@ import type {
   OfferOperation,
   OperationVerdict,
   Scheduling,
-} from '../../scheduling/types.ts';
+} from '../../../offers/types.ts';
 import type { LaunchFailure } from '../../../tasks/launcher.ts';
 import type { ExecutorLaunches } from '../executor/executorLaunches.ts';
 import { taskGroupToPod } from '../pod/groupToPod.ts';

@@ -1,6 +1,6 @@
 import type { AgentId, FrameworkId } from '../../../../../common/model/ids.ts';
 import type { SchedulerEvent } from '../../../../../common/schema/mesos/event.ts';
-import type { FrameworkCallbacks } from '../../scheduling/types.ts';
+import type { FrameworkCallbacks } from '../../../offers/types.ts';
 import type { Registration } from '../registration/registration.ts';
 import type { FrameworkHubOptions } from '../types.ts';
 import type { Launches } from './launches.ts';

@@ -16,7 +16,7 @@ import type { ReservationObject } from '../../../../../common/schema/mezzoKinds.
 import type { InverseOffer } from '../../../allocator/inverseOfferBook.ts';
 import type { Unavailability } from '../../../allocator/offerBook.ts';
 import { stackOf } from '../../../reservations/planOperation.ts';
-import type { Offer } from '../../scheduling/types.ts';
+import type { Offer } from '../../../offers/types.ts';
 
 /** Port and path where old clients expect a Mesos agent. */
 export const DEFAULT_AGENT_PORT = 5051;

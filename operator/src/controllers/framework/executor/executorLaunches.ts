@@ -4,7 +4,7 @@ import type { CancelTimer, Clock } from '../../../../../common/ports/clock.ts';
 import type { IdSource } from '../../../../../common/ports/idSource.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
-import type { LaunchRequest } from '../../scheduling/types.ts';
+import type { LaunchRequest } from '../../../offers/types.ts';
 import { TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
 import type { LaunchFailure } from '../../../tasks/launcher.ts';
 import { taskPodName } from '../names.ts';

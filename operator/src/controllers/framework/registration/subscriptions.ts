@@ -4,7 +4,7 @@ import type { CallOf } from '../../../../../common/schema/mesos/call.ts';
 import { ipToMesosInt, type WireMasterInfo } from '../../../../../common/schema/mesos/event.ts';
 import { rolesOf } from '../../../../../common/schema/mesos/framework.ts';
 import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
-import type { FrameworkCallbacks, FrameworkRegistration } from '../../scheduling/types.ts';
+import type { FrameworkCallbacks, FrameworkRegistration } from '../../../offers/types.ts';
 import type { EventSink, FrameworkHubOptions, FrameworkProfile, Principal } from '../types.ts';
 import { decideSubscription, decideUpdate } from './decideSubscription.ts';
 import type { FrameworkSaves } from './frameworkSaves.ts';

@@ -1,6 +1,6 @@
 import type { TaskId } from '../../../../../common/model/ids.ts';
 import type { MesosReason, MesosTaskState } from '../../../../../common/schema/mesos/event.ts';
-import type { LaunchVerdict } from '../../scheduling/types.ts';
+import type { LaunchVerdict } from '../../../offers/types.ts';
 import type { LaunchFailure } from '../../../tasks/launcher.ts';
 import { limitRangeFault } from '../../../tasks/podRefusal.ts';
 

@@ -1,0 +1,49 @@
+import { expect, test } from '@jest/globals';
+import { agentId, frameworkId, offerId, rolePath } from '../../../common/model/ids.ts';
+import { AcceptedPool, type PartKind } from './acceptedPool.ts';
+
+const part = (reservationId: string, disk: number) => ({
+  role: rolePath('eng'),
+  resources: { disk },
+  reservationId,
+});
+
+const KINDS: Readonly<Record<string, PartKind>> = { own: 'volume', common: 'sharedVolume' };
+
+/** A pool with 10 unreserved disk, 20 reserved, a volume of 30 and a shared volume of 40. */
+const pool = (): AcceptedPool =>
+  new AcceptedPool(
+    [
+      {
+        id: offerId('o'),
+        framework: frameworkId('f'),
+        role: rolePath('eng'),
+        agent: agentId('a'),
+        resources: { disk: 60 },
+        revocable: {},
+        reserved: { disk: 50 },
+        reservedBy: [part('r', 20), part('own', 30), part('common', 40)],
+        fromHold: {},
+        issuedAtMs: 0,
+      },
+    ],
+    () => (name) => KINDS[name] ?? 'plain',
+  );
+
+test('a launch cannot use the disk of a volume that it does not name', () => {
+  expect(pool().holds({ resources: { disk: 31 }, revocable: {} })).toBe(false);
+  const accepted = pool();
+  expect(accepted.take({ resources: { disk: 30 }, revocable: {} })).toEqual({ disk: 20 });
+  expect(accepted.resources).toEqual({ disk: 30 });
+});
+
+test('an exclusive volume is taken whole and only once, while a shared volume is not counted and can be reused', () => {
+  const accepted = pool();
+  const wanted = { resources: { disk: 35 }, revocable: {}, volumes: ['own', 'common'] };
+  expect(accepted.missingVolume(wanted)).toBeUndefined();
+  expect(accepted.holds(wanted)).toBe(true);
+  expect(accepted.take(wanted)).toEqual({ disk: 35 });
+  expect(accepted.resources).toEqual({ disk: 25 });
+  expect(accepted.missingVolume(wanted)).toBe('own');
+  expect(accepted.missingVolume({ ...wanted, volumes: ['common'] })).toBeUndefined();
+});

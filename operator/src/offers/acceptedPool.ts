@@ -1,0 +1,101 @@
+import { add, fits, isEmpty, min, type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
+import type { OutstandingOffer, ReservedPart } from '../allocator/offerBook.ts';
+import type { OfferPool } from '../reservations/planOperation.ts';
+
+/** How a reservation is used: in amounts, or as a volume, exclusive or shared. */
+export type PartKind = 'plain' | 'volume' | 'sharedVolume';
+
+/** The resources of a launch. */
+interface LaunchResources {
+  /** Includes volumes that are not shared. */
+  readonly resources: Resources;
+  readonly revocable: Resources;
+  readonly volumes?: readonly string[];
+}
+
+/** The remaining resources of accepted offers while their operations are applied in order. */
+export class AcceptedPool {
+  /** Returns the kind of each reservation; called once for all parts. */
+  readonly #kinds: () => (reservation: string) => PartKind;
+  #unreserved: Resources;
+  #plain: readonly ReservedPart[] = [];
+  #volumes: readonly ReservedPart[] = [];
+  #shared: readonly ReservedPart[] = [];
+  #revocable: Resources;
+
+  constructor(offers: readonly OutstandingOffer[], kinds: () => (reservation: string) => PartKind) {
+    this.#kinds = kinds;
+    this.#unreserved = sumOf(offers.map((offer) => subtract(offer.resources, offer.reserved)));
+    this.#setParts(offers.flatMap((offer) => offer.reservedBy ?? withoutName(offer)));
+    this.#revocable = sumOf(offers.map((offer) => offer.revocable));
+  }
+
+  get revocable(): Resources {
+    return this.#revocable;
+  }
+
+  /** Reserved and unreserved resources, without shared volumes. */
+  get resources(): Resources {
+    return sumOf([this.#unreserved, amountsIn(this.#plain), amountsIn(this.#volumes)]);
+  }
+
+  get forReservations(): OfferPool {
+    const parts = [...this.#plain, ...this.#volumes, ...this.#shared];
+    return { unreserved: this.#unreserved, parts };
+  }
+
+  /** Replaces the remaining resources after an operation on reservations. */
+  replace(pool: OfferPool): void {
+    this.#unreserved = pool.unreserved;
+    this.#setParts(pool.parts);
+  }
+
+  /** The first volume of a launch that is not in the offers. */
+  missingVolume({ volumes = [] }: LaunchResources): string | undefined {
+    const here = new Set([...this.#volumes, ...this.#shared].map((part) => part.reservationId));
+    return volumes.find((name) => !here.has(name));
+  }
+
+  holds(wanted: LaunchResources): boolean {
+    const plain = subtract(wanted.resources, amountsIn(this.#ownVolumes(wanted)));
+    const open = add(this.#unreserved, amountsIn(this.#plain));
+    return fits(plain, open) && fits(wanted.revocable, this.#revocable);
+  }
+
+  /** Takes the resources of a task; returns those that come from reservations and volumes. */
+  take(wanted: LaunchResources): Resources {
+    const own = this.#ownVolumes(wanted);
+    const plain = subtract(wanted.resources, amountsIn(own));
+    const reserved = min(plain, amountsIn(this.#plain));
+    let open = reserved;
+    this.#plain = this.#plain.flatMap((part) => {
+      const amount = min(open, part.resources);
+      open = subtract(open, amount);
+      const rest = subtract(part.resources, amount);
+      return isEmpty(rest) ? [] : [{ ...part, resources: rest }];
+    });
+    this.#volumes = this.#volumes.filter((part) => !own.includes(part));
+    this.#unreserved = subtract(this.#unreserved, subtract(plain, reserved));
+    this.#revocable = subtract(this.#revocable, wanted.revocable);
+    return add(reserved, amountsIn(own));
+  }
+
+  #ownVolumes({ volumes = [] }: LaunchResources): readonly ReservedPart[] {
+    return this.#volumes.filter((part) => volumes.includes(part.reservationId));
+  }
+
+  #setParts(parts: readonly ReservedPart[]): void {
+    const kindOf = parts.length === 0 ? () => 'plain' : this.#kinds();
+    const of = (kind: PartKind) => parts.filter((part) => kindOf(part.reservationId) === kind);
+    this.#plain = of('plain');
+    this.#volumes = of('volume');
+    this.#shared = of('sharedVolume');
+  }
+}
+
+const amountsIn = (parts: readonly ReservedPart[]): Resources =>
+  sumOf(parts.map((part) => part.resources));
+
+function withoutName({ role, reserved }: OutstandingOffer): readonly ReservedPart[] {
+  return isEmpty(reserved) ? [] : [{ role, resources: reserved, reservationId: '' }];
+}

@@ -1,0 +1,355 @@
+import type {
+  AgentFacts,
+  AgentReservation,
+  Allocation,
+  AllocatorAgent,
+} from '../../allocator/types.ts';
+import { equalJson } from '../../../../common/model/hash.ts';
+import { type AgentId, agentId } from '../../../../common/model/ids.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { CacheEvent } from '../../runtime/cache.ts';
+import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { OutstandingOffer } from '../../allocator/offerBook.ts';
+import { allocatorAgentOf, isRecent, REVOCABLE_MAX_AGE_MS } from '../../capacity/agents.ts';
+import type { CapacityHold } from '../../capacity/capacityHold.ts';
+import { hasEnded, type Ledger, launchKeyOf, ledgerOf } from '../../capacity/ledger.ts';
+import { allocationsOn, openHoldsNow } from '../../capacity/snapshot.ts';
+import type { World } from '../../runtime/world.ts';
+import { agentOfPod } from '../../tasks/agentOfPod.ts';
+import type { Launcher } from '../../tasks/launcher.ts';
+import { isTaskPod, timeOf } from '../../tasks/taskView.ts';
+
+export interface AgentCacheSources {
+  readonly world: World;
+  readonly launcher: Pick<Launcher, 'assumed'>;
+  readonly clock: Pick<Clock, 'nowMs'>;
+  readonly holds: () => readonly CapacityHold[];
+  readonly reservations: () => ReadonlyMap<string, readonly AgentReservation[]>;
+  readonly inMaintenance: () => ReadonlySet<string>;
+  /** Returns the agents whose nodes may be down. Default: none. */
+  readonly suspects?: () => ReadonlySet<string>;
+  readonly offersOn: (agent: AgentId) => Iterable<OutstandingOffer>;
+}
+
+/** The capacity and allocations of one agent. */
+export interface AgentRecord {
+  /** Stays the same object until something changes that matters to the allocator. */
+  readonly facts: AgentFacts;
+  /** A ledger that covers only this agent. */
+  readonly ledger: Ledger;
+}
+
+/**
+ * The operator's cache of each agent's capacity and allocations. An agent is read again only after
+ * a change.
+ *
+ * Events of Pods, Nodes and Agents invalidate a record, and so does the end of an offer
+ * (`invalidate`). For sources without events, `detectChanges` compares the current state with the
+ * previous state: assumed Pods, holds, reservations, maintenance, suspect agents and estimates.
+ * Does not: ever unsubscribe; it lives as long as the caches.
+ */
+export class AgentCache {
+  readonly #sources: AgentCacheSources;
+  readonly #records = new Map<AgentId, AgentRecord>();
+  readonly #invalid = new Set<AgentId>();
+  #changed = new Set<AgentId>();
+  #assumed = new Map<string, Pod>();
+  #assumedOn = new Map<string, Pod[]>();
+  #holds = new Map<string, readonly CapacityHold[]>();
+  #reservations = new Map<string, readonly AgentReservation[]>();
+  #maintained: ReadonlySet<string> = new Set();
+  #suspects: ReadonlySet<string> = new Set();
+  /** When the revocable estimate of each agent was made. */
+  readonly #estimates = new Map<AgentId, number>();
+  /** Time at which the next estimate expires or becomes valid. */
+  #nextChangeMs = Number.POSITIVE_INFINITY;
+  #checkedAtMs = Number.NEGATIVE_INFINITY;
+  #version = 0;
+  readonly #followers = new Set<(agent: AgentId) => void>();
+
+  constructor(sources: AgentCacheSources) {
+    this.#sources = sources;
+    const { pods, nodes, agents } = sources.world;
+    pods.subscribe((event) => {
+      // A launch whose outcome is unknown counts again once its Pod is gone.
+      if (isAfterPodEnd(event) && sources.launcher.assumed().length === 0) return;
+      this.#invalidateName(agentOfPod(event.object));
+      if (event.kind === 'modified') this.#invalidateName(agentOfPod(event.previous));
+    });
+    nodes.subscribe(({ object }) => this.#invalidateName(object.metadata.name));
+    agents.subscribe(({ object }) => this.#invalidateName(object.metadata.name));
+  }
+
+  /** Increases whenever a record changes. */
+  get version(): number {
+    return this.#version;
+  }
+
+  /** Calls the follower for each agent now, and after each change of a record; returns a function that stops it. */
+  follow(follower: (agent: AgentId) => void): () => void {
+    for (const agent of this.#records.keys()) follower(agent);
+    this.#followers.add(follower);
+    return () => this.#followers.delete(follower);
+  }
+
+  invalidate(agent: AgentId): void {
+    this.#invalid.add(agent);
+  }
+
+  /** Detects changes that come without an event. */
+  detectChanges(): void {
+    const nowMs = this.#sources.clock.nowMs();
+    this.#compareAssumed();
+    this.#compareHolds();
+    this.#compareReservations();
+    this.#maintained = this.#compareNames(this.#maintained, this.#sources.inMaintenance());
+    this.#suspects = this.#compareNames(this.#suspects, this.#suspectsNow());
+    this.#expireEstimates(nowMs);
+    this.#checkedAtMs = nowMs;
+  }
+
+  /**
+   * Re-reads invalid records, one agent per step. Records invalidated in the meantime wait for the
+   * next call.
+   */
+  *refresh(): Generator<void, void> {
+    for (const agent of Array.from(this.#invalid)) {
+      if (this.#invalid.delete(agent)) this.#read(agent);
+      yield;
+    }
+  }
+
+  /** Agents whose facts changed since the last call. */
+  takeChanged(): ReadonlySet<AgentId> {
+    const changed = this.#changed;
+    this.#changed = new Set();
+    return changed;
+  }
+
+  record(agent: AgentId): AgentRecord | undefined {
+    return this.#records.get(agent);
+  }
+
+  /** The record of an agent, read again first if it is invalid. */
+  freshRecord(agent: AgentId): AgentRecord | undefined {
+    if (this.#invalid.delete(agent)) this.#read(agent);
+    return this.#records.get(agent);
+  }
+
+  records(): Iterable<AgentRecord> {
+    return this.#records.values();
+  }
+
+  /**
+   * Adds offers of free resources to the record, which avoids reading the agent again.
+   * Output: the new facts, or undefined if the record has to be read again for other reasons.
+   */
+  addOffers(agent: AgentId, offers: readonly Allocation[]): AgentFacts | undefined {
+    const record = this.#records.get(agent);
+    if (record === undefined || this.#invalid.has(agent)) return undefined;
+    const allocations = [...record.facts.allocations, ...offers];
+    const facts = { ...record.facts, allocations };
+    this.#records.set(agent, { ...record, facts });
+    this.#noteChange(agent);
+    return facts;
+  }
+
+  /** Returns the ids of all agents that have a record, and of all nodes that have no record yet. */
+  ids(): ReadonlySet<AgentId> {
+    const names = this.#sources.world.nodes.list().map((node) => agentId(node.metadata.name));
+    return new Set([...this.#records.keys(), ...names]);
+  }
+
+  /** True when a change of the agent was missed: its record is outdated, and was not invalidated. */
+  isWrong(agent: AgentId): boolean {
+    const nowMs = this.#sources.clock.nowMs();
+    // Changes caused only by the passage of time are detected by the next `detectChanges`.
+    const isLate = nowMs < this.#checkedAtMs || this.#hasAged(this.#estimates.get(agent), nowMs);
+    if (this.#invalid.has(agent) || isLate) return false;
+    const record = this.#records.get(agent);
+    return !equalJson(record?.facts ?? NO_FACTS, this.#readNow(agent).facts);
+  }
+
+  /** The figures of a node, read now instead of from its record. */
+  figures(node: Node): { readonly agent: AllocatorAgent; readonly ledger: Ledger } {
+    const id = agentId(node.metadata.name);
+    const ledger = this.#ledgerOn(id);
+    return { agent: this.#agentOf(id, node, ledger, this.#suspectsNow()), ledger };
+  }
+
+  #readNow(id: AgentId): AgentRecord {
+    const { world, offersOn } = this.#sources;
+    const node = world.nodes.get({ name: id });
+    const ledger = this.#ledgerOn(id);
+    const allocations = allocationsOn({
+      tasks: ledger.tasks,
+      offers: offersOn(id),
+      holds: this.#holds.get(id) ?? [],
+      reservations: this.#reservations,
+    });
+    const agent = node && this.#agentOf(id, node, ledger, this.#suspects);
+    return { facts: { agent, allocations }, ledger };
+  }
+
+  #ledgerOn(agent: AgentId): Ledger {
+    return ledgerOf(this.#sources.world.pods.byIndex('node', agent), this.#assumedHere(agent));
+  }
+
+  #suspectsNow(): ReadonlySet<string> {
+    return this.#sources.suspects?.() ?? NO_AGENTS;
+  }
+
+  #agentOf(id: AgentId, node: Node, ledger: Ledger, suspects: ReadonlySet<string>): AllocatorAgent {
+    const { world, clock } = this.#sources;
+    return allocatorAgentOf({
+      node,
+      agent: world.agents.get({ name: id }),
+      ledger,
+      reservations: this.#reservations.get(id) ?? [],
+      inMaintenance: this.#maintained.has(id),
+      isSuspect: suspects.has(id),
+      nowMs: clock.nowMs(),
+    });
+  }
+
+  #read(agent: AgentId): void {
+    this.#noteEstimate(agent, this.#sources.world.agents.get({ name: agent }));
+    const before = this.#records.get(agent);
+    const now = this.#readNow(agent);
+    this.#noteChange(agent);
+    const isGone = now.facts.agent === undefined && now.facts.allocations.length === 0;
+    if (isGone && now.ledger.podCount.size === 0) {
+      if (this.#records.delete(agent)) this.#changed.add(agent);
+      return;
+    }
+    const facts = before === undefined ? now.facts : withFormer(before.facts, now.facts);
+    this.#records.set(agent, { ...now, facts });
+    if (facts !== before?.facts) this.#changed.add(agent);
+  }
+
+  /** Notifies the followers. They must read the record later, because it is not complete yet. */
+  #noteChange(agent: AgentId): void {
+    this.#version += 1;
+    for (const follower of this.#followers) follower(agent);
+  }
+
+  #invalidateName(name: string | undefined): void {
+    if (name !== undefined && name !== '') this.#invalid.add(agentId(name));
+  }
+
+  /**
+   * True once the cache has the launched Pod. The cached Pod then counts instead of the assumed
+   * Pod.
+   */
+  #isCached(pod: Pod): boolean {
+    const { namespace = '', name } = pod.metadata;
+    const cached = this.#sources.world.pods.get({ namespace, name });
+    return cached !== undefined && isTaskPod(cached) && launchKeyOf(cached) === launchKeyOf(pod);
+  }
+
+  #compareAssumed(): void {
+    const now = new Map<string, Pod>();
+    for (const pod of this.#sources.launcher.assumed())
+      if (!this.#isCached(pod))
+        now.set(`${pod.metadata.namespace ?? ''}/${pod.metadata.name}`, pod);
+    const before = this.#assumed;
+    if (now.size === 0 && before.size === 0) return;
+    for (const [key, pod] of now)
+      if (before.get(key) !== pod) this.#invalidateName(agentOfPod(pod));
+    for (const [key, pod] of before)
+      if (now.get(key) !== pod) this.#invalidateName(agentOfPod(pod));
+    this.#assumed = now;
+    this.#assumedOn = Map.groupBy(now.values(), (pod) => agentOfPod(pod) ?? '');
+  }
+
+  #assumedHere(agent: AgentId): readonly Pod[] {
+    return this.#assumedOn.get(agent)?.filter((pod) => !this.#isCached(pod)) ?? [];
+  }
+
+  #compareHolds(): void {
+    const { world, holds } = this.#sources;
+    const open = openHoldsNow(world, this.#assumed.values(), holds());
+    const now = new Map(Map.groupBy(open, (hold): string => hold.agent));
+    this.#invalidateDifferences(this.#holds, now);
+    this.#holds = now;
+  }
+
+  #compareReservations(): void {
+    const now = new Map(this.#sources.reservations());
+    this.#invalidateDifferences(this.#reservations, now);
+    this.#reservations = now;
+  }
+
+  /** Invalidates the agents that are in only one of the two sets. Returns a copy of `now`. */
+  #compareNames(before: ReadonlySet<string>, now: ReadonlySet<string>): ReadonlySet<string> {
+    for (const name of now) if (!before.has(name)) this.#invalidateName(name);
+    for (const name of before) if (!now.has(name)) this.#invalidateName(name);
+    return new Set(now);
+  }
+
+  #invalidateDifferences<T>(before: ReadonlyMap<string, T>, now: ReadonlyMap<string, T>): void {
+    for (const [name, value] of now)
+      if (!equalJson(before.get(name), value)) this.#invalidateName(name);
+    for (const name of before.keys()) if (!now.has(name)) this.#invalidateName(name);
+  }
+
+  #noteEstimate(agent: AgentId, object: AgentObject | undefined): void {
+    const observedMs = timeOf(object?.status?.revocable?.observedAt);
+    if (observedMs === undefined) {
+      this.#estimates.delete(agent);
+      return;
+    }
+    this.#estimates.set(agent, observedMs);
+    const changeMs = changeAfter(observedMs, this.#sources.clock.nowMs());
+    this.#nextChangeMs = Math.min(this.#nextChangeMs, changeMs);
+  }
+
+  /** Estimates expire by time, and are valid again when the wall clock steps back. */
+  #expireEstimates(nowMs: number): void {
+    if (nowMs >= this.#checkedAtMs && nowMs < this.#nextChangeMs) return;
+    this.#nextChangeMs = Number.POSITIVE_INFINITY;
+    for (const [agent, observedMs] of this.#estimates) {
+      if (this.#hasAged(observedMs, nowMs)) this.#invalid.add(agent);
+      this.#nextChangeMs = Math.min(this.#nextChangeMs, changeAfter(observedMs, nowMs));
+    }
+  }
+
+  /** True if an estimate has expired or become valid since the last check. */
+  #hasAged(observedMs: number | undefined, nowMs: number): boolean {
+    return (
+      observedMs !== undefined &&
+      isRecent(observedMs, nowMs) !== isRecent(observedMs, this.#checkedAtMs)
+    );
+  }
+}
+
+/** Returns the next time at which an estimate becomes valid or expires. */
+function changeAfter(observedMs: number, nowMs: number): number {
+  const startMs = observedMs - REVOCABLE_MAX_AGE_MS;
+  if (nowMs < startMs) return startMs;
+  return isRecent(observedMs, nowMs)
+    ? observedMs + REVOCABLE_MAX_AGE_MS + 1
+    : Number.POSITIVE_INFINITY;
+}
+
+/**
+ * True for events of a Pod that had already ended, including its removal. Such a Pod no longer
+ * counts in `ledgerOf`.
+ */
+function isAfterPodEnd(event: CacheEvent<Pod>): boolean {
+  if (event.kind === 'added' || !hasEnded(event.object)) return false;
+  return event.kind === 'deleted' || hasEnded(event.previous);
+}
+
+/**
+ * Reuses the previous objects where nothing changed, because the ledger re-enters an agent only
+ * when it gets a different object.
+ */
+function withFormer(before: AgentFacts, now: AgentFacts): AgentFacts {
+  if (!equalJson(before.agent, now.agent)) return now;
+  return equalJson(before.allocations, now.allocations) ? before : { ...now, agent: before.agent };
+}
+
+const NO_AGENTS: ReadonlySet<string> = new Set();
+const NO_FACTS: AgentFacts = { agent: undefined, allocations: [] };

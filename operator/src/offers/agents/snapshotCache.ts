@@ -1,0 +1,51 @@
+import type { AllocatorAgent, AllocatorFramework, RoleSpec } from '../../allocator/types.ts';
+import type { AgentId } from '../../../../common/model/ids.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
+import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
+import type { AgentCache } from './agentCache.ts';
+
+/** A snapshot of all agents, built again only after the agent cache changed. */
+export class SnapshotCache {
+  readonly #cache: AgentCache;
+  #known: { readonly version: number; readonly of: Omit<GatheredSnapshot, 'roles'> } | undefined;
+
+  constructor(cache: AgentCache) {
+    this.#cache = cache;
+  }
+
+  /**
+   * Returns the current snapshot, without the filters and allocation counts that only the allocator
+   * has.
+   */
+  now(roles: readonly RoleSpec[], frameworks: readonly AllocatorFramework[]): GatheredSnapshot {
+    const cache = this.#cache;
+    cache.detectChanges();
+    for (const _ of cache.refresh());
+    if (this.#known?.version !== cache.version)
+      this.#known = { version: cache.version, of: assemble(cache) };
+    const { ledger, snapshot } = this.#known.of;
+    return { ledger, snapshot: { ...snapshot, roles, frameworks } };
+  }
+}
+
+function assemble(cache: AgentCache): GatheredSnapshot {
+  const agents: AllocatorAgent[] = [];
+  const records = [...cache.records()];
+  const foreign = new Map<AgentId, Resources>();
+  const podCount = new Map<AgentId, number>();
+  for (const { facts, ledger } of records) {
+    if (facts.agent !== undefined) agents.push(facts.agent);
+    for (const [agent, amounts] of ledger.foreign) foreign.set(agent, amounts);
+    for (const [agent, count] of ledger.podCount) podCount.set(agent, count);
+  }
+  return {
+    ledger: { tasks: records.flatMap((record) => record.ledger.tasks), foreign, podCount },
+    snapshot: {
+      agents,
+      roles: [],
+      frameworks: [],
+      allocations: records.flatMap((record) => record.facts.allocations),
+      filters: [],
+    },
+  };
+}

@@ -1,0 +1,221 @@
+import { compareOffers } from '../allocator/describePlan.ts';
+import type {
+  AgentFacts,
+  AllocatorAgent,
+  AllocatorSnapshot,
+  PlannedOffer,
+} from '../allocator/types.ts';
+import type { AgentId } from '../../../common/model/ids.ts';
+import type { OutstandingOffer, Unavailability } from '../allocator/offerBook.ts';
+import type { AgentCache } from './agents/agentCache.ts';
+import type { ConnectedFrameworks } from './connectedFrameworks.ts';
+import { decideRescinds, newestFirst, type Rescind } from './decideRescinds.ts';
+import type { InverseOffers } from './inverseOffers.ts';
+import type { LedgerChanges, LedgerUpdater } from './ledgerUpdater.ts';
+import type { OfferBackOffs } from './offerBackOffs.ts';
+import type { OutstandingOffers } from './outstandingOffers.ts';
+import { offersToMeetLimits } from './rescindRules.ts';
+import type { SchedulingOptions } from './schedulingOptions.ts';
+
+interface CycleParts {
+  readonly options: SchedulingOptions;
+  readonly connected: ConnectedFrameworks;
+  readonly backOffs: OfferBackOffs;
+  readonly inverse: InverseOffers;
+  readonly outstanding: OutstandingOffers;
+  readonly agentCache: AgentCache;
+  readonly updater: LedgerUpdater;
+  /** The complete current state; needed only when policies change. */
+  readonly snapshot: () => AllocatorSnapshot;
+}
+
+/** Number of agents or offers that a run processes between two yields. */
+const RUN_STEPS = 64;
+/** Number of changed agents that are processed together. */
+const AGENT_BATCH_SIZE = 500;
+
+/**
+ * Runs allocation cycles: updates the ledger, rescinds offers that are no longer valid, and offers
+ * free resources.
+ *
+ * A cycle may pause at every `yield`. During a pause, an accept or decline still ends its offer
+ * immediately, while every other change waits for the next cycle. An offer is not sent if its
+ * framework has left or suppressed the role. An offer that has become harmful is rescinded by the
+ * next cycle.
+ */
+export class AllocationCycle {
+  readonly #parts: CycleParts;
+  #number = 0;
+  #unavailable: ReadonlyMap<string, Unavailability> = new Map();
+  #offered = 0;
+
+  constructor(parts: CycleParts) {
+    this.#parts = parts;
+  }
+
+  /** Number of cycles since the process started. */
+  get count(): number {
+    return this.#number;
+  }
+
+  /** Number of offers made by the last cycle. */
+  get offered(): number {
+    return this.#offered;
+  }
+
+  *run(startedMs: number): Generator<void, void> {
+    const { options, outstanding, agentCache, updater, inverse } = this.#parts;
+    this.#expire(startedMs);
+    agentCache.detectChanges();
+    yield* agentCache.refresh();
+    const changes: LedgerChanges = { agents: new Map(), formerSpecs: undefined };
+    yield* updater.update(changes);
+    const unavailable = options.unavailable();
+    yield* this.#rescindHarmful(changes, unavailable);
+    yield* this.#offer(unavailable);
+    inverse.refresh(unavailable, () => this.#holdersOn(unavailable.keys()));
+    options.metrics.oldestOffer(Math.max(0, startedMs - outstanding.oldestAtMs()));
+  }
+
+  /** Unanswered offers expire, so that a silent framework does not starve the others. */
+  #expire(nowMs: number): void {
+    const { options, outstanding, backOffs, connected } = this.#parts;
+    const { offerTimeoutMs: timeoutMs, metrics, onBackOff } = options;
+    const expired = outstanding.rescind({ kind: 'expire', nowMs, timeoutMs }, 'expired');
+    for (const [framework, offers] of Map.groupBy(expired, (offer) => offer.framework)) {
+      const oldestMs = Math.min(...offers.map((offer) => offer.issuedAtMs));
+      const backOff = backOffs.timedOut(framework, oldestMs, nowMs);
+      if (backOff === undefined) continue;
+      connected.touch(framework);
+      metrics.backOff(framework);
+      onBackOff(backOff);
+    }
+  }
+
+  *#rescindHarmful(
+    changes: LedgerChanges,
+    unavailable: ReadonlyMap<string, Unavailability>,
+  ): Generator<void, void> {
+    const { outstanding, updater, options } = this.#parts;
+    const rewindowed = changedKeys(this.#unavailable, unavailable) as Iterable<AgentId>;
+    this.#unavailable = new Map(unavailable);
+    if (outstanding.size === 0) return;
+    const { mode } = options.allocate;
+    const concerned = [...new Set([...changes.agents.keys(), ...rewindowed])];
+    for (let at = 0; at < concerned.length; at += AGENT_BATCH_SIZE) {
+      const agents = concerned.slice(at, at + AGENT_BATCH_SIZE);
+      const offers = agents.flatMap((agent) => [...outstanding.onAgent(agent)]);
+      if (offers.length > 0)
+        yield* this.#rescind(
+          decideRescinds({
+            snapshot: this.#snapshotOf(agents.map((agent) => this.#factsOf(agent))),
+            before: this.#snapshotOf(agents.map((agent) => this.#formerOf(agent, changes))),
+            offers,
+            unavailable,
+            mode,
+          }),
+        );
+      yield;
+    }
+    if (changes.formerSpecs !== undefined) {
+      const snapshot = this.#parts.snapshot();
+      const before = { ...snapshot, roles: changes.formerSpecs };
+      const offers = outstanding.all();
+      yield* this.#rescind(decideRescinds({ snapshot, before, offers, unavailable, mode }));
+    }
+    const over = updater.overLimits();
+    if (over.length === 0) return;
+    const offers = offersToMeetLimits(over, newestFirst(outstanding.all()));
+    yield* this.#rescind(offers.map((offer) => ({ offer, reason: 'LimitExceeded' })));
+  }
+
+  /**
+   * Rescinds offers and returns their resources to the ledger immediately. Other changes found on
+   * those agents are handled by the next cycle.
+   */
+  *#rescind(rescinds: readonly Rescind[]): Generator<void, void> {
+    if (rescinds.length === 0) return;
+    const { outstanding, agentCache, updater, options } = this.#parts;
+    for (const { reason } of rescinds) options.metrics.rescind(reason);
+    const ids = rescinds.map((rescind) => rescind.offer.id);
+    outstanding.rescind({ kind: 'rescind', ids }, 'rescinded');
+    const agents = new Set(rescinds.map((rescind) => rescind.offer.agent));
+    for (const agent of agents) agentCache.freshRecord(agent);
+    yield* updater.updateAgents(agents, { agents: new Map(), formerSpecs: undefined });
+  }
+
+  #formerOf(agent: AgentId, changes: LedgerChanges): AgentFacts | undefined {
+    return changes.agents.has(agent) ? changes.agents.get(agent) : this.#factsOf(agent);
+  }
+
+  #factsOf(agent: AgentId): AgentFacts | undefined {
+    return this.#parts.agentCache.record(agent)?.facts;
+  }
+
+  /**
+   * Builds a snapshot of a few agents, without policies or frameworks, for rules that check each
+   * agent separately.
+   */
+  #snapshotOf(facts: readonly (AgentFacts | undefined)[]): AllocatorSnapshot {
+    return {
+      agents: facts.flatMap((agentFacts): readonly AllocatorAgent[] =>
+        agentFacts?.agent === undefined ? [] : [agentFacts.agent],
+      ),
+      roles: [],
+      frameworks: [],
+      allocations: facts.flatMap((agentFacts) => agentFacts?.allocations ?? []),
+      filters: [],
+    };
+  }
+
+  *#offer(unavailable: ReadonlyMap<string, Unavailability>): Generator<void, void> {
+    const { options, updater } = this.#parts;
+    this.#number += 1;
+    this.#offered = 0;
+    const run = updater.begin({ nowMs: options.clock.nowMs(), seed: this.#number });
+    const steps = options.sliceMs === 0 ? 1 : RUN_STEPS;
+    for (let isDone = false; !isDone; ) {
+      isDone = run.step(steps);
+      const planned = run.take();
+      if (planned.length > 0) this.#issue(planned.toSorted(compareOffers), unavailable);
+      if (!isDone) yield;
+    }
+  }
+
+  #issue(planned: readonly PlannedOffer[], unavailable: ReadonlyMap<string, Unavailability>): void {
+    const { options, connected, outstanding, updater } = this.#parts;
+    const mayAct = options.mayAct();
+    const offers = planned
+      .filter((offer) => mayAct && connected.wants(offer.framework, offer.role))
+      .map((offer) => {
+        const unavailability = unavailable.get(offer.agent);
+        return unavailability === undefined ? offer : { ...offer, unavailability };
+      });
+    const issued = outstanding.issue(offers);
+    updater.confirmOffers(planned, issued);
+    this.#offered += issued.length;
+    for (const [framework, own] of Map.groupBy(issued, (offer) => offer.framework)) {
+      options.metrics.offer('sent', framework, own.length);
+      connected.callbacks(framework)?.onOffers(own);
+    }
+  }
+
+  /** Frameworks with a task or an offer on one of these agents. */
+  #holdersOn(agents: Iterable<string>): readonly Pick<OutstandingOffer, 'framework' | 'agent'>[] {
+    const { agentCache, outstanding } = this.#parts;
+    return [...(agents as Iterable<AgentId>)].flatMap((agent) => [
+      ...(agentCache.freshRecord(agent)?.ledger.tasks ?? []),
+      ...outstanding.onAgent(agent),
+    ]);
+  }
+}
+
+function changedKeys(
+  before: ReadonlyMap<string, Unavailability>,
+  now: ReadonlyMap<string, Unavailability>,
+): readonly string[] {
+  return [...new Set([...before.keys(), ...now.keys()])].filter((key) => {
+    const [former, present] = [before.get(key), now.get(key)];
+    return former?.startMs !== present?.startMs || former?.durationMs !== present?.durationMs;
+  });
+}

@@ -1,0 +1,150 @@
+import type { AllocatorFramework } from '../allocator/types.ts';
+import { type FrameworkId, JOBS_FRAMEWORK, type RolePath } from '../../../common/model/ids.ts';
+import type { Tier } from '../../../common/model/job.ts';
+import type { Toleration } from '../../../common/model/taints.ts';
+import type { OfferReasonsInput } from './decideOfferReasons.ts';
+import type { FrameworkCallbacks, FrameworkRegistration } from './types.ts';
+
+/**
+ * The tiers that tasks of external frameworks can have. Unlike a job, such a task gets its tier
+ * from the resources it uses.
+ */
+const TIERS_OF_FRAMEWORKS: readonly Tier[] = ['production', 'revocable'];
+
+interface ConnectedFramework {
+  registration: FrameworkRegistration;
+  readonly callbacks: FrameworkCallbacks;
+  suppressed: Set<RolePath>;
+  /** Subscribed roles that the framework may not use at the moment. */
+  closed: readonly RolePath[];
+  tolerations: readonly Toleration[];
+}
+
+/** The frameworks that are connected now. */
+export class ConnectedFrameworks {
+  readonly #connected = new Map<FrameworkId, ConnectedFramework>();
+  #touched = new Set<FrameworkId>();
+
+  /** Frameworks that connected, changed or left since the last call. */
+  takeTouched(): ReadonlySet<FrameworkId> {
+    const touched = this.#touched;
+    this.#touched = new Set();
+    return touched;
+  }
+
+  /** Marks a framework as changed when a fact that the allocator needs has changed elsewhere. */
+  touch(framework: FrameworkId): void {
+    this.#touched.add(framework);
+  }
+
+  add(registration: FrameworkRegistration, callbacks: FrameworkCallbacks): void {
+    const suppressed = new Set(registration.suppressedRoles);
+    const open = { closed: [], tolerations: [] };
+    this.#connected.set(registration.id, { registration, callbacks, suppressed, ...open });
+    this.touch(registration.id);
+  }
+
+  /** Returns the roles that are no longer suppressed; undefined when the framework is not connected. */
+  replace(registration: FrameworkRegistration): ReadonlySet<RolePath> | undefined {
+    const found = this.#connected.get(registration.id);
+    if (found === undefined) return undefined;
+    const before = [...found.suppressed];
+    found.registration = registration;
+    found.suppressed = new Set(registration.suppressedRoles);
+    this.touch(registration.id);
+    return new Set(before.filter((role) => !found.suppressed.has(role)));
+  }
+
+  tolerate(framework: FrameworkId, tolerations: readonly Toleration[]): void {
+    const found = this.#connected.get(framework);
+    if (found === undefined) return;
+    found.tolerations = tolerations;
+    this.touch(framework);
+  }
+
+  closeRoles(framework: FrameworkId, roles: readonly RolePath[]): void {
+    const found = this.#connected.get(framework);
+    if (found === undefined) return;
+    found.closed = roles;
+    this.touch(framework);
+  }
+
+  remove(framework: FrameworkId): void {
+    this.#connected.delete(framework);
+    this.touch(framework);
+  }
+
+  callbacks(framework: FrameworkId): FrameworkCallbacks | undefined {
+    return this.#connected.get(framework)?.callbacks;
+  }
+
+  suppress(framework: FrameworkId, roles: readonly RolePath[]): void {
+    for (const role of this.#rolesMeant(framework, roles))
+      this.#connected.get(framework)?.suppressed.add(role);
+    this.touch(framework);
+  }
+
+  /** Returns the roles that are offered again. */
+  revive(framework: FrameworkId, roles: readonly RolePath[]): ReadonlySet<RolePath> {
+    const revived = new Set(this.#rolesMeant(framework, roles));
+    for (const role of revived) this.#connected.get(framework)?.suppressed.delete(role);
+    this.touch(framework);
+    return revived;
+  }
+
+  /** False when the framework has left, or wants no offers in the role any more. */
+  wants(framework: FrameworkId, role: RolePath): boolean {
+    const found = this.#connected.get(framework);
+    return found !== undefined && rolesOf(found).includes(role) && !found.suppressed.has(role);
+  }
+
+  /**
+   * Returns the framework's subscribed roles and which of them are closed. Undefined if it is not
+   * connected.
+   */
+  rolesFor(framework: FrameworkId): Pick<OfferReasonsInput, 'roles' | 'closed'> | undefined {
+    const found = this.#connected.get(framework);
+    if (found === undefined) return undefined;
+    return { roles: found.registration.roles, closed: found.closed };
+  }
+
+  ids(): Iterable<FrameworkId> {
+    return this.#connected.keys();
+  }
+
+  /** The framework as the allocator sees it, inactive while backed off; undefined when it is not connected. */
+  forAllocator(id: FrameworkId, isBackedOff: boolean): AllocatorFramework | undefined {
+    const found = this.#connected.get(id);
+    if (found === undefined) return undefined;
+    const { registration, suppressed, tolerations } = found;
+    return {
+      id,
+      roles: rolesOf(found),
+      suppressedRoles: [...suppressed],
+      active: !isBackedOff,
+      capabilities: registration.capabilities,
+      ...(id === JOBS_FRAMEWORK ? {} : { tiers: TIERS_OF_FRAMEWORKS }),
+      ...(registration.minAllocatableByRole === undefined
+        ? {}
+        : { minAllocatableByRole: registration.minAllocatableByRole }),
+      ...(tolerations.length === 0 ? {} : { tolerations }),
+      ...(registration.constraints === undefined ? {} : { constraints: registration.constraints }),
+    };
+  }
+
+  /**
+   * Returns the roles that a call applies to. A call that names a role the framework does not have
+   * is ignored entirely.
+   * Source: Mesos `Master::suppress`.
+   */
+  #rolesMeant(framework: FrameworkId, roles: readonly RolePath[]): readonly RolePath[] {
+    const own = this.#connected.get(framework)?.registration.roles ?? [];
+    if (roles.some((role) => !own.includes(role))) return [];
+    return roles.length === 0 ? own : roles;
+  }
+}
+
+const rolesOf = ({ registration, closed }: ConnectedFramework): readonly RolePath[] =>
+  closed.length === 0
+    ? registration.roles
+    : registration.roles.filter((role) => !closed.includes(role));

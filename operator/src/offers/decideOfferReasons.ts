@@ -1,0 +1,114 @@
+import type { HeldBack, HoldBackCheck } from '../allocator/types.ts';
+import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import type { OutstandingOffer } from '../allocator/offerBook.ts';
+
+/** Why a framework gets no further offers in one of its roles. */
+export interface RoleReasons {
+  readonly role: string;
+  /** Number of offers that the framework has not answered. */
+  readonly offers: number;
+  /** A human-readable explanation in one sentence. */
+  readonly why: string;
+  /**
+   * Number of agents that are not offered, grouped by the first check that excludes them, largest
+   * group first.
+   */
+  readonly heldBack: readonly Pick<HeldBack, 'check' | 'agents'>[];
+}
+
+export interface OfferReasonsInput {
+  readonly framework: FrameworkId;
+  /** The roles that the framework subscribed with. */
+  readonly roles: readonly RolePath[];
+  /** The subset of `roles` that the framework's namespace may not use. */
+  readonly closed: readonly RolePath[];
+  /** The allocator's report of the checks that withhold agents from the framework. */
+  readonly heldBack: readonly HeldBack[];
+  /** The unanswered offers of all frameworks. */
+  readonly offers: readonly Pick<OutstandingOffer, 'framework' | 'role' | 'agent'>[];
+  /** Remaining back-off during which the framework gets no offers, because it let offers expire. */
+  readonly backOffMs: number;
+  /** Returns the time until the framework's last filter in a role expires. */
+  readonly filterMs: (role: RolePath) => number;
+}
+
+const CLOSED =
+  'the role is not open to the namespace of the framework (spec.namespaces of the Role)';
+const NO_OBSTACLE = 'nothing prevents offers: they come as soon as there is an agent';
+const OFFERED_TO_OTHERS = 'other frameworks come first by fair share and hold offers for %';
+
+/**
+ * Message for each check. `%` is replaced by the number of agents and `#` by the remaining time.
+ */
+const CHECK_MESSAGES = {
+  FrameworkInactive:
+    'it gets no offers for # more, because it let several offers expire in a row: answer an offer or call REVIVE to end the back-off',
+  RoleSuppressed: 'it suppressed the role: call REVIVE to resume offers',
+  AgentUnschedulable: 'its tasks cannot start on %: not ready, frozen, in maintenance, or tainted',
+  GpuAgentHidden: 'it needs the GPU_RESOURCES capability to be offered % with GPUs',
+  ConstraintNotMet: 'its offer constraints exclude %',
+  NothingFree: 'nothing is free on %',
+  BelowMinAllocatable: 'free resources are below the minimum offer size on %',
+  LimitReached: 'the role or an ancestor role is at its limit, which prevents offers of %',
+  HeldForGuarantees:
+    'the free resources of % are held for guarantees of other roles or for upcoming offers',
+  RefusedByFilter:
+    'it declined what is free on %: its last filter expires in #, unless it calls REVIVE before',
+} as const satisfies Record<HoldBackCheck, string>;
+
+/** Returns the reasons for each role, in the order in which the framework named its roles. */
+export function decideOfferReasons(input: OfferReasonsInput): readonly RoleReasons[] {
+  const { framework, roles, closed, offers } = input;
+  const own = Map.groupBy(
+    offers.filter((offer) => offer.framework === framework),
+    ({ role }) => role,
+  );
+  const heldBackIn = Map.groupBy(input.heldBack, ({ role }) => role);
+  const withOthers = new Set(
+    offers.filter((offer) => offer.framework !== framework).map(({ agent }) => agent),
+  ).size;
+  return roles.map((role) => {
+    const unanswered = own.get(role)?.length ?? 0;
+    if (closed.includes(role)) return { role, offers: unanswered, why: CLOSED, heldBack: [] };
+    const heldBack = (heldBackIn.get(role) ?? [])
+      .map(({ check, agents }) => ({ check, agents }))
+      .toSorted((left, right) => right.agents - left.agents);
+    const parts = [
+      ...(unanswered === 0 ? [] : [`it has not answered ${countOf(unanswered, 'offer')}`]),
+      ...heldBack.flatMap((held) =>
+        wordsFor(held, withOthers).map((words) =>
+          words.replace(
+            '#',
+            timeText(held.check === 'FrameworkInactive' ? input.backOffMs : input.filterMs(role)),
+          ),
+        ),
+      ),
+    ];
+    const why = parts.length === 0 ? NO_OBSTACLE : parts.join('; ');
+    return { role, offers: unanswered, why, heldBack };
+  });
+}
+
+function wordsFor(
+  { check, agents }: Pick<HeldBack, 'check' | 'agents'>,
+  withOthers: number,
+): readonly string[] {
+  const words = CHECK_MESSAGES[check].replace('%', countOf(agents, 'agent'));
+  return check === 'NothingFree' && withOthers > 0
+    ? [words, OFFERED_TO_OTHERS.replace('%', countOf(withOthers, 'agent'))]
+    : [words];
+}
+
+const MINUTE = 60_000;
+const HOUR = 60 * MINUTE;
+
+/**
+ * Formats a duration as `40 s`, `5 min` or `3 h`. Rounds up, so that the wait is never understated.
+ */
+function timeText(ms: number): string {
+  if (ms < 2 * MINUTE) return `${Math.max(1, Math.ceil(ms / 1_000))} s`;
+  return ms < 2 * HOUR ? `${Math.ceil(ms / MINUTE)} min` : `${Math.ceil(ms / HOUR)} h`;
+}
+
+const countOf = (number: number, thing: string): string =>
+  `${number} ${thing}${number === 1 ? '' : 's'}`;

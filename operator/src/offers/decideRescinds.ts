@@ -1,0 +1,225 @@
+import type { AllocateOptions, AllocatorSnapshot, RoleSpec } from '../allocator/types.ts';
+import type { RolePath } from '../../../common/model/ids.ts';
+import { equal } from '../../../common/model/resources.ts';
+import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import type { OutstandingOffer, Unavailability } from '../allocator/offerBook.ts';
+import {
+  blockingGuarantees,
+  exceedingAgents,
+  exceedingLimits,
+  exceedingReservations,
+  onClosedAgents,
+} from './rescindRules.ts';
+
+/** Why an offer is rescinded, in the order in which the rules are checked. */
+export const RESCIND_REASONS = [
+  'AgentClosed',
+  'UnavailabilityChanged',
+  'RevocableChanged',
+  'AgentOverdrawn',
+  'ReservationsChanged',
+  'LimitExceeded',
+  'GuaranteeRaised',
+  'WeightsChanged',
+] as const;
+export type RescindReason = (typeof RESCIND_REASONS)[number];
+
+export interface RescindInput {
+  readonly snapshot: AllocatorSnapshot;
+  /** Input of the previous cycle; undefined in the first. */
+  readonly before: AllocatorSnapshot | undefined;
+  readonly offers: readonly OutstandingOffer[];
+  /** When agents will be unavailable, by name. */
+  readonly unavailable: ReadonlyMap<string, Unavailability>;
+  readonly mode: AllocateOptions['mode'];
+}
+
+export interface Rescind {
+  readonly offer: OutstandingOffer;
+  readonly reason: RescindReason;
+}
+
+/**
+ * Returns the offers that a rule rescinds. `offers` is sorted newest first and excludes offers that
+ * an earlier rule rescinded.
+ */
+type Rule = (
+  input: RescindInput,
+  offers: readonly OutstandingOffer[],
+) => readonly OutstandingOffer[];
+
+/**
+ * The rules for rescinding offers after a change. Mesos rescinds every offer the change may concern; Mezzo only those
+ * that could do harm, newest first: a framework should not lose an offer without need.
+ * Source: Mesos `Master::updateWeights`, `Master::QuotaHandler::rescindOffers`, `Master::updateSlave`,
+ * `Master::updateUnavailability`.
+ */
+const RESCIND_RULES = {
+  AgentClosed: { mesos: onClosedAgents, mezzo: onClosedAgents },
+  UnavailabilityChanged: { mesos: withChangedUnavailability, mezzo: withChangedUnavailability },
+  RevocableChanged: { mesos: withChangedEstimate, mezzo: none },
+  // In `mezzo` mode, this also rescinds exactly the offers that the revocable estimate no longer
+  // covers.
+  AgentOverdrawn: { mesos: exceedingAgents, mezzo: exceedingAgents },
+  ReservationsChanged: { mesos: exceedingReservations, mezzo: exceedingReservations },
+  LimitExceeded: { mesos: exceedingLimits, mezzo: exceedingLimits },
+  GuaranteeRaised: { mesos: blockingRaisedGuarantees, mezzo: blockingRaisedGuarantees },
+  WeightsChanged: { mesos: allAfterWeightChange, mezzo: ofRolesWithLessWeight },
+} as const satisfies Record<RescindReason, Record<AllocateOptions['mode'], Rule>>;
+
+/** The offers to rescind, each once, with the first reason that applies. */
+export function decideRescinds(input: RescindInput): readonly Rescind[] {
+  const rescinds: Rescind[] = [];
+  let left = newestFirst(input.offers);
+  for (const reason of RESCIND_REASONS) {
+    if (left.length === 0) break;
+    const gone = new Set(RESCIND_RULES[reason][input.mode](input, left));
+    for (const offer of gone) rescinds.push({ offer, reason });
+    if (gone.size > 0) left = left.filter((offer) => !gone.has(offer));
+  }
+  return rescinds;
+}
+
+/** The order in which offers are rescinded. */
+export function newestFirst(offers: readonly OutstandingOffer[]): readonly OutstandingOffer[] {
+  return offers.toSorted(
+    (left, right) => right.issuedAtMs - left.issuedAtMs || (left.id < right.id ? 1 : -1),
+  );
+}
+
+function none(): readonly OutstandingOffer[] {
+  return [];
+}
+
+function withChangedUnavailability(
+  { unavailable }: RescindInput,
+  offers: readonly OutstandingOffer[],
+): readonly OutstandingOffer[] {
+  return offers.filter((offer) => {
+    const now = unavailable.get(offer.agent);
+    return (
+      now?.startMs !== offer.unavailability?.startMs ||
+      now?.durationMs !== offer.unavailability?.durationMs
+    );
+  });
+}
+
+function withChangedEstimate(
+  { snapshot, before }: RescindInput,
+  offers: readonly OutstandingOffer[],
+): readonly OutstandingOffer[] {
+  if (before === undefined) return [];
+  const former = new Map(before.agents.map((agent) => [agent.id, agent.revocable]));
+  const changed = new Set(
+    snapshot.agents
+      .filter((agent) => !equal(agent.revocable, former.get(agent.id) ?? {}))
+      .map((agent) => agent.id),
+  );
+  return offers.filter(
+    (offer) => changed.has(offer.agent) && Object.keys(offer.revocable).length > 0,
+  );
+}
+
+/**
+ * Rescinds offers only after a guarantee was raised. In all other cases the allocator has already
+ * held back enough resources.
+ */
+function blockingRaisedGuarantees(
+  input: RescindInput,
+  offers: readonly OutstandingOffer[],
+): readonly OutstandingOffer[] {
+  const former = specsOf(input.before);
+  const raised = input.snapshot.roles.some((role) => {
+    const guarantees = former.get(role.path)?.guarantees ?? {};
+    return Object.entries(role.guarantees).some(
+      ([name, amount]) => amount > (guarantees[name] ?? 0),
+    );
+  });
+  if (input.before === undefined || !raised) return [];
+  return blockingGuarantees(input, offers);
+}
+
+function allAfterWeightChange(
+  input: RescindInput,
+  offers: readonly OutstandingOffer[],
+): readonly OutstandingOffer[] {
+  const changed = changedWeights(input);
+  return changed.some((path) => isActive(input.snapshot, path)) ? offers : [];
+}
+
+/**
+ * Returns the offers of roles whose weight share among their siblings has shrunk, directly or
+ * through an ancestor. Applies only if a role whose share has grown can use the freed resources.
+ */
+function ofRolesWithLessWeight(
+  input: RescindInput,
+  offers: readonly OutstandingOffer[],
+): readonly OutstandingOffer[] {
+  const changed = changedWeights(input);
+  if (input.before === undefined || changed.length === 0) return [];
+  const now = weightsOf(input.snapshot.roles);
+  const former = weightsOf(input.before.roles);
+  const groups = new Set(changed.map(groupOf));
+  const parts = new Map<string, number>();
+  for (const group of groups) {
+    const siblings = siblingsIn(input.snapshot, group);
+    for (const path of siblings) {
+      const change = partOf(path, siblings, now) - partOf(path, siblings, former);
+      parts.set(path, change);
+    }
+  }
+  const gainers = [...parts].filter(([, change]) => change > 0).map(([path]) => path);
+  if (!gainers.some((path) => isActive(input.snapshot, path))) return [];
+  return offers.filter((offer) =>
+    pathAndAncestors(offer.role).some((path) => (parts.get(path) ?? 0) < 0),
+  );
+}
+
+const partOf = (
+  path: string,
+  siblings: ReadonlySet<string>,
+  weights: ReadonlyMap<string, number>,
+): number => {
+  let all = 0;
+  for (const sibling of siblings) all += weights.get(sibling) ?? 1000;
+  return (weights.get(path) ?? 1000) / all;
+};
+
+/** Paths of one level that share resources: those with frameworks or allocations, in the role or in its sub-roles. */
+function siblingsIn(snapshot: AllocatorSnapshot, group: string): ReadonlySet<string> {
+  const paths = new Set<string>();
+  const note = (role: RolePath): void => {
+    for (const path of pathAndAncestors(role)) if (groupOf(path) === group) paths.add(path);
+  };
+  for (const framework of snapshot.frameworks) framework.roles.forEach(note);
+  for (const allocation of snapshot.allocations) note(allocation.role);
+  return paths;
+}
+
+const groupOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
+
+function changedWeights({ snapshot, before }: RescindInput): readonly string[] {
+  if (before === undefined) return [];
+  const now = weightsOf(snapshot.roles);
+  const former = weightsOf(before.roles);
+  return [...new Set([...now.keys(), ...former.keys()])].filter(
+    (path) => (now.get(path) ?? 1000) !== (former.get(path) ?? 1000),
+  );
+}
+
+const weightsOf = (roles: readonly RoleSpec[]): ReadonlyMap<string, number> =>
+  new Map(roles.map((role) => [role.path, role.weightMilli]));
+
+const specsOf = (snapshot: AllocatorSnapshot | undefined): ReadonlyMap<string, RoleSpec> =>
+  new Map(snapshot?.roles.map((role) => [role.path, role]));
+
+/** True when a framework accepts offers in the role or below it. */
+function isActive(snapshot: AllocatorSnapshot, path: string): boolean {
+  return snapshot.frameworks.some(
+    (framework) =>
+      framework.active &&
+      framework.roles.some(
+        (role) => isWithin(role, path) && !framework.suppressedRoles.includes(role),
+      ),
+  );
+}

@@ -1,0 +1,89 @@
+import type { FrameworkId, OfferId } from '../../../common/model/ids.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import {
+  answerInverseOffers,
+  emptyInverseOfferBook,
+  forgetInverseOffersOf,
+  type InverseAnswerRow,
+  type InverseOfferBook,
+  type InverseRefresh,
+  inverseAnswers,
+  nextInverseChangeMs,
+  refreshInverseOffers,
+} from '../allocator/inverseOfferBook.ts';
+import type { ConnectedFrameworks } from './connectedFrameworks.ts';
+
+interface InverseOffersOptions {
+  readonly clock: Clock;
+  readonly connected: ConnectedFrameworks;
+  readonly epoch: () => number;
+  readonly timeoutMs: number;
+}
+
+/** Asks frameworks to leave agents that will be unavailable, and keeps their answers. */
+export class InverseOffers {
+  readonly #options: InverseOffersOptions;
+  /** Created at first use: the epoch is not known earlier. */
+  #book: InverseOfferBook | undefined;
+
+  constructor(options: InverseOffersOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Issues and rescinds inverse offers. `holders` returns the frameworks with a task or an offer on
+   * these agents, and is called only when needed.
+   */
+  refresh(
+    unavailable: InverseRefresh['unavailable'],
+    holders: () => InverseRefresh['holders'],
+  ): void {
+    const { clock, connected, timeoutMs, epoch } = this.#options;
+    const isIdle =
+      this.#book === undefined || this.#book.offers.size + this.#book.answers.size === 0;
+    if (unavailable.size === 0 && isIdle) return;
+    const step = refreshInverseOffers(this.#book ?? emptyInverseOfferBook(epoch()), {
+      nowMs: clock.monotonicMs(),
+      timeoutMs,
+      unavailable,
+      // A framework that does not take inverse offers gets none.
+      holders: holders().filter(
+        (holder) => connected.callbacks(holder.framework)?.onInverseOffers !== undefined,
+      ),
+    });
+    this.#book = step.book;
+    for (const offer of step.rescinded)
+      connected.callbacks(offer.framework)?.onRescindInverseOffer?.(offer.id);
+    for (const [framework, offers] of Map.groupBy(step.issued, (offer) => offer.framework))
+      connected.callbacks(framework)?.onInverseOffers?.(offers);
+  }
+
+  answer(
+    framework: FrameworkId,
+    ids: readonly OfferId[],
+    answer: 'accepted' | 'declined',
+    refuseMs: number,
+  ): void {
+    if (this.#book === undefined) return;
+    const nowMs = this.#options.clock.monotonicMs();
+    this.#book = answerInverseOffers(this.#book, { framework, ids, answer, nowMs, refuseMs });
+  }
+
+  forget(framework: FrameworkId): void {
+    if (this.#book !== undefined) this.#book = forgetInverseOffersOf(this.#book, framework);
+  }
+
+  /** Returns the frameworks' answers, with wall-clock times. */
+  answers(): readonly InverseAnswerRow[] {
+    if (this.#book === undefined) return [];
+    const { clock } = this.#options;
+    const offsetMs = clock.nowMs() - clock.monotonicMs();
+    return inverseAnswers(this.#book).map((row) => ({ ...row, atMs: row.atMs + offsetMs }));
+  }
+
+  nextChangeMs(): number {
+    const { clock, timeoutMs } = this.#options;
+    if (this.#book === undefined) return Number.POSITIVE_INFINITY;
+    return nextInverseChangeMs(this.#book, clock.monotonicMs(), timeoutMs);
+  }
+}

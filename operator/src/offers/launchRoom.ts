@@ -1,0 +1,71 @@
+import type { TierMeter } from '../allocator/tierCheck.ts';
+import type { AgentId } from '../../../common/model/ids.ts';
+import type { Resources } from '../../../common/model/resources.ts';
+import { ok, type Result, refuse } from '../../../common/model/result.ts';
+import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import type { OutstandingOffer } from '../allocator/offerBook.ts';
+import type { PodPlaces } from '../capacity/podPlaces.ts';
+import type { TierGate } from '../capacity/tierGate.ts';
+import { AcceptedPool, type PartKind } from './acceptedPool.ts';
+import type { LaunchRequest, RefusedLaunch } from './types.ts';
+
+interface LaunchRoomOptions {
+  /** The accepted offers: at least one, all for the same agent and role. */
+  readonly offers: readonly OutstandingOffer[];
+  readonly tiers: TierGate;
+  readonly places: PodPlaces;
+  /** Reservations by name, including those being written. */
+  readonly reservations: () => ReadonlyMap<string, ReservationObject>;
+}
+
+/**
+ * The resources that the tasks of one ACCEPT call share. Each task takes its part or is refused.
+ */
+export class LaunchRoom {
+  /** The remaining resources of the offers. */
+  readonly pool: AcceptedPool;
+  readonly #agent: AgentId;
+  readonly #tiers: TierGate;
+  readonly #meter: TierMeter | undefined;
+  readonly #places: PodPlaces;
+
+  constructor({ offers, tiers, places, reservations }: LaunchRoomOptions) {
+    const { agent, role } = offers[0] as OutstandingOffer;
+    this.pool = new AcceptedPool(offers, () => partKindsIn(reservations()));
+    this.#agent = agent;
+    this.#tiers = tiers;
+    this.#meter = tiers.meter(role);
+    this.#places = places;
+  }
+
+  /** Returns the resources of the task that come from reservations and volumes, or why it may not start. */
+  take(launch: LaunchRequest): Result<Resources, RefusedLaunch> {
+    const { task } = launch;
+    const [agent, places] = [this.#agent, this.#places];
+    if (this.pool.missingVolume(launch) !== undefined || !this.pool.holds(launch)) {
+      const message = `task ${task} asks for more than is left of the accepted offers on ${agent}`;
+      return refuse({ kind: 'refused', task, reason: 'NotEnoughOffered', message });
+    }
+    // A task that joins an existing Pod does not count against the agent's Pod limit.
+    const takesPlace = launch.instead === undefined;
+    if (takesPlace && places.left(agent) <= 0) {
+      const message = `${agent} has reached its maximum number of Pods`;
+      return refuse({ kind: 'refused', task, reason: 'AgentFull', message });
+    }
+    const overTier = this.#tiers.admit(this.#meter, launch.pod);
+    if (overTier !== undefined)
+      return refuse({ kind: 'refused', task, reason: 'QuotaExceeded', message: overTier });
+    if (takesPlace) places.take(agent);
+    return ok(this.pool.take(launch));
+  }
+}
+
+function partKindsIn(
+  reservations: ReadonlyMap<string, ReservationObject>,
+): (reservation: string) => PartKind {
+  return (name) => {
+    const volume = reservations.get(name)?.spec.volume;
+    if (volume === undefined) return 'plain';
+    return volume.shared === true ? 'sharedVolume' : 'volume';
+  };
+}

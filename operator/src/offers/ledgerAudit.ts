@@ -1,0 +1,139 @@
+import type { CancelTimer, Clock } from '../../../common/ports/clock.ts';
+import type { KubeApi } from '../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
+import type { Metrics } from '../../../common/ports/metrics.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { Ledger } from '../capacity/ledger.ts';
+import { confirmedDrifts, type Drift, driftOfAmounts, driftOfPods } from './decideLedgerDrift.ts';
+
+export interface LedgerAuditOptions {
+  readonly kube: Pick<KubeApi, 'list'>;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly metrics: Pick<Metrics, 'ledgerDrift'>;
+  /** Returns the cached Pods. */
+  readonly pods: () => readonly Pod[];
+  /** Computes the ledger that the allocator would have for these Pods. */
+  readonly ledgerOf: (pods: readonly Pod[]) => Ledger;
+  /** Checks the allocator's ledger, which receives only changes. Resolves with the errors it found and repaired. */
+  readonly allocator: () => Promise<readonly string[]>;
+  /** Replaces the cache of Pods by a new list. */
+  readonly relist: () => Promise<unknown>;
+}
+
+/** The differences found since this process began. */
+export interface FoundDrifts {
+  readonly count: number;
+  readonly lastAtMs?: number;
+}
+
+export interface LedgerAudit {
+  start(): void;
+  stop(): void;
+  /** Runs one audit; resolves with the differences found. */
+  run(): Promise<readonly Drift[]>;
+  found(): FoundDrifts;
+}
+
+const EVERY_MS = 60_000;
+/** Limits the audit to about this many Pods per second, so large clusters are listed less often. */
+const PODS_PER_SECOND = 100;
+/** Watch events arrive within this time; a difference that lasts longer is an error. */
+const CONFIRM_MS = 10_000;
+const PAGE = 500;
+/** Maximum number of differences that are logged individually. */
+const LOGGED = 20;
+
+/** Compares the ledger with the Pods periodically: a difference is a bug that is counted, logged and repaired. */
+export function createLedgerAudit(options: LedgerAuditOptions): LedgerAudit {
+  return new Audit(options);
+}
+
+class Audit implements LedgerAudit {
+  readonly #options: LedgerAuditOptions;
+  #stopping = new AbortController();
+  #timer: CancelTimer = () => undefined;
+  #found: FoundDrifts = { count: 0 };
+
+  constructor(options: LedgerAuditOptions) {
+    this.#options = options;
+  }
+
+  start(): void {
+    const { pods, log } = this.#options;
+    const delayMs = Math.max(EVERY_MS, (pods().length / PODS_PER_SECOND) * 1000);
+    this.#timer = this.#options.clock.setTimer(delayMs, () => {
+      this.run().then(
+        () => this.#again(),
+        (error: unknown) => {
+          if (this.#stopping.signal.aborted) return;
+          log.warn('the ledger could not be audited', { error });
+          this.#again();
+        },
+      );
+    });
+  }
+
+  stop(): void {
+    this.#stopping.abort(new Error('the audit was stopped'));
+    this.#timer();
+  }
+
+  async run(): Promise<readonly Drift[]> {
+    const { pods, ledgerOf, allocator } = this.#options;
+    const missed = (await allocator()).map((message) => ({ kind: 'ledger' as const, message }));
+    const held = pods();
+    const amounts = driftOfAmounts(held, ledgerOf(held));
+    const suspects = driftOfPods(await this.#list(), pods());
+    const confirmed = suspects.length === 0 ? [] : await this.#confirm(suspects);
+    const drifts = [...missed, ...amounts, ...confirmed];
+    this.#report(drifts);
+    if (confirmed.length > 0) await this.#options.relist();
+    return drifts;
+  }
+
+  found(): FoundDrifts {
+    return this.#found;
+  }
+
+  #again(): void {
+    if (!this.#stopping.signal.aborted) this.start();
+  }
+
+  async #confirm(suspects: readonly Drift[]): Promise<readonly Drift[]> {
+    await new Promise<void>((resolve) => {
+      this.#timer = this.#options.clock.setTimer(CONFIRM_MS, resolve);
+    });
+    if (this.#stopping.signal.aborted) return [];
+    return confirmedDrifts(suspects, driftOfPods(await this.#list(), this.#options.pods()));
+  }
+
+  async #list(): Promise<readonly Pod[]> {
+    const listed: Pod[] = [];
+    let continueToken: string | undefined;
+    do {
+      const page = await this.#options.kube.list<Pod>(
+        PODS,
+        { limit: PAGE, ...(continueToken === undefined ? {} : { continueToken }) },
+        this.#stopping.signal,
+      );
+      listed.push(...page.items);
+      continueToken = page.continueToken;
+    } while (continueToken !== undefined && continueToken !== '');
+    return listed;
+  }
+
+  #report(drifts: readonly Drift[]): void {
+    const { metrics, log, clock } = this.#options;
+    if (drifts.length > 0)
+      this.#found = { count: this.#found.count + drifts.length, lastAtMs: clock.nowMs() };
+    for (const [index, { kind, ...drift }] of drifts.entries()) {
+      metrics.ledgerDrift();
+      if (index >= LOGGED) continue;
+      log.error('LedgerDrift: the ledger differs from the Pods', { drift: kind, ...drift });
+    }
+    if (drifts.length > LOGGED)
+      log.error('LedgerDrift: more differences', { unlisted: drifts.length - LOGGED });
+  }
+}

@@ -1,0 +1,213 @@
+import {
+  type AllocationRun,
+  IncrementalAllocator,
+  type OverLimit,
+} from '../allocator/incrementalAllocator.ts';
+import type {
+  AgentFacts,
+  AgentReservation,
+  AllocateOptions,
+  AllocationPlan,
+  AllocatorFramework,
+  HeldBack,
+  OfferFilter,
+  PlannedOffer,
+  RoleSpec,
+} from '../allocator/types.ts';
+import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import { isEmpty } from '../../../common/model/resources.ts';
+import type { OutstandingOffer } from '../allocator/offerBook.ts';
+import { offerAllocation } from '../capacity/snapshot.ts';
+import type { AgentCache } from './agents/agentCache.ts';
+
+interface LedgerUpdaterOptions {
+  readonly agentCache: AgentCache;
+  readonly allocate: Omit<AllocateOptions, 'nowMs' | 'seed'>;
+  readonly specs: () => readonly RoleSpec[];
+  /** Returns the allocator's view of a framework; undefined when it is not connected. */
+  readonly framework: (id: FrameworkId) => AllocatorFramework | undefined;
+  /** Returns the frameworks that changed since the last call. */
+  readonly takeFrameworks: () => Iterable<FrameworkId>;
+  readonly allFrameworks: () => Iterable<FrameworkId>;
+}
+
+type RefusalStep =
+  | { readonly kind: 'refuse'; readonly filter: OfferFilter }
+  | {
+      readonly kind: 'clear';
+      readonly framework: FrameworkId;
+      readonly roles?: ReadonlySet<RolePath>;
+    };
+
+/** Changes applied to the ledger before one run. */
+export interface LedgerChanges {
+  /** The previous facts of each changed agent. */
+  readonly agents: Map<AgentId, AgentFacts | undefined>;
+  /** The previous role specs; undefined when they are unchanged or were not known. */
+  formerSpecs: readonly RoleSpec[] | undefined;
+}
+
+/**
+ * Keeps the allocator's ledger up to date: passes on the changes before each run.
+ *
+ * The ledger changes only between runs. Changes that arrive during a run wait here or in the agent cache, so that a run
+ * sees one consistent state. Reasons are those of the last run.
+ */
+export class LedgerUpdater {
+  readonly #options: LedgerUpdaterOptions;
+  #allocator: IncrementalAllocator;
+  #waiting: RefusalStep[] = [];
+  /** Agents that must be loaded into the ledger again, since a run changed their part of it. */
+  readonly #stale = new Set<AgentId>();
+  #specs: readonly RoleSpec[] | undefined;
+  #isWrong = false;
+
+  constructor(options: LedgerUpdaterOptions) {
+    this.#options = options;
+    this.#allocator = new IncrementalAllocator(options.allocate);
+  }
+
+  refuse(filter: OfferFilter): void {
+    this.#waiting.push({ kind: 'refuse', filter });
+  }
+
+  clearRefusals(framework: FrameworkId, roles?: ReadonlySet<RolePath>): void {
+    this.#waiting.push({ kind: 'clear', framework, ...(roles === undefined ? {} : { roles }) });
+  }
+
+  /** Passes the changes on to the ledger, and notes them in `changes`. Must be complete before the next run. */
+  *update(changes: LedgerChanges): Generator<void, void> {
+    const { agentCache, specs, takeFrameworks, framework } = this.#options;
+    const frameworks = new Set(takeFrameworks());
+    if (this.#isWrong) for (const id of this.#reset()) frameworks.add(id);
+    const now = specs();
+    const former = this.#specs;
+    if (this.#allocator.setRoles(now)) changes.formerSpecs = former;
+    this.#specs = now;
+    for (const id of frameworks) {
+      const member = framework(id);
+      if (member === undefined) this.#allocator.removeFramework(id);
+      else this.#allocator.setFramework(member);
+    }
+    yield* this.updateAgents(agentCache.takeChanged(), changes);
+    this.#updateRefusals();
+  }
+
+  /**
+   * Compares the agent cache with the objects, and the ledger with the facts it was given. Returns
+   * one message per difference; any difference is a bug. A wrong record is read again; a wrong
+   * ledger is replaced before the next run.
+   */
+  *audit(): Generator<void, readonly string[]> {
+    const { agentCache } = this.#options;
+    const allocator = this.#allocator;
+    const faults: string[] = [];
+    for (const agent of agentCache.ids()) {
+      if (agentCache.isWrong(agent)) {
+        faults.push(`agent ${agent}: a change was missed`);
+        agentCache.invalidate(agent);
+      }
+      yield;
+    }
+    const { revision } = allocator;
+    for (const agent of Array.from(allocator.agentIds())) {
+      // During a run the ledger is ahead of the facts; the next audit checks again.
+      if (allocator.isRunning) return faults;
+      const fault = this.#stale.has(agent) ? undefined : allocator.faultOn(agent);
+      if (fault !== undefined) this.#isWrong = true;
+      if (fault !== undefined) faults.push(fault);
+      yield;
+    }
+    if (allocator.isRunning || allocator.revision !== revision || this.#stale.size > 0)
+      return faults;
+    const more = allocator.faultsOfFrameworks();
+    if (more.length > 0) this.#isWrong = true;
+    return [...faults, ...more];
+  }
+
+  /** Starts with an empty ledger and loads all facts again. Counts of past allocations are lost. */
+  #reset(): Iterable<FrameworkId> {
+    const { agentCache, allocate, allFrameworks } = this.#options;
+    const refusals = this.#allocator.refusals();
+    this.#isWrong = false;
+    this.#specs = undefined;
+    this.#allocator = new IncrementalAllocator(allocate);
+    this.#waiting.unshift(...refusals.map((filter) => ({ kind: 'refuse' as const, filter })));
+    for (const agent of agentCache.ids()) this.#stale.add(agent);
+    return allFrameworks();
+  }
+
+  /** Refusals name agents, so the agents must be up to date first. */
+  #updateRefusals(): void {
+    const waiting = this.#waiting;
+    this.#waiting = [];
+    for (const step of waiting)
+      if (step.kind === 'refuse') this.#allocator.refuse(step.filter);
+      else this.#allocator.clearRefusals(step.framework, step.roles);
+  }
+
+  *updateAgents(changed: ReadonlySet<AgentId>, changes: LedgerChanges): Generator<void, void> {
+    for (const agent of new Set([...changed, ...this.#stale])) {
+      const facts = this.#options.agentCache.record(agent)?.facts ?? NOTHING;
+      const before = this.#allocator.factsOf(agent);
+      if (!changes.agents.has(agent)) changes.agents.set(agent, before);
+      if (facts !== before || this.#stale.has(agent)) this.#allocator.setAgent(agent, facts);
+      this.#stale.delete(agent);
+      yield;
+    }
+  }
+
+  begin(run: Pick<AllocateOptions, 'nowMs' | 'seed'>): AllocationRun {
+    return this.#allocator.begin(run);
+  }
+
+  /** Planned offers are on the ledger already; removes those that were not sent. */
+  confirmOffers(planned: readonly PlannedOffer[], issued: readonly OutstandingOffer[]): void {
+    const sent = Map.groupBy(issued, (offer) => offer.agent);
+    for (const [agent, offers] of Map.groupBy(planned, (offer) => offer.agent)) {
+      const here = sent.get(agent) ?? [];
+      const facts = this.#allocator.factsOf(agent);
+      const record = this.#options.agentCache.record(agent);
+      const isPlain =
+        here.length === offers.length &&
+        here.every((offer) => isEmpty(offer.reserved) && (offer.reservedBy ?? []).length === 0) &&
+        facts?.allocations.every((allocation) => allocation.kind !== 'hold') === true;
+      if (!isPlain || record?.facts !== facts || facts === undefined) {
+        this.#stale.add(agent);
+        this.#options.agentCache.invalidate(agent);
+        continue;
+      }
+      const now = this.#options.agentCache.addOffers(
+        agent,
+        here.map((offer) => offerAllocation(offer, NO_RESERVATIONS)),
+      );
+      if (now === undefined) this.#stale.add(agent);
+      else this.#allocator.noteOffers(agent, now);
+    }
+  }
+
+  plan(): AllocationPlan | undefined {
+    return this.#allocator.plan();
+  }
+
+  /** Returns the reasons why agents are not offered to a framework. Visits every agent. */
+  whyNot(framework: FrameworkId): readonly HeldBack[] {
+    return this.#allocator.whyNot(framework);
+  }
+
+  /** When the last filter of a framework in a role expires, wall clock. */
+  lastExpiryMs(framework: FrameworkId, role: RolePath): number | undefined {
+    return this.#allocator.lastExpiryMs(framework, role);
+  }
+
+  overLimits(): readonly OverLimit[] {
+    return this.#allocator.overLimits();
+  }
+
+  nextExpiryMs(): number | undefined {
+    return this.#allocator.nextExpiryMs();
+  }
+}
+
+const NOTHING: AgentFacts = { agent: undefined, allocations: [] };
+const NO_RESERVATIONS: ReadonlyMap<string, readonly AgentReservation[]> = new Map();

@@ -1,0 +1,104 @@
+import { backOffMs } from '../../../common/model/backOff.ts';
+import type { FrameworkId } from '../../../common/model/ids.ts';
+
+/** A framework's history of answering offers; times are monotonic milliseconds. */
+interface Record {
+  /** Number of consecutive offer timeouts with no answer to any offer in between. */
+  readonly silences: number;
+  readonly answeredAtMs: number;
+  /** When the last timeout was counted; it covers all offers that were outstanding then. */
+  readonly countedAtMs: number;
+  readonly untilMs: number;
+  /**
+   * True if a late answer has already ended a back-off, and the framework has not answered in time
+   * since.
+   */
+  readonly wasLate: boolean;
+}
+
+export interface BackOff {
+  readonly framework: FrameworkId;
+  readonly silences: number;
+  readonly forMs: number;
+}
+
+/** Maximum back-off, regardless of the offer timeout. */
+const MAX_BACK_OFF_MS = 15 * 60_000;
+/** The first time-out in a row has no consequence: the framework may just have paused. */
+const TOLERATED_TIMEOUTS = 1;
+
+const FRESH: Record = {
+  silences: 0,
+  answeredAtMs: Number.NEGATIVE_INFINITY,
+  countedAtMs: Number.NEGATIVE_INFINITY,
+  untilMs: Number.NEGATIVE_INFINITY,
+  wasLate: false,
+};
+
+/**
+ * Stops offers to frameworks that repeatedly let them time out. Each further timeout doubles the
+ * back-off. Any answer (including a decline) or a REVIVE call ends the back-off. A late answer, to
+ * an offer that has already timed out, ends it only once.
+ */
+export class OfferBackOffs {
+  readonly #records = new Map<FrameworkId, Record>();
+  readonly #timeoutMs: number;
+
+  constructor(timeoutMs: number) {
+    this.#timeoutMs = timeoutMs;
+  }
+
+  answered(framework: FrameworkId, nowMs: number): void {
+    this.#records.set(framework, { ...FRESH, answeredAtMs: nowMs });
+  }
+
+  /** The framework answered offers that had ended. */
+  answeredLate(framework: FrameworkId): void {
+    const record = this.#records.get(framework);
+    if (record === undefined || record.wasLate) return;
+    this.#records.set(framework, { ...record, untilMs: FRESH.untilMs, wasLate: true });
+  }
+
+  /** The framework called REVIVE. */
+  revived(framework: FrameworkId): void {
+    const record = this.#records.get(framework);
+    if (record !== undefined) this.#records.set(framework, { ...record, untilMs: FRESH.untilMs });
+  }
+
+  /** Records that offers to a framework timed out; `issuedAtMs` is when the oldest was issued. */
+  timedOut(framework: FrameworkId, issuedAtMs: number, nowMs: number): BackOff | undefined {
+    const record = this.#records.get(framework) ?? FRESH;
+    if (record.answeredAtMs >= issuedAtMs || record.countedAtMs > issuedAtMs) return undefined;
+    const silences = record.silences + 1;
+    const excess = silences - TOLERATED_TIMEOUTS;
+    const forMs = backOffMs({ firstMs: this.#timeoutMs, longestMs: MAX_BACK_OFF_MS }, excess);
+    this.#records.set(framework, {
+      ...record,
+      silences,
+      countedAtMs: nowMs,
+      untilMs: nowMs + forMs,
+    });
+    return forMs === 0 ? undefined : { framework, silences, forMs };
+  }
+
+  /** Time left until a framework's back-off ends; negative if it has no back-off. */
+  leftMs(framework: FrameworkId, nowMs: number): number {
+    return (this.#records.get(framework) ?? FRESH).untilMs - nowMs;
+  }
+
+  isBackedOff(framework: FrameworkId, nowMs: number): boolean {
+    return this.leftMs(framework, nowMs) > 0;
+  }
+
+  /** When the next back-off ends; infinite if there is none. */
+  firstEndMs(nowMs: number): number {
+    let firstMs = Number.POSITIVE_INFINITY;
+    for (const { untilMs } of this.#records.values())
+      if (untilMs > nowMs) firstMs = Math.min(firstMs, untilMs);
+    return firstMs;
+  }
+
+  forget(framework: FrameworkId): void {
+    this.#records.delete(framework);
+  }
+}

@@ -1,0 +1,157 @@
+import type { AgentId, FrameworkId } from '../../../common/model/ids.ts';
+import type { Resources } from '../../../common/model/resources.ts';
+import type { Metrics } from '../../../common/ports/metrics.ts';
+import type { OutstandingOffer } from '../allocator/offerBook.ts';
+import { PodPlaces } from '../capacity/podPlaces.ts';
+import type { TierGate } from '../capacity/tierGate.ts';
+import type {
+  FrameworkReservations,
+  OperationResult,
+} from '../reservations/frameworkReservations.ts';
+import { planOperation, type ReservationOperation } from '../reservations/planOperation.ts';
+import { isVolumeOperation, planVolume, type VolumeOperation } from '../reservations/planVolume.ts';
+import type { World } from '../runtime/world.ts';
+import { isGated } from '../tasks/agentOfPod.ts';
+import type { Launcher } from '../tasks/launcher.ts';
+import { isTaskPod, taskViewOf } from '../tasks/taskView.ts';
+import type { AcceptedPool } from './acceptedPool.ts';
+import type { ConnectedFrameworks } from './connectedFrameworks.ts';
+import { LaunchRoom } from './launchRoom.ts';
+import { placedPod } from './placedPod.ts';
+import type { SchedulingOptions } from './schedulingOptions.ts';
+import type { LaunchRequest, LaunchVerdict, OfferOperation, OperationVerdict } from './types.ts';
+
+interface OperationsOptions
+  extends Pick<
+    SchedulingOptions,
+    'inMaintenance' | 'suspects' | 'reservations' | 'priorityClasses'
+  > {
+  readonly world: Pick<World, 'nodes' | 'pods' | 'agents'>;
+  readonly tiers: TierGate;
+  readonly launcher: Launcher;
+  readonly frameworkReservations: FrameworkReservations;
+  readonly metrics: Pick<Metrics, 'launch'>;
+  readonly connected: ConnectedFrameworks;
+  /** Called when an operation ends; resources it did not use are free. */
+  readonly onDone: () => void;
+}
+
+interface OperationResults {
+  /** One per operation, in the same order. */
+  readonly verdicts: readonly OperationVerdict[];
+  /** Resources that no operation used. */
+  readonly left: { readonly resources: Resources; readonly revocable: Resources };
+}
+
+/**
+ * Runs operations on accepted offers in order; each uses the resources that the earlier operations
+ * left.
+ */
+export class Operations {
+  readonly #options: OperationsOptions;
+
+  constructor(options: OperationsOptions) {
+    this.#options = options;
+  }
+
+  /** `offers` must not be empty, and all must be for the same agent. */
+  carryOut(
+    framework: FrameworkId,
+    offers: readonly OutstandingOffer[],
+    operations: readonly OfferOperation[],
+  ): OperationResults {
+    const { agent } = offers[0] as OutstandingOffer;
+    const { tiers, frameworkReservations } = this.#options;
+    const reservations = () => frameworkReservations.current();
+    const room = new LaunchRoom({ offers, tiers, places: this.places(), reservations });
+    const { pool } = room;
+    const verdicts = operations.map((operation) =>
+      operation.kind === 'launch'
+        ? this.#launch(framework, agent, room, operation.launch)
+        : this.#reserve(framework, agent, pool, operation),
+    );
+    return { verdicts, left: { resources: pool.resources, revocable: pool.revocable } };
+  }
+
+  /**
+   * Returns the current free Pod capacity of the agents; callers record the tasks they place in it.
+   */
+  places(): PodPlaces {
+    const { world, launcher } = this.#options;
+    return new PodPlaces(world, (agent) => launcher.assumed(agent));
+  }
+
+  #launch(
+    framework: FrameworkId,
+    agent: AgentId,
+    room: LaunchRoom,
+    launch: LaunchRequest,
+  ): LaunchVerdict {
+    const taken = room.take(launch);
+    if (!taken.ok) return taken.refusal;
+    const isOnlyHere =
+      launch.isOnlyHere === true || (isGated(launch.pod) && this.#hasMezzoOnlyRestrictions());
+    const { priorityClasses } = this.#options;
+    const pod = placedPod({ ...launch, isOnlyHere }, agent, taken.value, priorityClasses);
+    const { task, added, impersonate, instead } = launch;
+    this.#options.launcher.launch({ task, pod, added, impersonate, instead }, (result) => {
+      this.#options.metrics.launch(result.kind);
+      const callbacks = this.#options.connected.callbacks(framework);
+      if (result.kind === 'failed') callbacks?.onLaunchFailed(launch.task, result.failure);
+      if (result.kind === 'created') callbacks?.onLaunched?.(launch.task);
+      this.#options.onDone();
+    });
+    return { kind: 'launching', task: launch.task, agent };
+  }
+
+  /**
+   * True if an agent is unavailable for a reason that kube-scheduler cannot see: a freeze, a
+   * maintenance window, an unresponsive node or a reservation. kube-scheduler sees only taints.
+   */
+  #hasMezzoOnlyRestrictions(): boolean {
+    const { world, inMaintenance, suspects, reservations } = this.#options;
+    return (
+      inMaintenance().size > 0 ||
+      (suspects?.().size ?? 0) > 0 ||
+      reservations().size > 0 ||
+      world.agents.list().some(({ spec }) => spec?.freeze === true)
+    );
+  }
+
+  #reserve(
+    framework: FrameworkId,
+    agent: AgentId,
+    pool: AcceptedPool,
+    request: ReservationOperation | VolumeOperation,
+  ): OperationVerdict {
+    const { operation, record } = request;
+    const { frameworkReservations, connected, onDone } = this.#options;
+    // Capture the callbacks here, because the framework may reconnect before the operation ends.
+    const callbacks = connected.callbacks(framework);
+    const reservations = frameworkReservations.current();
+    const isInUse = (name: string): boolean => this.#isInUse(agent, name);
+    const context = { framework, agent, reservations, isInUse };
+    const plan = isVolumeOperation(request)
+      ? planVolume(pool.forReservations, request, context)
+      : planOperation(pool.forReservations, request, context);
+    if (plan.kind === 'refused')
+      return { kind: 'operationRefused', operation, message: plan.message };
+    const done = (result: OperationResult): void => {
+      callbacks?.onOperation?.(operation, result);
+      onDone();
+    };
+    frameworkReservations.apply(plan, done, record);
+    // This must follow `apply`: only then is a newly created volume recognised as a volume.
+    pool.replace(plan.pool);
+    return { kind: 'reserving', operation };
+  }
+
+  /** True when a live task, or one being launched, uses the volume. */
+  #isInUse(agent: AgentId, volume: string): boolean {
+    const { world, launcher } = this.#options;
+    return [...world.pods.byIndex('node', agent), ...launcher.assumed()].some((pod) => {
+      const task = isTaskPod(pod) ? taskViewOf(pod) : undefined;
+      return task !== undefined && !task.terminal && task.volumes.includes(volume);
+    });
+  }
+}

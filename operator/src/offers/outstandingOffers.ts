@@ -1,0 +1,111 @@
+import type { AgentId, FrameworkId, OfferId } from '../../../common/model/ids.ts';
+import type { Metrics } from '../../../common/ports/metrics.ts';
+import {
+  emptyOfferBook,
+  type OfferBook,
+  type OfferEnd,
+  type OfferEvent,
+  type OfferStep,
+  type OfferToIssue,
+  type OutstandingOffer,
+  type RefusedOffer,
+  refusedOffers,
+  stepOfferBook,
+} from '../allocator/offerBook.ts';
+
+interface OutstandingOffersOptions {
+  readonly epoch: () => number;
+  readonly nowMs: () => number;
+  readonly metrics: Pick<Metrics, 'offer' | 'offerAge'>;
+  readonly notifyRescind: (offer: OutstandingOffer) => void;
+  /** Called with the agent of each offer that ends. */
+  readonly onEnd: (agent: AgentId) => void;
+}
+
+/** Issues and ends offers, and tracks the outstanding offers. */
+export class OutstandingOffers {
+  readonly #options: OutstandingOffersOptions;
+  /** Created at first use: the epoch is not known earlier. */
+  #book: OfferBook | undefined;
+
+  constructor(options: OutstandingOffersOptions) {
+    this.#options = options;
+  }
+
+  get size(): number {
+    return this.#book?.offers.size ?? 0;
+  }
+
+  all(): readonly OutstandingOffer[] {
+    return [...(this.#book?.offers.values() ?? [])];
+  }
+
+  onAgent(agent: AgentId): Iterable<OutstandingOffer> {
+    return this.#book?.byAgent.get(agent)?.values() ?? [];
+  }
+
+  of(framework: FrameworkId): ReadonlyMap<OfferId, OutstandingOffer> {
+    return this.#book?.byFramework.get(framework) ?? NO_OFFERS;
+  }
+
+  /** When the oldest offer was issued; infinite if there is none. */
+  oldestAtMs(): number {
+    const [oldest] = this.#book?.offers.values() ?? [];
+    return oldest?.issuedAtMs ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** Why these offers cannot be accepted; empty when they can. */
+  refusals(framework: FrameworkId, ids: readonly OfferId[]): readonly RefusedOffer[] {
+    return refusedOffers(this.#bookNow(), framework, ids);
+  }
+
+  issue(offers: readonly OfferToIssue[]): readonly OutstandingOffer[] {
+    const nowMs = this.#options.nowMs();
+    return stepOfferBook(this.#bookNow(), { kind: 'issue', offers, nowMs }).issued;
+  }
+
+  /** Ends offers that their framework accepted or declined. */
+  answer(
+    event: Extract<OfferEvent, { kind: 'accept' | 'decline' }>,
+    how: 'accepted' | 'declined',
+  ): readonly OutstandingOffer[] {
+    const ended = this.#step(event).ended.map((entry) => entry.offer);
+    if (ended.length > 0) this.#options.metrics.offer(how, event.framework, ended.length);
+    return ended;
+  }
+
+  /** Rescinds offers and notifies their frameworks. */
+  rescind(
+    event: OfferEvent,
+    how: OfferEnd & ('rescinded' | 'expired'),
+  ): readonly OutstandingOffer[] {
+    const ended = this.#step(event).ended.map((entry) => entry.offer);
+    for (const offer of ended) {
+      this.#options.metrics.offer(how, offer.framework, 1);
+      this.#options.notifyRescind(offer);
+    }
+    return ended;
+  }
+
+  /** Ends all offers of a framework without notifying it. */
+  drop(framework: FrameworkId): void {
+    this.#step({ kind: 'removeFramework', framework });
+  }
+
+  #bookNow(): OfferBook {
+    this.#book ??= emptyOfferBook(this.#options.epoch());
+    return this.#book;
+  }
+
+  #step(event: OfferEvent): OfferStep {
+    const { metrics, nowMs, onEnd } = this.#options;
+    const step = stepOfferBook(this.#bookNow(), event);
+    for (const { offer, end } of step.ended) {
+      metrics.offerAge(end, nowMs() - offer.issuedAtMs);
+      onEnd(offer.agent);
+    }
+    return step;
+  }
+}
+
+const NO_OFFERS: ReadonlyMap<OfferId, OutstandingOffer> = new Map();

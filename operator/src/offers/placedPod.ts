@@ -1,0 +1,58 @@
+import type { AgentId } from '../../../common/model/ids.ts';
+import type { PriorityClasses, Tier } from '../../../common/model/job.ts';
+import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
+import { isEmpty, type Resources } from '../../../common/model/resources.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { formatResources } from '../../../common/schema/quantity.ts';
+import { isGated } from '../tasks/agentOfPod.ts';
+import type { LaunchRequest } from './types.ts';
+
+/**
+ * Returns the Pod to create for a launch. It has `nodeName` set, or the chosen agent in an
+ * annotation if kube-scheduler binds it later. It gets its tier's priority class unless it
+ * specifies one, and annotations for the resources that come from reservations and volumes.
+ */
+export function placedPod(
+  launch: LaunchRequest,
+  agent: AgentId,
+  reserved: Resources,
+  priorityClasses: PriorityClasses = {},
+): Pod {
+  const { volumes = [], pod } = launch;
+  const isBoundLater = isGated(pod);
+  const annotations = {
+    ...pod.metadata.annotations,
+    ...(isEmpty(reserved)
+      ? {}
+      : { [ANNOTATION.reserved]: JSON.stringify(formatResources(reserved)) }),
+    ...(volumes.length === 0 ? {} : { [ANNOTATION.volumes]: JSON.stringify(volumes) }),
+    ...(isBoundLater ? { [ANNOTATION.agent]: agent } : {}),
+  };
+  const priorityClassName = priorityClasses[pod.metadata.labels?.[LABEL.tier] as Tier];
+  return {
+    ...pod,
+    metadata: { ...pod.metadata, annotations },
+    spec: {
+      ...(priorityClassName === undefined ? {} : { priorityClassName }),
+      ...(isBoundLater ? specToBind(launch, agent) : { ...pod.spec, nodeName: agent }),
+    },
+  };
+}
+
+/**
+ * Pins the Pod to the agent if rules unknown to kube-scheduler require it; otherwise kube-scheduler
+ * may choose another agent.
+ */
+function specToBind({ pod: { spec }, isOnlyHere }: LaunchRequest, agent: AgentId): Pod['spec'] {
+  if (isOnlyHere !== true) return spec;
+  const { nodeAffinity } = spec.affinity ?? {};
+  const required = nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+  const here = { key: 'metadata.name', operator: 'In' as const, values: [agent] };
+  // Terms are ORed, so each term must be restricted to the agent.
+  const nodeSelectorTerms = (required?.nodeSelectorTerms ?? [{}]).map((term) => ({
+    ...term,
+    matchFields: [...(term.matchFields ?? []), here],
+  }));
+  const only = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } };
+  return { ...spec, affinity: { ...spec.affinity, nodeAffinity: { ...nodeAffinity, ...only } } };
+}

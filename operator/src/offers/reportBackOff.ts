@@ -1,0 +1,29 @@
+import type { Logger } from '../../../common/ports/logger.ts';
+import type { Recorder } from '../runtime/recorder.ts';
+import type { World } from '../runtime/world.ts';
+import type { BackOff } from './offerBackOffs.ts';
+
+interface Reporters {
+  readonly world: World;
+  readonly recorder: Recorder;
+  readonly log: Logger;
+}
+
+/** Reports why a framework gets no offers: in the log and as an event on its object. */
+export function reportBackOff(
+  { world, recorder, log }: Reporters,
+  { framework, silences, forMs }: BackOff,
+): void {
+  const seconds = Math.round(forMs / 1000);
+  log.warn('framework lets its offers expire', { framework, silences, backOffMs: forMs });
+  const object = world.frameworks
+    .list()
+    .find((candidate) => candidate.spec.frameworkId === framework);
+  if (object === undefined) return;
+  recorder.event(
+    object,
+    'Warning',
+    'OffersHoarded',
+    `the framework let its offers expire unanswered ${silences} times in a row and gets no offers for ${seconds} s. Decline offers that are not needed, or call SUPPRESS; REVIVE resumes offers immediately.`,
+  );
+}

@@ -1,0 +1,345 @@
+import { unmetGuarantees } from '../allocator/guaranteeCheck.ts';
+import type { OverLimit } from '../allocator/incrementalAllocator.ts';
+import type { Allocation, AllocatorSnapshot, RoleSpec } from '../allocator/types.ts';
+import {
+  add,
+  amountOf,
+  fits,
+  isEmpty,
+  min,
+  type Resources,
+  subtract,
+  sumOf,
+} from '../../../common/model/resources.ts';
+import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { tolerates } from '../../../common/model/taints.ts';
+import type { OutstandingOffer } from '../allocator/offerBook.ts';
+
+/**
+ * Rules that find offers for resources that are no longer available. Each rule gets the offers
+ * newest first, excluding offers that an earlier rule rescinded, and returns as few as possible.
+ * Source: Mesos rescinds on agent loss, quota change, operator reservations and new revocable
+ * estimates.
+ */
+interface RuleInput {
+  readonly snapshot: AllocatorSnapshot;
+}
+
+export function onClosedAgents(
+  { snapshot }: RuleInput,
+  offers: readonly OutstandingOffer[],
+): readonly OutstandingOffer[] {
+  const agents = new Map(snapshot.agents.map((agent) => [agent.id, agent]));
+  const isOpen = ({ agent, framework }: OutstandingOffer): boolean => {
+    const { schedulable = false, taints } = agents.get(agent) ?? {};
+    if (schedulable || taints === undefined) return schedulable;
+    const { tolerations = [] } =
+      snapshot.frameworks.find((candidate) => candidate.id === framework) ?? {};
+    return tolerates(tolerations, taints);
+  };
+  return offers.filter((offer) => !isOpen(offer));
+}
+
+/**
+ * Finds offers that no longer fit their agent: it shrank, tasks grew into offered resources, or
+ * revocable resources are needed again.
+ */
+export function exceedingAgents(
+  { snapshot }: RuleInput,
+  offers: readonly OutstandingOffer[],
+): readonly OutstandingOffer[] {
+  const tasks = tasksByAgent(snapshot);
+  const offersOf = offersByAgent(offers);
+  const gone: OutstandingOffer[] = [];
+  for (const agent of snapshot.agents) {
+    const here = offersOf.get(agent.id);
+    if (here === undefined) continue;
+    const used = tasks.get(agent.id) ?? NO_TASKS;
+    // Nearly all agents have room for their offers, so check that first without allocating objects.
+    const isOver =
+      exceeds(used.resources, here, 'resources', agent.total) ||
+      exceeds(used.revocable, here, 'revocable', agent.revocable);
+    if (!isOver) continue;
+    const taken = sumOf([used.resources, ...here.map((offer) => offer.resources)]);
+    const lent = sumOf([used.revocable, ...here.map((offer) => offer.revocable)]);
+    let over = subtract(taken, agent.total);
+    let overRevocable = subtract(lent, agent.revocable);
+    for (const offer of here) {
+      if (isEmpty(over) && isEmpty(overRevocable)) break;
+      if (!touches(offer.resources, over) && !touches(offer.revocable, overRevocable)) continue;
+      gone.push(offer);
+      over = subtract(over, offer.resources);
+      overRevocable = subtract(overRevocable, offer.revocable);
+    }
+  }
+  return gone;
+}
+
+/**
+ * Finds offers from a reservation that was deleted or shrank, and offers of unreserved resources
+ * that have since been reserved. The latter applies even if the offer's own role got the
+ * reservation: once accepted, the offer would count in addition to it.
+ */
+export function exceedingReservations(
+  { snapshot }: RuleInput,
+  offers: readonly OutstandingOffer[],
+): readonly OutstandingOffer[] {
+  const offersOf = offersByAgent(offers);
+  const gone = new Set<OutstandingOffer>();
+  for (const agent of snapshot.agents) {
+    const here = offersOf.get(agent.id);
+    if (here === undefined) continue;
+    for (const offer of here) if (!isCovered(offer, agent.reservations)) gone.add(offer);
+    if (agent.reservations.length === 0) continue;
+    const left = here.filter((offer) => !gone.has(offer));
+    const open = subtract(
+      agent.total,
+      sumOf(agent.reservations.map((reservation) => reservation.resources)),
+    );
+    const used = (tasksByAgent(snapshot).get(agent.id) ?? NO_TASKS).unreserved;
+    let over = subtract(sumOf([used, ...left.map(unreservedPart)]), open);
+    for (const offer of left) {
+      if (isEmpty(over)) break;
+      const unreserved = unreservedPart(offer);
+      if (!touches(unreserved, over)) continue;
+      gone.add(offer);
+      over = subtract(over, unreserved);
+    }
+  }
+  return [...gone];
+}
+
+function isCovered(
+  offer: OutstandingOffer,
+  reservations: readonly { readonly reservationId: string; readonly resources: Resources }[],
+): boolean {
+  return (offer.reservedBy ?? []).every((part) => {
+    const now = reservations.find(
+      (reservation) => reservation.reservationId === part.reservationId,
+    );
+    return now !== undefined && fits(part.resources, now.resources);
+  });
+}
+
+/** Finds offers to rescind because a limit was lowered below its role's consumption. */
+export function exceedingLimits(
+  { snapshot }: RuleInput,
+  offers: readonly OutstandingOffer[],
+): readonly OutstandingOffer[] {
+  if (snapshot.roles.every((role) => Object.keys(role.limits).length === 0)) return [];
+  const consumed = consumedWith(snapshot, offers);
+  const over = snapshot.roles
+    .filter((role) => Object.keys(role.limits).length > 0)
+    .map(({ path, limits }) => ({ path, over: excess(consumed.get(path) ?? {}, limits) }));
+  return offersToMeetLimits(over, offers);
+}
+
+/**
+ * Picks offers to rescind, newest first, to bring roles back within their limits as far as
+ * possible.
+ */
+export function offersToMeetLimits(
+  limited: readonly OverLimit[],
+  offers: readonly OutstandingOffer[],
+): readonly OutstandingOffer[] {
+  const gone = new Set<OutstandingOffer>();
+  for (const { path, over: excessOfRole } of limited) {
+    let over: Resources = excessOfRole;
+    for (const offer of gone)
+      if (isWithin(offer.role, path)) over = subtract(over, unreservedPart(offer));
+    for (const offer of offers) {
+      if (isEmpty(over)) break;
+      const counted = unreservedPart(offer);
+      if (gone.has(offer) || !isWithin(offer.role, path) || !touches(counted, over)) continue;
+      gone.add(offer);
+      over = subtract(over, counted);
+    }
+  }
+  return [...gone];
+}
+
+/**
+ * Finds offers to other roles that hold resources needed for unmet guarantees, where the rest of
+ * the cluster cannot meet them.
+ */
+export function blockingGuarantees(
+  { snapshot }: RuleInput,
+  offers: readonly OutstandingOffer[],
+): readonly OutstandingOffer[] {
+  const consumed = consumedWith(snapshot, offers);
+  let missing = subtract(
+    unmetGuarantees(snapshot.roles, consumed),
+    freeUnreserved(snapshot, offers),
+  );
+  const gone: OutstandingOffer[] = [];
+  const specs = new Map<string, RoleSpec>(snapshot.roles.map((role) => [role.path, role]));
+  for (const offer of offers) {
+    if (isEmpty(missing)) break;
+    const counted = unreservedPart(offer);
+    if (!touches(counted, missing) || isOwed(offer, missing, specs, consumed)) continue;
+    gone.push(offer);
+    missing = subtract(missing, counted);
+  }
+  return gone;
+}
+
+/** True if the offer itself serves a guarantee that would be unmet without it. */
+function isOwed(
+  offer: OutstandingOffer,
+  missing: Resources,
+  specs: ReadonlyMap<string, RoleSpec>,
+  consumed: ReadonlyMap<string, Resources>,
+): boolean {
+  return pathAndAncestors(offer.role).some((path) =>
+    Object.entries(specs.get(path)?.guarantees ?? {}).some(
+      ([name, guarantee]) =>
+        amountOf(missing, name) > 0 && amountOf(consumed.get(path) ?? {}, name) <= guarantee,
+    ),
+  );
+}
+
+function freeUnreserved(
+  snapshot: AllocatorSnapshot,
+  offers: readonly OutstandingOffer[],
+): Resources {
+  const taken = Map.groupBy([...nonOfferAllocations(snapshot), ...offers], (entry) => entry.agent);
+  return sumOf(
+    snapshot.agents
+      .filter((agent) => agent.schedulable)
+      .map((agent) =>
+        subtract(
+          agent.total,
+          sumOf([
+            ...agent.reservations.map((reservation) => reservation.resources),
+            ...(taken.get(agent.id) ?? []).map(beyondHold),
+          ]),
+        ),
+      ),
+  );
+}
+
+/**
+ * Sums the resources that count against limits: reservations, used or not, and allocations outside
+ * them. If a reservation shrank, the reserved part of an allocation that exceeds it is not counted;
+ * this allows a single pass.
+ */
+function consumedWith(
+  snapshot: AllocatorSnapshot,
+  offers: readonly OutstandingOffer[],
+): ReadonlyMap<string, Resources> {
+  const own = new Map<string, { [name: string]: number }>();
+  const charge = (role: string, amounts: Resources, less: Resources, more: Resources): void => {
+    let sum = own.get(role);
+    if (sum === undefined) own.set(role, (sum = {}));
+    for (const name in amounts) {
+      const amount = amountOf(amounts, name) - amountOf(less, name) - amountOf(more, name);
+      if (amount > 0) sum[name] = (sum[name] ?? 0) + amount;
+    }
+  };
+  for (const agent of snapshot.agents)
+    for (const reservation of agent.reservations)
+      charge(reservation.role, reservation.resources, {}, {});
+  for (const allocation of snapshot.allocations)
+    if (allocation.kind !== 'offer')
+      charge(allocation.role, allocation.resources, allocation.reserved ?? {}, {});
+  for (const offer of offers) charge(offer.role, offer.resources, offer.reserved, offer.fromHold);
+  const consumed = new Map<string, Resources>();
+  for (const [role, amounts] of own)
+    for (const path of pathAndAncestors(role))
+      consumed.set(path, add(consumed.get(path) ?? {}, amounts));
+  return consumed;
+}
+
+/** Returns all allocations except offers: tasks, and capacity held for a preemptor. */
+const nonOfferAllocations = (snapshot: AllocatorSnapshot): readonly Allocation[] =>
+  snapshot.allocations.filter((allocation) => allocation.kind !== 'offer');
+
+/** True if tasks plus offers exceed the total for any offered resource. */
+function exceeds(
+  used: Resources,
+  offers: readonly OutstandingOffer[],
+  part: 'resources' | 'revocable',
+  total: Resources,
+): boolean {
+  const isOver = (name: string): boolean => {
+    let sum = amountOf(used, name);
+    for (const offer of offers) sum += amountOf(offer[part], name);
+    return sum > amountOf(total, name);
+  };
+  for (const offer of offers) for (const name in offer[part]) if (isOver(name)) return true;
+  return false;
+}
+
+const groups = new WeakMap<
+  readonly OutstandingOffer[],
+  ReadonlyMap<string, readonly OutstandingOffer[]>
+>();
+
+/**
+ * Groups offers by agent. The result is cached, because a rule that finds nothing passes the same
+ * list to the next rule.
+ */
+function offersByAgent(
+  offers: readonly OutstandingOffer[],
+): ReadonlyMap<string, readonly OutstandingOffer[]> {
+  const known = groups.get(offers) ?? Map.groupBy(offers, (offer): string => offer.agent);
+  groups.set(offers, known);
+  return known;
+}
+
+interface TaskSums {
+  readonly resources: { [name: string]: number };
+  readonly revocable: { [name: string]: number };
+  readonly unreserved: { [name: string]: number };
+}
+const NO_TASKS: TaskSums = { resources: {}, revocable: {}, unreserved: {} };
+const sumsOf = new WeakMap<AllocatorSnapshot, ReadonlyMap<string, TaskSums>>();
+
+/**
+ * Sums the resources of tasks on each agent. Holds are not counted: their capacity is used by the
+ * victims' Pods or by offers made from the hold.
+ */
+function tasksByAgent(snapshot: AllocatorSnapshot): ReadonlyMap<string, TaskSums> {
+  const known = sumsOf.get(snapshot);
+  if (known !== undefined) return known;
+  const sums = new Map<string, TaskSums>();
+  for (const allocation of snapshot.allocations) {
+    if (allocation.kind !== 'task') continue;
+    let sum = sums.get(allocation.agent);
+    if (sum === undefined)
+      sums.set(allocation.agent, (sum = { resources: {}, revocable: {}, unreserved: {} }));
+    for (const name in allocation.resources) {
+      const amount = amountOf(allocation.resources, name);
+      sum.resources[name] = (sum.resources[name] ?? 0) + amount;
+      const unreserved = Math.max(0, amount - amountOf(allocation.reserved ?? {}, name));
+      sum.unreserved[name] = (sum.unreserved[name] ?? 0) + unreserved;
+    }
+    for (const name in allocation.revocable)
+      sum.revocable[name] = (sum.revocable[name] ?? 0) + amountOf(allocation.revocable, name);
+  }
+  sumsOf.set(snapshot, sums);
+  return sums;
+}
+
+function unreservedPart(allocation: {
+  readonly resources: Resources;
+  readonly reserved?: Resources;
+}): Resources {
+  return subtract(allocation.resources, min(allocation.reserved ?? {}, allocation.resources));
+}
+
+/** The part of an offer that is not from a hold, since holds are counted already. */
+const beyondHold = (allocation: Allocation | OutstandingOffer): Resources =>
+  subtract(unreservedPart(allocation), allocation.fromHold ?? {});
+
+function excess(consumed: Resources, limits: Resources): Resources {
+  const over: { [name: string]: number } = {};
+  for (const name in limits) {
+    const surplus = amountOf(consumed, name) - amountOf(limits, name);
+    if (surplus > 0) over[name] = surplus;
+  }
+  return over;
+}
+
+const touches = (amounts: Resources, over: Resources): boolean =>
+  Object.keys(over).some((name) => amountOf(amounts, name) > 0 && amountOf(over, name) > 0);

@@ -1,0 +1,44 @@
+import type { AgentReservation, AllocateOptions } from '../allocator/types.ts';
+import type { PriorityClasses } from '../../../common/model/job.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
+import type { Metrics } from '../../../common/ports/metrics.ts';
+import type { Unavailability } from '../allocator/offerBook.ts';
+import type { CapacityHold } from '../capacity/capacityHold.ts';
+import type { FrameworkReservations } from '../reservations/frameworkReservations.ts';
+import type { World } from '../runtime/world.ts';
+import type { Launcher } from '../tasks/launcher.ts';
+import type { BackOff } from './offerBackOffs.ts';
+
+/** Dependencies and settings of the allocation cycle. */
+export interface SchedulingOptions {
+  readonly world: World;
+  readonly launcher: Launcher;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly metrics: Metrics;
+  readonly epoch: () => number;
+  /** False while this process may not act: no cycle runs. */
+  readonly mayAct: () => boolean;
+  readonly holds: () => readonly CapacityHold[];
+  readonly reservations: () => ReadonlyMap<string, readonly AgentReservation[]>;
+  /** Carries out operations of frameworks on reservations. */
+  readonly frameworkReservations: FrameworkReservations;
+  readonly inMaintenance: () => ReadonlySet<string>;
+  /** Agents whose nodes may be down. Defaults to none. */
+  readonly suspects?: () => ReadonlySet<string>;
+  /** Agents that a maintenance window makes unavailable, now or later. */
+  readonly unavailable: () => ReadonlyMap<string, Unavailability>;
+  /** Called when a framework enters a back-off because it repeatedly let its offers time out. */
+  readonly onBackOff: (backOff: BackOff) => void;
+  readonly batchMs: number;
+  /** A cycle yields to the event loop after about this long; 0: at every step. */
+  readonly sliceMs: number;
+  readonly safetyNetMs: number;
+  readonly offerTimeoutMs: number;
+  /**
+   * Priority class for each tier. If omitted, tasks use their template's priority class, if any.
+   */
+  readonly priorityClasses?: PriorityClasses;
+  readonly allocate: Omit<AllocateOptions, 'nowMs' | 'seed'>;
+}
