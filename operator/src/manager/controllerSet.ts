@@ -12,20 +12,20 @@ import { createCronJobController } from '../controllers/cronJob/cronJobControlle
 import { Feed } from '../controllers/feed/feed.ts';
 import { type GatherOptions, type LateCreates } from '../controllers/job/gatherJob.ts';
 import { createJobController } from '../controllers/job/jobController.ts';
-import { createJobFramework, type JobFramework } from '../controllers/job/jobFramework.ts';
+import { createJobFramework, type JobFramework } from '../scheduler/jobFramework.ts';
 import { PodTrials } from '../controllers/job/podTrials.ts';
 import { ReadinessWatch } from '../controllers/job/readinessWatch.ts';
-import { StartTimes } from '../controllers/job/startTimes.ts';
+import { StartTimes } from '../scheduler/startTimes.ts';
 import { StatusPace } from '../controllers/job/statusPace.ts';
 import { createMaintenanceController } from '../controllers/maintenance/maintenanceController.ts';
 import { agentsInMaintenance, unavailableAgents } from '../controllers/maintenance/windows.ts';
 import {
   createPreemptionController,
   type PreemptionController,
-} from '../controllers/preemption/preemptionController.ts';
-import { holdsOf } from '../controllers/preemption/records.ts';
-import { Revoker } from '../controllers/preemption/revoker.ts';
-import { TransientHolds } from '../controllers/preemption/transientHolds.ts';
+} from '../scheduler/preemption/preemptionController.ts';
+import { holdsOf } from '../scheduler/preemption/records.ts';
+import { Revoker } from '../scheduler/preemption/revoker.ts';
+import { TransientHolds } from '../scheduler/preemption/transientHolds.ts';
 import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
 import { createReservationController } from '../reservations/reservationController.ts';
 import { reservedNow } from '../reservations/reservedByAgent.ts';

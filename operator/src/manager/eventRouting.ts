@@ -1,7 +1,7 @@
 import { emptiedBy } from '../capacity/emptiedAgents.ts';
 import { isLeftToKubelet } from '../controllers/job/decideOrphan.ts';
 import { isFiguresOnly } from '../controllers/job/statusPace.ts';
-import { findJob, isOpen } from '../controllers/preemption/records.ts';
+import { findJob, isOpen } from '../scheduler/preemption/records.ts';
 import type { World } from '../runtime/world.ts';
 import { jobOfPod } from '../tasks/jobOfPod.ts';
 import { isAmbiguousEnd, isTaskPod, taskViewOf } from '../tasks/taskView.ts';

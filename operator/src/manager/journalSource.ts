@@ -9,7 +9,7 @@ import {
 import { decideRemovalEntry, decideTaskEntry } from '../controllers/journal/decideTaskEntry.ts';
 import { decideWriteEntries } from '../controllers/journal/decideWriteEntries.ts';
 import type { WrittenCall } from '../controllers/operatorCalls/types.ts';
-import { findJob } from '../controllers/preemption/records.ts';
+import { findJob } from '../scheduler/preemption/records.ts';
 import type { ChangeCauses } from '../runtime/changeCauses.ts';
 import { mezzoCaches, type World } from '../runtime/world.ts';
 import { isTaskPod, type TaskView, taskViewOf } from '../tasks/taskView.ts';

@@ -42,11 +42,11 @@ import type { ConfigFacts } from './followedConfig.ts';
 import { groupOf } from './groupOf.ts';
 import { groupPlacement } from '../../placement/groupPlacement.ts';
 import { isLeftToScheduler } from './leftToScheduler.ts';
-import { whyNotPreempting } from './mayPreempt.ts';
+import { whyNotPreempting } from '../../scheduler/mayPreempt.ts';
 import type { Trial } from './podTrials.ts';
 import { refusalsOf } from '../../placement/refusals.ts';
 import { type Revision, type RevisionSpec, templateHashOf } from './revision.ts';
-import { roomBeingMade } from './roomBeingMade.ts';
+import { roomBeingMade } from '../../scheduler/roomBeingMade.ts';
 import { templateFault } from './templateFault.ts';
 import type { JobFacts, JobFault, JobTemplate, StepAnswer } from './types.ts';
 

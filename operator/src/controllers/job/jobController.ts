@@ -36,7 +36,7 @@ import { describeKept, withKept } from './decideKept.ts';
 import { decideOrphan, type OrphanStep } from './decideOrphan.ts';
 import { FIRST_PENDING_REPORT_MS, WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
 import { type GatherOptions, gatherJob, type Prepared } from './gatherJob.ts';
-import type { Demand, JobFramework } from './jobFramework.ts';
+import type { Demand, JobFramework } from '../../scheduler/jobFramework.ts';
 import { jobOwner } from './jobOwner.ts';
 import type { PodTrials } from './podTrials.ts';
 import type { ReadinessWatch } from './readinessWatch.ts';

@@ -17,10 +17,10 @@ import { jobFault, type LateCreates, reportInput, tasksOf } from '../job/gatherJ
 import { groupOf } from '../job/groupOf.ts';
 import { groupPlacement } from '../../placement/groupPlacement.ts';
 import { hostnameOf } from '../job/hostnameOf.ts';
-import { preemptsFromMs } from '../job/mayPreempt.ts';
+import { preemptsFromMs } from '../../scheduler/mayPreempt.ts';
 import { refusalsOf } from '../../placement/refusals.ts';
 import type { JobFault } from '../job/types.ts';
-import type { PreemptionController } from '../preemption/preemptionController.ts';
+import type { PreemptionController } from '../../scheduler/preemption/preemptionController.ts';
 import type { SchedulingLoop } from '../../offers/scheduling.ts';
 import type { World } from '../../runtime/world.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';

@@ -13,7 +13,7 @@ import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { type CapacityHold } from '../../capacity/capacityHold.ts';
 import type { Ledger } from '../../capacity/ledger.ts';
 import { type PodPlaces, podLimitOf } from '../../capacity/podPlaces.ts';
-import type { JobFramework } from '../job/jobFramework.ts';
+import type { JobFramework } from '../jobFramework.ts';
 import type { SchedulingLoop } from '../../offers/scheduling.ts';
 import { isoTime } from '../../runtime/rules/conditions.ts';
 import type { Recorder } from '../../runtime/recorder.ts';

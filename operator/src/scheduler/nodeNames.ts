@@ -1,8 +1,8 @@
-import { AGENT_GATE } from '../../../../common/model/labels.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
-import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
-import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { isGated } from '../../tasks/agentOfPod.ts';
+import { AGENT_GATE } from '../../../common/model/labels.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import { ExpiringCache } from '../../../common/system/expiringCache.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { isGated } from '../tasks/agentOfPod.ts';
 
 const MAX_NAMESPACES = 1_000;
 const REFUSAL_TTL_MS = 10 * 60_000;

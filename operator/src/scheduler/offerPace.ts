@@ -1,5 +1,5 @@
-import type { RolePath } from '../../../../common/model/ids.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
+import type { RolePath } from '../../../common/model/ids.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
 
 /** Pause per offer. Making and declining an offer takes less than 0.1 ms. */
 const REST_MS_PER_OFFER = 0.5;

@@ -1,4 +1,4 @@
-import { backOffMs } from '../../../../common/model/backOff.ts';
+import { backOffMs } from '../../../common/model/backOff.ts';
 import {
   type AgentId,
   agentId,
@@ -6,27 +6,27 @@ import {
   type OfferId,
   type RolePath,
   taskId,
-} from '../../../../common/model/ids.ts';
-import { isWritten, type PendingTask, type TaskGroup } from '../../../../common/model/job.ts';
-import { isEmpty, subtract } from '../../../../common/model/resources.ts';
-import type { Toleration } from '../../../../common/model/taints.ts';
-import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
-import type { Logger } from '../../../../common/ports/logger.ts';
-import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { attributesOf } from '../../capacity/agents.ts';
-import { type CapacityHold } from '../../capacity/capacityHold.ts';
-import type { FrameworkCallbacks, LaunchRequest, Offer, Scheduling } from '../../offers/types.ts';
-import type { World } from '../../runtime/world.ts';
-import type { LaunchFailure } from '../../tasks/launcher.ts';
-import { podRefusal } from '../../tasks/podRefusal.ts';
-import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import { byUrgency, decideMatch, type Placement } from '../../placement/decideMatch.ts';
-import type { MatchInput } from '../../placement/matchInput.ts';
+} from '../../../common/model/ids.ts';
+import { isWritten, type PendingTask, type TaskGroup } from '../../../common/model/job.ts';
+import { isEmpty, subtract } from '../../../common/model/resources.ts';
+import type { Toleration } from '../../../common/model/taints.ts';
+import type { CancelTimer, Clock } from '../../../common/ports/clock.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { attributesOf } from '../capacity/agents.ts';
+import { type CapacityHold } from '../capacity/capacityHold.ts';
+import type { FrameworkCallbacks, LaunchRequest, Offer, Scheduling } from '../offers/types.ts';
+import type { World } from '../runtime/world.ts';
+import type { LaunchFailure } from '../tasks/launcher.ts';
+import { podRefusal } from '../tasks/podRefusal.ts';
+import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
+import { byUrgency, decideMatch, type Placement } from '../placement/decideMatch.ts';
+import type { MatchInput } from '../placement/matchInput.ts';
 import { NodeNames } from './nodeNames.ts';
 import { OfferPace } from './offerPace.ts';
-import { refusalsOf } from '../../placement/refusals.ts';
+import { refusalsOf } from '../placement/refusals.ts';
 import type { StartTimes } from './startTimes.ts';
-import type { JobFault } from './types.ts';
+import type { JobFault } from '../controllers/job/types.ts';
 
 export interface Demand {
   readonly task: PendingTask;

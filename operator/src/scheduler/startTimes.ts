@@ -1,8 +1,8 @@
-import type { PendingTask } from '../../../../common/model/job.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
-import type { Metrics } from '../../../../common/ports/metrics.ts';
-import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { taskViewOf } from '../../tasks/taskView.ts';
+import type { PendingTask } from '../../../common/model/job.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { Metrics } from '../../../common/ports/metrics.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { taskViewOf } from '../tasks/taskView.ts';
 
 interface Tools {
   readonly clock: Clock;

@@ -3,7 +3,7 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import type { CapacityHold } from '../../capacity/capacityHold.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { byUrgency } from '../../placement/decideMatch.ts';
-import { preemptsFromMs } from '../job/mayPreempt.ts';
+import { preemptsFromMs } from '../mayPreempt.ts';
 import type { World } from '../../runtime/world.ts';
 import { findJob, isOpen } from './records.ts';
 

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type { PreemptionRecord } from '../../../../common/schema/crd/common.ts';
+import type { PreemptionRecord } from '../../../common/schema/crd/common.ts';
 
 type Preemption = Pick<z.infer<typeof PreemptionRecord>, 'phase' | 'agent' | 'victims'>;
 
