@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import { endWithReader } from '../common/system/endWithReader.ts';
-import type { WhatIf } from '../operator/src/controllers/whatIf/types.ts';
+import type { WhatIf } from '../operator/src/jobs/whatIf/types.ts';
 import { API_VERSION, ROLES } from '../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../test/support/controllers.ts';
 import { FakeClock } from '../test/support/fakeClock.ts';

@@ -1,4 +1,4 @@
-import { STOPPED } from '../../operator/src/controllers/cronJob/decideCronStatus.ts';
+import { STOPPED } from '../../operator/src/jobs/cron/decideCronStatus.ts';
 import { LABEL } from '../../common/model/labels.ts';
 import type { KubeObject } from '../../common/ports/kubeApi.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';

@@ -1,4 +1,4 @@
-import type { JobFacts } from '../../operator/src/controllers/job/types.ts';
+import type { JobFacts } from '../../operator/src/jobs/shared/types.ts';
 import { isoTime } from '../../operator/src/runtime/rules/conditions.ts';
 import { taskViewOf } from '../../operator/src/tasks/taskView.ts';
 import { rolePath } from '../../common/model/ids.ts';

@@ -48,7 +48,7 @@ const STARTS_PROGRAMS =
 /** They play hours of a node or a job, or thousands of messages. */
 const LONG = new Set([
   'agent-daemonset/src/actuator/actuator.test.ts',
-  'operator/src/controllers/sizing/sizing.test.ts',
+  'operator/src/jobs/sizing/sizing.test.ts',
   'common/schema/mesos/proto/codec.test.ts',
 ]);
 

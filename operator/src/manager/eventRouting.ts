@@ -1,6 +1,6 @@
 import { emptiedBy } from '../capacity/emptiedAgents.ts';
-import { isLeftToKubelet } from '../controllers/job/decideOrphan.ts';
-import { isFiguresOnly } from '../controllers/job/statusPace.ts';
+import { isLeftToKubelet } from '../jobs/shared/decideOrphan.ts';
+import { isFiguresOnly } from '../jobs/shared/statusPace.ts';
 import { findJob, isOpen } from '../scheduler/preemption/records.ts';
 import type { World } from '../runtime/world.ts';
 import { jobOfPod } from '../tasks/jobOfPod.ts';

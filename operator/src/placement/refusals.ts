@@ -1,5 +1,5 @@
 import type { AgentId } from '../../../common/model/ids.ts';
-import type { PendingSlot } from '../state/jobSlots.ts';
+import type { PendingSlot } from '../jobs/shared/rules/jobSlots.ts';
 import { isOfTemplate, podFailureOf } from '../tasks/rules/podFailure.ts';
 import { wasNotBound } from '../tasks/agentOfPod.ts';
 import type { TaskView } from '../tasks/taskView.ts';

@@ -26,7 +26,7 @@ import { NodeNames } from './nodeNames.ts';
 import { OfferPace } from './offerPace.ts';
 import { refusalsOf } from '../placement/refusals.ts';
 import type { StartTimes } from './startTimes.ts';
-import type { JobFault } from '../controllers/job/types.ts';
+import type { JobFault } from '../jobs/shared/types.ts';
 
 export interface Demand {
   readonly task: PendingTask;

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { ApiHarness } from '../../../../test/support/apiHarness.ts';
-import type { ImaginedJob, WhatIf } from '../../controllers/whatIf/types.ts';
+import type { ImaginedJob, WhatIf } from '../../jobs/whatIf/types.ts';
 
 const ANSWER: WhatIf = {
   running: 0,

@@ -1,6 +1,6 @@
 import { type Request, type Response, Router } from 'express';
 import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
-import type { ImaginedJob, WhatIf } from '../../controllers/whatIf/types.ts';
+import type { ImaginedJob, WhatIf } from '../../jobs/whatIf/types.ts';
 import { IMAGINED_KINDS, ImaginedHead, WHAT_IF_PATH } from '../../../../common/schema/http/whatIf.ts';
 import { PERSISTENT_VOLUME_CLAIMS } from '../../../../common/schema/kubeKinds.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';

@@ -11,7 +11,7 @@ import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import type { FeedAccess } from '../feed/feedAccess.ts';
 import type { World } from '../../runtime/world.ts';
-import type { JobSizing, SizingBook } from '../sizing/sizingBook.ts';
+import type { JobSizing, SizingBook } from '../../jobs/sizing/sizingBook.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { AgentView, JobView, TaskRow } from './types.ts';
 

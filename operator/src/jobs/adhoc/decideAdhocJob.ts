@@ -1,0 +1,251 @@
+import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import { countStates, decideCommon, faultCondition, findProblemTask } from '../shared/decideCommon.ts';
+import { describeTrouble, describeUnready } from '../shared/describeTask.ts';
+import { recentFailures } from '../shared/recentFailures.ts';
+import type { JobFacts, JobPlan } from '../shared/types.ts';
+import { pendingStatus, type WaitingInstances, whyWaiting } from '../shared/whyWaiting.ts';
+import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+
+type Spec = AdhocJobObject['spec'];
+type Status = NonNullable<AdhocJobObject['status']>;
+export interface AdhocJobFacts extends JobFacts<Spec, Status> {
+  readonly startedAtMs: number | undefined;
+}
+
+/** The next steps for one AdhocJob: every instance runs to completion once; failed ones are retried. */
+export function decideAdhocJob(facts: AdhocJobFacts): JobPlan<Status> {
+  const desired = facts.spec.instances ?? 1;
+  const timedOut = hasTimedOut(facts);
+  const done = facts.status.result !== undefined || timedOut;
+  const common = decideCommon(facts, {
+    replicas: desired,
+    // Evaluated in every reconcile, because kills issued after the job's end was recorded may fail
+    // or be interrupted.
+    over: overReason(facts, timedOut),
+    restart: {
+      kind: 'completion',
+      maxRetries: facts.spec.maxRetries ?? 0,
+      finished: facts.status.finished ?? '',
+      failed: facts.status.failed ?? '',
+      ...(facts.spec.parallelism === undefined ? {} : { parallelism: facts.spec.parallelism }),
+    },
+  });
+  const finished = [...decodeIndexRanges(common.slots.finished)].length;
+  const failed = [...decodeIndexRanges(common.slots.failed)].length;
+  const pending = done ? 0 : Math.max(desired - finished - failed - common.live.length, 0);
+  const slots = pending === 0 ? [] : common.slots.pending;
+  const { parallelism } = facts.spec;
+  const queue = { instances: Math.max(pending - slots.length, 0), parallelism };
+  const waiting: WaitingInstances = { slots, queue };
+  const counts = {
+    desired,
+    ...countStates(common.live),
+    pending,
+    finished,
+    failed,
+  };
+  const result = facts.status.result ?? resultOf({ desired, finished, failed, timedOut });
+  const { live } = common;
+  const condition = succeededCondition(facts, { counts, live, waiting, result, timedOut });
+  const status = statusOf(facts, { ...common.slots, counts, waiting, result, condition });
+  return {
+    status,
+    kills: common.kills,
+    releases: common.releases,
+    demand: common.demand,
+    condition,
+    wakeAtMs: earliest(common.wakeAtMs, deadlineOf(facts), expiryOf(facts)),
+  };
+}
+
+/**
+ * Returns the time at which a finished job may be deleted (`ttlSecondsAfterFinished`), or undefined
+ * for never.
+ */
+export function expiryOf(facts: JobFacts<Spec, Status>): number | undefined {
+  const ttl = facts.spec.ttlSecondsAfterFinished;
+  const finishedAt = facts.status.finishedAt;
+  return ttl === undefined || finishedAt === undefined
+    ? undefined
+    : facts.parseTime(finishedAt) + ttl * 1000;
+}
+
+interface Counts {
+  readonly desired: number;
+  readonly running: number;
+  readonly pending: number;
+  readonly finished: number;
+  readonly failed: number;
+}
+
+function statusOf(
+  facts: AdhocJobFacts,
+  made: {
+    readonly finished: string;
+    readonly failed: string;
+    readonly counts: Counts;
+    readonly waiting: WaitingInstances;
+    readonly result: 'Succeeded' | 'Failed' | undefined;
+    readonly condition: ConditionValue;
+  },
+): Status {
+  const { pending: _pending, recentFailures: _failures, ...kept } = facts.status;
+  const failures = recentFailures(facts);
+  const nowIso = facts.isoOf(facts.nowMs);
+  const hasStarted = facts.tasks.some((task) => task.startedAtMs !== undefined);
+  return {
+    ...kept,
+    observedGeneration: facts.generation,
+    counts: made.counts,
+    finished: made.finished,
+    failed: made.failed,
+    ...failuresOf(facts, made),
+    ...(failures === undefined ? {} : { recentFailures: failures }),
+    ...(facts.tasks.length > 0 && kept.placedAt === undefined ? { placedAt: nowIso } : {}),
+    ...(hasStarted && kept.startedAt === undefined ? { startedAt: nowIso } : {}),
+    ...(made.result === undefined
+      ? {}
+      : { result: made.result, finishedAt: kept.finishedAt ?? nowIso }),
+    ...(made.counts.pending === 0 || facts.stopping
+      ? {}
+      : { pending: pendingStatus(facts, made.waiting) }),
+    conditions: withCondition(facts.status.conditions, made.condition, facts.generation, nowIso),
+  };
+}
+
+/**
+ * The number of failed runs of all instances. Each Pod carries the count of its predecessors. When an instance ends, the
+ * same status write adds its count to `settledFailures`, since its Pods may be deleted afterwards.
+ */
+function failuresOf(
+  { tasks, status }: AdhocJobFacts,
+  ended: { readonly finished: string; readonly failed: string },
+): Pick<Status, 'failures' | 'settledFailures'> {
+  const before = endedInstances({ finished: status.finished ?? '', failed: status.failed ?? '' });
+  const after = endedInstances(ended);
+  const maxFailures = new Map<number, number>();
+  for (const task of tasks) {
+    if (before.has(task.instance)) continue;
+    const failures = task.failures + (task.state.state === 'FAILED' ? 1 : 0);
+    maxFailures.set(task.instance, Math.max(maxFailures.get(task.instance) ?? 0, failures));
+  }
+  let closed = status.settledFailures ?? 0;
+  let open = 0;
+  for (const [instance, failures] of maxFailures) {
+    if (after.has(instance)) closed += failures;
+    else open += failures;
+  }
+  return { failures: Math.max(status.failures ?? 0, closed + open), settledFailures: closed };
+}
+
+function endedInstances(ranges: {
+  readonly finished: string;
+  readonly failed: string;
+}): ReadonlySet<number> {
+  return new Set([...decodeIndexRanges(ranges.finished), ...decodeIndexRanges(ranges.failed)]);
+}
+
+function resultOf(counts: {
+  desired: number;
+  finished: number;
+  failed: number;
+  timedOut: boolean;
+}): 'Succeeded' | 'Failed' | undefined {
+  if (counts.finished >= counts.desired) return 'Succeeded';
+  if (counts.timedOut) return 'Failed';
+  return counts.finished + counts.failed >= counts.desired ? 'Failed' : undefined;
+}
+
+/**
+ * Returns the time at which the job exceeds `maxRunSeconds`. The time counts from the start of its
+ * program or, until then, from the first placement, so that a job whose image cannot be pulled
+ * still ends. Time spent waiting for capacity does not count.
+ */
+export function deadlineOf(
+  facts: Pick<AdhocJobFacts, 'spec' | 'status' | 'startedAtMs' | 'parseTime'>,
+): number | undefined {
+  const { maxRunSeconds } = facts.spec;
+  const { placedAt, result } = facts.status;
+  if (maxRunSeconds === undefined || result !== undefined) return undefined;
+  const sinceMs =
+    facts.startedAtMs ?? (placedAt === undefined ? undefined : facts.parseTime(placedAt));
+  return sinceMs === undefined ? undefined : sinceMs + maxRunSeconds * 1000;
+}
+
+/** Returns the condition recorded when the job ended, or undefined if it has not ended. */
+function recordedEnd(facts: AdhocJobFacts): ConditionValue | undefined {
+  if (facts.status.result === undefined) return undefined;
+  const end = facts.status.conditions?.find((condition) => condition.type === 'Succeeded');
+  if (end === undefined || end.status === 'Unknown') return undefined;
+  return { type: end.type, status: end.status, reason: end.reason, message: end.message };
+}
+
+/** True from the deadline on, and always once the job has failed because of it. */
+function hasTimedOut(facts: AdhocJobFacts): boolean {
+  if (facts.status.result !== undefined) return recordedEnd(facts)?.reason === RAN_TOO_LONG;
+  const deadlineMs = deadlineOf(facts);
+  return deadlineMs !== undefined && facts.nowMs >= deadlineMs;
+}
+
+const RAN_TOO_LONG = 'RanTooLong';
+
+function overReason(facts: AdhocJobFacts, timedOut: boolean): string | undefined {
+  if (timedOut) return `the job ran longer than spec.maxRunSeconds (${facts.spec.maxRunSeconds})`;
+  return facts.status.result === undefined ? undefined : 'the job has ended';
+}
+
+interface JobProgress {
+  readonly counts: Counts;
+  readonly live: readonly TaskView[];
+  readonly waiting: WaitingInstances;
+  readonly result: 'Succeeded' | 'Failed' | undefined;
+  readonly timedOut: boolean;
+}
+
+function succeededCondition(
+  facts: AdhocJobFacts,
+  { counts, live, waiting, result, timedOut }: JobProgress,
+): ConditionValue {
+  // The final condition must not change: the Pods from which it was derived are deleted.
+  const recorded = recordedEnd(facts);
+  if (recorded !== undefined) return recorded;
+  const type = 'Succeeded';
+  const figures = `${counts.finished} of ${counts.desired} instances finished`;
+  if (result === 'Succeeded')
+    return { type, status: 'True', reason: 'AllInstancesFinished', message: figures };
+  const last = findProblemTask(facts.tasks);
+  const detail = last === undefined ? '' : `; ${describeTrouble(last)}`;
+  if (result === 'Failed') {
+    const message = timedOut
+      ? `${figures} within spec.maxRunSeconds (${facts.spec.maxRunSeconds})${detail}`
+      : `${figures}, ${counts.failed} failed for good${detail}`;
+    return { type, status: 'False', reason: timedOut ? RAN_TOO_LONG : 'InstancesFailed', message };
+  }
+  const fault = faultCondition(type, facts);
+  if (fault !== undefined) return fault;
+  const unknown = (reason: string, standing: string): ConditionValue => ({
+    type,
+    status: 'Unknown',
+    reason,
+    message: `${figures}${standing}`,
+  });
+  const waits =
+    counts.pending === 0 ? '' : `, ${counts.pending} wait: ${whyWaiting(facts, waiting)}`;
+  if (last !== undefined && !last.terminal) return unknown(last.state.reason, `${waits}${detail}`);
+  if (counts.running > 0)
+    return unknown('Running', `, ${counts.running} run${waits}${describeUnready(live)}`);
+  if (waiting.slots.some((slot) => slot.failures > 0)) {
+    const retries = `each instance is retried up to ${facts.spec.maxRetries ?? 0} time(s) (spec.maxRetries)`;
+    return unknown('InstancesRetrying', `${waits}; ${retries}${detail}`);
+  }
+  if (counts.pending > 0)
+    return unknown('InstancesPending', `${waits}${detail}${describeUnready(live)}`);
+  return unknown('InstancesStarting', describeUnready(live));
+}
+
+function earliest(...times: readonly (number | undefined)[]): number | undefined {
+  const known = times.filter((ms) => ms !== undefined);
+  return known.length === 0 ? undefined : Math.min(...known);
+}

@@ -1,0 +1,160 @@
+import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
+import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from '../../../../common/schema/kubeKinds.ts';
+import type { PersistentVolume, PersistentVolumeClaim } from '../../../../common/schema/kubeObjects.ts';
+import { hasEnded } from '../../capacity/ledger.ts';
+import { findObject } from '../../runtime/findObject.ts';
+import { missingRight } from '../../runtime/missingRight.ts';
+import type { World } from '../../runtime/world.ts';
+import { agentOfPod } from '../../tasks/agentOfPod.ts';
+import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import { nodesFullFor } from './attachLimits.ts';
+import type { ClaimUse } from './claimUse.ts';
+import { bothClaims, type ClaimsVerdict, decideClaims } from './decideClaims.ts';
+import { whyNoExtendedResource } from './extendedDevices.ts';
+import { freeVolumes } from './freeVolumes.ts';
+import { gatherDevices } from './gatherDevices.ts';
+import { hostnameOf } from '../shared/hostnameOf.ts';
+import type { RevisionSpec } from '../shared/revision.ts';
+import { findStorageClass } from './storageClasses.ts';
+import { isReachedFrom, isReachedFromAll } from './volumeReach.ts';
+
+interface GatherClaimsOptions {
+  readonly kube: KubeApi;
+  readonly world: World;
+}
+
+interface ReadClaimsOptions extends GatherClaimsOptions {
+  readonly isStarting: boolean;
+}
+
+/**
+ * Reads the volume and device claims that a template names. Makes no API call if there are none. If
+ * reading is forbidden, no task starts, because a Pod placed without this check might wait for its
+ * claim forever.
+ * `isStarting`: false if no task is about to start, so that only the data needed for running tasks
+ * is read.
+ */
+export async function gatherClaims(
+  options: GatherClaimsOptions,
+  namespace: string,
+  template: RevisionSpec,
+  isStarting = true,
+): Promise<ClaimsVerdict | undefined> {
+  try {
+    const [volumes, devices, extended] = await Promise.all([
+      readClaims({ ...options, isStarting }, namespace, template),
+      gatherDevices(options, namespace, template, isStarting),
+      isStarting ? whyNoExtendedResource(options, template) : undefined,
+    ]);
+    return bothClaims(bothClaims(volumes, devices), extended);
+  } catch (error) {
+    if (!isKubeError(error, 'forbidden')) throw error;
+    const fault = missingRight(error.message);
+    return { fault, exceptWaiting: true, oneByOne: false, constraints: [] };
+  }
+}
+
+async function readClaims(
+  options: ReadClaimsOptions,
+  namespace: string,
+  template: RevisionSpec,
+): Promise<ClaimsVerdict | undefined> {
+  const { volumes = [] } = podTemplateOf(template).spec;
+  const names = new Set(volumes.flatMap((volume) => volume.persistentVolumeClaim?.claimName ?? []));
+  const ephemeral = volumes.flatMap(({ name, ephemeral: source }) =>
+    source === undefined
+      ? []
+      : [{ name, className: source.volumeClaimTemplate?.spec?.storageClassName }],
+  );
+  if (names.size === 0 && ephemeral.length === 0) return undefined;
+  // Awaited together, since an unhandled rejection would end the process.
+  const [uses, own] = await Promise.all([
+    Promise.all([...names].map((name) => gatherClaim(options, namespace, name))),
+    Promise.all(
+      ephemeral.map(async ({ name, className }) => ({
+        name,
+        storageClass: await findStorageClass(options.kube, className),
+        isTied: (template.constraints ?? []).length > 0,
+      })),
+    ),
+  ]);
+  const writtenAs = template.podTemplate === undefined ? 'template' : 'podTemplate';
+  return decideClaims(uses, writtenAs, own);
+}
+
+async function gatherClaim(
+  options: ReadClaimsOptions,
+  namespace: string,
+  name: string,
+): Promise<ClaimUse> {
+  const claim = await findObject(
+    options.kube.get<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS, { namespace, name }),
+  );
+  const users = usersOf(options.world, `${namespace}/${name}`);
+  if (claim === undefined) return { name, claim, users, volume: undefined, reachedFrom: undefined };
+  const { volumeName } = claim.spec;
+  const reach =
+    volumeName === undefined
+      ? await reachOfUnbound(options, claim)
+      : await reachOfVolume(options, volumeName);
+  return { name, claim, users, ...reach };
+}
+
+type Reach = Pick<ClaimUse, 'storageClass' | 'volume' | 'reachedFrom' | 'fullAgents'>;
+
+async function reachOfVolume(
+  { kube, world, isStarting }: ReadClaimsOptions,
+  name: string,
+): Promise<Reach> {
+  const volume = await findObject(kube.get<PersistentVolume>(PERSISTENT_VOLUMES, { name }));
+  if (volume === undefined) return { volume, reachedFrom: undefined };
+  const full = isStarting ? await nodesFullFor(kube, volume) : [];
+  return {
+    volume,
+    reachedFrom: agentsReaching(world, [volume]),
+    fullAgents: full.map((node) => hostnameOf(world, node)),
+  };
+}
+
+/** The provisioner of storage classes without dynamic provisioning. */
+const NO_PROVISIONER = 'kubernetes.io/no-provisioner';
+
+/** Returns the storage class of an unbound claim, and the agents on which it can get a volume. */
+async function reachOfUnbound(
+  { kube, world }: GatherClaimsOptions,
+  claim: PersistentVolumeClaim,
+): Promise<Reach> {
+  // A claim without a class either requests no class, or the cluster has no default class.
+  const storageClass = await findStorageClass(kube, claim.spec.storageClassName ?? '');
+  if (storageClass?.provisioner !== NO_PROVISIONER)
+    return { storageClass, volume: undefined, reachedFrom: undefined };
+  const { items } = await kube.list<PersistentVolume>(PERSISTENT_VOLUMES, {});
+  const reachedFrom = agentsReaching(world, freeVolumes(claim, items));
+  return { storageClass, volume: undefined, reachedFrom };
+}
+
+/**
+ * Returns the agents that can mount at least one of the volumes, or undefined if all agents can.
+ */
+function agentsReaching(
+  world: World,
+  volumes: readonly PersistentVolume[],
+): readonly string[] | undefined {
+  if (volumes.some(isReachedFromAll)) return undefined;
+  return world.nodes
+    .list()
+    .map(({ metadata: { name, labels = {} } }) => ({ name, labels }))
+    .filter((node) => volumes.some((volume) => isReachedFrom(volume, node)))
+    .map(({ name }) => hostnameOf(world, name));
+}
+
+const usersOf = (world: World, claim: string): ClaimUse['users'] =>
+  world.pods
+    .byIndex('claim', claim)
+    .filter((pod) => !hasEnded(pod))
+    .flatMap((pod) => {
+      const agent = agentOfPod(pod);
+      return agent === undefined
+        ? []
+        : [{ pod: pod.metadata.name, agent: hostnameOf(world, agent) }];
+    });

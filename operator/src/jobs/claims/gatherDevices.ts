@@ -1,0 +1,139 @@
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
+import {
+  DEVICE_CLASSES,
+  RESOURCE_CLAIM_TEMPLATES,
+  RESOURCE_CLAIMS,
+  RESOURCE_SLICES,
+} from '../../../../common/schema/kubeKinds.ts';
+import type {
+  DeviceClass,
+  Pod,
+  PodResourceClaim,
+  ResourceClaim,
+  ResourceClaimTemplate,
+  ResourceSlice,
+} from '../../../../common/schema/kubeObjects.ts';
+import { hasEnded } from '../../capacity/ledger.ts';
+import { findObject } from '../../runtime/findObject.ts';
+import type { World } from '../../runtime/world.ts';
+import { WAITS_FOR_DEVICES } from '../../tasks/agentOfPod.ts';
+import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import type { ClaimsVerdict } from './decideClaims.ts';
+import { decideDevices, type RequestedDevices } from './decideDevices.ts';
+import { hostnameOf } from '../shared/hostnameOf.ts';
+import type { RevisionSpec } from '../shared/revision.ts';
+
+interface GatherDevicesOptions {
+  readonly kube: Pick<KubeApi, 'get' | 'list'>;
+  readonly world: World;
+}
+
+const FIELD = 'spec.podTemplate.spec.resourceClaims';
+
+const faulty = (fault: string): ClaimsVerdict => ({
+  fault,
+  exceptWaiting: true,
+  boundLater: true,
+  oneByOne: false,
+  constraints: [],
+});
+
+/**
+ * Reads the device claims that a template names, and which devices are free. Returns undefined if
+ * the template has no such claims.
+ * `isStarting`: false if no task is about to start, in which case the devices are not read.
+ */
+export async function gatherDevices(
+  options: GatherDevicesOptions,
+  namespace: string,
+  template: RevisionSpec,
+  isStarting: boolean,
+): Promise<ClaimsVerdict | undefined> {
+  const { resourceClaims = [] } = podTemplateOf(template).spec;
+  if (resourceClaims.length === 0) return undefined;
+  if (!isStarting) return { boundLater: true, oneByOne: false, constraints: [] };
+  const { kube, world } = options;
+  const waiting = world.pods
+    .byIndex(WAITS_FOR_DEVICES, WAITS_FOR_DEVICES)
+    .filter((pod) => !hasEnded(pod));
+  const found = await Promise.all(
+    resourceClaims.map((entry) => findRequestedDevices(kube, { namespace, waiting }, entry)),
+  );
+  const asked = found.filter((result) => typeof result === 'object');
+  const missing = found.find((result) => typeof result === 'string');
+  if (missing !== undefined) return faulty(missing);
+  const classes = new Map<string, DeviceClass>();
+  for (const name of classNames(asked)) {
+    const known = await findObject(kube.get<DeviceClass>(DEVICE_CLASSES, { name }));
+    if (known === undefined)
+      return faulty(
+        `DeviceClass ${name}, requested by a claim in ${FIELD}, does not exist; create it`,
+      );
+    classes.set(name, known);
+  }
+  const [slices, claims] = await Promise.all([
+    kube.list<ResourceSlice>(RESOURCE_SLICES, {}),
+    kube.list<ResourceClaim>(RESOURCE_CLAIMS, {}),
+  ]);
+  const nodes = world.nodes.list().map(({ metadata: { name, labels = {} } }) => ({
+    name,
+    labels,
+    hostname: hostnameOf(world, name),
+  }));
+  return decideDevices({
+    asked,
+    classes,
+    slices: slices.items,
+    claims: claims.items,
+    nodes,
+    waiting: waiting.length,
+  });
+}
+
+interface ClaimLookup {
+  readonly namespace: string;
+  readonly waiting: readonly Pod[];
+}
+
+/**
+ * Returns the devices that one `resourceClaims` entry requests, or an error message if its claim or
+ * claim template is missing.
+ */
+async function findRequestedDevices(
+  kube: GatherDevicesOptions['kube'],
+  { namespace, waiting }: ClaimLookup,
+  { resourceClaimName, resourceClaimTemplateName = '' }: PodResourceClaim,
+): Promise<RequestedDevices | string> {
+  if (resourceClaimName === undefined) {
+    const key = { namespace, name: resourceClaimTemplateName };
+    const found = await findObject(kube.get<ResourceClaimTemplate>(RESOURCE_CLAIM_TEMPLATES, key));
+    if (found === undefined)
+      return `ResourceClaimTemplate ${key.name} does not exist; create it, or correct resourceClaimTemplateName in ${FIELD}`;
+    const requests = found.spec.spec.devices?.requests ?? [];
+    return { kind: 'ResourceClaimTemplate', name: key.name, requests };
+  }
+  const key = { namespace, name: resourceClaimName };
+  const shared = await findObject(kube.get<ResourceClaim>(RESOURCE_CLAIMS, key));
+  if (shared === undefined || shared.metadata.deletionTimestamp !== undefined)
+    return `ResourceClaim ${key.name} ${shared === undefined ? 'does not exist' : 'is being deleted'}; create it, or correct resourceClaimName in ${FIELD}`;
+  const first = waiting.find(
+    ({ metadata, spec }) =>
+      metadata.namespace === namespace &&
+      spec.resourceClaims?.some((entry) => entry.resourceClaimName === key.name),
+  )?.metadata.name;
+  const requests = shared.spec.devices?.requests ?? [];
+  const asked: RequestedDevices = { kind: 'ResourceClaim', name: key.name, requests, shared };
+  return first === undefined ? asked : { ...asked, waiting: first };
+}
+
+const classNames = (asked: readonly RequestedDevices[]): ReadonlySet<string> =>
+  new Set(
+    asked
+      .filter((claim) => claim.shared?.status?.allocation === undefined)
+      .flatMap((claim) => claim.requests)
+      .flatMap(({ exactly, firstAvailable = [] }) => [
+        ...(exactly === undefined ? [] : [exactly]),
+        ...firstAvailable,
+      ])
+      .map((choice) => choice.deviceClassName),
+  );

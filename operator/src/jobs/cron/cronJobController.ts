@@ -1,0 +1,230 @@
+import type { Clock } from '../../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
+import type { WorkResult } from '../../runtime/workQueue.ts';
+import { startedNote } from '../../../../common/schema/cronRun.ts';
+import { CRON_JOBS, type CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
+import {
+  type CollisionPolicy,
+  type CronDecision,
+  type CronInput,
+  decideCronRuns,
+} from './rules/cron.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
+import { jobFault } from '../shared/gatherJob.ts';
+import { groupOf } from '../shared/groupOf.ts';
+import type { JobFault } from '../shared/types.ts';
+import { isoTime, withCondition } from '../../runtime/rules/conditions.ts';
+import { missingRight } from '../../runtime/missingRight.ts';
+import type { Recorder } from '../../runtime/recorder.ts';
+import { writeStatus } from '../../runtime/statusWriter.ts';
+import type { World } from '../../runtime/world.ts';
+import type { SizingBook } from '../sizing/sizingBook.ts';
+import { withSizing } from '../sizing/sizingStatus.ts';
+import {
+  type CronFacts,
+  decideCronStatus,
+  NEVER_STARTED,
+  STOPPED,
+  statusOfFault,
+} from './decideCronStatus.ts';
+import { decideScheduleMemory } from './decideScheduleMemory.ts';
+import { gatherCronRuns, type RunView } from './gatherCronRuns.ts';
+import { type NextRun, parseSchedule } from './nextRun.ts';
+import { createRun, runObject, stopRun, trimHistory } from './runWrites.ts';
+
+export interface CronJobOptions {
+  readonly world: World;
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  readonly recorder: Recorder;
+  readonly sizing: Pick<SizingBook, 'reported' | 'forget'>;
+}
+
+type Spec = CronJobObject['spec'];
+
+const COLLISIONS = {
+  CancelNew: 'CANCEL_NEW',
+  KillExisting: 'KILL_EXISTING',
+  Allow: 'ALLOW',
+} as const satisfies Record<NonNullable<Spec['collisionPolicy']>, CollisionPolicy>;
+
+/** Interval for checking whether a stopped run is gone, so that the next run can start. */
+const WAITING_CHECK_MS = 1_000;
+/**
+ * Maximum requeue delay, because the clock may jump and daylight saving time shifts scheduled
+ * times.
+ */
+const MAX_SLEEP_MS = 10 * 60_000;
+
+/** Starts the runs of CronJobs. Keys are `namespace/name`. */
+export function createCronJobController(options: CronJobOptions): {
+  reconcile(key: string): Promise<WorkResult>;
+} {
+  const { world, kube, clock } = options;
+  return {
+    async reconcile(key) {
+      const [namespace = '', name = ''] = key.split('/');
+      const cron = world.cronJobs.get({ namespace, name });
+      if (cron === undefined) options.sizing.forget('CronJob', key);
+      if (cron === undefined || cron.metadata.deletionTimestamp !== undefined)
+        return { kind: 'awaitChange' };
+      const nowMs = clock.nowMs();
+      const memory = decideScheduleMemory(cron, nowMs);
+      const schedule = parseSchedule(cron.spec.schedule, cron.spec.timeZone ?? 'Etc/UTC');
+      if (schedule.ok) {
+        const runs = gatherCronRuns(world, cron, nowMs);
+        const fault = templateFault(world, cron, nowMs);
+        const facts = { ...runs, cron, memory, fault, nowMs };
+        return await runCron(options, facts, schedule.value).catch((error: unknown) =>
+          reportForbidden(options, facts, error),
+        );
+      }
+      const fault = { reason: 'InvalidSchedule', message: schedule.refusal };
+      const status = statusOfFault({ cron, memory, nowMs }, fault);
+      await writeStatus<CronJobObject>(kube, CRON_JOBS, cron, status);
+      return { kind: 'awaitChange' };
+    },
+  };
+}
+
+/** Reports a missing permission on the CronJob. The rest of its status stays, since the decision was not applied. */
+async function reportForbidden(
+  { kube }: CronJobOptions,
+  { cron, nowMs }: CronFacts,
+  error: unknown,
+): Promise<never> {
+  if (isKubeError(error, 'forbidden', 'quotaExceeded')) {
+    const message = missingRight(error.message);
+    const condition = { type: 'Ready', status: 'False', reason: 'Forbidden', message } as const;
+    const { generation = 0 } = cron.metadata;
+    await writeStatus<CronJobObject>(kube, CRON_JOBS, cron, {
+      ...cron.status,
+      conditions: withCondition(cron.status?.conditions, condition, generation, isoTime(nowMs)),
+    });
+  }
+  throw error;
+}
+
+/** Returns the reason why no run of this template can start, such as an unknown role. */
+function templateFault(world: World, cron: CronJobObject, nowMs: number): JobFault | undefined {
+  const run = runObject(cron, nowMs);
+  const roles = roleTableOf(world.roles.list(), world.quotas.list());
+  return jobFault(run, groupOf('AdhocJob', run), roles);
+}
+
+async function runCron(
+  options: CronJobOptions,
+  facts: CronFacts,
+  nextAfter: NextRun,
+): Promise<WorkResult> {
+  const { kube, recorder } = options;
+  const { cron, runs, nowMs } = facts;
+  const decision = decideCronRuns(cronInput(facts, nextAfter));
+  // Runs are created before they are recorded. A run cannot start twice, because its name is
+  // derived from its scheduled time.
+  const started: string[] = [];
+  for (const target of decision.start) {
+    const run = runObject(cron, target);
+    const { name } = run.metadata;
+    started.push(name);
+    if (await createRun(kube, run))
+      recorder.event(cron, 'Normal', 'RunStarted', startedNote(name, isoTime(target)));
+  }
+  for (const run of runs)
+    if (decision.kill.includes(run.id)) await stopForNextRun(options, facts, run);
+  const status = decideCronStatus(facts, decision);
+  const active = [...new Set([...(status.active ?? []), ...started])].toSorted();
+  const next = { ...status, active: active.slice(0, 100), activeCount: active.length };
+  const isIdle = started.length === 0 && runs.every(({ state }) => state === 'ended');
+  const measured = options.sizing.reported('CronJob', cron, isIdle);
+  const named = groupOf('AdhocJob', runObject(cron, nowMs)).resources;
+  const sized = withSizing(next, measured, {
+    // The namespace may add requests that the template does not name.
+    requested: { ...parseResources(measured?.requested), ...named },
+    instances: cron.spec.jobTemplate.spec.instances ?? 1,
+    generation: cron.metadata.generation ?? 0,
+    iso: isoTime(nowMs),
+  });
+  await writeStatus<CronJobObject>(kube, CRON_JOBS, cron, sized);
+  recordSkippedRuns(recorder, facts, decision);
+  await trimHistory(kube, cron, runs);
+  const isStopping =
+    decision.kill.length > 0 || [...runs, ...facts.vanished].some((run) => run.state === 'ending');
+  const untilMs =
+    decision.waiting.length > 0 && isStopping
+      ? WAITING_CHECK_MS
+      : (decision.nextMs ?? nowMs + MAX_SLEEP_MS) - nowMs;
+  return { kind: 'requeueAfter', delayMs: Math.min(Math.max(untilMs, 1), MAX_SLEEP_MS) };
+}
+
+function cronInput(
+  { cron: { spec }, memory, runs, vanished, fault, nowMs }: CronFacts,
+  nextAfter: NextRun,
+): CronInput {
+  const catchUp = spec.catchUp ?? 'Latest';
+  return {
+    nextAfter,
+    lastScheduleMs: Math.max(memory.sinceMs, memory.lastMs ?? 0),
+    waiting: memory.waiting,
+    ...(memory.madeUpUntilMs === undefined ? {} : { madeUpUntilMs: memory.madeUpUntilMs }),
+    nowMs,
+    ...(spec.startingDeadlineSeconds === undefined
+      ? {}
+      : { startingDeadlineMs: spec.startingDeadlineSeconds * 1000 }),
+    collision: COLLISIONS[spec.collisionPolicy ?? 'CancelNew'],
+    catchUp:
+      catchUp === 'All'
+        ? { kind: 'all', most: spec.maxCatchUpRuns ?? 10 }
+        : { kind: catchUp === 'Skip' ? 'skip' : 'latest' },
+    runs: [...runs, ...vanished],
+    suspended: spec.suspend === true,
+    blocked: fault !== undefined,
+  };
+}
+
+/** Stops a run so that the next one can start, and records an event. */
+async function stopForNextRun(
+  { kube, recorder }: CronJobOptions,
+  { cron, nowMs }: CronFacts,
+  run: RunView,
+): Promise<void> {
+  const state = run.object.status?.conditions?.find(
+    (condition) => condition.type === 'Succeeded',
+  )?.message;
+  const end =
+    run.state === 'stuck'
+      ? {
+          reason: NEVER_STARTED,
+          message: `it had not started when the next run was due${state === undefined ? '' : `: ${state}`}`,
+        }
+      : {
+          reason: STOPPED,
+          message:
+            'it was still running when the next run was due (spec.collisionPolicy KillExisting)',
+        };
+  await stopRun(kube, run, { ...end, nowMs });
+  recorder.event(cron, 'Warning', 'RunStopped', `stopped run ${run.id}: ${end.message}`);
+}
+
+function recordSkippedRuns(
+  recorder: Recorder,
+  { cron, fault }: CronFacts,
+  decision: CronDecision,
+): void {
+  if (decision.cancelled > 0)
+    recorder.event(
+      cron,
+      'Warning',
+      'CronSkippedCollision',
+      `${decision.cancelled} run(s) not started: an earlier run is still active (spec.collisionPolicy CancelNew)`,
+    );
+  if (decision.missed === 0) return;
+  const why =
+    cron.spec.suspend === true
+      ? 'spec.suspend is true'
+      : (fault?.message ??
+        'spec.startingDeadlineSeconds and spec.catchUp decide which missed runs start late');
+  const note = `${decision.missed} scheduled start(s) were missed and will not run late: ${why}`;
+  recorder.event(cron, 'Warning', 'CronMissed', note);
+}

@@ -1,0 +1,146 @@
+import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { type CronDecision, ON_TIME_MS } from './rules/cron.ts';
+import type { JobFault } from '../shared/types.ts';
+import { type ConditionValue, isoTime, withCondition } from '../../runtime/rules/conditions.ts';
+import type { ScheduleMemory } from './decideScheduleMemory.ts';
+import type { CronRuns, RunView } from './gatherCronRuns.ts';
+
+type Status = NonNullable<CronJobObject['status']>;
+
+/** Reasons set on the `Succeeded` condition of a run that was stopped early. */
+export const NEVER_STARTED = 'NeverStarted';
+export const STOPPED = 'Stopped';
+
+export interface CronFacts extends CronRuns {
+  readonly cron: CronJobObject;
+  readonly memory: ScheduleMemory;
+  /** Why no run of the template can start. */
+  readonly fault: JobFault | undefined;
+  readonly nowMs: number;
+}
+
+/** The status that records a decision. */
+export function decideCronStatus(facts: CronFacts, decision: CronDecision): Status {
+  const { cron, memory, runs, vanished } = facts;
+  const lastMs = decision.lastScheduleMs > memory.sinceMs ? decision.lastScheduleMs : memory.lastMs;
+  const [waiting, ...queued] = decision.waiting.map(isoTime);
+  const lastSuccess = runs
+    .flatMap(({ object: { status } }) =>
+      status?.result === 'Succeeded' ? [status.finishedAt] : [],
+    )
+    .filter((time) => time !== undefined)
+    .toSorted((left, right) => left.localeCompare(right))
+    .at(-1);
+  const active = [...runs, ...vanished].filter((run) => run.state !== 'ended').map((run) => run.id);
+  return statusOf(facts, readyOf(facts, decision), {
+    ...(lastMs === undefined ? {} : { lastScheduleTime: isoTime(lastMs) }),
+    ...(lastSuccess === undefined ? {} : { lastSuccessfulTime: lastSuccess }),
+    ...(decision.nextMs === undefined ? {} : { nextScheduleTime: isoTime(decision.nextMs) }),
+    ...(waiting === undefined ? {} : { waitingScheduleTime: waiting }),
+    ...(queued.length === 0 ? {} : { queuedScheduleTimes: queued }),
+    ...(decision.madeUpUntilMs === undefined
+      ? {}
+      : { madeUpUntil: isoTime(decision.madeUpUntilMs) }),
+    missed: (cron.status?.missed ?? 0) + decision.missed,
+    skipped:
+      (cron.status?.skipped ?? 0) +
+      (cron.spec.suspend === true ? 0 : decision.missed + decision.cancelled),
+    active,
+  });
+}
+
+/** The status of a CronJob with an invalid schedule. */
+export function statusOfFault(
+  facts: Pick<CronFacts, 'cron' | 'memory' | 'nowMs'>,
+  fault: JobFault,
+): Status {
+  const { lastMs } = facts.memory;
+  const last = lastMs === undefined ? {} : { lastScheduleTime: isoTime(lastMs) };
+  return statusOf(facts, { type: 'Ready', status: 'False', ...fault }, last);
+}
+
+function statusOf(
+  { cron, memory, nowMs }: Pick<CronFacts, 'cron' | 'memory' | 'nowMs'>,
+  condition: ConditionValue,
+  decided: Status,
+): Status {
+  const generation = cron.metadata.generation ?? 0;
+  const {
+    lastScheduleTime: _last,
+    waitingScheduleTime: _waiting,
+    queuedScheduleTimes: _queued,
+    nextScheduleTime: _next,
+    madeUpUntil: _until,
+    ...kept
+  } = cron.status ?? {};
+  return {
+    ...kept,
+    ...decided,
+    observedSchedule: memory.observedSchedule,
+    scheduleSince: isoTime(memory.sinceMs),
+    observedGeneration: generation,
+    conditions: withCondition(cron.status?.conditions, condition, generation, isoTime(nowMs)),
+  };
+}
+
+function readyOf(facts: CronFacts, { nextMs }: CronDecision): ConditionValue {
+  const type = 'Ready';
+  const { cron, fault } = facts;
+  const not = (reason: string, message: string): ConditionValue => ({
+    type,
+    status: 'False',
+    reason,
+    message,
+  });
+  if (cron.spec.suspend === true)
+    return not('Suspended', 'spec.suspend is true: no run is started');
+  if (fault !== undefined)
+    return not(fault.reason, fault.message.replace(/^spec\./, 'spec.jobTemplate.spec.'));
+  if (nextMs === undefined)
+    return not('NeverFires', `spec.schedule \`${cron.spec.schedule}\` will never fire again`);
+  const next = `next run at ${isoTime(nextMs)}`;
+  const last = lastVerdict(facts);
+  if (last?.kind === 'cannotStart')
+    return not('RunCannotStart', `run ${last.run} cannot start: ${last.message}; ${next}`);
+  const failureNote = last?.kind === 'failed' ? `; run ${last.run} failed: ${last.message}` : '';
+  return { type, status: 'True', reason: 'Scheduled', message: `${next}${failureNote}` };
+}
+
+interface Verdict {
+  readonly kind: 'fine' | 'failed' | 'cannotStart';
+  readonly run: string;
+  readonly message: string;
+}
+
+/** Returns the outcome of the newest run that uses the current template and has an outcome. */
+function lastVerdict({ runs, nowMs }: CronFacts): Verdict | undefined {
+  for (const run of runs) {
+    const verdict = run.isOfTemplate ? verdictOf(run, nowMs) : undefined;
+    if (verdict !== undefined) return verdict;
+  }
+  return undefined;
+}
+
+/**
+ * Normal reasons for a run that is waiting for an agent. They only indicate a problem if they
+ * persist.
+ */
+const USUAL_REASONS: ReadonlySet<string> = new Set([
+  'InstancesPending',
+  'InstancesStarting',
+  'Running',
+]);
+
+function verdictOf(run: RunView, nowMs: number): Verdict | undefined {
+  const { status } = run.object;
+  const end = status?.conditions?.find((condition) => condition.type === 'Succeeded');
+  const verdict = { run: run.id, message: end?.message ?? '' };
+  if (status?.result === 'Failed') {
+    const hasTried = run.hasStarted && end?.reason !== NEVER_STARTED;
+    return { ...verdict, kind: hasTried ? 'failed' : 'cannotStart' };
+  }
+  if (run.hasStarted || run.state === 'ended') return { ...verdict, kind: 'fine' };
+  if (end === undefined) return undefined;
+  const isLate = nowMs - run.scheduledMs > ON_TIME_MS;
+  return !USUAL_REASONS.has(end.reason) || isLate ? { ...verdict, kind: 'cannotStart' } : undefined;
+}

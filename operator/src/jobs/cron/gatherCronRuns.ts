@@ -1,0 +1,122 @@
+import { equalJson, shortHash } from '../../../../common/model/hash.ts';
+import { jobKeyOf } from '../../../../common/model/job.ts';
+import type { AdhocJobObject, CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { CronRun, CronRunState } from './rules/cron.ts';
+import { DEFAULT_BACKOFF } from '../shared/rules/flapping.ts';
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import { decideSlots } from '../shared/rules/jobSlots.ts';
+import { deadlineOf } from '../adhoc/decideAdhocJob.ts';
+import { STUCK_REASONS } from '../shared/decideCommon.ts';
+import { slotPodOf } from '../shared/decideSlotPlan.ts';
+import { tasksOf } from '../shared/gatherJob.ts';
+import { templateHashOf } from '../shared/revision.ts';
+import type { World } from '../../runtime/world.ts';
+import { type TaskView, taskViewOf, timeOf } from '../../tasks/taskView.ts';
+
+export const SCHEDULED_AT = 'mezzo.dev/scheduled-at';
+const MINUTE_MS = 60_000;
+
+/** A run whose AdhocJob exists. */
+export interface RunView extends CronRun {
+  readonly object: AdhocJobObject;
+  /** True if the run uses the CronJob's current template. */
+  readonly isOfTemplate: boolean;
+  readonly hasStarted: boolean;
+}
+
+export interface CronRuns {
+  /** The runs, newest first. */
+  readonly runs: readonly RunView[];
+  /** Runs whose AdhocJob was deleted while their Pods still run, so a new run must not start yet. */
+  readonly vanished: readonly CronRun[];
+}
+
+/**
+ * The runs of a CronJob, read from their objects and Pods, since the list in its status may be stale after a change of
+ * leader.
+ */
+export function gatherCronRuns(world: World, cron: CronJobObject, nowMs: number): CronRuns {
+  const runs = world.adhocJobs
+    .list()
+    .filter((job) => job.metadata.ownerReferences?.some(({ uid }) => uid === cron.metadata.uid))
+    .map((object) => runViewOf(world, cron, object, nowMs))
+    .toSorted((left, right) => right.scheduledMs - left.scheduledMs);
+  return { runs, vanished: vanishedRuns(world, cron, new Set(runs.map((run) => run.id))) };
+}
+
+function runViewOf(
+  world: World,
+  cron: CronJobObject,
+  object: AdhocJobObject,
+  nowMs: number,
+): RunView {
+  const tasks = tasksOf(world, object.metadata.uid ?? '');
+  const hasStarted =
+    object.status?.startedAt !== undefined || tasks.some((task) => task.startedAtMs !== undefined);
+  const isOfTemplate = equalJson(object.spec, cron.spec.jobTemplate.spec);
+  const stateOf = (): CronRunState => {
+    if (hasEnded(object, tasks, nowMs))
+      return tasks.some((task) => !task.terminal) ? 'ending' : 'ended';
+    if (object.metadata.deletionTimestamp !== undefined) return 'ending';
+    const isStuck = tasks.some((task) => !task.terminal && STUCK_REASONS.has(task.state.reason));
+    return !hasStarted && (isStuck || !isOfTemplate) ? 'stuck' : 'active';
+  };
+  return {
+    id: object.metadata.name,
+    scheduledMs: timeOf(object.metadata.annotations?.[SCHEDULED_AT]) ?? 0,
+    state: stateOf(),
+    object,
+    isOfTemplate,
+    hasStarted,
+  };
+}
+
+/**
+ * Returns true if the run's end is recorded or can be inferred from its Pods or deadline. After an
+ * outage, the end is recorded late.
+ */
+function hasEnded(run: AdhocJobObject, tasks: readonly TaskView[], nowMs: number): boolean {
+  const { metadata, spec, status = {} } = run;
+  if (status.result !== undefined) return true;
+  const startedAtMs = timeOf(status.startedAt);
+  const deadlineMs = deadlineOf({ spec, status, startedAtMs, parseTime: Date.parse });
+  if (deadlineMs !== undefined && deadlineMs <= nowMs) return true;
+  const uidHash = shortHash(metadata.uid ?? '');
+  const { finished, failed } = decideSlots({
+    replicas: spec.instances ?? 1,
+    jobUidHash: uidHash,
+    templateHash: templateHashOf(run),
+    pods: tasks.map((task) => slotPodOf(task, uidHash)),
+    nowMs,
+    retentionMs: 0,
+    restart: {
+      kind: 'completion',
+      maxRetries: spec.maxRetries ?? 0,
+      finished: status.finished ?? '',
+      failed: status.failed ?? '',
+    },
+    backoff: DEFAULT_BACKOFF,
+  });
+  const ended = new Set([...decodeIndexRanges(finished), ...decodeIndexRanges(failed)]);
+  return ended.size >= (spec.instances ?? 1);
+}
+
+function vanishedRuns(
+  world: World,
+  { metadata: { namespace = '' }, status }: CronJobObject,
+  known: ReadonlySet<string>,
+): readonly CronRun[] {
+  return (status?.active ?? [])
+    .filter(
+      (name) =>
+        !known.has(name) &&
+        world.pods
+          .byIndex('job', jobKeyOf('AdhocJob', namespace, name))
+          .some((pod) => !taskViewOf(pod).terminal),
+    )
+    .map((name) => ({
+      id: name,
+      scheduledMs: Number(name.slice(name.lastIndexOf('-') + 1)) * MINUTE_MS || 0,
+      state: 'ending',
+    }));
+}

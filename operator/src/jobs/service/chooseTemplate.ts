@@ -1,0 +1,104 @@
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { withPinnedImages } from './ranImages.ts';
+import type { Revision, RevisionSpec } from '../shared/revision.ts';
+import type { TemplatesOfJob } from './revisionBook.ts';
+
+/** The requested template of a job and the templates that it actually runs. */
+export interface ChosenTemplates {
+  /**
+   * The requested template: the template in the spec, or the revision named by
+   * spec.update.revision.
+   */
+  readonly asked: { readonly hash: string; readonly revision?: number };
+  /**
+   * The template for new instances: the requested template, or the rollback target of a failed
+   * update.
+   */
+  readonly target: { readonly hash: string; readonly spec: RevisionSpec };
+  /** The newest template that all instances ran successfully. */
+  readonly good?: Revision;
+  /**
+   * The template before `target`: a template that ready instances run, or else the last good or the
+   * previous template.
+   */
+  readonly former?: Revision;
+  /** The known templates, newest first. If unset, the revisions in the status still apply. */
+  readonly revisions?: readonly Revision[];
+  /** Set when spec.update.revision names an unknown revision: the job keeps its template. */
+  readonly unknown?: number;
+}
+
+/**
+ * Chooses the templates of a job.
+ * `revisions`: all revisions of the job, including the current revision; undefined while the job
+ * needs none.
+ * `working`: the template hashes of the job's ready tasks.
+ */
+export function chooseTemplate(
+  { spec, status }: ServiceJobObject,
+  { hash: specHash, revisions }: TemplatesOfJob,
+  working: ReadonlySet<string>,
+): ChosenTemplates {
+  const present = { hash: specHash, spec };
+  if (revisions === undefined) return { asked: { hash: specHash }, target: present };
+  const byHash = (hash: string | undefined): Revision | undefined =>
+    revisions.find((revision) => revision.hash === hash);
+  const good = byHash(status?.revisions?.find((revision) => revision.good === true)?.hash);
+  const pin = spec.update?.revision;
+  const pinned = revisions.find((revision) => revision.revision === pin);
+  const isUnknown = pin !== undefined && pinned === undefined;
+  const wanted = pinned ?? (isUnknown ? byHash(status?.templateHash) : undefined) ?? present;
+  const asked = byHash(wanted.hash) ?? wanted;
+  const { backTo, targetHash } = status?.update ?? {};
+  const isOwn = targetHash === asked.hash;
+  const back = isOwn ? byHash(backTo) : undefined;
+  const target = back ?? wanted;
+  const isPartial = status?.update !== undefined && status.update.finishedAt === undefined;
+  const before = isOwn || isPartial ? status?.update?.previousHash : status?.templateHash;
+  const former = chooseFormer([good, byHash(before)], revisions, { target: target.hash, working });
+  return {
+    asked: {
+      hash: asked.hash,
+      ...('revision' in asked ? { revision: asked.revision } : {}),
+    },
+    target:
+      back !== undefined || isEarlier(pinned, revisions)
+        ? withImagesFromStatus(status, target)
+        : target,
+    ...(good === undefined ? {} : { good }),
+    ...(former === undefined || back !== undefined
+      ? {}
+      : { former: withImagesFromStatus(status, former) }),
+    revisions,
+    ...(isUnknown ? { unknown: pin } : {}),
+  };
+}
+
+/**
+ * Returns a revision other than the target that ready tasks run, trying `preferred` first. If there
+ * is none, returns the first preferred revision.
+ */
+function chooseFormer(
+  preferred: readonly (Revision | undefined)[],
+  revisions: readonly Revision[],
+  { target, working }: { readonly target: string; readonly working: ReadonlySet<string> },
+): Revision | undefined {
+  const isOther = (other: Revision | undefined): other is Revision =>
+    other !== undefined && other.hash !== target;
+  const candidates = [...preferred, ...revisions].filter(isOther);
+  return candidates.find(({ hash }) => working.has(hash)) ?? preferred.find(isOther);
+}
+
+const isEarlier = (pinned: Revision | undefined, revisions: readonly Revision[]): boolean =>
+  revisions.some((revision) => pinned !== undefined && revision.revision > pinned.revision);
+
+const withImagesFromStatus = <T extends Pick<Revision, 'hash' | 'spec'>>(
+  status: ServiceJobObject['status'],
+  revision: T,
+): T => ({
+  ...revision,
+  spec: withPinnedImages(
+    revision.spec,
+    status?.revisions?.find(({ hash }) => hash === revision.hash)?.ran,
+  ),
+});

@@ -1,0 +1,64 @@
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { type FollowedConfig, lastConfigChange } from './followedConfig.ts';
+import { configName } from './namedConfig.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
+import type { ConfigSnapshot } from './decideFollowed.ts';
+
+/** Type of the condition about the config that a job follows. */
+export const CONFIG_FOLLOWED = 'ConfigFollowed';
+
+/**
+ * Returns the condition that reports whether the job follows its config, and which change last
+ * replaced its instances.
+ */
+export function configCondition(
+  { metadata: { namespace = '' }, spec }: Pick<ServiceJobObject, 'metadata' | 'spec'>,
+  snapshots: readonly ConfigSnapshot[],
+  followed: FollowedConfig,
+): ConditionValue {
+  const condition = (reason: string, message: string): ConditionValue => ({
+    type: CONFIG_FOLLOWED,
+    status: reason === 'Forbidden' ? 'False' : 'True',
+    reason,
+    message,
+  });
+  const unreadable = snapshots.filter((snapshot) => snapshot.forbidden !== undefined);
+  if (unreadable.length > 0)
+    return condition(
+      'Forbidden',
+      `Mezzo may not read ${namesOf(unreadable)}, so changes do not replace instances; ${howToAllow(unreadable, namespace)}`,
+    );
+  const change = lastConfigChange(followed);
+  if (change !== undefined) {
+    const when = spec.update?.revision === undefined ? '' : ' once spec.update.revision is removed';
+    return condition('ConfigChanged', `${change}; instances started earlier are replaced${when}`);
+  }
+  return condition(
+    'Following',
+    snapshots.length === 0
+      ? 'the template names no config map or secret'
+      : `a change of ${namesOf(snapshots)} replaces all instances`,
+  );
+}
+
+const namesOf = (snapshots: readonly ConfigSnapshot[]): string =>
+  snapshots.map(configName).join(', ');
+
+const CALLER = /User "(?:system:serviceaccount:(?<account>[^"]+)|(?<user>[^"]+))"/;
+
+/** The commands that let Mezzo read only these objects; secrets and config maps need one command each. */
+function howToAllow(unreadable: readonly ConfigSnapshot[], namespace: string): string {
+  const [first] = unreadable;
+  const refusal = first?.forbidden ?? '';
+  const { account, user } = CALLER.exec(refusal)?.groups ?? {};
+  if (first === undefined || (account === undefined && user === undefined)) return refusal;
+  const names = unreadable.filter(({ kind }) => kind === first.kind).map(({ name }) => name);
+  const role = `mezzo-reads-${names.join('-')}`;
+  const what = `--resource=${first.kind.toLowerCase()}s --resource-name=${names.join(' --resource-name=')}`;
+  const subject = account === undefined ? `--user=${user}` : `--serviceaccount=${account}`;
+  return (
+    `to allow it, an administrator of namespace ${namespace} runs: ` +
+    `kubectl create role ${role} -n ${namespace} --verb=get ${what} && ` +
+    `kubectl create rolebinding ${role} -n ${namespace} --role=${role} ${subject}`
+  );
+}

@@ -1,0 +1,85 @@
+import type { Resources } from '../../../../common/model/resources.ts';
+import { encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import { recentFailures } from '../shared/recentFailures.ts';
+import { pendingStatus, type WaitingInstances } from '../shared/whyWaiting.ts';
+import { type ConditionValue, type StoredCondition, withCondition } from '../../runtime/rules/conditions.ts';
+import { withSizing } from '../sizing/sizingStatus.ts';
+import { CONFIG_FOLLOWED } from './configCondition.ts';
+import { DISCOVERABLE } from './servicesOf.ts';
+import type { ServiceJobFacts, UpdateStatus } from './types.ts';
+import { revisionsStatus } from './updateMessages.ts';
+
+type Status = ServiceJobFacts['status'];
+
+/** The decisions that the status records. */
+interface StatusDecisions {
+  readonly condition: ConditionValue;
+  readonly counts: NonNullable<Status['counts']>;
+  /** The job's instance numbers. */
+  readonly instances: readonly number[];
+  readonly restedAt: string | undefined;
+  readonly waiting: WaitingInstances;
+  readonly replicas: number;
+  readonly update: UpdateStatus | undefined;
+  readonly isProven: boolean;
+}
+
+export function statusOf(facts: ServiceJobFacts, decided: StatusDecisions): Status {
+  const {
+    pending: _pending,
+    update: _update,
+    revisions: _revisions,
+    recentFailures: _failures,
+    ...kept
+  } = facts.status;
+  const { restedAt, update, waiting } = decided;
+  const failures = recentFailures(facts);
+  const revisions = revisionsStatus(facts, decided.isProven);
+  const status: Status = {
+    ...kept,
+    observedGeneration: facts.generation,
+    selector: `mezzo.dev/job-uid=${facts.uid}`,
+    replicas: decided.replicas,
+    templateHash: facts.templateHash,
+    ...(revisions === undefined ? {} : { revisions }),
+    ...(facts.config === undefined ? {} : { config: facts.config.followed }),
+    counts: decided.counts,
+    numbers: encodeIndexRanges(decided.instances),
+    ...(restedAt === undefined ? {} : { restedAt }),
+    ...(failures === undefined ? {} : { recentFailures: failures }),
+    ...(update === undefined ? {} : { update }),
+    ...(waiting.slots.length === 0 || facts.stopping
+      ? {}
+      : { pending: pendingStatus(facts, waiting) }),
+    conditions: conditionsOf(facts, decided.condition),
+  };
+  return withSizing(status, facts.measured, {
+    requested: requestedNow(facts),
+    instances: decided.counts.desired ?? 0,
+    generation: facts.generation,
+    iso: facts.isoOf(facts.nowMs),
+  });
+}
+
+/** Requests of one instance, read from a Pod: the namespace may have added some to the template. */
+const requestedNow = ({ tasks, templateHash, group }: ServiceJobFacts): Resources =>
+  tasks.find((task) => !task.terminal && task.templateHash === templateHash)?.resources ??
+  group.resources;
+
+/** Optional condition types, which are removed when they no longer apply. */
+const OPTIONAL_CONDITIONS: ReadonlySet<string> = new Set([DISCOVERABLE, CONFIG_FOLLOWED]);
+
+function conditionsOf(
+  { status, discoverable, config, generation, isoOf, nowMs }: ServiceJobFacts,
+  ready: ConditionValue,
+): StoredCondition[] {
+  const nowIso = isoOf(nowMs);
+  const others = [discoverable, config?.condition].filter((condition) => condition !== undefined);
+  const kept = status.conditions?.filter(
+    ({ type }) => !OPTIONAL_CONDITIONS.has(type) || others.some((other) => other.type === type),
+  );
+  return others.reduce(
+    (conditions, condition) => withCondition(conditions, condition, generation, nowIso),
+    withCondition(kept, ready, generation, nowIso),
+  );
+}

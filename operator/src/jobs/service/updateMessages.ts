@@ -1,0 +1,174 @@
+import { isSameButConfig, isSameConfig } from '../../../../common/model/templateHash.ts';
+import { lastConfigChange } from './followedConfig.ts';
+import { looseImages, ranImages } from './ranImages.ts';
+import type { RevisionSpec } from '../shared/revision.ts';
+import type { JobFault } from '../shared/types.ts';
+import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import { askedHashOf, isPinned, isRollback } from './currentUpdate.ts';
+import { lostImage } from './lostImage.ts';
+import { patchLine } from './patchLine.ts';
+import type { ServiceJobFacts, UpdateStatus } from './types.ts';
+
+type Revisions = NonNullable<ServiceJobFacts['status']['revisions']>;
+
+/** `status.revisions`, newest first. `isProven`: all instances run the target template and have been ready for long enough. */
+export function revisionsStatus(facts: ServiceJobFacts, isProven: boolean): Revisions | undefined {
+  const { status, templates, templateHash } = facts;
+  const before = status.revisions;
+  const goodHash = isProven ? templateHash : before?.find((entry) => entry.good === true)?.hash;
+  const list =
+    templates?.revisions?.map(({ revision, hash, spec, cause }) => ({
+      revision,
+      hash,
+      image: imagesOf(spec),
+      ...(cause === undefined ? {} : { cause }),
+    })) ?? before;
+  return list?.map(({ good: _good, ...entry }: Revisions[number]) => {
+    const isGood = entry.hash === goodHash;
+    const known = before?.find(({ hash }) => hash === entry.hash)?.ran;
+    const ran = known ?? (isGood && entry.hash === templateHash ? imagesNow(facts) : undefined);
+    return { ...entry, ...(ran === undefined ? {} : { ran }), ...(isGood ? { good: true } : {}) };
+  });
+}
+
+/** Returns the images of one running instance, taken as representative of all instances. */
+function imagesNow({ tasks, spec, templateHash }: ServiceJobFacts): string[] | undefined {
+  const running = tasks.find(
+    (task) => task.templateHash === templateHash && task.state.state === 'RUNNING',
+  );
+  const images = running === undefined ? [] : ranImages(spec, running.pod);
+  return images.length === 0 ? undefined : [...images];
+}
+
+/** The maximum length of `status.revisions[].image`. */
+const MAX_IMAGE = 512;
+
+/** The images of all containers, since a template may have sidecars. */
+export const imagesOf = (spec: RevisionSpec): string =>
+  podTemplateOf(spec)
+    .spec.containers.map((container) => container.image)
+    .join(', ')
+    .slice(0, MAX_IMAGE);
+
+export interface UpdateProblem {
+  readonly reason: 'RevisionNotFound' | 'RollingBack' | 'RolledBack' | 'UpdateFailed';
+  readonly message: string;
+}
+
+export interface UpdateBlocker {
+  readonly reason: 'UpdateHeld' | 'UpdatePaused' | 'UpdateAborted';
+  readonly message: string;
+}
+
+/**
+ * Explains why an update that has not failed is not progressing. `noRoom` is the reason why its
+ * next instances do not fit.
+ */
+export function whyHeld(
+  noRoom: string | undefined,
+  update: UpdateStatus | undefined,
+): UpdateBlocker | undefined {
+  if (noRoom !== undefined) return { reason: 'UpdateHeld', message: noRoom };
+  const { state, finishedAt, message = '' } = update ?? {};
+  if (state === 'ROLL_FORWARD_PAUSED') return { reason: 'UpdatePaused', message };
+  return state === 'ABORTED' && finishedAt === undefined
+    ? { reason: 'UpdateAborted', message }
+    : undefined;
+}
+
+/** The last change of the config that the job follows. */
+export const configChange = ({ config, status }: ServiceJobFacts): string | undefined =>
+  lastConfigChange(config?.followed ?? status.config);
+
+/** Why instances are replaced although their template is the same. */
+export const configCause = (
+  facts: ServiceJobFacts,
+  { previousHash, targetHash }: Pick<UpdateStatus, 'previousHash' | 'targetHash'>,
+): string | undefined =>
+  isRollback(facts) || !isSameButConfig(previousHash, targetHash) ? undefined : configChange(facts);
+
+/** Describes how the rolled-back instances may differ from the instances that ran before. */
+export function rollbackCaveats(facts: ServiceJobFacts): readonly string[] {
+  if (!isRollback(facts)) return [];
+  const { templates, templateHash } = facts;
+  const newest = templates?.revisions?.[0]?.hash ?? templateHash;
+  const change = isSameConfig(newest, templateHash) ? undefined : configChange(facts);
+  return [
+    ...looseImages(facts.spec).map(
+      (image) =>
+        `${image} is started by tag, since its digest is unknown; it may differ from what ran before`,
+    ),
+    ...(change === undefined ? [] : [`${change}, and is not rolled back`]),
+  ];
+}
+
+/** Names the pinned revision that instances run in place of the newest. */
+export const pinText = (facts: ServiceJobFacts): string =>
+  isPinned(facts)
+    ? ` revision ${facts.spec.update?.revision}, as spec.update.revision asks; to follow the template again: ${patchLine(facts, { revision: null })}`
+    : '';
+
+function templateName({ templates, status }: ServiceJobFacts, hash: string | undefined): string {
+  const known = (templates?.revisions ?? status.revisions)?.find((entry) => entry.hash === hash);
+  return known === undefined ? `template ${hash}` : `revision ${known.revision}`;
+}
+
+/**
+ * Explains why the requested template is not rolled out. Returns undefined if it is not refused, or
+ * if the previous template cannot start either.
+ */
+export function refusalProblem(facts: ServiceJobFacts): JobFault | undefined {
+  const { refusal, fault, templateHash } = facts;
+  if (refusal === undefined || fault !== undefined) return undefined;
+  const [asked, former] = [askedHashOf(facts), templateHash].map((hash) =>
+    templateName(facts, hash),
+  );
+  const message = `new instances get ${former}, since ${asked} cannot start: ${refusal.message}`;
+  return { reason: refusal.reason, message };
+}
+
+const RETRY_ADVICE = 'change the template, or give spec.update.restart a new value to try it again';
+
+/** Why an update failed, and what to do about it. */
+export function updateProblem(
+  facts: ServiceJobFacts,
+  update: UpdateStatus | undefined,
+): UpdateProblem | undefined {
+  const { templates } = facts;
+  if (templates?.unknown !== undefined) {
+    const kept = templates.revisions?.map((entry) => entry.revision).join(', ');
+    return {
+      reason: 'RevisionNotFound',
+      message: `spec.update.revision ${templates.unknown} is not kept; choose one of ${kept}, or remove the field`,
+    };
+  }
+  // A requested rollback is not a failure.
+  if (update?.failedAt === undefined || update.targetHash !== askedHashOf(facts)) return undefined;
+  const nameOf = (hash: string | undefined): string => templateName(facts, hash);
+  const failed = `${nameOf(update.targetHash)} failed (${update.message})`;
+  const nowhere = templates?.good === undefined ? ', and no earlier revision is known to work' : '';
+  switch (update.state) {
+    case 'ROLLING_BACK': {
+      const returning = `${failed}; rolling back to ${nameOf(update.backTo)}`;
+      const lost = lostImage(facts);
+      return {
+        reason: 'RollingBack',
+        message: [returning, ...rollbackCaveats(facts), ...(lost === undefined ? [] : [lost])].join(
+          '; ',
+        ),
+      };
+    }
+    case 'ROLLED_BACK':
+      return {
+        reason: 'RolledBack',
+        message: `${nameOf(update.backTo)} runs, since ${failed}; ${RETRY_ADVICE}`,
+      };
+    case 'FAILED':
+      return {
+        reason: 'UpdateFailed',
+        message: `${failed}${nowhere}; working instances are not changed; ${RETRY_ADVICE}`,
+      };
+    default:
+      return undefined;
+  }
+}

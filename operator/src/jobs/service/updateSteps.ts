@@ -1,0 +1,68 @@
+import type { UpdateDecision } from './rules/jobUpdate.ts';
+import { askedHashOf, isRollback, ownUpdate } from './currentUpdate.ts';
+import { type PausedUpdate, pausedUpdate } from './heldUpdate.ts';
+import { patchLine } from './patchLine.ts';
+import type { ServiceJobFacts, Stall } from './types.ts';
+
+/** The outcome of a step whose instances have all been ready for long enough. */
+export type StepEnd =
+  | { readonly kind: 'GoesOn' }
+  | { readonly kind: 'Waits'; readonly status: PausedUpdate; readonly stall?: Stall }
+  | { readonly kind: 'Refused'; readonly message: string };
+
+type Step = NonNullable<NonNullable<ServiceJobFacts['spec']['update']>['steps']>[number];
+
+/** The current step of the update. A rollback has no steps, nor has a template that all instances ran before. */
+export function stepOf(facts: ServiceJobFacts): Step | undefined {
+  const own = ownUpdate(facts);
+  const isKnown = facts.templates?.good?.hash === askedHashOf(facts);
+  if (isKnown || isRollback(facts) || own?.finishedAt !== undefined) return undefined;
+  return facts.spec.update?.steps?.[own?.step ?? 0];
+}
+
+/** Maximum number of instances with the new template in this step; undefined means all. */
+export function stepLimit(facts: ServiceJobFacts): number | undefined {
+  const step = stepOf(facts);
+  if (step === undefined) return undefined;
+  const { instances = 1 } = facts.spec;
+  const asked =
+    typeof step.instances === 'number'
+      ? step.instances
+      : Math.ceil((Number.parseInt(step.instances, 10) * instances) / 100);
+  return Math.min(asked, instances);
+}
+
+/**
+ * Returns the outcome of the current step; undefined while it is in progress or if there are no
+ * steps. An instance whose failure is tolerated does not delay the step.
+ */
+export function stepEnd(
+  facts: ServiceJobFacts,
+  { arrived, failed }: Pick<UpdateDecision, 'arrived' | 'failed'>,
+): StepEnd | undefined {
+  const step = stepOf(facts);
+  if (step === undefined || arrived + failed < (stepLimit(facts) ?? 0)) return undefined;
+  const { spec, templates } = facts;
+  const revision = templates?.asked.revision ?? 0;
+  const number = (ownUpdate(facts)?.step ?? 0) + 1;
+  const done = `step ${number} of ${spec.update?.steps?.length} is done, ${arrived} of ${spec.instances ?? 1} instances run revision ${revision}`;
+  if (step.approval === true && !isApproved(spec.update?.approved, revision, number)) {
+    const approve = patchLine(facts, { approved: `${revision}/${number}` });
+    return { kind: 'Waits', status: pausedUpdate(`${done}; to continue: ${approve}`) };
+  }
+  if (step.webhook === undefined) return { kind: 'GoesOn' };
+  const { allowed, detail = 'no answer yet' } = facts.stepAnswer ?? {};
+  if (allowed === true) return { kind: 'GoesOn' };
+  const message = `${step.webhook} decides whether the update continues: ${detail}`;
+  if (allowed === false) return { kind: 'Refused', message };
+  return {
+    kind: 'Waits',
+    status: { ...pausedUpdate(`${done}; ${message}`), asks: step.webhook },
+    stall: { maxWaitSeconds: step.maxWaitSeconds, lack: `no decision of ${step.webhook}`, detail },
+  };
+}
+
+function isApproved(approved: string | undefined, revision: number, step: number): boolean {
+  const [of, upTo] = approved?.split('/') ?? [];
+  return Number(of) === revision && (upTo === 'all' || Number(upTo) >= step);
+}

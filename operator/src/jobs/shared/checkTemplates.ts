@@ -1,0 +1,132 @@
+import type { JobKind } from '../../../../common/model/job.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
+import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
+import type { World } from '../../runtime/world.ts';
+import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import type { ClaimsVerdict } from '../claims/decideClaims.ts';
+import { gatherClaims } from '../claims/gatherClaims.ts';
+import { jobFault, type Prepared, tasksOf, withTemplate } from './gatherJob.ts';
+import { groupOf } from './groupOf.ts';
+import { isStarting } from './isStarting.ts';
+import type { PodTrials, Trial } from './podTrials.ts';
+import { type Revision, templateHashOf } from './revision.ts';
+import { tryTemplate } from './tryTemplate.ts';
+import type { JobFault } from './types.ts';
+
+type JobObject = ServiceJobObject | AdhocJobObject;
+type Template = Pick<Revision, 'hash' | 'spec'>;
+
+interface CheckOptions {
+  readonly kind: JobKind;
+  readonly world: World;
+  readonly kube: KubeApi;
+  readonly trials: PodTrials;
+}
+
+/** Results of checking one template against the API server. */
+interface Checks {
+  readonly claims?: ClaimsVerdict;
+  readonly trial?: Trial;
+}
+
+/**
+ * Adds the claims and dry runs of a job's templates to `prepared`. While the template of an update
+ * is invalid or refused, the former template becomes the target, so that the job still replaces
+ * lost instances. `refusal` then holds the reason.
+ */
+export async function checkTemplates(
+  options: CheckOptions,
+  job: JobObject,
+  { refusal: unrecorded, ...prepared }: Prepared = {},
+): Promise<Prepared> {
+  const target = prepared.templates?.target ?? { hash: templateHashOf(job), spec: job.spec };
+  if (prepared.templates?.former === undefined)
+    return { ...prepared, ...(await check(options, job, target)) };
+  const { former, ...templates } = prepared.templates;
+  const formerChecks = await check(options, job, former);
+  const result = isRunByAll(options.world, job, target)
+    ? await check(options, job, target)
+    : (unrecorded ?? (await checkUpdate(options, job, target)));
+  if ('reason' in result)
+    return {
+      ...prepared,
+      ...formerChecks,
+      templates: { ...templates, target: former },
+      refusal: result,
+    };
+  const { claims: formerClaims, trial: formerTrial } = formerChecks;
+  return {
+    ...prepared,
+    ...result,
+    ...(formerTrial === undefined ? {} : { formerTrial }),
+    ...(formerClaims === undefined ? {} : { formerClaims }),
+  };
+}
+
+/**
+ * True once the update has replaced all tasks: a refusal then must not bring the former template
+ * back.
+ */
+function isRunByAll(world: World, { metadata }: JobObject, { hash }: Template): boolean {
+  const live = tasksOf(world, metadata.uid ?? '').filter((task) => !task.terminal);
+  return live.length > 0 && live.every((task) => task.templateHash === hash);
+}
+
+async function check(options: CheckOptions, job: JobObject, template: Template): Promise<Checks> {
+  const starts = isStarting(options.world, job, template.hash);
+  const trial = await tryTemplate(options, job, template);
+  const spec = withAdmittedDevices(template.spec, trial);
+  const claims = await gatherClaims(options, job.metadata.namespace ?? '', spec, starts);
+  return { ...(claims === undefined ? {} : { claims }), ...(trial === undefined ? {} : { trial }) };
+}
+
+/**
+ * Removes the template's resource claims (for devices) if the cluster drops that field, as
+ * Kubernetes does before 1.34.
+ */
+function withAdmittedDevices(spec: Template['spec'], trial: Trial | undefined): Template['spec'] {
+  if (spec.podTemplate === undefined || trial?.kind !== 'admitted') return spec;
+  if (trial.pod.spec.resourceClaims !== undefined) return spec;
+  const podSpec = { ...spec.podTemplate.spec, resourceClaims: undefined };
+  return { ...spec, podTemplate: { ...spec.podTemplate, spec: podSpec } };
+}
+
+/**
+ * Checks the template of an update. Returns the results, or the reason why none of its Pods can be
+ * created.
+ */
+async function checkUpdate(
+  options: CheckOptions,
+  job: JobObject,
+  template: Template,
+): Promise<Checks | JobFault> {
+  const { kind, world } = options;
+  const updated = withTemplate(job, template.spec);
+  const roles = roleTableOf(world.roles.list(), world.quotas.list());
+  try {
+    const checks = await check(options, job, template);
+    const group = groupOf(kind, updated, { hash: template.hash, trial: checks.trial });
+    const fault = jobFault(updated, group, roles);
+    if (fault !== undefined) return fault;
+    // A `spec.template` needs a dry run too, because the update stops an instance before it creates
+    // the first new Pod.
+    const trial = checks.trial ?? (await tryTemplate(options, job, asPodTemplate(template)));
+    return (trial?.kind === 'admitted' ? undefined : trial?.fault) ?? checks;
+  } catch (error) {
+    // The CRD has types for only some fields of a podTemplate, so the others may hold anything.
+    if (error instanceof TypeError && template.spec.podTemplate !== undefined) return WRONG_TYPE;
+    throw error;
+  }
+}
+
+const WRONG_TYPE: JobFault = {
+  reason: 'PodInvalid',
+  message:
+    'a field of spec.podTemplate has the wrong type, such as a map in place of a list; compare it with kubectl explain pod.spec',
+};
+
+const asPodTemplate = ({ hash, spec }: Template): Template => ({
+  hash,
+  spec: { podTemplate: podTemplateOf(spec) as object, tier: spec.tier } as Template['spec'],
+});

@@ -1,0 +1,235 @@
+import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { DEFAULT_BACKOFF } from './rules/flapping.ts';
+import { decideSlots, type KillWhy, type SlotsDecision } from './rules/jobSlots.ts';
+import { podFailureOf } from '../../tasks/rules/podFailure.ts';
+import { CRASH_LOOP, INTENT_STATES, type Intent } from '../../tasks/rules/podState.ts';
+import type { RestartPolicy, SlotsInput } from './rules/slots.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
+import { hasLeft } from '../../tasks/discovery.ts';
+import { isStoppedByDeadline, type TaskView } from '../../tasks/taskView.ts';
+import { demandOf, slotPodOf } from './decideSlotPlan.ts';
+import { withoutHopeless } from '../../placement/refusals.ts';
+import type { DemandSlot, JobFacts, KillOrder } from './types.ts';
+
+/** The part of the plan that ServiceJobs and AdhocJobs share. */
+export interface CommonPlan {
+  readonly slots: SlotsDecision;
+  readonly kills: readonly KillOrder[];
+  readonly releases: readonly TaskView[];
+  readonly demand: readonly DemandSlot[];
+  readonly live: readonly TaskView[];
+  /** Time at which to reconcile again if no event arrives. */
+  readonly wakeAtMs: number | undefined;
+}
+
+const KILL_SENTENCES = {
+  OtherJob: 'it belongs to an earlier job of the same name',
+  Duplicate: 'another task runs the same instance',
+  Surplus: 'the job was scaled down',
+  JobStopping: 'the job has ended or is being deleted',
+  Lost: 'its agent was lost and a replacement runs',
+  InstanceDone: 'the instance has already finished',
+} as const satisfies Record<KillWhy, string>;
+
+/** Decides which Pods of a job to create, kill and release. A job with a fault starts nothing and keeps its running tasks. */
+export function decideCommon<Spec, Status>(
+  facts: JobFacts<Spec, Status>,
+  options: {
+    readonly replicas: SlotsInput['replicas'];
+    readonly restart: RestartPolicy;
+    readonly restedAtMs?: number | undefined;
+    /** Instances that start from `facts.former`. */
+    readonly behind?: ReadonlySet<number>;
+    /** Why the job has ended: all live tasks are killed for this reason. */
+    readonly over?: string | undefined;
+  },
+): CommonPlan {
+  const byUid = new Map(facts.tasks.map((task) => [task.pod.metadata.uid ?? '', task]));
+  const { former } = facts;
+  const behind = former === undefined ? [] : [...(options.behind ?? [])];
+  const otherTemplates = new Map(behind.map((instance) => [instance, former?.hash ?? '']));
+  const slots = decideSlots({
+    replicas: options.replicas,
+    jobUidHash: facts.uidHash,
+    pods: facts.tasks.map((task) => slotPodOf(task, facts.uidHash)),
+    nowMs: facts.nowMs,
+    retentionMs: facts.retentionMs,
+    coming: facts.coming,
+    strangersUntilMs: facts.strangersUntilMs,
+    restart: options.restart,
+    backoff: DEFAULT_BACKOFF,
+    templateHash: facts.templateHash,
+    otherTemplates,
+    restedAtMs: options.restedAtMs,
+    stopping: options.over !== undefined,
+    jobDeleted: facts.stopping,
+  });
+  const viewOf = (pod: { readonly uid: string }): readonly TaskView[] => {
+    const task = byUid.get(pod.uid);
+    return task === undefined ? [] : [task];
+  };
+  const job = {
+    name: facts.name,
+    uidHash: facts.uidHash,
+    group: facts.group,
+    sinceMs: facts.pendingSinceMs,
+  };
+  const kills = slots.kill.flatMap(({ pod, why }) =>
+    viewOf(pod)
+      .filter(isNotStopping)
+      .map((task) => ({
+        task,
+        intent: 'kill' as const,
+        why: (why === 'JobStopping' ? options.over : undefined) ?? KILL_SENTENCES[why],
+        // Keep the logs, which show why the job ended.
+        keepsLogs: why === 'JobStopping' && !facts.stopping,
+      })),
+  );
+  const begun = begunKills(facts).filter((kill) => !kills.some(({ task }) => task === kill.task));
+  const demand =
+    facts.fault === undefined
+      ? withoutHopeless(slots.pending, facts.tasks).map((slot) =>
+          demandOf(slot, job, otherTemplates.has(slot.instance) ? former : undefined),
+        )
+      : [];
+  const startable = withinClaims(demand, facts);
+  const claimsCheckMs =
+    startable.length === 0 && demand.length > 0 ? facts.nowMs + CLAIMS_CHECK_MS : undefined;
+  const wakes = [slots.nextWakeMs, claimsCheckMs, ...begun.map((kill) => kill.dueMs)].filter(
+    (ms) => ms !== undefined && ms > facts.nowMs,
+  );
+  return {
+    slots,
+    kills: [...kills, ...begun.filter((kill) => kill.dueMs <= facts.nowMs)],
+    releases: slots.release.flatMap(viewOf),
+    demand: startable,
+    live: facts.tasks.filter((task) => !task.terminal),
+    wakeAtMs: wakes.length === 0 ? undefined : Math.min(...wakes.map(Number)),
+  };
+}
+
+/** Claims are not watched, so the job checks them at this interval. */
+const CLAIMS_CHECK_MS = 3_000;
+
+/**
+ * Limits the demand to the number of tasks that their claims allow to start now. Tasks with the
+ * shortest back-off come first.
+ */
+function withinClaims<Spec, Status>(
+  demand: readonly DemandSlot[],
+  { starts, former }: JobFacts<Spec, Status>,
+): readonly DemandSlot[] {
+  if (starts === undefined && former?.starts === undefined) return demand;
+  const byDue = demand.toSorted(
+    (left, right) => (left.notBeforeMs ?? 0) - (right.notBeforeMs ?? 0),
+  );
+  return [
+    ...byDue.filter((slot) => slot.former === undefined).slice(0, starts),
+    ...byDue.filter((slot) => slot.former !== undefined).slice(0, former?.starts),
+  ];
+}
+
+/**
+ * A task is deleted right after its kill reason is written. If it still exists after this time, the
+ * kill was interrupted.
+ */
+const INTERRUPTED_KILL_MS = 5_000;
+
+/**
+ * Returns tasks that have a kill reason but were not deleted, because the operator stopped between
+ * the two writes.
+ */
+function begunKills<Spec, Status>(
+  facts: JobFacts<Spec, Status>,
+): readonly (KillOrder & { readonly dueMs: number })[] {
+  return facts.tasks.flatMap((task) => {
+    const annotations = task.pod.metadata.annotations ?? {};
+    const intent = annotations[ANNOTATION.intent];
+    const isBegun = intent !== undefined && !task.terminal && !task.deleting;
+    if (!isBegun || !Object.hasOwn(INTENT_STATES, intent)) return [];
+    const sinceMs = facts.parseTime(annotations[ANNOTATION.killedAt] ?? '') || 0;
+    const why = annotations[ANNOTATION.killReason] ?? 'an earlier stop request was not completed';
+    const graceSeconds = isStoppedByDeadline(task.pod)
+      ? (task.pod.spec.terminationGracePeriodSeconds ?? 30)
+      : 0;
+    const dueMs = sinceMs + graceSeconds * 1000 + INTERRUPTED_KILL_MS;
+    return [{ task, intent: intent as Intent, why, dueMs }];
+  });
+}
+
+/**
+ * False for a task that its kubelet is stopping, or that is first being removed from its Services.
+ * `begunKills` deletes such a task later.
+ */
+const isNotStopping = ({ pod }: TaskView): boolean => !isStoppedByDeadline(pod) && !hasLeft(pod);
+
+/** Live instances by state, for `status.counts`. */
+export function countStates(live: readonly TaskView[]): {
+  readonly assigned: number;
+  readonly starting: number;
+  readonly running: number;
+  readonly killing: number;
+} {
+  const count = (...states: readonly string[]): number =>
+    live.filter((task) => states.includes(task.state.state)).length;
+  return {
+    assigned: count('ASSIGNED'),
+    starting: count('STARTING'),
+    running: count('RUNNING'),
+    killing: count('KILLING', 'RESTARTING', 'PREEMPTING', 'DRAINING'),
+  };
+}
+
+/**
+ * Returns a task that needs attention: a stuck task, or else the latest failed task that has no
+ * successor.
+ */
+export function findProblemTask(tasks: readonly TaskView[]): TaskView | undefined {
+  const stuck = tasks.find((task) => !task.terminal && STUCK_REASONS.has(task.state.reason));
+  if (stuck !== undefined) return stuck;
+  const newest = new Map<number, TaskView>();
+  for (const task of tasks) {
+    const known = newest.get(task.instance);
+    if (known === undefined || task.generation > known.generation) newest.set(task.instance, task);
+  }
+  return [...newest.values()]
+    .filter((task) => task.state.state === 'FAILED' || wasRefused(task))
+    .toSorted(byEnd)
+    .at(-1);
+}
+
+/**
+ * True if an agent refused the task because of its template, so it would refuse the next task too.
+ * Lack of resources is temporary and does not count.
+ */
+const wasRefused = ({ pod }: TaskView): boolean =>
+  podFailureOf(pod.status?.reason, pod.status?.message) === 'refused' &&
+  pod.status?.reason?.startsWith('OutOf') !== true;
+
+/** Container waiting reasons that do not resolve by themselves. */
+export const STUCK_REASONS: ReadonlySet<string> = new Set([
+  'ImagePullBackOff',
+  'ErrImagePull',
+  'ErrImageNeverPull',
+  'InvalidImageName',
+  'CreateContainerConfigError',
+  'CreateContainerError',
+  'RunContainerError',
+  CRASH_LOOP,
+]);
+
+const byEnd = (left: TaskView, right: TaskView): number =>
+  (left.terminalAtMs ?? 0) - (right.terminalAtMs ?? 0);
+
+/**
+ * Returns the condition for a job with a fault or a rejected Pod, preferring the fault. Undefined
+ * if the job has neither.
+ */
+export function faultCondition<Spec, Status>(
+  type: 'Ready' | 'Succeeded',
+  facts: JobFacts<Spec, Status>,
+): ConditionValue | undefined {
+  const status = type === 'Ready' ? ('False' as const) : ('Unknown' as const);
+  const cause = facts.fault ?? facts.rejection;
+  return cause && { type, status, reason: cause.reason, message: cause.message };
+}

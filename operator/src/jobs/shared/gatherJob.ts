@@ -1,0 +1,388 @@
+import { ruleFor } from '../../allocator/preemption/rules.ts';
+import type { AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
+import { shortHash } from '../../../../common/model/hash.ts';
+import type { JobKind, TaskGroup } from '../../../../common/model/job.ts';
+import { LABEL } from '../../../../common/model/labels.ts';
+import { amountOf, isEmpty, subtract } from '../../../../common/model/resources.ts';
+import { isWithin } from '../../../../common/model/rolePaths.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { formatResources } from '../../../../common/schema/quantity.ts';
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import { PlacementRules } from '../../placement/podRules/placementRules.ts';
+import { attributesOf } from '../../capacity/agents.ts';
+import { emptiedAgents } from '../../capacity/emptiedAgents.ts';
+import { type KeptRoom, keptForUpdates, withKeptRoom } from '../../capacity/keptRoom.ts';
+import { reservedForOthers } from '../../capacity/reservedForOthers.ts';
+import { DEFAULT_ROLE, type RoleTable, roleTableOf } from '../../capacity/roleTable.ts';
+import { CachedCluster } from '../../placement/gather/seenCluster.ts';
+import { allocationsOn, type GatheredSnapshot } from '../../capacity/snapshot.ts';
+import { type ConditionValue, isoTime } from '../../runtime/rules/conditions.ts';
+import type { World } from '../../runtime/world.ts';
+import type { MeasuredUsage } from '../sizing/sizingStatus.ts';
+import { type TaskView, taskViewOf, timeOf } from '../../tasks/taskView.ts';
+import type { ChosenTemplates } from '../service/chooseTemplate.ts';
+import { clusterFigures, keptAt, kindsOf, type TaskKind } from '../../placement/clusterFigures.ts';
+import {
+  type ClaimStarts,
+  type ClaimsVerdict,
+  claimFacts,
+  startsOf,
+  withClaims,
+  withFreedClaims,
+} from '../claims/decideClaims.ts';
+import {
+  decidePendingReport,
+  FIRST_PENDING_REPORT_MS,
+  judgeAgents,
+  type PendingReportInput,
+} from '../../placement/decidePendingReport.ts';
+import { decideReplaceable } from '../../placement/decideReplaceable.ts';
+import type { ConfigFacts } from '../service/followedConfig.ts';
+import { groupOf } from './groupOf.ts';
+import { groupPlacement } from '../../placement/groupPlacement.ts';
+import { isLeftToScheduler } from './leftToScheduler.ts';
+import { whyNotPreempting } from '../../scheduler/mayPreempt.ts';
+import type { Trial } from './podTrials.ts';
+import { refusalsOf } from '../../placement/refusals.ts';
+import { type Revision, type RevisionSpec, templateHashOf } from './revision.ts';
+import { roomBeingMade } from '../../scheduler/roomBeingMade.ts';
+import { templateFault } from './templateFault.ts';
+import type { JobFacts, JobFault, JobTemplate, StepAnswer } from './types.ts';
+
+type JobObject = ServiceJobObject | AdhocJobObject;
+
+export interface GatherOptions {
+  readonly world: World;
+  readonly snapshot: () => GatheredSnapshot;
+  readonly rejectionOf: (jobKey: string) => JobFault | undefined;
+  readonly nowMs: number;
+  /** Time since which instances have been pending. Used until the status records it. */
+  readonly pendingSinceMs?: number | undefined;
+  /** True if the pending period recorded in the status has ended. */
+  readonly isWaitOver?: boolean;
+  readonly retentionMs: number;
+  readonly lateCreates: LateCreates;
+  readonly standsSinceMs: JobFacts<unknown, unknown>['standsSinceMs'];
+}
+
+/** Creates in flight, whose Pods the cache does not show yet. */
+export interface LateCreates {
+  /** Pods of this process that may still appear. */
+  readonly coming: () => readonly Pod[];
+  /**
+   * Time until which Pod creations by the previous leader may still arrive. Undefined if there was
+   * no previous leader.
+   */
+  readonly strangersUntilMs: () => number | undefined;
+}
+
+/** What was read from the API server before the decision about a job. */
+export interface Prepared {
+  readonly templates?: ChosenTemplates;
+  /** Why the requested template cannot start: see `checkTemplates`. */
+  readonly refusal?: JobFault;
+  readonly discoverable?: ConditionValue;
+  readonly config?: ConfigFacts;
+  readonly stepAnswer?: StepAnswer;
+  /** Measured resource usage of the job's instances. */
+  readonly measured?: MeasuredUsage;
+  /** The claims of the template of new instances. */
+  readonly claims?: ClaimsVerdict;
+  readonly formerClaims?: ClaimsVerdict;
+  /** The result of a dry run with the template of new instances. */
+  readonly trial?: Trial;
+  readonly formerTrial?: Trial;
+}
+
+/** Reads everything the decision about one job needs. */
+export function gatherJob<T extends JobObject>(
+  kind: JobKind,
+  stored: T,
+  options: GatherOptions,
+  prepared: Prepared = {},
+): JobFacts<T['spec'], NonNullable<T['status']>> {
+  const { templates, claims, formerClaims, trial, formerTrial, ...rest } = prepared;
+  const object = templates === undefined ? stored : withTemplate(stored, templates.target.spec);
+  const former = templates?.former;
+  const templateHash = templates?.target.hash ?? templateHashOf(object);
+  const unclaimed = groupOf(kind, object, { hash: templateHash, trial });
+  const group = withClaims(unclaimed, claims);
+  const claimHolds = claims?.fault ?? claims?.busy;
+  const tasks = tasksOf(options.world, group.jobUid);
+  const status = (object.status ?? {}) as NonNullable<T['status']>;
+  const roles = roleTableOf(options.world.roles.list(), options.world.quotas.list());
+  const ownFault = jobFault(object, group, roles) ?? refusalBy(trial);
+  // If neither template can start, the user has to correct the requested template.
+  const fault = ownFault && { ...ownFault, ...rest.refusal };
+  const storedSince = options.isWaitOver === true ? undefined : status.pending?.since;
+  const pendingSinceMs = timeOf(storedSince) ?? options.pendingSinceMs ?? options.nowMs;
+  const room = (snapshot: AllocatorSnapshot, of = group): PendingReportInput =>
+    reportInput(of, tasks, options, snapshot, keptAt(options.snapshot(), options.world));
+  const late = comingOf(options.lateCreates, group.jobUid);
+  const placed = [...tasks, ...late.coming];
+  const mayWait = fault === undefined && mayExplain(object, placed, options.nowMs - pendingSinceMs);
+  return {
+    kind,
+    key: group.jobKey,
+    namespace: object.metadata.namespace ?? '',
+    name: object.metadata.name,
+    uid: group.jobUid,
+    uidHash: shortHash(group.jobUid),
+    generation: object.metadata.generation ?? 0,
+    stopping: object.metadata.deletionTimestamp !== undefined,
+    spec: object.spec,
+    status,
+    group,
+    templateHash,
+    ...(templates === undefined ? {} : { templates }),
+    ...rest,
+    ...startFacts(object.spec, claims, trial),
+    ...(former === undefined
+      ? {}
+      : { former: templateOf(kind, stored, former, { claims: formerClaims, trial: formerTrial }) }),
+    tasks,
+    emptied: emptiedAgents(options.world),
+    fault,
+    ...obstacles(options.rejectionOf(group.jobKey), claims, templateHash),
+    pendingReport: !mayWait
+      ? undefined
+      : claimHolds !== undefined
+        ? { summary: claimHolds, heldBack: [] }
+        : decidePendingReport({
+            ...room(options.snapshot().snapshot),
+            roomBeingMade: roomBeingMade(status.preemptions),
+            whyNotPreempting: () => {
+              const role = roles.roleOf.get(group.role);
+              const why = whyNotPreempting(role, { sinceMs: pendingSinceMs, nowMs: options.nowMs });
+              if (why === undefined) return undefined;
+              const { fitting } = judgeAgents(room(withoutVictims(group, options.snapshot())));
+              return fitting.length > 0 ? why : undefined;
+            },
+          }),
+    replaceable: (wish) =>
+      claims?.fault !== undefined
+        ? { tasks: [], held: claims.fault }
+        : decideReplaceable({
+            ...room(withoutVictims(group, options.snapshot()), withFreedClaims(unclaimed, claims)),
+            makeRules: () => rulesOf(group, options),
+            ...wish,
+          }),
+    standsSinceMs: options.standsSinceMs,
+    pendingSinceMs,
+    nowMs: options.nowMs,
+    ...TIMES,
+    retentionMs: options.retentionMs,
+    ...late,
+  };
+}
+
+const TIMES = { isoOf: isoTime, parseTime: (iso: string): number => Date.parse(iso) };
+
+/**
+ * True if instances may have been pending long enough to need a pending report. The report is
+ * skipped otherwise, because it evaluates all agents and every instance that an update replaces is
+ * briefly pending.
+ * `placed`: the job's tasks, including tasks whose Pods are being created.
+ */
+function mayExplain(job: JobObject, placed: readonly TaskView[], waitedMs: number): boolean {
+  const isBrief = isUpdating(job) && waitedMs < FIRST_PENDING_REPORT_MS;
+  const hasEnded = job.status !== undefined && 'result' in job.status;
+  const live = new Set(placed.filter((task) => !task.terminal).map(({ pod }) => pod.metadata.name));
+  return !isBrief && !hasEnded && live.size < instancesOf(job);
+}
+
+const isUpdating = ({ status = {} }: JobObject): boolean =>
+  'update' in status && status.update !== undefined && status.update.finishedAt === undefined;
+
+/** Returns the number of instances currently wanted, including extra instances. */
+function instancesOf({ spec, status = {} }: JobObject): number {
+  const numbers = 'numbers' in status ? decodeIndexRanges(status.numbers ?? '') : new Set();
+  return Math.max(spec.instances ?? 1, numbers.size);
+}
+
+const boundLater = (template: RevisionSpec, trial: Trial | undefined): ClaimStarts =>
+  isLeftToScheduler(template, trial) ? { boundLater: true } : {};
+
+/** Returns the limits that claims and kube-scheduler put on starting tasks with this template. */
+const startFacts = (
+  template: RevisionSpec,
+  claims: ClaimsVerdict | undefined,
+  trial: Trial | undefined,
+): ReturnType<typeof claimFacts> => ({ ...claimFacts(claims), ...boundLater(template, trial) });
+
+const obstacles = (
+  rejection: JobFault | undefined,
+  claims: ClaimsVerdict | undefined,
+  templateHash: string,
+): Pick<JobFacts<unknown, unknown>, 'rejection' | 'isTargetBlocked'> => ({
+  rejection,
+  isTargetBlocked: claims?.fault !== undefined || rejection?.templateHash === templateHash,
+});
+
+const refusalBy = (trial: Trial | undefined): JobFault | undefined =>
+  trial?.kind === 'refused' ? trial.fault : undefined;
+
+const comingOf = (
+  { coming, strangersUntilMs }: LateCreates,
+  jobUid: string,
+): { readonly coming: readonly TaskView[]; readonly strangersUntilMs: number | undefined } => ({
+  coming: coming()
+    .filter((pod) => pod.metadata.labels?.[LABEL.jobUid] === jobUid)
+    .map(taskViewOf),
+  strangersUntilMs: strangersUntilMs(),
+});
+
+/** The job as it would be with this template. */
+export function withTemplate<T extends JobObject>(job: T, template: RevisionSpec): T {
+  if (template === job.spec) return job;
+  const {
+    template: _template,
+    podTemplate: _podTemplate,
+    tier: _tier,
+    constraints: _constraints,
+    ...spec
+  } = job.spec;
+  return { ...job, spec: { ...spec, ...template } };
+}
+
+const templateOf = (
+  kind: JobKind,
+  job: JobObject,
+  { hash, spec }: Revision,
+  {
+    claims,
+    trial,
+  }: { readonly claims: ClaimsVerdict | undefined; readonly trial: Trial | undefined },
+): JobTemplate => ({
+  hash,
+  group: withClaims(groupOf(kind, withTemplate(job, spec), { hash, trial }), claims),
+  spec,
+  ...startsOf(claims),
+  ...boundLater(spec, trial),
+});
+
+export function tasksOf(world: World, jobUid: string): readonly TaskView[] {
+  return world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
+}
+
+/** The first reason why the job cannot run as written. */
+export function jobFault(
+  object: JobObject,
+  group: TaskGroup,
+  roles: RoleTable,
+): JobFault | undefined {
+  const role = roles.roleOf.get(group.role);
+  if (role === undefined && group.role !== DEFAULT_ROLE) {
+    const known = [...roles.roleOf.keys()].slice(0, 8).join(', ');
+    return {
+      reason: 'RoleNotFound',
+      message: `spec.role \`${group.role}\` does not exist; create a Role object with spec.path \`${group.role}\`${known === '' ? '' : `, or use one of: ${known}`}`,
+    };
+  }
+  const namespace = object.metadata.namespace ?? '';
+  const { namespaces, tiers } = role?.spec ?? {};
+  if (namespaces !== undefined && namespaces.length > 0 && !namespaces.includes(namespace)) {
+    return {
+      reason: 'NamespaceNotAllowed',
+      message: `role \`${group.role}\` may not be used from namespace ${namespace}; its spec.namespaces allows: ${namespaces.slice(0, 8).join(', ')}`,
+    };
+  }
+  if (tiers !== undefined && tiers.length > 0 && !tiers.includes(group.tier)) {
+    return {
+      reason: 'TierNotAllowed',
+      message: `spec.tier \`${group.tier}\` is not allowed in role \`${group.role}\`; its spec.tiers allows: ${tiers.join(', ')}`,
+    };
+  }
+  const amountIn = (name: string): string =>
+    object.spec.template === undefined
+      ? `requests of ${name} in spec.podTemplate`
+      : `spec.template.resources.${name}`;
+  return templateFault(object.spec) ?? overLimit(group, roles, amountIn);
+}
+
+/**
+ * Returns a fault if a single instance exceeds a limit of its role or of an ancestor role, and so
+ * can never run.
+ */
+function overLimit(
+  group: TaskGroup,
+  roles: RoleTable,
+  where: (name: string) => string,
+): JobFault | undefined {
+  for (const spec of roles.specs) {
+    if (!isWithin(group.role, spec.path)) continue;
+    for (const name in spec.limits) {
+      const limit = amountOf(spec.limits, name);
+      const needed = amountOf(group.resources, name);
+      if (needed <= limit) continue;
+      const text = (amount: number): string => formatResources({ [name]: amount })[name] ?? '';
+      return {
+        reason: 'QuotaExceeded',
+        message: `${where(name)}: one instance needs ${text(needed)}, the limit of role \`${spec.path}\` is ${text(limit)}; lower it or raise the Quota`,
+      };
+    }
+  }
+  return undefined;
+}
+
+/** The snapshot without the tasks that the group may preempt. */
+function withoutVictims(
+  group: TaskGroup,
+  { snapshot, ledger }: GatheredSnapshot,
+): AllocatorSnapshot {
+  const isVictim = (kind: TaskKind): boolean =>
+    ruleFor(group, { ...kind, jobKey: '', terminating: false }) !== undefined;
+  if (!kindsOf(ledger.tasks).some(isVictim)) return snapshot;
+  const tasks = ledger.tasks.filter(
+    (task) =>
+      ruleFor(group, { ...task, jobKey: task.jobKey ?? '', terminating: false }) === undefined,
+  );
+  const staying = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
+  const holds = snapshot.allocations.filter((allocation) => allocation.kind === 'hold');
+  return { ...snapshot, allocations: [...staying, ...holds] };
+}
+
+type RoomSources = Pick<GatherOptions, 'world' | 'lateCreates' | 'nowMs'>;
+
+function rulesOf(group: TaskGroup, { world, lateCreates }: RoomSources): PlacementRules {
+  return new PlacementRules(
+    groupPlacement(group),
+    new CachedCluster(world, () => lateCreates.coming()),
+  );
+}
+
+/** The input for finding room for one more instance. */
+export function reportInput(
+  group: TaskGroup,
+  tasks: readonly TaskView[],
+  options: RoomSources,
+  snapshot: AllocatorSnapshot,
+  kept: readonly KeptRoom[] = keptForUpdates(options.world),
+): PendingReportInput {
+  const { consumption, roomOn } = clusterFigures(snapshot);
+  const freeOn = (agent: AllocatorAgent) => {
+    const { resources, revocable, taken } = roomOn(agent);
+    const others = reservedForOthers(agent, group.role, taken);
+    return { resources: isEmpty(others) ? resources : subtract(resources, others), revocable };
+  };
+  const live = tasks.filter((task) => !task.terminal);
+  const valueOn = (agent: string, attribute: string): string | undefined => {
+    const node = options.world.nodes.get({ name: agent });
+    return node === undefined
+      ? undefined
+      : attributesOf(node, options.world.agents.get({ name: agent }))[attribute];
+  };
+  return {
+    group,
+    agents: snapshot.agents,
+    freeOn,
+    sameJobPerValue: (attribute, value) =>
+      live.filter((task) => valueOn(task.agent, attribute) === value).length,
+    rules: rulesOf(group, options),
+    refusals: refusalsOf(tasks, options.nowMs),
+    consumption: withKeptRoom(consumption, kept, group.jobUid),
+    keptFor: kept.filter((room) => room.jobUid !== group.jobUid).map((room) => room.job),
+    format: formatResources,
+  };
+}

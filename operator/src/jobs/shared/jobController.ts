@@ -1,0 +1,490 @@
+import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi, type ResourceRef } from '../../../../common/ports/kubeApi.ts';
+import type { CacheReader } from '../../runtime/cache.ts';
+import { OperatorError } from '../../../../common/system/errors.ts';
+import type { WorkResult } from '../../runtime/workQueue.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
+import { missingRight } from '../../runtime/missingRight.ts';
+import type { Recorder } from '../../runtime/recorder.ts';
+import { writeStatus } from '../../runtime/statusWriter.ts';
+import { tryEach } from '../../runtime/tryEach.ts';
+import type { World } from '../../runtime/world.ts';
+import { buildTaskPod, graceSecondsOf } from '../../tasks/buildTaskPod.ts';
+import { handOver } from '../../tasks/handOver.ts';
+import { hashedTemplateOf, type JobTemplateFields, podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import { stopOrphans } from '../../tasks/stopOrphans.ts';
+import {
+  isEndingSlowerThan,
+  isUnexplainedDeletion,
+  type TaskView,
+  taskViewOf,
+} from '../../tasks/taskView.ts';
+import {
+  explainDeletion,
+  killTask,
+  releaseTask,
+  removeTaskFinalizer,
+  shortenGracePeriod,
+} from '../../tasks/taskWrites.ts';
+import { bindingPlanOf } from '../claims/bindingPlan.ts';
+import { checkTemplates } from './checkTemplates.ts';
+import { droppedCondition, withDropped } from './decideDropped.ts';
+import { describeKept, withKept } from './decideKept.ts';
+import { decideOrphan, type OrphanStep } from './decideOrphan.ts';
+import { FIRST_PENDING_REPORT_MS, WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
+import { type GatherOptions, gatherJob, type Prepared } from './gatherJob.ts';
+import type { Demand, JobFramework } from '../../scheduler/jobFramework.ts';
+import { jobOwner } from './jobOwner.ts';
+import type { PodTrials } from './podTrials.ts';
+import type { ReadinessWatch } from '../service/readinessWatch.ts';
+import type { StatusPace } from './statusPace.ts';
+import type { DemandSlot, JobFacts, JobFault, JobPlan, KillOrder } from './types.ts';
+
+type JobObject = ServiceJobObject | AdhocJobObject;
+
+export interface JobControllerOptions<T extends JobObject> {
+  readonly kind: JobKind;
+  readonly ref: ResourceRef;
+  readonly cache: CacheReader<T>;
+  readonly world: World;
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  readonly recorder: Recorder;
+  readonly jobs: JobFramework;
+  readonly snapshot: GatherOptions['snapshot'];
+  readonly retentionMs: number;
+  readonly lateCreates: GatherOptions['lateCreates'];
+  readonly readiness: ReadinessWatch;
+  readonly pace: StatusPace;
+  readonly trials: PodTrials;
+  readonly decide: (
+    facts: JobFacts<T['spec'], NonNullable<T['status']>>,
+  ) => JobPlan<NonNullable<T['status']>>;
+  /**
+   * Updates the objects that belong to the job, and reads the data that the decision needs from
+   * them.
+   */
+  readonly prepare?: (key: string, object: T) => Promise<Prepared>;
+  /** Called when the job was deleted. */
+  readonly forget?: (key: string) => void;
+  /**
+   * Called after the plan is applied. Returning true deletes the job because its time to live has
+   * expired.
+   */
+  readonly isExpired?: (facts: JobFacts<T['spec'], NonNullable<T['status']>>) => boolean;
+}
+
+export interface JobController {
+  reconcile(key: string): Promise<WorkResult>;
+}
+
+interface PermissionFailure {
+  /** Uid of the job, or undefined if the job was deleted. */
+  readonly uid: string | undefined;
+  readonly fault: JobFault;
+}
+
+/** Gathers, decides and applies for one kind of job; keys are `namespace/name`. */
+export function createJobController<T extends JobObject>(
+  options: JobControllerOptions<T>,
+): JobController {
+  /** Jobs whose last reconcile failed for a missing permission, by key. */
+  const forbidden = new Map<string, PermissionFailure>();
+  return {
+    async reconcile(key) {
+      const [namespace = '', name = ''] = key.split('/');
+      const uid = options.cache.get({ namespace, name })?.metadata.uid;
+      const known = forbidden.get(key);
+      // A fault of a deleted job with the same name does not apply to the current job.
+      const reportedFault = known?.uid === uid ? known?.fault : undefined;
+      try {
+        const result = await reconcileKey(options, key, reportedFault);
+        forbidden.delete(key);
+        return reportedFault === undefined ? result : REQUEUE_NOW;
+      } catch (error) {
+        if (!isKubeError(error, 'forbidden')) throw error;
+        const fault = { reason: 'Forbidden', message: missingRight(error.message) };
+        forbidden.set(key, { uid, fault });
+        // The next pass reports the fault on the job. After that, the queue decides when to retry.
+        if (reportedFault === undefined) return REQUEUE_NOW;
+        throw error;
+      }
+    },
+  };
+}
+
+const REQUEUE_NOW: WorkResult = { kind: 'requeueAfter', delayMs: 1 };
+
+async function reconcileKey<T extends JobObject>(
+  options: JobControllerOptions<T>,
+  key: string,
+  forbidden: JobFault | undefined,
+): Promise<WorkResult> {
+  const [namespace = '', name = ''] = key.split('/');
+  const jobKey = jobKeyOf(options.kind, namespace, name);
+  if (options.cache.isUnreadable({ namespace, name })) {
+    // The job still exists: its Pods keep running, and nothing is started or stopped until it can be read.
+    options.jobs.setDemand(jobKey, []);
+    return { kind: 'awaitChange' };
+  }
+  const object = options.cache.get({ namespace, name });
+  // Stopping the tasks of a deleted job may take long or fail; meanwhile it must not start more.
+  options.jobs.endFormerDemand(jobKey, object?.metadata.uid);
+  if (object === undefined) {
+    options.forget?.(key);
+    options.readiness.forget(jobKey);
+    options.pace.forget(jobKey);
+  }
+  const former = orphanedTasks(options, jobKey, object?.metadata.uid);
+  const checkMs = former.length > 0 ? options.clock.nowMs() + ORPHAN_CHECK_MS : undefined;
+  let result = nextCheck(options, checkMs);
+  let kept: string | undefined;
+  const steps = [
+    async () => {
+      kept = await stopFormer(options, jobKey, object, former);
+    },
+    // Must also run if a task of the deleted job cannot be stopped.
+    async () => {
+      if (object !== undefined)
+        result = sooner(result, await reconcileJob(options, object, forbidden, kept));
+    },
+  ];
+  await tryEach(steps, (step) => step());
+  return result;
+}
+
+/**
+ * Stops tasks of deleted jobs. If that is refused, returns a message for the current job's
+ * condition, or throws if there is no current job.
+ */
+async function stopFormer<T extends JobObject>(
+  options: JobControllerOptions<T>,
+  jobKey: string,
+  present: T | undefined,
+  former: readonly TaskView[],
+): Promise<string | undefined> {
+  try {
+    await releaseOrphans(options, former);
+    return undefined;
+  } catch (error) {
+    if (present === undefined || !isKubeError(error, 'forbidden', 'undecided')) throw error;
+    return describeKept(orphanedTasks(options, jobKey, present.metadata.uid), error.message);
+  }
+}
+
+/** Returns the result that requeues sooner, with the `restMs` of `right`. */
+function sooner(left: WorkResult, right: WorkResult): WorkResult {
+  if (left.kind === 'awaitChange') return right;
+  const isLeft = right.kind === 'awaitChange' || left.delayMs < right.delayMs;
+  return isLeft ? { ...left, restMs: right.restMs ?? 0 } : right;
+}
+
+/**
+ * Pause between two reconciles of a job, as a multiple of the reconcile's duration. Each reconcile
+ * covers all instances, and every instance change triggers a reconcile, so without a pause a
+ * starting job with thousands of instances would use a whole core.
+ */
+const REST_FACTOR = 4;
+
+/**
+ * Number of tasks stopped concurrently. It equals the number created concurrently, so that jobs
+ * stop as fast as they start.
+ */
+const CONCURRENT_STOPS = 24;
+/** Interval of checks of the Pods of a deleted job. */
+const ORPHAN_CHECK_MS = 30_000;
+
+async function reconcileJob<T extends JobObject>(
+  options: JobControllerOptions<T>,
+  object: T,
+  forbidden: JobFault | undefined,
+  kept: string | undefined,
+): Promise<WorkResult> {
+  const prepared = await prepare(options, object, forbidden);
+  const jobKey = jobKeyOf(options.kind, object.metadata.namespace ?? '', object.metadata.name);
+  const gather = {
+    world: options.world,
+    snapshot: options.snapshot,
+    rejectionOf: (key: string) => options.jobs.rejectionOf(key) ?? forbidden,
+    nowMs: options.clock.nowMs(),
+    // The status may be written seconds later.
+    pendingSinceMs: options.jobs.pendingSinceMs(jobKey),
+    isWaitOver: options.pace.isWaitOver(jobKey),
+    retentionMs: options.retentionMs,
+    lateCreates: options.lateCreates,
+    standsSinceMs: options.readiness.forJob(jobKey),
+  };
+  const fromMs = options.clock.monotonicMs();
+  const facts = gatherJob<T>(options.kind, object, gather, prepared);
+  const plan = withDropped(withKept(options.decide(facts), kept), facts, prepared?.trial);
+  // Must come before the first await: the plan does not know launches that begin meanwhile.
+  options.jobs.setDemand(
+    facts.key,
+    plan.demand.map((slot) => demandOf(options, facts, slot)),
+  );
+  const restMs = Math.max(
+    REST_FACTOR * (options.clock.monotonicMs() - fromMs),
+    options.pace.restMs(),
+  );
+  const statusMs = await updateStatus(options, object, facts.key, plan);
+  // The reason for a deletion can be recorded only until the kubelet's final update.
+  const unexplained = facts.tasks.filter(({ pod }) => isUnexplainedDeletion(pod));
+  const explain = async ({ pod }: TaskView): Promise<void> =>
+    await explainDeletion(options.kube, pod, options.clock.nowMs());
+  const graceSeconds = graceSecondsOf(
+    podTemplateOf(facts.spec),
+    isCalled(options.kind, facts.spec),
+  );
+  const slow = facts.tasks.filter(({ pod }) => isEndingSlowerThan(pod, graceSeconds));
+  const killed = new Set(plan.kills.map(({ task }) => task));
+  const staying = facts.tasks.filter((task) => !killed.has(task));
+  const binding = bindingPlanOf(options.world, { ...facts, tasks: staying }, prepared);
+  const kills = [...plan.kills, ...binding.kills];
+  const steps = [
+    ...kills.map((kill) => () => executeKill(options, object, kill, graceSeconds)),
+    ...plan.releases.map((task) => () => releaseTask(options.kube, task.pod)),
+    ...binding.handOvers.map((task) => () => handOver(options.kube, task.pod)),
+  ];
+  const phases = [
+    () => tryEach(unexplained, explain, CONCURRENT_STOPS),
+    () =>
+      tryEach(
+        slow,
+        ({ pod }) => shortenGracePeriod(options.kube, pod, graceSeconds),
+        CONCURRENT_STOPS,
+      ),
+    () => tryEach(steps, (step) => step(), CONCURRENT_STOPS),
+  ];
+  await tryEach(phases, (phase) => phase());
+  if (options.isExpired?.(facts) === true && object.metadata.deletionTimestamp === undefined) {
+    await options.kube.delete(
+      options.ref,
+      { name: facts.name, namespace: facts.namespace },
+      { uid: facts.uid, propagationPolicy: 'Background' },
+    );
+  }
+  // Everything else is done. Without this error the permission would count as granted, and the job would retry immediately.
+  if (prepared === undefined)
+    throw new OperatorError(
+      'forbidden',
+      forbidden?.message ?? 'missing permission to read an object',
+    );
+  const checkMs = plan.demand.length === 0 ? undefined : pendingReportMs(facts);
+  const retryMs = (facts.fault ?? facts.refusal)?.retryAtMs;
+  const wakes = [plan.wakeAtMs, statusMs, checkMs, retryMs, binding.wakeAtMs];
+  return { ...nextCheck(options, wakes.reduce(earliest, undefined)), restMs };
+}
+
+/**
+ * Writes the status and records events. If the write can be delayed, returns the time at which it
+ * is due instead.
+ */
+async function updateStatus<T extends JobObject>(
+  options: JobControllerOptions<T>,
+  object: T,
+  jobKey: string,
+  { status, condition }: JobPlan<NonNullable<T['status']>>,
+): Promise<number | undefined> {
+  const { pace, kube, ref, recorder } = options;
+  const isNew = isNewReason(object, condition);
+  const isNormal = NORMAL_REASONS.has(condition.reason);
+  const waitMs = isNew && !isNormal ? 0 : pace.waitMs(jobKey, object.status, status);
+  if (waitMs > 0) return options.clock.nowMs() + waitMs;
+  const written = await writeStatus<JobObject>(kube, ref, object, status);
+  if (written !== object) pace.written(jobKey);
+  const [from, to] = [object.status, status].map(desiredBy);
+  if (from !== undefined && to !== undefined && from !== to)
+    recorder.event(object, 'Normal', 'Scaled', `from ${from} to ${to} instances`);
+  const dropped = droppedCondition(status);
+  if (dropped !== undefined && dropped.message !== droppedCondition(object.status)?.message)
+    recorder.event(object, 'Warning', dropped.reason, dropped.message);
+  if (isNew && !isWaitingForOffer(condition))
+    recorder.event(object, isNormal ? 'Normal' : 'Warning', condition.reason, condition.message);
+  return undefined;
+}
+
+/** Instances that wait only for their next offer need no event. */
+const isWaitingForOffer = ({ reason, message }: ConditionValue): boolean =>
+  reason === 'InstancesPending' && message.includes(WAITING_FOR_OFFER);
+
+interface StatusWithCounts {
+  readonly counts?: { readonly desired?: number | undefined } | undefined;
+}
+
+const desiredBy = (status: StatusWithCounts | undefined): number | undefined =>
+  status?.counts?.desired;
+
+async function executeKill<T extends JobObject>(
+  options: JobControllerOptions<T>,
+  object: T,
+  kill: KillOrder,
+  graceSeconds: number,
+): Promise<void> {
+  const outcome = await killTask(options.kube, kill.task, {
+    ...kill,
+    graceSeconds,
+    nowMs: options.clock.nowMs(),
+  });
+  if (kill.leavesFirst === true) return;
+  const which = `instance ${kill.task.instance} on ${kill.task.agent}`;
+  // The kills of an update are merged into one event with a count. The journal records each kill.
+  const what = kill.intent === 'restart' ? 'an instance to replace it' : which;
+  if (outcome.kind === 'stopped')
+    options.recorder.event(object, 'Normal', 'TaskKilled', `killed ${what}: ${kill.why}`);
+  else
+    options.recorder.event(
+      object,
+      'Warning',
+      'EvictionBlocked',
+      `${which} keeps running: ${outcome.message}`,
+    );
+}
+
+const PENDING_REPORT_MS = 10_000;
+
+/**
+ * Returns when to refresh the pending report, which depends on the whole cluster. The first refresh
+ * is after a second, because "waiting for an offer" may no longer be true. Later delays equal the
+ * time the instances have waited, up to `PENDING_REPORT_MS`.
+ */
+const pendingReportMs = ({
+  nowMs,
+  pendingSinceMs,
+}: Pick<JobFacts<unknown, unknown>, 'nowMs' | 'pendingSinceMs'>): number =>
+  nowMs + Math.min(Math.max(nowMs - pendingSinceMs, FIRST_PENDING_REPORT_MS), PENDING_REPORT_MS);
+
+function earliest(left: number | undefined, right: number | undefined): number | undefined {
+  return left === undefined || right === undefined ? (left ?? right) : Math.min(left, right);
+}
+
+/**
+ * Runs the reads that precede a decision. If a read is forbidden and `forbidden` already reports
+ * that, returns undefined, and the job continues from its spec alone.
+ */
+async function prepare<T extends JobObject>(
+  options: JobControllerOptions<T>,
+  object: T,
+  forbidden: JobFault | undefined,
+): Promise<Prepared | undefined> {
+  const { namespace = '', name } = object.metadata;
+  try {
+    const prepared = await options.prepare?.(`${namespace}/${name}`, object);
+    return await checkTemplates(options, object, prepared);
+  } catch (error) {
+    if (forbidden !== undefined && isKubeError(error, 'forbidden')) return undefined;
+    throw error;
+  }
+}
+
+const isDiscoverable = (spec: JobObject['spec']): boolean =>
+  'discovery' in spec && spec.discovery?.enabled === true;
+
+/**
+ * Whether the job's Pods may receive traffic, through the job's own Services or those of the
+ * Deployment that its podTemplate came from.
+ */
+const isCalled = (
+  kind: JobKind,
+  spec: JobObject['spec'],
+  template: JobTemplateFields = spec,
+): boolean =>
+  isDiscoverable(spec) ||
+  (kind === 'ServiceJob' &&
+    template.podTemplate !== undefined &&
+    podTemplateOf(template).spec.containers.some(({ ports = [] }) => ports.length > 0));
+
+function demandOf<T extends JobObject>(
+  options: JobControllerOptions<T>,
+  facts: JobFacts<T['spec'], NonNullable<T['status']>>,
+  slot: DemandSlot,
+): Demand {
+  const { spec } = facts;
+  const { hash: templateHash, spec: fields } = slot.former ?? { hash: facts.templateHash, spec };
+  return {
+    task: slot.task,
+    notBeforeMs: slot.notBeforeMs,
+    templateHash,
+    buildPod: () =>
+      buildTaskPod({
+        task: slot.task,
+        namespace: facts.namespace,
+        jobName: facts.name,
+        jobKind: options.kind,
+        owner: jobOwner(options.kind, facts),
+        template: hashedTemplateOf(fields, templateHash),
+        templateHash,
+        flaps: slot.flaps,
+        failures: slot.failures,
+        isDiscoverable: isDiscoverable(spec),
+        isCalled: isCalled(options.kind, spec, fields),
+        isBoundLater: (slot.former ?? facts).boundLater === true,
+        extraEnv: 'parameters' in spec ? (spec.parameters ?? []) : [],
+      }),
+  };
+}
+
+/** Reasons that are normal; events with any other reason are warnings. */
+const NORMAL_REASONS: ReadonlySet<string> = new Set([
+  'AllInstancesRunning',
+  'AllInstancesFinished',
+  'InstancesStarting',
+  'InstancesPending',
+  'Updating',
+  'UpdatePaused',
+  'Running',
+]);
+
+/**
+ * True when the condition's reason changes, and again when an instance that was waiting for an
+ * offer turns out not to fit.
+ */
+function isNewReason({ status }: JobObject, now: ConditionValue): boolean {
+  const before = status?.conditions?.find((condition) => condition.type === now.type);
+  return (
+    before === undefined ||
+    before.reason !== now.reason ||
+    (before.message.includes(WAITING_FOR_OFFER) && !now.message.includes(WAITING_FOR_OFFER))
+  );
+}
+
+/** Pods of deleted jobs with this name. */
+function orphanedTasks<T extends JobObject>(
+  options: JobControllerOptions<T>,
+  jobKey: string,
+  uid: string | undefined,
+): readonly TaskView[] {
+  return options.world.pods
+    .byIndex('job', jobKey)
+    .map(taskViewOf)
+    .filter((task) => task.jobUid !== uid);
+}
+
+async function releaseOrphans<T extends JobObject>(
+  { kube, clock, world }: JobControllerOptions<T>,
+  tasks: readonly TaskView[],
+): Promise<void> {
+  const nowMs = clock.nowMs();
+  const due = Map.groupBy(tasks, (task) => decideOrphan(task, nowMs));
+  const podsTo = (step: OrphanStep): readonly Pod[] => due.get(step)?.map(({ pod }) => pod) ?? [];
+  const isLabelTrue = (jobUid: string): boolean =>
+    world.pods.byIndex('jobLabel', jobUid).every((pod) => taskViewOf(pod).jobUid === jobUid);
+  const steps = [
+    () =>
+      tryEach(
+        podsTo('letGo'),
+        async (pod) => void (await removeTaskFinalizer(kube, pod)),
+        CONCURRENT_STOPS,
+      ),
+    () => stopOrphans({ kube, isLabelTrue, atOnce: CONCURRENT_STOPS }, podsTo('stop')),
+    () => tryEach(podsTo('release'), (pod) => releaseTask(kube, pod), CONCURRENT_STOPS),
+  ];
+  await tryEach(steps, (step) => step());
+}
+
+function nextCheck(options: { readonly clock: Clock }, wakeAtMs: number | undefined): WorkResult {
+  if (wakeAtMs === undefined) return { kind: 'awaitChange' };
+  return { kind: 'requeueAfter', delayMs: Math.max(wakeAtMs - options.clock.nowMs(), 1) };
+}

@@ -1,0 +1,66 @@
+import { equalJson, shortHash, stableJson } from '../../../../common/model/hash.ts';
+import { hashWithConfig } from '../../../../common/model/templateHash.ts';
+import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import { configMarkOf } from '../service/followedConfig.ts';
+import { POD_TEMPLATE, type Rules, shortestForm } from './templateForm.ts';
+
+type JobObject = ServiceJobObject | AdhocJobObject;
+
+/** The fields of a job's spec that form its template; `templateHashOf` covers them. */
+export type RevisionSpec = Pick<
+  ServiceJobObject['spec'],
+  'template' | 'podTemplate' | 'tier' | 'constraints'
+>;
+
+/** A current or earlier template of a job. */
+export interface Revision {
+  readonly revision: number;
+  readonly hash: string;
+  readonly spec: RevisionSpec;
+  /** The author's description of the change. */
+  readonly cause?: string;
+}
+
+/**
+ * Defaults of fields that were added to `template` after the first release. Without them an older job would seem to have
+ * changed, so every new default belongs here.
+ */
+export const LATER_DEFAULTS: Rules = {};
+
+/**
+ * Returns the canonical form of a template, which is the same for all ways to write it and for all
+ * versions of its schema.
+ */
+function formOf({ template, podTemplate, tier, constraints }: RevisionSpec) {
+  const pod = podTemplate && podTemplateOf({ podTemplate });
+  return {
+    template: shortestForm(template, LATER_DEFAULTS),
+    podTemplate: shortestForm(pod, POD_TEMPLATE),
+    tier,
+    constraints,
+  };
+}
+
+/** Compares the whole templates, because hashes may collide. */
+export const isSameTemplate = (left: RevisionSpec, right: RevisionSpec): boolean =>
+  left === right || equalJson(formOf(left), formOf(right));
+
+interface HashedJob {
+  readonly spec: JobObject['spec'];
+  readonly status?: JobObject['status'];
+}
+
+/**
+ * Returns a hash that changes with the template, the placement constraints or the followed config,
+ * but not when the job is scaled.
+ */
+export function templateHashOf({ spec, status }: HashedJob): string {
+  const restart = 'update' in spec ? spec.update?.restart : undefined;
+  const hash = templateHashes.get(spec) ?? shortHash(stableJson({ ...formOf(spec), restart }), 10);
+  templateHashes.set(spec, hash);
+  const followed = status !== undefined && 'config' in status ? status.config : undefined;
+  return hashWithConfig(hash, configMarkOf(spec, followed));
+}
+
+const templateHashes = new WeakMap<JobObject['spec'], string>();

@@ -1,0 +1,36 @@
+import type { BackOff } from '../../../../../common/model/backOff.ts';
+import type { TerminalState } from '../../../../../common/model/taskState.ts';
+
+/** The delays after consecutive flaps. */
+export interface BackoffPolicy extends BackOff {
+  /** A run shorter than this that ended on its own is a flap. */
+  readonly shortRunMs: number;
+}
+
+/** Aurora's figures. */
+export const DEFAULT_BACKOFF: BackoffPolicy = {
+  firstMs: 30_000,
+  longestMs: 300_000,
+  shortRunMs: 300_000,
+};
+
+export interface EndedRun {
+  readonly state: TerminalState;
+  /** Absent: no container was ever started. */
+  readonly startedAtMs?: number;
+  readonly endedAtMs: number;
+}
+
+/**
+ * True when a run was short and ended on its own.
+ *
+ * KILLED never counts, whatever the cause: restart, drain, preemption or user. LOST does not count once the task had
+ * started (its node failed); before that its node refused it, and would refuse it again at once.
+ * Source: Aurora `RescheduleCalculator`, with three differences: it checks the run that ended, not its predecessor; it
+ * measures the length from the start, not from the latest active event; preempted runs do not count.
+ */
+export function isFlap(run: EndedRun, policy: BackoffPolicy): boolean {
+  if (run.state === 'KILLED') return false;
+  if (run.state === 'LOST') return run.startedAtMs === undefined;
+  return run.endedAtMs - (run.startedAtMs ?? run.endedAtMs) < policy.shortRunMs;
+}

@@ -1,0 +1,235 @@
+import { backOffMs } from '../../../../../common/model/backOff.ts';
+import { isFlap } from './flapping.ts';
+import { decodeIndexRanges, encodeIndexRanges } from '../../../../../common/model/indexRanges.ts';
+import { firstNumbers } from '../../service/rules/instanceNumbers.ts';
+import { releaseAtMs } from './slotRelease.ts';
+import {
+  type Ended,
+  hasInstance,
+  isStopping,
+  type Slot,
+  type SlotPod,
+  type SlotsInput,
+} from './slots.ts';
+import { isTerminal } from '../../../../../common/model/taskState.ts';
+
+export interface PendingSlot {
+  readonly instance: number;
+  readonly generation: number;
+  /** The task is THROTTLED until then; absent: PENDING now. */
+  readonly notBeforeMs?: number;
+  /** To be written to the new Pod's annotations. */
+  readonly flaps: number;
+  readonly failures: number;
+}
+
+export type KillWhy =
+  | 'OtherJob'
+  | 'Duplicate'
+  | 'Surplus'
+  | 'JobStopping'
+  | 'Lost'
+  | 'InstanceDone';
+
+export interface SlotsDecision {
+  /** By instance, ascending. */
+  readonly pending: readonly PendingSlot[];
+  readonly kill: readonly { readonly pod: SlotPod; readonly why: KillWhy }[];
+  /** Dead Pods to delete now, with their finalizer. */
+  readonly release: readonly SlotPod[];
+  /** `completion` only: every instance finished, recorded or newly seen, as index ranges. Record before releasing. */
+  readonly finished: string;
+  /** `completion` only: every instance failed for good, as index ranges. */
+  readonly failed: string;
+  /** When to decide again without an event; absent: never. */
+  readonly nextWakeMs?: number;
+}
+
+/**
+ * Decides which Pods a job's slots need, which to kill, and which dead ones to delete.
+ *
+ * Pod names follow from job, instance and generation, so a second create of the same Pod fails with AlreadyExists,
+ * however late it comes. These rules keep that true:
+ * 1. At most one live Pod per instance: none is created while another Pod of the instance may still run.
+ * 2. A replacement has the highest known generation of the instance plus one. So two processes with the same view choose
+ *    the same name, and one with an older view chooses a name that is taken.
+ * 3. The finalizer of a dead Pod keeps its name taken until `releaseAtMs`. When it is deleted without a successor, its
+ *    generation may be used again, so its slot is filled only after it is gone.
+ * 4. Instances that are not in `replicas` are killed, the highest first.
+ * 5. Two live Pods of one instance should never exist. If they do, the lowest generation that is not being deleted
+ *    stays: it was there first, and every process chooses the same.
+ * 6. `completion`: an instance that finished, or failed more than `maxRetries` times, never runs again. Its Pod is
+ *    deleted only after that was recorded, or a restart of the operator would run it again.
+ */
+export function decideSlots(input: SlotsInput): SlotsDecision {
+  const own = input.pods.filter((pod) => pod.jobUidHash === input.jobUidHash);
+  const ended = endedInstances(input, own);
+  const isWanted = (instance: number): boolean =>
+    !isStopping(input) &&
+    hasInstance(input, instance) &&
+    !ended.finished.has(instance) &&
+    !ended.failed.has(instance);
+  const slots = slotsOf(own);
+  const releases = input.pods.map((pod) => ({
+    pod,
+    atMs: releaseAtMs(input, pod, slots.get(pod.instance), ended),
+  }));
+  const release = releases
+    .filter(({ atMs }) => atMs !== undefined && atMs <= input.nowMs)
+    .map(({ pod }) => pod);
+  const vacated = new Set(
+    release
+      .filter((pod) => slots.get(pod.instance)?.pods.at(-1) === pod)
+      .map((pod) => pod.instance),
+  );
+  const pending = pendingSlots(
+    input,
+    slots,
+    (instance) => isWanted(instance) && !vacated.has(instance),
+  );
+  const wakes = [
+    ...pending.flatMap((slot) => slot.notBeforeMs ?? []),
+    ...releases.flatMap(({ atMs }) => atMs ?? []),
+  ].filter((atMs) => atMs > input.nowMs);
+  return {
+    pending,
+    kill: killsOf(input, slots, isWanted),
+    release,
+    finished: encodeIndexRanges(ended.finished),
+    failed: encodeIndexRanges(ended.failed),
+    ...(wakes.length === 0 ? {} : { nextWakeMs: Math.min(...wakes) }),
+  };
+}
+
+function numbersOf({ replicas }: SlotsInput): readonly number[] {
+  return typeof replicas === 'number'
+    ? firstNumbers(replicas)
+    : [...replicas].toSorted((left, right) => left - right);
+}
+
+function slotsOf(own: readonly SlotPod[]): ReadonlyMap<number, Slot> {
+  const slots = new Map<number, Slot>();
+  for (const [instance, pods] of Map.groupBy(own, (pod) => pod.instance))
+    slots.set(instance, {
+      instance,
+      pods: pods.toSorted((left, right) => left.generation - right.generation),
+    });
+  return slots;
+}
+
+function endedInstances(input: SlotsInput, own: readonly SlotPod[]): Ended {
+  if (input.restart.kind === 'service')
+    return { finished: new Set(), failed: new Set(), recorded: new Set() };
+  const recordedFinished = decodeIndexRanges(input.restart.finished);
+  const recordedFailed = decodeIndexRanges(input.restart.failed);
+  const finished = new Set(recordedFinished);
+  const failed = new Set(recordedFailed);
+  for (const pod of own) {
+    if (pod.state === 'FINISHED') finished.add(pod.instance);
+    if (pod.state === 'FAILED' && pod.failures + 1 > input.restart.maxRetries)
+      failed.add(pod.instance);
+  }
+  // An instance with a finished and a failed attempt has finished.
+  for (const instance of finished) failed.delete(instance);
+  return { finished, failed, recorded: new Set([...recordedFinished, ...recordedFailed]) };
+}
+
+function pendingSlots(
+  input: SlotsInput,
+  slots: ReadonlyMap<number, Slot>,
+  isWanted: (instance: number) => boolean,
+): readonly PendingSlot[] {
+  let occupied = 0;
+  const open: PendingSlot[] = [];
+  const coming = highestComing(input);
+  for (const instance of numbersOf(input)) {
+    const pods = slots.get(instance)?.pods ?? [];
+    if (pods.some((pod) => !isTerminal(pod.state))) occupied++;
+    else if (isWanted(instance))
+      open.push(
+        replacementFor(input, { instance, coming: coming.get(instance), last: pods.at(-1) }),
+      );
+  }
+  if (input.restart.kind === 'service' || input.restart.parallelism === undefined) return open;
+  let free = input.restart.parallelism - occupied;
+  // Throttled slots do not count as parallel; they are decided again when they are due.
+  return open.filter((slot) => slot.notBeforeMs !== undefined || free-- > 0);
+}
+
+/** The highest generation being created, by instance. */
+function highestComing({ coming = [] }: SlotsInput): ReadonlyMap<number, number> {
+  const highest = new Map<number, number>();
+  for (const { instance, generation } of coming)
+    highest.set(instance, Math.max(generation, highest.get(instance) ?? 0));
+  return highest;
+}
+
+interface OpenSlot {
+  readonly instance: number;
+  readonly coming: number | undefined;
+  readonly last: SlotPod | undefined;
+}
+
+function replacementFor(input: SlotsInput, { instance, coming, last }: OpenSlot): PendingSlot {
+  // A Pod being created keeps its name: with another name there would be two.
+  const generation = Math.max((last?.generation ?? -1) + 1, coming ?? 0);
+  if (last === undefined) return { instance, generation, flaps: 0, failures: 0 };
+  // A node whose clock is ahead must not delay the instance.
+  const endedAtMs = Math.min(last.terminalAtMs ?? input.nowMs, input.nowMs);
+  const templateHash = input.otherTemplates?.get(instance) ?? input.templateHash;
+  const isForgiven =
+    last.templateHash !== templateHash || last.createdAtMs <= (input.restedAtMs ?? -1);
+  const flapped =
+    !isForgiven &&
+    isTerminal(last.state) &&
+    isFlap(
+      {
+        state: last.state,
+        endedAtMs,
+        ...(last.startedAtMs === undefined ? {} : { startedAtMs: last.startedAtMs }),
+      },
+      input.backoff,
+    );
+  const flaps = flapped ? last.flaps + 1 : 0;
+  const failures = last.failures + (last.state === 'FAILED' ? 1 : 0);
+  // A failed attempt of a job that completes is retried with back-off, however long it ran.
+  const isRetry = !isForgiven && input.restart.kind === 'completion' && last.state === 'FAILED';
+  const chain = isRetry ? Math.max(flaps, failures) : flaps;
+  const notBeforeMs = endedAtMs + backOffMs(input.backoff, chain);
+  return {
+    instance,
+    generation,
+    ...(notBeforeMs > input.nowMs ? { notBeforeMs } : {}),
+    flaps,
+    failures,
+  };
+}
+
+function killsOf(
+  input: SlotsInput,
+  slots: ReadonlyMap<number, Slot>,
+  isWanted: (instance: number) => boolean,
+): SlotsDecision['kill'] {
+  const kill: { readonly pod: SlotPod; readonly why: KillWhy }[] = [];
+  for (const pod of input.pods)
+    if (pod.jobUidHash !== input.jobUidHash && !isTerminal(pod.state) && !pod.deleting)
+      kill.push({ pod, why: 'OtherJob' });
+  const highestFirst = [...slots.values()].toSorted(
+    (left, right) => right.instance - left.instance,
+  );
+  for (const { instance, pods } of highestFirst) {
+    const why = isWanted(instance) ? undefined : unwantedWhy(input, instance);
+    const staying = pods.filter((pod) => !isTerminal(pod.state) && !pod.deleting);
+    for (const pod of why === undefined ? staying.slice(1) : staying)
+      kill.push({ pod, why: why ?? 'Duplicate' });
+    for (const pod of pods)
+      if (pod.state === 'LOST' && pod.mayStillRun === true && !pod.deleting)
+        kill.push({ pod, why: 'Lost' });
+  }
+  return kill;
+}
+
+function unwantedWhy(input: SlotsInput, instance: number): KillWhy {
+  if (isStopping(input)) return 'JobStopping';
+  return hasInstance(input, instance) ? 'InstanceDone' : 'Surplus';
+}

@@ -1,0 +1,95 @@
+import type { BackoffPolicy } from './flapping.ts';
+import type { TaskState } from '../../../../../common/model/taskState.ts';
+
+/** One Pod of a job, seen as the occupant of a slot. */
+export interface SlotPod {
+  readonly name: string;
+  readonly uid: string;
+  /** Hash of the job object's uid: a job that was deleted and created again is another job. */
+  readonly jobUidHash: string;
+  readonly instance: number;
+  readonly generation: number;
+  readonly templateHash: string;
+  readonly state: TaskState;
+  /** True once a deletion was requested (deletionTimestamp is set). */
+  readonly deleting: boolean;
+  /** LOST only: the Pod's phase is not terminal, so it may still run behind a partition. */
+  readonly mayStillRun?: boolean;
+  /** kube-scheduler did not bind it: its successor has to know where. */
+  readonly notBound?: boolean;
+  readonly createdAtMs: number;
+  readonly startedAtMs?: number;
+  /** When the task reached a terminal state; present exactly when the state is terminal. */
+  readonly terminalAtMs?: number;
+  /** Consecutive short runs before this one (from the Pod's annotation; 0 when absent). */
+  readonly flaps: number;
+  /** Failed runs of this instance before this one (from the Pod's annotation; 0 when absent). */
+  readonly failures: number;
+}
+
+/** `service`: every ended instance is replaced. `completion`: FINISHED stays finished, FAILED is retried. */
+export type RestartPolicy =
+  | { readonly kind: 'service' }
+  | {
+      readonly kind: 'completion';
+      readonly maxRetries: number;
+      /** Instances already recorded as finished in the job's status, as index ranges ('0-3,5'). */
+      readonly finished: string;
+      /** Instances already recorded as failed for good. */
+      readonly failed: string;
+      /** At most this many instances at once; absent: all. */
+      readonly parallelism?: number;
+    };
+
+export interface SlotsInput {
+  /** How many instances the job should have, numbered from 0, or their numbers. */
+  readonly replicas: number | ReadonlySet<number>;
+  readonly jobUidHash: string;
+  readonly pods: readonly SlotPod[];
+  readonly nowMs: number;
+  /** How long a dead Pod's name stays taken; longer than any API request can be in flight. */
+  readonly retentionMs: number;
+  readonly restart: RestartPolicy;
+  readonly backoff: BackoffPolicy;
+  /** The template of replacements: failures of other templates do not delay them. */
+  readonly templateHash: string;
+  /** Instances whose replacements use another template, with its hash. */
+  readonly otherTemplates?: ReadonlyMap<number, string>;
+  /** When the job was last scaled to 0; failures of earlier Pods do not delay replacements either. */
+  readonly restedAtMs?: number | undefined;
+  /** True when the job is being deleted or suspended: no instance is wanted. */
+  readonly stopping?: boolean;
+  /** True when the job object is being deleted: as `stopping`, and dead Pods need not keep their names taken. */
+  readonly jobDeleted?: boolean;
+  /** Creates of this process that may still arrive. */
+  readonly coming?: readonly ComingPod[];
+  /** Until then unknown creates of a former leader may arrive; absent: there was none. */
+  readonly strangersUntilMs?: number | undefined;
+}
+
+/** A Pod that is being created, or whose create got no answer. */
+export interface ComingPod {
+  readonly instance: number;
+  readonly generation: number;
+}
+
+export interface Slot {
+  readonly instance: number;
+  /** Ascending by generation. */
+  readonly pods: readonly SlotPod[];
+}
+
+export interface Ended {
+  readonly finished: ReadonlySet<number>;
+  readonly failed: ReadonlySet<number>;
+  /** Instances already in the job's status as finished or failed. */
+  readonly recorded: ReadonlySet<number>;
+}
+
+export function hasInstance({ replicas }: SlotsInput, instance: number): boolean {
+  return typeof replicas === 'number' ? instance < replicas : replicas.has(instance);
+}
+
+export function isStopping(input: SlotsInput): boolean {
+  return input.stopping === true || input.jobDeleted === true;
+}

@@ -1,0 +1,74 @@
+import type { PendingSlot } from './rules/jobSlots.ts';
+import { WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
+import type { JobFacts } from './types.ts';
+
+/** Pending instances of a job, grouped by the reason they wait. */
+export interface WaitingInstances {
+  /** Instances that may start now, or after their back-off. */
+  readonly slots: readonly PendingSlot[];
+  /** Further instances that wait until others end, since spec.parallelism limits how many run. */
+  readonly queue?: { readonly instances: number; readonly parallelism: number | undefined };
+}
+
+type Facts = Pick<
+  JobFacts<unknown, unknown>,
+  'fault' | 'rejection' | 'pendingReport' | 'pendingSinceMs' | 'isoOf'
+>;
+
+/**
+ * Explains why instances are pending and what would help. The text is also used in the condition,
+ * whose repeated events are merged.
+ */
+export function whyWaiting(facts: Facts, { slots, queue }: WaitingInstances): string {
+  const cause = facts.fault ?? facts.rejection;
+  if (cause !== undefined) return cause.message;
+  const backingOff = slots.filter((slot) => slot.notBeforeMs !== undefined).length;
+  const reasons = [
+    {
+      instances: slots.length - backingOff,
+      why: facts.pendingReport?.summary ?? WAITING_FOR_OFFER,
+    },
+    { instances: backingOff, why: 'backing off after failed or short-lived runs' },
+    {
+      instances: queue?.instances ?? 0,
+      why: `spec.parallelism lets ${queue?.parallelism} run at once`,
+    },
+  ].filter(({ instances }) => instances > 0);
+  return reasons
+    .map(({ instances, why }) => (reasons.length === 1 ? why : `${instances} of them: ${why}`))
+    .join('; ');
+}
+
+/** The maximum length of `status.pending.summary`. */
+const MAX_SUMMARY = 2048;
+
+/** `status.pending` of a job with pending instances. */
+export function pendingStatus(
+  facts: Facts,
+  waiting: WaitingInstances,
+): { instances: number; since: string; summary: string; heldBack?: PendingStatusRow[] } {
+  const { pendingReport: report } = facts;
+  const cause = facts.fault ?? facts.rejection;
+  const backingOffMs = waiting.slots
+    .flatMap((slot) => slot.notBeforeMs ?? [])
+    .toSorted((left, right) => left - right);
+  const nextMs = cause === undefined ? backingOffMs[0] : cause.retryAtMs;
+  const next = nextMs === undefined ? '' : `; next try at ${facts.isoOf(nextMs)}`;
+  // The per-agent checks apply only if some instance could start now.
+  const isUpToAgents = cause === undefined && backingOffMs.length < waiting.slots.length;
+  return {
+    instances: waiting.slots.length + (waiting.queue?.instances ?? 0),
+    since: facts.isoOf(facts.pendingSinceMs),
+    summary: `${whyWaiting(facts, waiting)}${next}`.slice(0, MAX_SUMMARY),
+    ...(report === undefined || !isUpToAgents
+      ? {}
+      : { heldBack: report.heldBack.map((row) => ({ ...row })) }),
+  };
+}
+
+interface PendingStatusRow {
+  check: string;
+  agents: number;
+  nearestAgent?: string;
+  shortfall?: { readonly [name: string]: string };
+}

@@ -1,0 +1,83 @@
+import { expect, test } from '@jest/globals';
+import type { Resources } from '../../../../../common/model/resources.ts';
+import { decideSuggestion } from './rightSizing.ts';
+import { PERIODS } from './useHistory.ts';
+
+const MIB = 2 ** 20;
+
+interface Row {
+  readonly name: string;
+  readonly asked: Resources;
+  readonly used: Resources;
+  /** Days of measurements; by default a week. */
+  readonly days?: number;
+  readonly killedAtBytes?: number;
+  readonly suggested: Resources | undefined;
+  readonly oversized?: 'cpus' | 'mem';
+}
+
+const ROWS: readonly Row[] = [
+  {
+    name: 'lowers CPU before memory',
+    asked: { cpus: 1000, mem: 1000 * MIB },
+    used: { cpus: 100, mem: 100 * MIB },
+    suggested: { cpus: 120, mem: 1000 * MIB },
+    oversized: 'cpus',
+  },
+  {
+    name: 'keeps the CPU while it lowers memory, even if some could go',
+    asked: { cpus: 200, mem: 1000 * MIB },
+    used: { cpus: 100, mem: 100 * MIB },
+    suggested: { cpus: 200, mem: 120 * MIB },
+    oversized: 'mem',
+  },
+  {
+    name: 'does not mistake a small CPU request for the waste',
+    asked: { cpus: 40, mem: 1000 * MIB },
+    used: { cpus: 5, mem: 100 * MIB },
+    suggested: { cpus: 40, mem: 120 * MIB },
+    oversized: 'mem',
+  },
+  {
+    name: 'lowers one of two that are a little too large',
+    asked: { cpus: 200, mem: 200 * MIB },
+    used: { cpus: 150, mem: 150 * MIB },
+    suggested: { cpus: 180, mem: 200 * MIB },
+  },
+  {
+    name: 'raises both where both are short',
+    asked: { cpus: 100, mem: 100 * MIB },
+    used: { cpus: 100, mem: 100 * MIB },
+    suggested: { cpus: 120, mem: 120 * MIB },
+  },
+  {
+    name: 'says nothing before a week is over',
+    asked: { cpus: 1000, mem: 1000 * MIB },
+    used: { cpus: 100, mem: 100 * MIB },
+    days: PERIODS - 1,
+    suggested: undefined,
+  },
+  {
+    name: 'asks for more memory at once where the kernel killed, and lowers nothing yet',
+    asked: { cpus: 1000, mem: 100 * MIB },
+    used: {},
+    days: 0,
+    killedAtBytes: 100 * MIB,
+    suggested: { cpus: 1000, mem: 120 * MIB },
+  },
+  {
+    name: 'says nothing more once that was followed',
+    asked: { cpus: 1000, mem: 120 * MIB },
+    used: {},
+    days: 0,
+    killedAtBytes: 100 * MIB,
+    suggested: undefined,
+  },
+];
+
+test.each(ROWS)('$name', ({ asked, used, days = PERIODS, killedAtBytes = 0, ...right }) => {
+  const peaks = Array.from({ length: days + 1 }, () => ({ used, killedAtBytes }));
+  const found = decideSuggestion(asked, { peaks, starts: [] });
+  expect(found?.suggested).toEqual(right.suggested);
+  expect(found?.oversized).toBe(right.oversized);
+});

@@ -1,0 +1,150 @@
+import { type Histogram, quantileOf, withValue } from '../../../../../common/model/histogram.ts';
+import { isEmpty, max, type Resources, resources } from '../../../../../common/model/resources.ts';
+
+/** The highest usage of one instance in one period. */
+export interface Peak {
+  /** CPU and memory. */
+  readonly used: Resources;
+  /** Memory limit at which the kernel killed an instance; 0: it killed none. */
+  readonly killedAtBytes: number;
+}
+
+/** The usage of a job's instances, in periods of measured time; time without measurements does not count. */
+export interface UseHistory {
+  /** Peaks of steady instances, the current period first. */
+  readonly peaks: readonly Peak[];
+  /** Peaks of instances in their first minutes, likewise, but only for periods with starts. */
+  readonly starts: readonly Resources[];
+  /** Measured time in the current period. */
+  readonly newestMs: number;
+  /** The requests of an instance. */
+  readonly requested: Resources;
+  /** Usage of steady instances. In memory only, so a new process starts without values. */
+  readonly cpus: Histogram;
+  readonly mem: Histogram;
+}
+
+/** Number of periods with starts that are kept. */
+const START_PERIODS = 3;
+
+/** Number of complete periods in a window: a week if periods are days. */
+export const PERIODS = 7;
+
+export const NO_PEAK: Peak = { used: {}, killedAtBytes: 0 };
+const NO_VALUES: Histogram = { weights: [], referenceMs: 0 };
+export const EMPTY_HISTORY: UseHistory = {
+  peaks: [NO_PEAK],
+  starts: [],
+  newestMs: 0,
+  requested: {},
+  cpus: NO_VALUES,
+  mem: NO_VALUES,
+};
+
+/** One measurement of one instance. */
+export interface InstanceUse {
+  /** Absent: not measured. */
+  readonly used?: Resources | undefined;
+  readonly killedAtBytes?: number | undefined;
+  /** It started long ago, so its usage is typical. */
+  readonly isSteady: boolean;
+}
+
+/** The history with one more measurement. */
+export function withUse(
+  history: UseHistory,
+  { used, killedAtBytes = 0, isSteady }: InstanceUse,
+  { nowMs, periodMs }: { readonly nowMs: number; readonly periodMs: number },
+): UseHistory {
+  const [newest = NO_PEAK, ...older] = history.peaks;
+  const peak = peakOf(newest, isSteady ? used : undefined, killedAtBytes);
+  const peaks = peak === newest ? history.peaks : [peak, ...older];
+  if (used === undefined) return { ...history, peaks };
+  if (!isSteady) return { ...history, peaks, starts: withStart(history.starts, used) };
+  return {
+    ...history,
+    peaks,
+    cpus: withValue(history.cpus, used['cpus'] ?? 0, nowMs, periodMs),
+    mem: withValue(history.mem, (used['mem'] ?? 0) / MIB, nowMs, periodMs),
+  };
+}
+
+function withStart(starts: readonly Resources[], used: Resources): readonly Resources[] {
+  const [newest = {}, ...older] = starts;
+  const highest = higherOf(newest, used);
+  return highest === newest && starts.length > 0 ? starts : [highest, ...older];
+}
+
+/** Rounded up to two digits, so that the stored value rarely changes. */
+function higherOf(before: Resources, used: Resources): Resources {
+  const [cpus, mem] = [used['cpus'] ?? 0, used['mem'] ?? 0];
+  const isHigher = cpus > (before['cpus'] ?? 0) || mem > (before['mem'] ?? 0);
+  return isHigher
+    ? max(before, resources({ cpus: roundedUp(cpus, 10), mem: roundedUp(mem, MIB) }))
+    : before;
+}
+
+function peakOf(before: Peak, used: Resources = {}, killedAtBytes: number): Peak {
+  const highest = higherOf(before.used, used);
+  if (highest === before.used && killedAtBytes <= before.killedAtBytes) return before;
+  return {
+    used: highest,
+    killedAtBytes: Math.max(before.killedAtBytes, killedAtBytes),
+  };
+}
+
+/** The history after `elapsedMs` more of measured time. */
+export function withTime(history: UseHistory, elapsedMs: number, periodMs: number): UseHistory {
+  const newestMs = history.newestMs + elapsedMs;
+  if (newestMs < periodMs) return { ...history, newestMs };
+  return {
+    ...history,
+    newestMs: 0,
+    peaks: [NO_PEAK, ...history.peaks.slice(0, PERIODS)],
+    starts: isEmpty(history.starts[0] ?? {})
+      ? history.starts
+      : [{}, ...history.starts.slice(0, START_PERIODS - 1)],
+  };
+}
+
+/**
+ * The history after a change of the requests. After an increase, only a whole new window shows whether it is needed; until
+ * then, the previous peak counts as the current one.
+ */
+export function withRequest(history: UseHistory, requested: Resources): UseHistory {
+  const before = history.requested;
+  if (SIZED.every((name) => before[name] === requested[name])) return history;
+  const kept = resources({ cpus: requested['cpus'], mem: requested['mem'] });
+  if (!asksForMore(requested, before)) return { ...history, requested: kept };
+  return { ...history, requested: kept, peaks: [highestOf(history)], newestMs: 0 };
+}
+
+/** Resources whose use is measured; CPU is lowered first. */
+export const SIZED = ['cpus', 'mem'] as const;
+
+/** False for the first known request. */
+export const asksForMore = (requested: Resources, before: Resources): boolean =>
+  !isEmpty(before) && SIZED.some((name) => (requested[name] ?? 0) > (before[name] ?? 0));
+
+/** The parts of the history that are stored. */
+export type Highs = Pick<UseHistory, 'peaks' | 'starts'>;
+
+export const highestOf = ({ peaks, starts }: Highs): Peak => ({
+  used: [...peaks.map(({ used }) => used), ...starts].reduce(max, {}),
+  killedAtBytes: Math.max(0, ...peaks.map(({ killedAtBytes }) => killedAtBytes)),
+});
+
+/** The usage that `permille` of the measurements of steady instances did not exceed; undefined without any. */
+export function usualUse({ cpus, mem }: UseHistory, permille: number): Resources | undefined {
+  if (cpus.weights.length === 0) return undefined;
+  return { cpus: quantileOf(cpus, permille), mem: quantileOf(mem, permille) * MIB };
+}
+
+const MIB = 2 ** 20;
+
+/** Rounds up to two digits, in multiples of `unit`. */
+export function roundedUp(value: number, unit: number): number {
+  const units = Math.ceil(value / unit);
+  const step = 10 ** Math.max(0, Math.floor(Math.log10(Math.max(units, 1))) - 1);
+  return Math.ceil(units / step) * step * unit;
+}

@@ -1,0 +1,335 @@
+import { equalJson, shortHash } from '../../../../common/model/hash.ts';
+import { LABEL } from '../../../../common/model/labels.ts';
+import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { CronJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
+import { decideSuggestion, type Suggestion } from './rules/rightSizing.ts';
+import {
+  highestOf,
+  PERIODS,
+  type Peak,
+  type UseHistory,
+  usualUse,
+  withRequest,
+  withTime,
+  withUse,
+} from './rules/useHistory.ts';
+import { nodeCapacity } from '../../capacity/agents.ts';
+import type { PodUsage } from '../../capacity/usage.ts';
+import type { World } from '../../runtime/world.ts';
+import { isTaskPod, type TaskView, taskViewOf, timeOf } from '../../tasks/taskView.ts';
+import { killedAtBytes, mayBeThrottled } from './podSigns.ts';
+import { historyOf, type MeasuredUsage, measuredOf } from './sizingStatus.ts';
+
+export interface SizingBookOptions {
+  readonly world: Pick<World, 'pods' | 'nodes' | 'serviceJobs' | 'adhocJobs' | 'cronJobs'>;
+  readonly clock: Clock;
+  /** How long a job is measured before it is reported as oversized. */
+  readonly windowMs: number;
+  /** Called when the status of a job must be updated. */
+  readonly onChange: (kind: SizedKind, key: string) => void;
+}
+
+/** Runs of a CronJob count together. Other AdhocJobs are not measured, since they run only once. */
+export type SizedKind = 'ServiceJob' | 'CronJob';
+
+/** Usage of one instance of a job, and its requests. */
+export interface JobSizing {
+  readonly requested: Resources;
+  readonly median: Resources | undefined;
+  readonly usual: Resources | undefined;
+  readonly peak: Resources;
+  readonly suggestion: Suggestion | undefined;
+}
+
+interface Subject {
+  readonly kind: SizedKind;
+  readonly key: string;
+  readonly object: ServiceJobObject | CronJobObject;
+}
+
+interface Entry {
+  readonly uid: string | undefined;
+  history: UseHistory;
+  /** How long this process has measured the job. */
+  measuredMs: number;
+  seenMs: number | undefined;
+  reported: MeasuredUsage | undefined;
+  reportedPeak: Peak | undefined;
+  dueMs: number;
+  /** Cached by its inputs, since roles need it twice a second. */
+  suggestion?: {
+    readonly from: readonly unknown[];
+    readonly is: Suggestion | undefined;
+  };
+}
+
+/** Maximum part of a gap between reports that counts as measured time. */
+const MAX_GAP_MS = 60_000;
+/** Maximum number of status updates per period, unless the suggestion has become too low. */
+const REPORTS_PER_PERIOD = 4;
+/**
+ * A period divided by this number is the startup phase, whose usage is not typical: five minutes if
+ * a period is a day.
+ */
+const STARTS_PER_PERIOD = 288;
+/** Minimum length of the startup phase, however short the periods are. */
+const MIN_START_MS = 10_000;
+/** An update is due early when usage exceeds the reported peak by this factor. */
+const EARLY_REPORT_FACTOR = 1.1;
+
+/**
+ * Collects the usage of jobs from node agent reports. Data that must survive a restart is stored in
+ * each job's status.
+ */
+export class SizingBook {
+  readonly #options: SizingBookOptions;
+  readonly #periodMs: number;
+  readonly #startMs: number;
+  readonly #entries = new Map<string, Entry>();
+  /**
+   * Time of the first report. Tasks that started earlier may have been measured by another process.
+   */
+  #sinceMs: number | undefined;
+
+  constructor(options: SizingBookOptions) {
+    this.#options = options;
+    this.#periodMs = options.windowMs / PERIODS;
+    this.#startMs = Math.max(MIN_START_MS, this.#periodMs / STARTS_PER_PERIOD);
+  }
+
+  /** Adds a node agent's report. `nodeMillis` is the node's total CPU usage. */
+  observe(node: string, pods: readonly PodUsage[], nodeMillis = 0): void {
+    const { world, clock } = this.#options;
+    this.#sinceMs ??= clock.nowMs();
+    const usage = new Map(pods.map((pod) => [pod.uid, pod]));
+    const isFull = this.#isFull(node, pods, nodeMillis);
+    const seen = new Map<string, Subject>();
+    for (const pod of world.pods.byIndex('node', node)) {
+      if (!isTaskPod(pod)) continue;
+      const task = taskViewOf(pod);
+      // Revocable tasks request no resources that could be freed for other tasks.
+      if (task.jobKey === undefined || task.tier === 'revocable') continue;
+      const subject = this.#subjectOf(task.jobKey);
+      if (subject === undefined) continue;
+      const entry = this.#entryOf(subject);
+      const used = usage.get(pod.metadata.uid ?? '');
+      if (used !== undefined) this.#passTime(entry, subject, task);
+      seen.set(subject.key, subject);
+      this.#take(entry, subject, task, used && { ...used, isFull });
+    }
+    const nowMs = clock.monotonicMs();
+    for (const subject of seen.values()) this.#maybeReport(subject, nowMs);
+  }
+
+  /**
+   * Returns the usage for the job's status; undefined until something has been measured. An idle
+   * job reports all its data immediately, because another process may measure its next run.
+   */
+  reported(
+    kind: SizedKind,
+    object: ServiceJobObject | CronJobObject,
+    isIdle = false,
+  ): MeasuredUsage | undefined {
+    const { namespace = '', name, uid } = object.metadata;
+    const entry = this.#entries.get(`${kind}/${namespace}/${name}`);
+    if (entry === undefined || entry.uid !== uid) return object.status?.sizing;
+    if (isIdle) this.#report(entry);
+    return entry.reported;
+  }
+
+  /** Returns a job's sizing data. For a run of a CronJob, returns the data of all its runs. */
+  of(jobKey: string): JobSizing | undefined {
+    const entry = this.#known(jobKey);
+    if (entry === undefined) return undefined;
+    const { history } = entry;
+    return {
+      requested: history.requested,
+      median: usualUse(history, 500),
+      usual: this.#usualOf(entry),
+      peak: highestOf(history).used,
+      suggestion: suggestionOf(entry),
+    };
+  }
+
+  /** The highest recent memory use of an instance of the job; undefined until a whole period was measured. */
+  memoryPeakOf(jobKey: string): number | undefined {
+    const history = this.#known(jobKey)?.history;
+    if (history === undefined || history.peaks.length < 2) return undefined;
+    const { used, killedAtBytes: killed } = highestOf(history);
+    return Math.max(used['mem'] ?? 0, killed);
+  }
+
+  /** Resources that one instance would free by following the suggestion. */
+  savesOf(jobKey: string): Resources {
+    const entry = this.#known(jobKey);
+    return (entry && suggestionOf(entry))?.saves ?? NO_RESOURCES;
+  }
+
+  #known(jobKey: string): Entry | undefined {
+    const subject = this.#subjectOf(jobKey);
+    return subject && this.#entries.get(subject.key);
+  }
+
+  forget(kind: SizedKind, key: string): void {
+    this.#entries.delete(`${kind}/${key}`);
+  }
+
+  #subjectOf(jobKey: string): Subject | undefined {
+    const { serviceJobs, adhocJobs, cronJobs } = this.#options.world;
+    const [kind, namespace = '', name = ''] = jobKey.split('/');
+    if (kind === 'ServiceJob') {
+      const object = serviceJobs.get({ namespace, name });
+      return object && { kind, key: jobKey, object };
+    }
+    const cron = adhocJobs.get({ namespace, name })?.metadata.labels?.[LABEL.cronJob];
+    const object = cron === undefined ? undefined : cronJobs.get({ namespace, name: cron });
+    return object && { kind: 'CronJob', key: `CronJob/${namespace}/${cron}`, object };
+  }
+
+  #entryOf({ key, object }: Subject): Entry {
+    const known = this.#entries.get(key);
+    const { uid } = object.metadata;
+    if (known !== undefined && known.uid === uid) return known;
+    const reported = object.status?.sizing;
+    const paceMs = this.#periodMs / REPORTS_PER_PERIOD;
+    const history = historyOf(reported, this.#periodMs);
+    const entry: Entry = {
+      uid,
+      history,
+      measuredMs: 0,
+      seenMs: undefined,
+      reported,
+      reportedPeak: reported && highestOf(history),
+      // Staggered, so that jobs do not all update their status at the same time.
+      dueMs: this.#options.clock.monotonicMs() + paceMs * fractionOf(key),
+    };
+    this.#entries.set(key, entry);
+    return entry;
+  }
+
+  /**
+   * Advances the job's measured time. For a CronJob the time between runs counts too, but only
+   * periods with runs are recorded.
+   */
+  #passTime(entry: Entry, subject: Subject, task: TaskView): void {
+    const nowMs = this.#options.clock.monotonicMs();
+    const gapMs =
+      entry.seenMs === undefined ? this.#gapBefore(entry, subject, task) : nowMs - entry.seenMs;
+    const passedMs = subject.kind === 'CronJob' ? gapMs : Math.min(gapMs, MAX_GAP_MS);
+    entry.seenMs = nowMs;
+    entry.measuredMs += passedMs;
+    entry.history = withTime(entry.history, passedMs, this.#periodMs);
+  }
+
+  /** Time since the last run of a CronJob, if another process measured that run. */
+  #gapBefore(
+    { reported }: Entry,
+    { kind, object }: Subject,
+    { startedAtMs = 0 }: TaskView,
+  ): number {
+    if (kind !== 'CronJob' || reported === undefined || startedAtMs < (this.#sinceMs ?? 0))
+      return 0;
+    const nowMs = this.#options.clock.nowMs();
+    const lastMs = timeOf((object as CronJobObject).status?.lastSuccessfulTime) ?? nowMs;
+    return Math.max(0, nowMs - lastMs);
+  }
+
+  #take(
+    entry: Entry,
+    { kind, object }: Subject,
+    task: TaskView,
+    used: (PodUsage & { readonly isFull: boolean }) | undefined,
+  ): void {
+    const nowMs = this.#options.clock.nowMs();
+    const killed = killedAtBytes(task.pod, nowMs - this.#periodMs);
+    if (used === undefined && killed === undefined) return;
+    const isCurrent =
+      kind === 'CronJob' || task.templateHash === (object as ServiceJobObject).status?.templateHash;
+    if (isCurrent) entry.history = withRequest(entry.history, task.resources);
+    const startedMs = task.startedAtMs ?? nowMs;
+    entry.history = withUse(
+      entry.history,
+      {
+        used: used && needOf(task.pod, task.resources, used),
+        killedAtBytes: killed,
+        isSteady: kind === 'CronJob' || nowMs - startedMs >= this.#startMs,
+      },
+      { nowMs, periodMs: this.#periodMs },
+    );
+  }
+
+  /** On a node without idle CPU, every Pod may be throttled. */
+  #isFull(name: string, pods: readonly PodUsage[], nodeMillis: number): boolean {
+    const node = this.#options.world.nodes.get({ name });
+    const cpus = node === undefined ? 0 : (nodeCapacity(node)['cpus'] ?? 0);
+    const ofPods = pods.reduce((sum, pod) => sum + pod.cpuMillis, 0);
+    return cpus > 0 && Math.max(nodeMillis, ofPods) >= 0.95 * cpus;
+  }
+
+  /** Reports a few times per period, and immediately when the reported suggestion has become too low. */
+  #maybeReport({ kind, key }: Subject, nowMs: number): void {
+    const entry = this.#entries.get(key);
+    if (entry === undefined) return;
+    if (nowMs < entry.dueMs && !isTooLow(entry)) return;
+    if (this.#report(entry)) this.#options.onChange(kind, key.slice(kind.length + 1));
+  }
+
+  /** Refreshes the reported usage. Returns true if it changed. */
+  #report(entry: Entry): boolean {
+    const next = measuredOf(entry.history, this.#usualOf(entry), this.#periodMs);
+    const nowMs = this.#options.clock.monotonicMs();
+    entry.dueMs = nowMs + this.#periodMs / REPORTS_PER_PERIOD;
+    entry.reportedPeak = highestOf(entry.history);
+    if (equalJson(next, entry.reported)) return false;
+    entry.reported = next;
+    return true;
+  }
+
+  /**
+   * Returns the typical usage. During its first period, a new process uses the value reported by
+   * the previous process.
+   */
+  #usualOf({ history, measuredMs, reported }: Entry): Resources | undefined {
+    const before = reported?.usual;
+    return before !== undefined && measuredMs < this.#periodMs
+      ? parseResources(before)
+      : usualUse(history, 950);
+  }
+}
+
+/** A throttled Pod may have needed everything that it requested. */
+function needOf(
+  pod: Pod,
+  requested: Resources,
+  { cpuMillis, memoryBytes, isFull }: PodUsage & { readonly isFull: boolean },
+): Resources {
+  const asked = isFull || mayBeThrottled(pod, cpuMillis) ? (requested['cpus'] ?? 0) : 0;
+  return { cpus: Math.max(cpuMillis, asked), mem: memoryBytes };
+}
+
+function suggestionOf(entry: Entry): Suggestion | undefined {
+  const { peaks, starts, requested } = entry.history;
+  const from = [peaks, starts, requested];
+  const known = entry.suggestion;
+  if (known !== undefined && from.every((input, index) => input === known.from[index]))
+    return known.is;
+  const is = decideSuggestion(requested, entry.history);
+  entry.suggestion = { from, is };
+  return is;
+}
+
+function isTooLow({ history, reportedPeak, reported }: Entry): boolean {
+  const peaks = history.peaks.slice(0, 1);
+  // An OOM-killed job immediately gets a suggestion to request more memory.
+  if ((peaks[0]?.killedAtBytes ?? 0) > (reportedPeak?.killedAtBytes ?? 0)) return true;
+  if (reportedPeak === undefined || (reported?.peaks.length ?? 0) <= PERIODS) return false;
+  const { used } = highestOf({ peaks, starts: history.starts.slice(0, 1) });
+  const isAbove = (name: string): boolean =>
+    (used[name] ?? 0) > EARLY_REPORT_FACTOR * (reportedPeak.used[name] ?? 0);
+  return isAbove('cpus') || isAbove('mem');
+}
+
+const fractionOf = (key: string): number => Number.parseInt(shortHash(key, 4), 36) / 36 ** 4;
