@@ -1,7 +1,7 @@
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
 import { decideAdhocJob, expiryOf } from '../jobs/adhoc/decideAdhocJob.ts';
-import { createAgentController } from '../controllers/agent/agentController.ts';
-import { SuspectAgents } from '../controllers/agent/suspectAgents.ts';
+import { createAgentController } from '../platform/agent/agentController.ts';
+import { SuspectAgents } from '../platform/agent/suspectAgents.ts';
 import { nodeCapacity } from '../capacity/agents.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import { keptForUpdates } from '../capacity/keptRoom.ts';
@@ -17,8 +17,8 @@ import { PodTrials } from '../jobs/shared/podTrials.ts';
 import { ReadinessWatch } from '../jobs/service/readinessWatch.ts';
 import { StartTimes } from '../scheduler/startTimes.ts';
 import { StatusPace } from '../jobs/shared/statusPace.ts';
-import { createMaintenanceController } from '../controllers/maintenance/maintenanceController.ts';
-import { agentsInMaintenance, unavailableAgents } from '../controllers/maintenance/windows.ts';
+import { createMaintenanceController } from '../platform/maintenance/maintenanceController.ts';
+import { agentsInMaintenance, unavailableAgents } from '../platform/maintenance/windows.ts';
 import {
   createPreemptionController,
   type PreemptionController,
@@ -29,7 +29,7 @@ import { TransientHolds } from '../scheduler/preemption/transientHolds.ts';
 import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
 import { createReservationController } from '../reservations/reservationController.ts';
 import { reservedNow } from '../reservations/reservedByAgent.ts';
-import { createRoleController } from '../controllers/role/roleController.ts';
+import { createRoleController } from '../platform/role/roleController.ts';
 import { createLedgerAudit, type LedgerAudit } from '../offers/ledgerAudit.ts';
 import { reportBackOff } from '../offers/reportBackOff.ts';
 import { createScheduling, type SchedulingLoop } from '../offers/scheduling.ts';

@@ -1,7 +1,7 @@
 import { type CancelTimer, type Clock, sleep } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { inSlices } from '../../runtime/inSlices.ts';
-import { notReadySinceMs } from '../agent/declareLost.ts';
+import { notReadySinceMs } from '../../platform/agent/declareLost.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import type { SchedulingLoop } from '../../offers/scheduling.ts';
 import type { World } from '../../runtime/world.ts';

@@ -4,7 +4,7 @@ import { TASK_FINALIZER } from '../../../../common/model/labels.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
 import { SILENT_REASONS } from '../../capacity/agents.ts';
 import { quotaInEffect, roleTableOf } from '../../capacity/roleTable.ts';
-import { GuaranteeTree } from '../role/judgeQuotas.ts';
+import { GuaranteeTree } from '../../platform/role/judgeQuotas.ts';
 import type { World } from '../../runtime/world.ts';
 import { requestsAsked } from '../../tasks/podRequests.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
