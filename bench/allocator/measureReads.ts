@@ -1,14 +1,14 @@
 import { consumptionWithoutOffers } from '../../operator/src/allocator/quotaCheck.ts';
-import { clusterHealth } from '../../operator/src/controllers/views/gatherHealth.ts';
+import { clusterHealth } from '../../operator/src/views/gatherHealth.ts';
 import {
   agentViews,
   jobViews,
   liveFrameworks,
   roleViews,
-} from '../../operator/src/controllers/views/gatherViews.ts';
+} from '../../operator/src/views/gatherViews.ts';
 import type { Clock } from '../../common/ports/clock.ts';
 import { QUOTAS, ROLES } from '../../common/schema/mezzoKinds.ts';
-import { createMetrics, type ScrapedViews } from '../../operator/src/telemetry/metrics.ts';
+import { createMetrics, type ScrapedViews } from '../../operator/src/views/metrics.ts';
 import { ControllersByHand } from '../../test/support/controllers.ts';
 import type { OperatorWorld } from '../../test/support/operatorWorld.ts';
 

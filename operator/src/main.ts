@@ -33,7 +33,7 @@ import { createSystemClock } from '../../common/system/systemClock.ts';
 import { createSystemIds } from '../../common/system/systemIds.ts';
 import { createSystemRng } from '../../common/system/systemRng.ts';
 import { createLogger } from '../../common/system/logger.ts';
-import { createMetrics, type PromMetrics } from './telemetry/metrics.ts';
+import { createMetrics, type PromMetrics } from './views/metrics.ts';
 import { uninstallCommand } from './uninstall/command.ts';
 import type { UninstallTools } from './uninstall/types.ts';
 

@@ -1,5 +1,5 @@
-import type { ClusterHealth } from '../../operator/src/controllers/views/gatherHealth.ts';
-import type { ProcessHealth } from '../../operator/src/controllers/views/types.ts';
+import type { ClusterHealth } from '../../operator/src/views/gatherHealth.ts';
+import type { ProcessHealth } from '../../operator/src/views/types.ts';
 
 /** Nothing to report. */
 export const CALM_CLUSTER: ClusterHealth = {

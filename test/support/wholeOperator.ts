@@ -13,7 +13,7 @@ import { NODES } from '../../common/schema/kubeKinds.ts';
 import { API_VERSION } from '../../common/schema/mezzoKinds.ts';
 import { createSystemIds } from '../../common/system/systemIds.ts';
 import { createSystemRng } from '../../common/system/systemRng.ts';
-import { createMetrics } from '../../operator/src/telemetry/metrics.ts';
+import { createMetrics } from '../../operator/src/views/metrics.ts';
 import { directClient } from './fakeApi/directTransport.ts';
 import { GarbageCollector } from './fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from './fakeApi/mezzoKinds.ts';

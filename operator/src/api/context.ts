@@ -1,7 +1,7 @@
 import type { UsageBoard } from '../capacity/usage.ts';
-import type { Feed } from '../controllers/feed/feed.ts';
+import type { Feed } from '../views/feed/feed.ts';
 import type { FrameworkHub } from '../controllers/framework/hub.ts';
-import type { Views } from '../controllers/views/types.ts';
+import type { Views } from '../views/types.ts';
 import type { ImaginedJob, WhatIf } from '../jobs/whatIf/types.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Journal } from '../../../common/ports/journal.ts';

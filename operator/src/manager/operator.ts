@@ -3,7 +3,7 @@ import type { ClusterListener, ClusterView } from '../controllers/clusterView/ty
 import type { FrameworkHub } from '../controllers/framework/hub.ts';
 import type { FrameworkAuthorizer } from '../controllers/framework/types.ts';
 import type { WrittenCall } from '../controllers/operatorCalls/types.ts';
-import type { Views } from '../controllers/views/types.ts';
+import type { Views } from '../views/types.ts';
 import type { CancelTimer, Clock } from '../../../common/ports/clock.ts';
 import type { IdSource } from '../../../common/ports/idSource.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';

@@ -1,7 +1,7 @@
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import type { FrameworkHub } from '../controllers/framework/hub.ts';
-import { clusterHealth } from '../controllers/views/gatherHealth.ts';
+import { clusterHealth } from '../views/gatherHealth.ts';
 import {
   agentViews,
   frameworkAccesses,
@@ -9,9 +9,9 @@ import {
   liveFrameworks,
   roleViews,
   taskRows,
-} from '../controllers/views/gatherViews.ts';
-import { podScope } from '../controllers/views/podScope.ts';
-import type { ProcessHealth, Views } from '../controllers/views/types.ts';
+} from '../views/gatherViews.ts';
+import { podScope } from '../views/podScope.ts';
+import type { ProcessHealth, Views } from '../views/types.ts';
 import { frameworkId } from '../../../common/model/ids.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { LeaderElection } from '../runtime/leaderElection.ts';

@@ -1,8 +1,8 @@
 import type { ServerResponse } from 'node:http';
-import type { Feed } from '../../controllers/feed/feed.ts';
-import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
-import type { FeedChanges } from '../../controllers/feed/feedChanges.ts';
-import type { FeedRun } from '../../controllers/feed/feedRun.ts';
+import type { Feed } from '../../views/feed/feed.ts';
+import type { FeedAccess } from '../../views/feed/feedAccess.ts';
+import type { FeedChanges } from '../../views/feed/feedChanges.ts';
+import type { FeedRun } from '../../views/feed/feedRun.ts';
 import type { Principal } from '../../controllers/framework/types.ts';
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';

@@ -1,6 +1,6 @@
-import { allRows, decideUpdates, type TableUpdate } from '../../controllers/feed/decideUpdates.ts';
-import type { FeedChanges } from '../../controllers/feed/feedChanges.ts';
-import type { FeedRun } from '../../controllers/feed/feedRun.ts';
+import { allRows, decideUpdates, type TableUpdate } from '../../views/feed/decideUpdates.ts';
+import type { FeedChanges } from '../../views/feed/feedChanges.ts';
+import type { FeedRun } from '../../views/feed/feedRun.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
 import { FEED_COLUMNS, type FeedRecord } from '../../../../common/schema/http/feed.ts';
 import { packRecord, type StoredRecord, storedAsIs } from '../operatorApi/storedRecord.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
+import type { FeedAccess } from '../../views/feed/feedAccess.ts';
 import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { FRAMEWORKS, ROLES } from '../../../../common/schema/mezzoKinds.ts';

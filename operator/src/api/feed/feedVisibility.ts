@@ -1,4 +1,4 @@
-import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
+import type { FeedAccess } from '../../views/feed/feedAccess.ts';
 import type { Principal } from '../../controllers/framework/types.ts';
 import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
 import type { AccessQuestion, AccessReviewer } from '../../../../common/access/accessReview.ts';

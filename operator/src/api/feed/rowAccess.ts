@@ -1,5 +1,5 @@
-import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
-import type { JobView, PodScope } from '../../controllers/views/types.ts';
+import type { FeedAccess } from '../../views/feed/feedAccess.ts';
+import type { JobView, PodScope } from '../../views/types.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { FRAMEWORKS } from '../../../../common/schema/mezzoKinds.ts';
 import { JOB_KINDS } from '../../../../common/access/entryKind.ts';

@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
+import type { FeedAccess } from '../../views/feed/feedAccess.ts';
 import type { Principal } from '../../controllers/framework/types.ts';
 import type { RouteContext } from '../context.ts';
 import { sendError } from '../errors.ts';

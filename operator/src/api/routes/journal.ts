@@ -1,5 +1,5 @@
 import { Router } from 'express';
-import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
+import type { FeedAccess } from '../../views/feed/feedAccess.ts';
 import type { JournalEntry, JournalPage } from '../../../../common/ports/journal.ts';
 import { JournalParameters } from '../../../../common/schema/http/journalQuery.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';

@@ -1,5 +1,5 @@
 import { type Request, type Response, Router } from 'express';
-import type { FeedAccess } from '../../controllers/feed/feedAccess.ts';
+import type { FeedAccess } from '../../views/feed/feedAccess.ts';
 import type { ImaginedJob, WhatIf } from '../../jobs/whatIf/types.ts';
 import { IMAGINED_KINDS, ImaginedHead, WHAT_IF_PATH } from '../../../../common/schema/http/whatIf.ts';
 import { PERSISTENT_VOLUME_CLAIMS } from '../../../../common/schema/kubeKinds.ts';

@@ -13,7 +13,7 @@ import { isOnOneAgent } from '../../reservations/planOperation.ts';
 import type { Offer } from '../../offers/types.ts';
 import type { World } from '../../runtime/world.ts';
 import { timeOf } from '../../tasks/taskView.ts';
-import type { ViewInput } from '../views/gatherViews.ts';
+import type { ViewInput } from '../../views/gatherViews.ts';
 import { viewedExecutors } from './gatherExecutors.ts';
 import { viewedRoles } from './gatherRoles.ts';
 import { sentStates, viewedTasks } from './gatherTasks.ts';

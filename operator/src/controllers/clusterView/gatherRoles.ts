@@ -5,7 +5,7 @@ import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import { quotaAsked, quotaShown, roleTableOf } from '../../capacity/roleTable.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
-import { roleViews, type ViewInput } from '../views/gatherViews.ts';
+import { roleViews, type ViewInput } from '../../views/gatherViews.ts';
 import type { ViewedFramework, ViewedRole } from './types.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
-import type { JobView, Views } from '../controllers/views/types.ts';
+import type { JobView, Views } from './types.ts';
 import { type Resources, times } from '../../../common/model/resources.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import { OPERATOR_METRICS, type OperatorMetric } from '../../../common/ports/metricTable.ts';

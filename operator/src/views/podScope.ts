@@ -1,5 +1,5 @@
-import type { World } from '../../runtime/world.ts';
-import { isTaskPod, taskViewOf } from '../../tasks/taskView.ts';
+import type { World } from '../runtime/world.ts';
+import { isTaskPod, taskViewOf } from '../tasks/taskView.ts';
 import type { PodScope, Views } from './types.ts';
 
 /** Finds a Pod by name or uid. A lookup by uid scans all Pods. */

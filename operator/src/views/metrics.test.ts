@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { listedMetrics, servedMetrics } from '../../../test/support/servedMetrics.ts';
 import type { RoleView } from '../capacity/roleView.ts';
-import type { AgentView, JobView, Views } from '../controllers/views/types.ts';
+import type { AgentView, JobView, Views } from './types.ts';
 import { OPERATOR_METRICS } from '../../../common/ports/metricTable.ts';
 import { createMetrics, type PromMetrics } from './metrics.ts';
 

@@ -1,15 +1,15 @@
-import type { RoleConsumption } from '../../allocator/quotaCheck.ts';
-import { rolePath } from '../../../../common/model/ids.ts';
-import { TASK_FINALIZER } from '../../../../common/model/labels.ts';
-import type { Resources } from '../../../../common/model/resources.ts';
-import { SILENT_REASONS } from '../../capacity/agents.ts';
-import { quotaInEffect, roleTableOf } from '../../capacity/roleTable.ts';
-import { GuaranteeTree } from '../../platform/role/judgeQuotas.ts';
-import type { World } from '../../runtime/world.ts';
-import { requestsAsked } from '../../tasks/podRequests.ts';
-import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
-import { needsOf } from '../../tasks/shortTemplate.ts';
-import { timeOf } from '../../tasks/taskView.ts';
+import type { RoleConsumption } from '../allocator/quotaCheck.ts';
+import { rolePath } from '../../../common/model/ids.ts';
+import { TASK_FINALIZER } from '../../../common/model/labels.ts';
+import type { Resources } from '../../../common/model/resources.ts';
+import { SILENT_REASONS } from '../capacity/agents.ts';
+import { quotaInEffect, roleTableOf } from '../capacity/roleTable.ts';
+import { GuaranteeTree } from '../platform/role/judgeQuotas.ts';
+import type { World } from '../runtime/world.ts';
+import { requestsAsked } from '../tasks/podRequests.ts';
+import { podTemplateOf } from '../tasks/podTemplateOf.ts';
+import { needsOf } from '../tasks/shortTemplate.ts';
+import { timeOf } from '../tasks/taskView.ts';
 import { decideOwedTasks, type WaitingInstances } from './decideOwedTasks.ts';
 
 /** Pending instances of a role. */

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { rolePath } from '../../../../common/model/ids.ts';
-import type { Resources } from '../../../../common/model/resources.ts';
+import { rolePath } from '../../../common/model/ids.ts';
+import type { Resources } from '../../../common/model/resources.ts';
 import { decideOwedTasks, type WaitingInstances } from './decideOwedTasks.ts';
 
 const GIB = 2 ** 30;
