@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { PRIVILEGE_RESOURCE } from '../../operator/src/controllers/framework/pod/privileges.ts';
+import { PRIVILEGE_RESOURCE } from '../../operator/src/mesos/frameworks/pod/privileges.ts';
 import type {
   AccessVerdict,
   FrameworkAuthorizer,
   Principal,
-} from '../../operator/src/controllers/framework/types.ts';
+} from '../../operator/src/mesos/frameworks/types.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { KubeApi, KubeObject } from '../ports/kubeApi.ts';
 import type { Logger } from '../ports/logger.ts';

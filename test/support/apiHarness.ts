@@ -6,7 +6,7 @@ import type { CredentialCheck } from '../../operator/src/api/auth/types.ts';
 import type { AppOptions, Leadership } from '../../operator/src/api/context.ts';
 import type { OperatorApiOptions } from '../../operator/src/api/operatorApi/options.ts';
 import { type RunningServer, startServer } from '../../common/http/server.ts';
-import type { FrameworkHubConfig } from '../../operator/src/controllers/framework/types.ts';
+import type { FrameworkHubConfig } from '../../operator/src/mesos/frameworks/types.ts';
 import type { AgentReport } from '../../common/schema/http/agentReport.ts';
 import type { LendingReport } from '../../common/schema/http/lendingReport.ts';
 import { FRAMEWORKS } from '../../common/schema/mezzoKinds.ts';

@@ -1,8 +1,8 @@
 import { gatherSnapshot } from '../../operator/src/capacity/snapshot.ts';
 import { createUsageBoard } from '../../operator/src/capacity/usage.ts';
-import { gatherClusterView } from '../../operator/src/controllers/clusterView/gatherClusterView.ts';
-import type { ClusterView, ViewedAgent } from '../../operator/src/controllers/clusterView/types.ts';
-import type { PortRange } from '../../operator/src/controllers/framework/pod/podConfig.ts';
+import { gatherClusterView } from '../../operator/src/mesos/state/gatherClusterView.ts';
+import type { ClusterView, ViewedAgent } from '../../operator/src/mesos/state/types.ts';
+import type { PortRange } from '../../operator/src/mesos/frameworks/pod/podConfig.ts';
 import { reservedByAgent } from '../../operator/src/reservations/reservedByAgent.ts';
 import type { World } from '../../operator/src/runtime/world.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';

@@ -1,8 +1,8 @@
 import {
   createFrameworkHub,
   type FrameworkHub,
-} from '../../operator/src/controllers/framework/hub.ts';
-import { MasterCounts } from '../../operator/src/controllers/framework/masterCounts.ts';
+} from '../../operator/src/mesos/frameworks/hub.ts';
+import { MasterCounts } from '../../operator/src/mesos/frameworks/masterCounts.ts';
 import type {
   AccessVerdict,
   EventSink,
@@ -10,7 +10,7 @@ import type {
   FrameworkAuthorizer,
   FrameworkHubConfig,
   Principal,
-} from '../../operator/src/controllers/framework/types.ts';
+} from '../../operator/src/mesos/frameworks/types.ts';
 import type { World } from '../../operator/src/runtime/world.ts';
 import { POD_INDEXERS } from '../../operator/src/manager/watches.ts';
 import { createSeededRng } from '../../common/model/seededRng.ts';

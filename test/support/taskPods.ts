@@ -1,5 +1,5 @@
-import type { PodContext } from '../../operator/src/controllers/framework/pod/podContext.ts';
-import { taskToPod } from '../../operator/src/controllers/framework/pod/taskToPod.ts';
+import type { PodContext } from '../../operator/src/mesos/frameworks/pod/podContext.ts';
+import { taskToPod } from '../../operator/src/mesos/frameworks/pod/taskToPod.ts';
 import { frameworkId, rolePath } from '../../common/model/ids.ts';
 import type { Container, Pod } from '../../common/schema/kubeObjects.ts';
 import { withoutNulls } from '../../common/schema/mesos/lenient.ts';

@@ -1,6 +1,6 @@
 import type { UsageBoard } from '../capacity/usage.ts';
 import type { Feed } from '../views/feed/feed.ts';
-import type { FrameworkHub } from '../controllers/framework/hub.ts';
+import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
 import type { Views } from '../views/types.ts';
 import type { ImaginedJob, WhatIf } from '../jobs/whatIf/types.ts';
 import type { Clock } from '../../../common/ports/clock.ts';

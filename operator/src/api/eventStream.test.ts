@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { until } from '../../../test/support/apiHarness.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
-import type { EventSink } from '../controllers/framework/types.ts';
+import type { EventSink } from '../mesos/frameworks/types.ts';
 import type { SchedulerEvent, WireOffer } from '../../../common/schema/mesos/event.ts';
 import { openEventStream } from './eventStream.ts';
 import { readSocketQueues } from './socketQueues.ts';

@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import type { EventSink } from '../controllers/framework/types.ts';
+import type { EventSink } from '../mesos/frameworks/types.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { SchedulerEvent } from '../../../common/schema/mesos/event.ts';

@@ -1,4 +1,4 @@
-import type { ActingFramework, FrameworkAction } from '../controllers/framework/types.ts';
+import type { ActingFramework, FrameworkAction } from '../mesos/frameworks/types.ts';
 import { decideActionEntry } from '../controllers/journal/decideActionEntry.ts';
 import { decideEventEntry } from '../controllers/journal/decideEventEntry.ts';
 import { decideObjectEntry, type SpecObject } from '../controllers/journal/decideObjectEntry.ts';
@@ -8,7 +8,7 @@ import {
 } from '../controllers/journal/decideSharedPodEntries.ts';
 import { decideRemovalEntry, decideTaskEntry } from '../controllers/journal/decideTaskEntry.ts';
 import { decideWriteEntries } from '../controllers/journal/decideWriteEntries.ts';
-import type { WrittenCall } from '../controllers/operatorCalls/types.ts';
+import type { WrittenCall } from '../mesos/calls/types.ts';
 import { findJob } from '../scheduler/preemption/records.ts';
 import type { ChangeCauses } from '../runtime/changeCauses.ts';
 import { mezzoCaches, type World } from '../runtime/world.ts';

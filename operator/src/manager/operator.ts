@@ -1,8 +1,8 @@
 import { createUsageBoard, type UsageBoard } from '../capacity/usage.ts';
-import type { ClusterListener, ClusterView } from '../controllers/clusterView/types.ts';
-import type { FrameworkHub } from '../controllers/framework/hub.ts';
-import type { FrameworkAuthorizer } from '../controllers/framework/types.ts';
-import type { WrittenCall } from '../controllers/operatorCalls/types.ts';
+import type { ClusterListener, ClusterView } from '../mesos/state/types.ts';
+import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
+import type { FrameworkAuthorizer } from '../mesos/frameworks/types.ts';
+import type { WrittenCall } from '../mesos/calls/types.ts';
 import type { Views } from '../views/types.ts';
 import type { CancelTimer, Clock } from '../../../common/ports/clock.ts';
 import type { IdSource } from '../../../common/ports/idSource.ts';

@@ -1,4 +1,4 @@
-import type { FrameworkHubConfig } from '../controllers/framework/types.ts';
+import type { FrameworkHubConfig } from '../mesos/frameworks/types.ts';
 import type { VolumeConfig } from '../reservations/volumes/folderPod.ts';
 import type { PriorityClasses } from '../../../common/model/job.ts';
 

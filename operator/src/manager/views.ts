@@ -1,6 +1,6 @@
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
-import type { FrameworkHub } from '../controllers/framework/hub.ts';
+import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
 import { clusterHealth } from '../views/gatherHealth.ts';
 import {
   agentViews,

@@ -14,7 +14,7 @@ import {
 import { hasEndedFirst } from './endedFirst.ts';
 import { diedUnhealthy } from './taskHealth.ts';
 import { timeOf } from './taskView.ts';
-import type { EndCause } from '../controllers/framework/status/endings.ts';
+import type { EndCause } from '../mesos/frameworks/status/endings.ts';
 
 export interface TaskEnd {
   readonly cause: EndCause;

@@ -2,7 +2,7 @@ import { afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { freePorts } from '../../../local-cluster/support/freePorts.ts';
 import { waitFor } from '../../../local-cluster/support/waitFor.ts';
-import { executorViewOf } from '../../../operator/src/controllers/framework/executor/executorRecord.ts';
+import { executorViewOf } from '../../../operator/src/mesos/frameworks/executor/executorRecord.ts';
 import { ForeignProgram } from '../../support/foreignProgram.ts';
 import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { MesosFrameworkClient } from '../../support/mesosFrameworkClient.ts';

@@ -1,12 +1,12 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
 import { createAccessReview } from '../../../common/access/accessReview.ts';
-import { principalNamed } from '../../../operator/src/controllers/framework/pod/askedPrivileges.ts';
-import type { PodContext } from '../../../operator/src/controllers/framework/pod/podContext.ts';
+import { principalNamed } from '../../../operator/src/mesos/frameworks/pod/askedPrivileges.ts';
+import type { PodContext } from '../../../operator/src/mesos/frameworks/pod/podContext.ts';
 import {
   PRIVILEGES,
   type Privilege,
-} from '../../../operator/src/controllers/framework/pod/privileges.ts';
+} from '../../../operator/src/mesos/frameworks/pod/privileges.ts';
 import { isKubeError } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';

@@ -3,7 +3,7 @@ import type { Feed } from '../../views/feed/feed.ts';
 import type { FeedAccess } from '../../views/feed/feedAccess.ts';
 import type { FeedChanges } from '../../views/feed/feedChanges.ts';
 import type { FeedRun } from '../../views/feed/feedRun.ts';
-import type { Principal } from '../../controllers/framework/types.ts';
+import type { Principal } from '../../mesos/frameworks/types.ts';
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';

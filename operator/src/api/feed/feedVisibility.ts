@@ -1,5 +1,5 @@
 import type { FeedAccess } from '../../views/feed/feedAccess.ts';
-import type { Principal } from '../../controllers/framework/types.ts';
+import type { Principal } from '../../mesos/frameworks/types.ts';
 import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
 import type { AccessQuestion, AccessReviewer } from '../../../../common/access/accessReview.ts';
 import { isAllowed, namespacesOf } from '../operatorApi/visibility.ts';

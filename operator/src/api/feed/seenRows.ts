@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
 import type { FeedAccess } from '../../views/feed/feedAccess.ts';
-import type { Principal } from '../../controllers/framework/types.ts';
+import type { Principal } from '../../mesos/frameworks/types.ts';
 import type { RouteContext } from '../context.ts';
 import { sendError } from '../errors.ts';
 import { markPartial } from '../../../../common/http/markPartial.ts';

@@ -1,6 +1,6 @@
 import { type Request, type Response, Router } from 'express';
-import { BUCKETS, type ClusterView, type ViewedTask } from '../../controllers/clusterView/types.ts';
-import type { Principal } from '../../controllers/framework/types.ts';
+import { BUCKETS, type ClusterView, type ViewedTask } from '../../mesos/state/types.ts';
+import type { Principal } from '../../mesos/frameworks/types.ts';
 import {
   AGENT_VIEW_PATH,
   type AgentView,

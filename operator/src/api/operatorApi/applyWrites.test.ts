@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { decideWeights } from '../../controllers/operatorCalls/decideWeights.ts';
-import type { PlannedWrite } from '../../controllers/operatorCalls/types.ts';
+import { decideWeights } from '../../mesos/calls/decideWeights.ts';
+import type { PlannedWrite } from '../../mesos/calls/types.ts';
 import { KubeApiError, type KubeErrorCode, type WriteOptions } from '../../../../common/ports/kubeApi.ts';
 import { FRAMEWORKS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import type { AccessQuestion } from '../../../../common/access/accessReview.ts';

@@ -1,5 +1,5 @@
-import type { Principal } from '../../controllers/framework/types.ts';
-import type { CallRefusal, PlannedWrite } from '../../controllers/operatorCalls/types.ts';
+import type { Principal } from '../../mesos/frameworks/types.ts';
+import type { CallRefusal, PlannedWrite } from '../../mesos/calls/types.ts';
 import {
   isKubeError,
   type KubeApi,

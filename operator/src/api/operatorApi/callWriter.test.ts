@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
-import type { WriteCall } from '../../controllers/operatorCalls/planCall.ts';
-import type { WrittenCall } from '../../controllers/operatorCalls/types.ts';
+import type { WriteCall } from '../../mesos/calls/planCall.ts';
+import type { WrittenCall } from '../../mesos/calls/types.ts';
 import { KubeApiError, type KubeObject, type WriteOptions } from '../../../../common/ports/kubeApi.ts';
 import type { RouteContext } from '../context.ts';
 import { createCallWriter } from './callWriter.ts';

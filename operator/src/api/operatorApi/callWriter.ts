@@ -1,6 +1,6 @@
-import type { Principal } from '../../controllers/framework/types.ts';
-import { planCall, type WriteCall } from '../../controllers/operatorCalls/planCall.ts';
-import type { CallRefusal } from '../../controllers/operatorCalls/types.ts';
+import type { Principal } from '../../mesos/frameworks/types.ts';
+import { planCall, type WriteCall } from '../../mesos/calls/planCall.ts';
+import type { CallRefusal } from '../../mesos/calls/types.ts';
 import { type BackOff, backOffMs } from '../../../../common/model/backOff.ts';
 import { sleep } from '../../../../common/ports/clock.ts';
 import type { OperatorCallType } from '../../../../common/schema/mesos/operatorCall.ts';

@@ -1,5 +1,5 @@
-import type { ClusterView, ViewedTask } from '../../controllers/clusterView/types.ts';
-import type { Principal } from '../../controllers/framework/types.ts';
+import type { ClusterView, ViewedTask } from '../../mesos/state/types.ts';
+import type { Principal } from '../../mesos/frameworks/types.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { OPERATOR_EVENT_CODEC } from '../../../../common/schema/mesos/operatorCodec.ts';
 import type { WireObject } from '../../../../common/schema/mesos/proto/types.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { ClusterView, ViewedTask } from '../../controllers/clusterView/types.ts';
+import type { ClusterView, ViewedTask } from '../../mesos/state/types.ts';
 import { diffEvents } from './diffEvents.ts';
 
 const task = (id: string, state: ViewedTask['state']): ViewedTask => ({

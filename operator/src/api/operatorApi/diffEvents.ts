@@ -4,7 +4,7 @@ import {
   type ViewedAgent,
   type ViewedFramework,
   type ViewedTask,
-} from '../../controllers/clusterView/types.ts';
+} from '../../mesos/state/types.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
 
 /** A change between two views of the cluster, as a Mesos event. */

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { viewedExecutors } from '../../controllers/clusterView/gatherExecutors.ts';
-import type { ClusterView } from '../../controllers/clusterView/types.ts';
+import { viewedExecutors } from '../../mesos/state/gatherExecutors.ts';
+import type { ClusterView } from '../../mesos/state/types.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { AccessReviewer } from '../../../../common/access/accessReview.ts';

@@ -1,6 +1,6 @@
-import type { Holding } from '../../controllers/clusterView/types.ts';
-import type { PortRange } from '../../controllers/framework/pod/podConfig.ts';
-import { joined } from '../../controllers/framework/pod/portRanges.ts';
+import type { Holding } from '../../mesos/state/types.ts';
+import type { PortRange } from '../../mesos/frameworks/pod/podConfig.ts';
+import { joined } from '../../mesos/frameworks/pod/portRanges.ts';
 import { add, type Resources } from '../../../../common/model/resources.ts';
 import { scalarFromAmount } from '../../../../common/schema/mesos/resource.ts';
 

@@ -5,8 +5,8 @@ import {
   type ViewedAgent,
   type ViewedFramework,
   type ViewedTask,
-} from '../../controllers/clusterView/types.ts';
-import { indexOf } from '../../controllers/clusterView/viewIndex.ts';
+} from '../../mesos/state/types.ts';
+import { indexOf } from '../../mesos/state/viewIndex.ts';
 import { subtract, sumOf } from '../../../../common/model/resources.ts';
 import type { MesosTaskState } from '../../../../common/schema/mesos/event.ts';
 import { MESOS_VERSION } from '../../../../common/schema/mesos/version.ts';

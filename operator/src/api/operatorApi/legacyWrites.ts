@@ -1,6 +1,6 @@
 import { type Request, type RequestHandler, type Response, Router } from 'express';
-import type { Principal } from '../../controllers/framework/types.ts';
-import type { WriteCall } from '../../controllers/operatorCalls/planCall.ts';
+import type { Principal } from '../../mesos/frameworks/types.ts';
+import type { WriteCall } from '../../mesos/calls/planCall.ts';
 import { ok, type Result, refuse } from '../../../../common/model/result.ts';
 import { type OperatorCallType, parseOperatorCall } from '../../../../common/schema/mesos/operatorCall.ts';
 import type { RouteContext } from '../context.ts';

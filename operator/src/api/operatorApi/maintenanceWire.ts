@@ -3,7 +3,7 @@ import type {
   ViewedAgent,
   ViewedInverseAnswer,
   ViewedWindow,
-} from '../../controllers/clusterView/types.ts';
+} from '../../mesos/state/types.ts';
 
 /** JSON of Mesos's `maintenance.Schedule` and `maintenance.ClusterStatus`, the same in both versions of its API. */
 

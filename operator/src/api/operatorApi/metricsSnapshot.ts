@@ -5,7 +5,7 @@ import {
   type ViewedAgent,
   type ViewedFramework,
   type ViewedRole,
-} from '../../controllers/clusterView/types.ts';
+} from '../../mesos/state/types.ts';
 import { add, type Resources, sumOf } from '../../../../common/model/resources.ts';
 import { scalarFromAmount } from '../../../../common/schema/mesos/resource.ts';
 import { systemFigures } from '../../../../common/http/systemFigures.ts';

@@ -4,13 +4,13 @@ import { clusterOf } from '../../../../test/support/clusterOf.ts';
 import { launchOf, silentLog, taskInfo } from '../../../../test/support/frameworkHarness.ts';
 import { nodeOf, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { createUsageBoard } from '../../capacity/usage.ts';
-import { departedTasks } from '../../controllers/clusterView/departedTasks.ts';
+import { departedTasks } from '../../mesos/state/departedTasks.ts';
 import type {
   ClusterListener,
   ClusterView,
   ViewedTask,
-} from '../../controllers/clusterView/types.ts';
-import type { AccessVerdict } from '../../controllers/framework/types.ts';
+} from '../../mesos/state/types.ts';
+import type { AccessVerdict } from '../../mesos/frameworks/types.ts';
 import { frameworkId } from '../../../../common/model/ids.ts';
 import type { KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import { Cache } from '../../runtime/cache.ts';

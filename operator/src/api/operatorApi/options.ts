@@ -1,5 +1,5 @@
-import type { ClusterListener, ClusterView } from '../../controllers/clusterView/types.ts';
-import type { WrittenCall } from '../../controllers/operatorCalls/types.ts';
+import type { ClusterListener, ClusterView } from '../../mesos/state/types.ts';
+import type { WrittenCall } from '../../mesos/calls/types.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { AccessReviewer } from '../../../../common/access/accessReview.ts';
 import type { MasterFacts } from './masterFacts.ts';

@@ -1,4 +1,4 @@
-import type { ClusterView } from '../../controllers/clusterView/types.ts';
+import type { ClusterView } from '../../mesos/state/types.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
 import { quantities } from './legacyResources.ts';
 

@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
-import type { ClusterView } from '../../controllers/clusterView/types.ts';
-import type { Principal } from '../../controllers/framework/types.ts';
+import type { ClusterView } from '../../mesos/state/types.ts';
+import type { Principal } from '../../mesos/frameworks/types.ts';
 import type { RouteContext } from '../context.ts';
 import { markPartial } from '../../../../common/http/markPartial.ts';
 import { visibilityFor, visiblePart } from './visibility.ts';

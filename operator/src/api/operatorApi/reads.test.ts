@@ -5,8 +5,8 @@ import type {
   ClusterView,
   ViewedFramework,
   ViewedTask,
-} from '../../controllers/clusterView/types.ts';
-import type { AccessVerdict } from '../../controllers/framework/types.ts';
+} from '../../mesos/state/types.ts';
+import type { AccessVerdict } from '../../mesos/frameworks/types.ts';
 import type { AccessQuestion } from '../../../../common/access/accessReview.ts';
 
 const GIB = 2 ** 30;

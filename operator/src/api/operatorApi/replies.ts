@@ -1,4 +1,4 @@
-import type { ClusterView } from '../../controllers/clusterView/types.ts';
+import type { ClusterView } from '../../mesos/state/types.ts';
 import type { OperatorCallType } from '../../../../common/schema/mesos/operatorCall.ts';
 import type { WireObject } from '../../../../common/schema/mesos/proto/types.ts';
 import { MESOS_VERSION } from '../../../../common/schema/mesos/version.ts';

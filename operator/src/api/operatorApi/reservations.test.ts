@@ -6,7 +6,7 @@ import {
   startOperatorApi,
 } from '../../../../test/support/operatorApiHarness.ts';
 import { RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { planCall, type WriteCall } from '../../controllers/operatorCalls/planCall.ts';
+import { planCall, type WriteCall } from '../../mesos/calls/planCall.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';

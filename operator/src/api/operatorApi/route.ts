@@ -1,6 +1,6 @@
 import { type Request, type Response, Router } from 'express';
-import type { Principal } from '../../controllers/framework/types.ts';
-import type { WriteCall } from '../../controllers/operatorCalls/planCall.ts';
+import type { Principal } from '../../mesos/frameworks/types.ts';
+import type { WriteCall } from '../../mesos/calls/planCall.ts';
 import { parseOperatorCall, parseOperatorProtoCall } from '../../../../common/schema/mesos/operatorCall.ts';
 import { OPERATOR_REPLY_CODEC } from '../../../../common/schema/mesos/operatorCodec.ts';
 import type { WireObject } from '../../../../common/schema/mesos/proto/types.ts';

@@ -3,8 +3,8 @@ import type {
   ClusterListener,
   ClusterView,
   ViewedTask,
-} from '../../controllers/clusterView/types.ts';
-import type { Principal } from '../../controllers/framework/types.ts';
+} from '../../mesos/state/types.ts';
+import type { Principal } from '../../mesos/frameworks/types.ts';
 import { type CancelTimer, type Clock, sleep } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { WireObject } from '../../../../common/schema/mesos/proto/types.ts';

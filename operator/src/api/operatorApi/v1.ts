@@ -6,8 +6,8 @@ import {
   type ViewedFramework,
   type ViewedStatus,
   type ViewedTask,
-} from '../../controllers/clusterView/types.ts';
-import { indexOf } from '../../controllers/clusterView/viewIndex.ts';
+} from '../../mesos/state/types.ts';
+import { indexOf } from '../../mesos/state/viewIndex.ts';
 import { sumOf } from '../../../../common/model/resources.ts';
 import { ipToMesosInt } from '../../../../common/schema/mesos/event.ts';
 import type { WireObject } from '../../../../common/schema/mesos/proto/types.ts';

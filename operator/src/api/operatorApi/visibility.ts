@@ -2,8 +2,8 @@ import type {
   ClusterView,
   ViewedFramework,
   ViewedTask,
-} from '../../controllers/clusterView/types.ts';
-import type { AccessVerdict, Principal } from '../../controllers/framework/types.ts';
+} from '../../mesos/state/types.ts';
+import type { AccessVerdict, Principal } from '../../mesos/frameworks/types.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import {
   AGENTS,

@@ -2,9 +2,9 @@ import type {
   Holding,
   ViewedAgent,
   ViewedReservation,
-} from '../../controllers/clusterView/types.ts';
-import type { PortRange } from '../../controllers/framework/pod/podConfig.ts';
-import { PORTS } from '../../controllers/framework/pod/ports.ts';
+} from '../../mesos/state/types.ts';
+import type { PortRange } from '../../mesos/frameworks/pod/podConfig.ts';
+import { PORTS } from '../../mesos/frameworks/pod/ports.ts';
 import { min, type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
 import { scalarFromAmount } from '../../../../common/schema/mesos/resource.ts';
 

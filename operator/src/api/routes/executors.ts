@@ -1,7 +1,7 @@
 import { type Request, type Response, Router } from 'express';
 import type { z } from 'zod';
-import type { AgentSink } from '../../controllers/framework/executor/executorLinks.ts';
-import type { FrameworkHub } from '../../controllers/framework/hub.ts';
+import type { AgentSink } from '../../mesos/frameworks/executor/executorLinks.ts';
+import type { FrameworkHub } from '../../mesos/frameworks/hub.ts';
 import {
   EXECUTOR_CALL_PATH,
   EXECUTOR_LINK_PATH,

@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Principal } from '../../controllers/framework/types.ts';
+import type { Principal } from '../../mesos/frameworks/types.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { AuthOutcome } from '../auth/types.ts';
 import type { Leadership, RouteContext } from '../context.ts';

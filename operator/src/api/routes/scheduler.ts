@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { CallOutcome } from '../../controllers/framework/calls.ts';
-import type { FrameworkHub } from '../../controllers/framework/hub.ts';
-import type { UpdateOutcome } from '../../controllers/framework/registration/subscriptions.ts';
-import type { Principal } from '../../controllers/framework/types.ts';
+import type { CallOutcome } from '../../mesos/frameworks/calls.ts';
+import type { FrameworkHub } from '../../mesos/frameworks/hub.ts';
+import type { UpdateOutcome } from '../../mesos/frameworks/registration/subscriptions.ts';
+import type { Principal } from '../../mesos/frameworks/types.ts';
 import { type Call, type CallOf, parseCall, parseProtoCall } from '../../../../common/schema/mesos/call.ts';
 import type { FrameworkInfo } from '../../../../common/schema/mesos/framework.ts';
 import type { RouteContext } from '../context.ts';

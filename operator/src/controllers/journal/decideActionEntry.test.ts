@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { frameworkId } from '../../../../common/model/ids.ts';
 import { parseCall } from '../../../../common/schema/mesos/call.ts';
-import type { ActingCall, ActingFramework, FrameworkAction } from '../framework/types.ts';
+import type { ActingCall, ActingFramework, FrameworkAction } from '../../mesos/frameworks/types.ts';
 import { decideActionEntry } from './decideActionEntry.ts';
 
 const framework: ActingFramework = {

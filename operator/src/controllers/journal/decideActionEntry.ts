@@ -2,7 +2,7 @@ import type { Resources } from '../../../../common/model/resources.ts';
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import { MAX_ID_LENGTH } from '../../../../common/schema/mesos/framework.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
-import type { ActingCall, ActingFramework, FrameworkAction } from '../framework/types.ts';
+import type { ActingCall, ActingFramework, FrameworkAction } from '../../mesos/frameworks/types.ts';
 import type { ReservationOperation } from '../../reservations/planOperation.ts';
 import type { VolumeOperation, VolumeRequest } from '../../reservations/planVolume.ts';
 

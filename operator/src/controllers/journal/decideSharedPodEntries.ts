@@ -3,14 +3,14 @@ import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { MesosTaskState } from '../../../../common/schema/mesos/event.ts';
-import { endStatus } from '../framework/executor/executorEntry.ts';
+import { endStatus } from '../../mesos/frameworks/executor/executorEntry.ts';
 import {
   type ExecutorView,
   executorViewOf,
   type StoredStatus,
-} from '../framework/executor/executorRecord.ts';
-import { podTasks } from '../framework/pod/podMetadata.ts';
-import { updatesOf } from '../framework/status/podUpdates.ts';
+} from '../../mesos/frameworks/executor/executorRecord.ts';
+import { podTasks } from '../../mesos/frameworks/pod/podMetadata.ts';
+import { updatesOf } from '../../mesos/frameworks/status/podUpdates.ts';
 import { stateOf } from '../../tasks/containerFacts.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { MAX_OUTPUT_LENGTH } from './decideTaskEntry.ts';

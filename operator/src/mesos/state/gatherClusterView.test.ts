@@ -15,8 +15,8 @@ import {
   ROLES,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { TASK_STATES } from '../../../../common/model/taskState.ts';
-import { frameworkObjectName } from '../framework/names.ts';
-import type { FrameworkSummary } from '../framework/types.ts';
+import { frameworkObjectName } from '../frameworks/names.ts';
+import type { FrameworkSummary } from '../frameworks/types.ts';
 import { gatherClusterView } from './gatherClusterView.ts';
 import { MESOS_STATES } from './mesosTaskState.ts';
 import { BUCKETS, type ClusterView } from './types.ts';

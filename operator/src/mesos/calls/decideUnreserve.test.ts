@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { ClusterView } from '../clusterView/types.ts';
+import type { ClusterView } from '../state/types.ts';
 import { decideUnreserve } from './decideReserve.ts';
 
 const part = (name: string, wanted: object, volume?: string): object => ({

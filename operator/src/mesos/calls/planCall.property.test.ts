@@ -8,7 +8,7 @@ import {
 } from '../../../../common/schema/mesos/operatorCall.ts';
 import { OPERATOR_CALL_CODEC } from '../../../../common/schema/mesos/operatorCodec.ts';
 import { MASTER_TABLES } from '../../../../common/schema/mesos/proto/tables/master.ts';
-import type { ClusterView } from '../clusterView/types.ts';
+import type { ClusterView } from '../state/types.ts';
 import { planCall, type WriteCall } from './planCall.ts';
 
 const TYPES = Object.keys(MASTER_TABLES.enums['master.Call.Type']);

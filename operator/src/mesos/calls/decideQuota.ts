@@ -6,7 +6,7 @@ import type { OperatorCallOf, QuotaConfig } from '../../../../common/schema/meso
 import { amountFromScalar } from '../../../../common/schema/mesos/resource.ts';
 import { QUOTAS } from '../../../../common/schema/mezzoKinds.ts';
 import { formatQuantity, formatResources } from '../../../../common/schema/quantity.ts';
-import type { ClusterView, ViewedRole } from '../clusterView/types.ts';
+import type { ClusterView, ViewedRole } from '../state/types.ts';
 import { creation, refuseAs } from './planning.ts';
 import type { CallPlan, CallRefusal, PlannedWrite } from './types.ts';
 

@@ -4,7 +4,7 @@ import { isWholeThousandths, MAX_WEIGHT, MIN_WEIGHT } from '../../../../common/s
 import { printable, roleFault } from '../../../../common/schema/mesos/framework.ts';
 import type { OperatorCallOf } from '../../../../common/schema/mesos/operatorCall.ts';
 import { ROLES } from '../../../../common/schema/mezzoKinds.ts';
-import type { ClusterView } from '../clusterView/types.ts';
+import type { ClusterView } from '../state/types.ts';
 import { creation, refuseAs } from './planning.ts';
 import type { CallPlan, PlannedWrite } from './types.ts';
 

@@ -14,7 +14,7 @@ import type { OperatorCallOf, OperatorResource } from '../../../../common/schema
 import { amountFromScalar } from '../../../../common/schema/mesos/resource.ts';
 import { RESERVATIONS } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
-import { BUCKETS, type ClusterView, type ViewedAgent } from '../clusterView/types.ts';
+import { BUCKETS, type ClusterView, type ViewedAgent } from '../state/types.ts';
 import { onSeveralAgents } from '../../reservations/planOperation.ts';
 import { creation, refuseAs } from './planning.ts';
 import type { CallPlan, CallRefusal, PlannedWrite } from './types.ts';

@@ -11,8 +11,8 @@ import {
   type ClusterView,
   type ViewedAgent,
   type ViewedTask,
-} from '../clusterView/types.ts';
-import { type VolumeOperationType, volumesAsked } from '../framework/accept/volumeOperations.ts';
+} from '../state/types.ts';
+import { type VolumeOperationType, volumesAsked } from '../frameworks/accept/volumeOperations.ts';
 import type { ReservationChange } from '../../reservations/planOperation.ts';
 import { planVolume } from '../../reservations/planVolume.ts';
 import { usedByReservation } from '../../reservations/reservedUse.ts';

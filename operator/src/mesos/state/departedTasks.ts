@@ -1,8 +1,8 @@
 import type { CacheEvent } from '../../runtime/cache.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
-import { executorViewOf } from '../framework/executor/executorRecord.ts';
-import { updatesOf } from '../framework/status/podUpdates.ts';
+import { executorViewOf } from '../frameworks/executor/executorRecord.ts';
+import { updatesOf } from '../frameworks/status/podUpdates.ts';
 import { viewedTasks } from './gatherTasks.ts';
 import { BUCKETS, type ViewedTask } from './types.ts';
 

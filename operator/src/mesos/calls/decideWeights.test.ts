@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { ClusterView } from '../clusterView/types.ts';
+import type { ClusterView } from '../state/types.ts';
 import { decideWeights } from './decideWeights.ts';
 
 const VIEW: ClusterView = {

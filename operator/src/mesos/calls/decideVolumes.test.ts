@@ -4,7 +4,7 @@ import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { FrameworkHarness } from '../../../../test/support/frameworkHarness.ts';
 import { parseOperatorCall } from '../../../../common/schema/mesos/operatorCall.ts';
 import { RESERVATIONS, type ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { ClusterView } from '../clusterView/types.ts';
+import type { ClusterView } from '../state/types.ts';
 import { DESTROYED } from '../../reservations/volumeObjects.ts';
 import { planCall, type WriteCall } from './planCall.ts';
 import type { CallPlan, PlannedWrite } from './types.ts';

@@ -1,5 +1,5 @@
 import type { OperatorCall, OperatorCallType } from '../../../../common/schema/mesos/operatorCall.ts';
-import type { ClusterView } from '../clusterView/types.ts';
+import type { ClusterView } from '../state/types.ts';
 import {
   decideDeactivate,
   decideDrain,

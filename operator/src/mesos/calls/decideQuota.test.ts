@@ -3,8 +3,8 @@ import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { FRAMEWORKS, QUOTAS, type QuotaObject, ROLES } from '../../../../common/schema/mezzoKinds.ts';
-import { gatherClusterView } from '../clusterView/gatherClusterView.ts';
-import type { ClusterView } from '../clusterView/types.ts';
+import { gatherClusterView } from '../state/gatherClusterView.ts';
+import type { ClusterView } from '../state/types.ts';
 import { decideQuota, decideSetQuota } from './decideQuota.ts';
 
 /** One agent of 4 CPUs; a task of `a/x` holds one of them, and neither `a` nor `a/x` has an object. */

@@ -5,17 +5,17 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { MesosTaskState } from '../../../../common/schema/mesos/event.ts';
 import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
-import { portsIn } from '../framework/executor/executorPorts.ts';
+import { portsIn } from '../frameworks/executor/executorPorts.ts';
 import {
   type ExecutorView,
   executorViewOf,
   newestState,
-} from '../framework/executor/executorRecord.ts';
-import { type PodTask, podTasks } from '../framework/pod/podMetadata.ts';
-import { hostPortsOf, rangesOf } from '../framework/pod/portRanges.ts';
-import { amountsOf } from '../framework/pod/taskResources.ts';
-import { containerIdOf } from '../framework/status/wireStatus.ts';
-import type { FrameworkSummary } from '../framework/types.ts';
+} from '../frameworks/executor/executorRecord.ts';
+import { type PodTask, podTasks } from '../frameworks/pod/podMetadata.ts';
+import { hostPortsOf, rangesOf } from '../frameworks/pod/portRanges.ts';
+import { amountsOf } from '../frameworks/pod/taskResources.ts';
+import { containerIdOf } from '../frameworks/status/wireStatus.ts';
+import type { FrameworkSummary } from '../frameworks/types.ts';
 import { TASK_CONTAINER } from '../../tasks/containerFacts.ts';
 import { verdictOf } from '../../tasks/taskHealth.ts';
 import { isTaskPod, splitRevocable, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
