@@ -15,7 +15,7 @@ export const PROGRAMS = {
   fetcher: 'images/fetcher/main.ts',
   console: 'console/server/main.ts',
   // A thread of the operator, which loads it from its own folder.
-  journal: 'operator/src/store/journal/thread.ts',
+  journal: 'operator/src/journal/store/thread.ts',
 } as const;
 
 export type Program = keyof typeof PROGRAMS;

@@ -13,7 +13,7 @@ const SOURCES = {
   down: 'local-cluster/down.ts',
   framework: 'local-cluster/examples/framework.ts',
   operator: 'operator/src/main.ts',
-  journal: 'operator/src/store/journal/thread.ts',
+  journal: 'operator/src/journal/store/thread.ts',
   agent: 'agent-daemonset/src/main.ts',
   console: 'console/server/main.ts',
   fetcher: 'images/fetcher/main.ts',

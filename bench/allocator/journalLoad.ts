@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ChangeCauses } from '../../operator/src/runtime/changeCauses.ts';
 import { mezzoCaches, type World } from '../../operator/src/runtime/world.ts';
-import { JournalSource } from '../../operator/src/manager/journalSource.ts';
+import { JournalSource } from '../../operator/src/journal/journalSource.ts';
 import type { Clock } from '../../common/ports/clock.ts';
-import { JournalBuffer } from '../../operator/src/runtime/journalBuffer.ts';
+import { JournalBuffer } from '../../operator/src/journal/journalBuffer.ts';
 import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
-import { createThreadJournal } from '../../operator/src/store/journal/threadJournal.ts';
+import { createThreadJournal } from '../../operator/src/journal/store/threadJournal.ts';
 import { silentLog } from '../../test/support/frameworkHarness.ts';
 
 const EVERY_MS = 10;

@@ -13,7 +13,7 @@ import { LIMIT_USAGE, limitsOf } from './limitFlags.ts';
 import type { PriorityClasses } from '../../common/model/job.ts';
 import type { Result } from '../../common/model/result.ts';
 import { priorityClassesOf } from './priorityClassFlag.ts';
-import type { JournalPlace } from './store/journal/journalPlace.ts';
+import type { JournalPlace } from './journal/store/journalPlace.ts';
 
 /** The flags of the operator, with their defaults. */
 export interface Flags {

@@ -1,5 +1,5 @@
 import { type Environment, type GivenFlags, WrongFlag } from '../../common/system/givenFlags.ts';
-import { type JournalPlace, PLACE_RULE, placeOf } from './store/journal/journalPlace.ts';
+import { type JournalPlace, PLACE_RULE, placeOf } from './journal/store/journalPlace.ts';
 
 /** Parses the journal's location. Errors never repeat the value, which may contain a password. */
 export function journalOf(given: GivenFlags, environment: Environment): JournalPlace | undefined {

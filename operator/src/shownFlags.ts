@@ -1,5 +1,5 @@
 import type { Flags } from './flags.ts';
-import { shownPlace } from './store/journal/journalPlace.ts';
+import { shownPlace } from './journal/store/journalPlace.ts';
 
 /** The flags as Mesos reports them: text by name. Those that name secrets are paths; the journal's password is left out. */
 export function shownFlags({ limits, journal, ...flags }: Flags): {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Journal } from '../../common/ports/journal.ts';
-import { createSqlJournal } from '../../operator/src/store/journal/sqlJournal.ts';
+import { createSqlJournal } from '../../operator/src/journal/store/sqlJournal.ts';
 import { serveOperator } from '../support/wholeOperator.ts';
 import { isSince, type Release, storedObjects, writeStoredJournal } from './release.ts';
 import { openStoredCluster, type StoredCluster } from './storedCluster.ts';

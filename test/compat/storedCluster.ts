@@ -2,7 +2,7 @@ import type { Operator } from '../../operator/src/manager/operator.ts';
 import { LABEL } from '../../common/model/labels.ts';
 import type { Journal } from '../../common/ports/journal.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
-import { JournalBuffer } from '../../operator/src/runtime/journalBuffer.ts';
+import { JournalBuffer } from '../../operator/src/journal/journalBuffer.ts';
 import { KIND_TABLE } from '../../common/schema/kindTable.ts';
 import {
   CONFIG_MAPS,

@@ -8,7 +8,7 @@ import { DEFAULT_CONFIG } from '../../operator/src/manager/operatorConfig.ts';
 import type { Clock } from '../../common/ports/clock.ts';
 import type { Journal } from '../../common/ports/journal.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
-import { JournalBuffer } from '../../operator/src/runtime/journalBuffer.ts';
+import { JournalBuffer } from '../../operator/src/journal/journalBuffer.ts';
 import { NODES } from '../../common/schema/kubeKinds.ts';
 import { API_VERSION } from '../../common/schema/mezzoKinds.ts';
 import { createSystemIds } from '../../common/system/systemIds.ts';

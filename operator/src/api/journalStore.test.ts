@@ -6,8 +6,8 @@ import { describeJournal, entry, refuseRoleIn } from '../../../test/contract/jou
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import type { Journal } from '../../../common/ports/journal.ts';
 import { JOURNAL_CALL_PATH } from '../../../common/schema/http/journalCall.ts';
-import { createHttpJournal } from '../store/journal/httpJournal.ts';
-import { createSqlJournal } from '../store/journal/sqlJournal.ts';
+import { createHttpJournal } from '../journal/store/httpJournal.ts';
+import { createSqlJournal } from '../journal/store/sqlJournal.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { createAuthenticator } from './auth/authenticator.ts';
 import { createJournalStoreApp } from './journalStore.ts';

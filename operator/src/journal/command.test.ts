@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { entry } from '../../../test/contract/journal.contract.ts';
-import { createSqlJournal } from '../store/journal/sqlJournal.ts';
+import { createSqlJournal } from './store/sqlJournal.ts';
 import { type JournalTools, journalCommand } from './command.ts';
 
 describe('operator journal', () => {

@@ -4,8 +4,8 @@ import { parseArgs } from 'node:util';
 import { type Environment, withoutPasswords } from '../../../common/system/givenFlags.ts';
 import { ok, type Result, refuse } from '../../../common/model/result.ts';
 import type { Journal } from '../../../common/ports/journal.ts';
-import { copyInto, type JournalCopy, pagesOf } from '../runtime/copyJournal.ts';
-import { PLACE_RULE, placeOf, type SqlPlace } from '../store/journal/journalPlace.ts';
+import { copyInto, type JournalCopy, pagesOf } from './copyJournal.ts';
+import { PLACE_RULE, placeOf, type SqlPlace } from './store/journalPlace.ts';
 import { readLines, writeLines } from './entryLines.ts';
 import { mostBytesOn } from './mostBytesOn.ts';
 

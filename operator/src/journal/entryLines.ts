@@ -2,7 +2,7 @@ import { Readable, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
-import type { JournalPages } from '../runtime/copyJournal.ts';
+import type { JournalPages } from './copyJournal.ts';
 import { SentEntry } from '../../../common/schema/http/journalCall.ts';
 import { faultOf } from '../../../common/schema/mesos/lenient.ts';
 

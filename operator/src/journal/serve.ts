@@ -8,7 +8,7 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { Journal } from '../../../common/ports/journal.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import type { SqlPlace } from '../store/journal/journalPlace.ts';
+import type { SqlPlace } from './store/journalPlace.ts';
 import { mostBytesOn } from './mostBytesOn.ts';
 
 const USAGE = `usage: operator journal serve --file PATH --client NAME [flags]

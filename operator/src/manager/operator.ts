@@ -30,7 +30,7 @@ import {
   createOperatorJournal,
   type JournalSink,
   type OperatorJournal,
-} from './operatorJournal.ts';
+} from '../journal/operatorJournal.ts';
 import { createViews } from './views.ts';
 import { Watches } from './watches.ts';
 

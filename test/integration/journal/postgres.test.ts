@@ -6,9 +6,9 @@ import { Client } from 'pg';
 import { type Postgres, startPostgres } from '../../../local-cluster/postgres.ts';
 import { waitFor } from '../../../local-cluster/support/waitFor.ts';
 import { journalCommand } from '../../../operator/src/journal/command.ts';
-import type { JournalPlace } from '../../../operator/src/store/journal/journalPlace.ts';
-import { createSqlJournal } from '../../../operator/src/store/journal/sqlJournal.ts';
-import { createThreadJournal } from '../../../operator/src/store/journal/threadJournal.ts';
+import type { JournalPlace } from '../../../operator/src/journal/store/journalPlace.ts';
+import { createSqlJournal } from '../../../operator/src/journal/store/sqlJournal.ts';
+import { createThreadJournal } from '../../../operator/src/journal/store/threadJournal.ts';
 import { describeJournal, entry } from '../../contract/journal.contract.ts';
 
 describe('a journal in PostgreSQL', () => {

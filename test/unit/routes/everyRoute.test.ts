@@ -8,7 +8,7 @@ import type { JournalEntry } from '../../../common/ports/journal.ts';
 import { AGENT_REPORT_PATH } from '../../../common/schema/http/agentReport.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { API_VERSION, ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
-import { createSqlJournal } from '../../../operator/src/store/journal/sqlJournal.ts';
+import { createSqlJournal } from '../../../operator/src/journal/store/sqlJournal.ts';
 import { send } from '../../compat/asking.ts';
 import { until } from '../../support/apiHarness.ts';
 import { ConsoleHarness } from '../../support/consoleHarness.ts';

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { ApiHarness } from '../../../../test/support/apiHarness.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
-import { createSqlJournal } from '../../store/journal/sqlJournal.ts';
+import { createSqlJournal } from '../../journal/store/sqlJournal.ts';
 
 const entry = (id: string, timestampMs: number): JournalEntry => ({
   id,

@@ -1,13 +1,13 @@
 import type { ActingFramework, FrameworkAction } from '../mesos/frameworks/types.ts';
-import { decideActionEntry } from '../controllers/journal/decideActionEntry.ts';
-import { decideEventEntry } from '../controllers/journal/decideEventEntry.ts';
-import { decideObjectEntry, type SpecObject } from '../controllers/journal/decideObjectEntry.ts';
+import { decideActionEntry } from './entries/decideActionEntry.ts';
+import { decideEventEntry } from './entries/decideEventEntry.ts';
+import { decideObjectEntry, type SpecObject } from './entries/decideObjectEntry.ts';
 import {
   decideSharedPodEntries,
   isGroupPod,
-} from '../controllers/journal/decideSharedPodEntries.ts';
-import { decideRemovalEntry, decideTaskEntry } from '../controllers/journal/decideTaskEntry.ts';
-import { decideWriteEntries } from '../controllers/journal/decideWriteEntries.ts';
+} from './entries/decideSharedPodEntries.ts';
+import { decideRemovalEntry, decideTaskEntry } from './entries/decideTaskEntry.ts';
+import { decideWriteEntries } from './entries/decideWriteEntries.ts';
 import type { WrittenCall } from '../mesos/calls/types.ts';
 import { findJob } from '../scheduler/preemption/records.ts';
 import type { ChangeCauses } from '../runtime/changeCauses.ts';

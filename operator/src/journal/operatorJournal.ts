@@ -4,11 +4,11 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import type { JournalBuffer } from '../runtime/journalBuffer.ts';
+import type { JournalBuffer } from './journalBuffer.ts';
 import { OwnDeletions } from '../runtime/ownDeletions.ts';
-import { UnwrittenNote, type UnwrittenNoteOptions } from '../runtime/unwrittenNote.ts';
+import { UnwrittenNote, type UnwrittenNoteOptions } from './unwrittenNote.ts';
 import { JournalSource } from './journalSource.ts';
-import type { OperatorConfig } from './operatorConfig.ts';
+import type { OperatorConfig } from '../manager/operatorConfig.ts';
 import { RoleUseMeter, type RoleUseOptions } from './roleUseMeter.ts';
 
 /** Receives entries while this process leads. */
