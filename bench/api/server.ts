@@ -1,7 +1,7 @@
 import type { RequestListener } from 'node:http';
 import { createAuthenticator } from '../../operator/src/api/auth/authenticator.ts';
 import { DEFAULT_LIMITS, type RouteContext } from '../../operator/src/api/context.ts';
-import { schedulerEndpoint } from '../../operator/src/api/routes/scheduler.ts';
+import { schedulerEndpoint } from '../../operator/src/api/mesos/scheduler.ts';
 import { startServer } from '../../common/http/server.ts';
 import { createOperator } from '../../operator/src/manager/operator.ts';
 import { DEFAULT_CONFIG } from '../../operator/src/manager/operatorConfig.ts';

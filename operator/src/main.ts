@@ -8,7 +8,7 @@ import { createBasicCheck } from './api/auth/basic.ts';
 import { createTokenReview } from './api/auth/tokenReview.ts';
 import type { Authenticator } from './api/auth/types.ts';
 import type { Leadership, ProbeResult } from './api/context.ts';
-import { MASTER_CAPABILITIES, type MasterFacts } from './api/operatorApi/masterFacts.ts';
+import { MASTER_CAPABILITIES, type MasterFacts } from './api/mesos/operatorApi/masterFacts.ts';
 import { startServer } from '../../common/http/server.ts';
 import type { FetcherConfig } from './mesos/frameworks/pod/podConfig.ts';
 import type { FrameworkAuthorizer } from './mesos/frameworks/types.ts';

@@ -4,7 +4,7 @@ import { createAuthenticator } from '../../operator/src/api/auth/authenticator.t
 import { createBasicCheck } from '../../operator/src/api/auth/basic.ts';
 import type { CredentialCheck } from '../../operator/src/api/auth/types.ts';
 import type { AppOptions, Leadership } from '../../operator/src/api/context.ts';
-import type { OperatorApiOptions } from '../../operator/src/api/operatorApi/options.ts';
+import type { OperatorApiOptions } from '../../operator/src/api/mesos/operatorApi/options.ts';
 import { type RunningServer, startServer } from '../../common/http/server.ts';
 import type { FrameworkHubConfig } from '../../operator/src/mesos/frameworks/types.ts';
 import type { AgentReport } from '../../common/schema/http/agentReport.ts';

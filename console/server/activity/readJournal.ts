@@ -1,4 +1,4 @@
-import { ReviewUnavailable } from '../../../operator/src/api/operatorApi/visibility.ts';
+import { ReviewUnavailable } from '../../../operator/src/api/mesos/operatorApi/visibility.ts';
 import type { Activity, ActivityEntry } from '../../wire.ts';
 import { OperatorAway, type OperatorClient, OperatorRefusal } from '../feed/operatorClient.ts';
 

@@ -1,5 +1,5 @@
 import type { Request, RequestHandler, Response } from 'express';
-import { ReviewUnavailable } from '../../../operator/src/api/operatorApi/visibility.ts';
+import { ReviewUnavailable } from '../../../operator/src/api/mesos/operatorApi/visibility.ts';
 import { limitOf } from '../../../operator/src/api/routes/guard.ts';
 import { KubeApiError } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';

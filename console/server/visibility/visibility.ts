@@ -1,6 +1,6 @@
 import type { AccessQuestion } from '../../../common/access/accessReview.ts';
 import { JOB_KINDS } from '../../../common/access/entryKind.ts';
-import { namespacesOf } from '../../../operator/src/api/operatorApi/visibility.ts';
+import { namespacesOf } from '../../../operator/src/api/mesos/operatorApi/visibility.ts';
 import {
   FEED_TABLES,
   type FeedRows,

@@ -10,7 +10,7 @@ import type { AgentReport, MemoryShares } from '../../../common/schema/http/agen
 import type { LendingAnswer, LendingReport } from '../../../common/schema/http/lendingReport.ts';
 import type { AccessReviewer } from '../../../common/access/accessReview.ts';
 import type { Authenticator } from './auth/types.ts';
-import type { OperatorApiOptions } from './operatorApi/options.ts';
+import type { OperatorApiOptions } from './mesos/operatorApi/options.ts';
 
 /** The current leader, as far as this process knows. */
 export type Leadership =

@@ -10,9 +10,9 @@ import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import type { AccessReviewer } from '../../../../common/access/accessReview.ts';
 import { markPartial } from '../../../../common/http/markPartial.ts';
 import { JSON_TYPE } from '../../../../common/http/mediaType.ts';
-import type { StoredRecord } from '../operatorApi/storedRecord.ts';
-import { type StreamReader, StreamReaders } from '../operatorApi/streamReaders.ts';
-import { ReviewUnavailable } from '../operatorApi/visibility.ts';
+import type { StoredRecord } from '../streams/storedRecord.ts';
+import { type StreamReader, StreamReaders } from '../streams/streamReaders.ts';
+import { ReviewUnavailable } from '../mesos/operatorApi/visibility.ts';
 import {
   type FeedSnapshot,
   positionRecord,

@@ -4,7 +4,7 @@ import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { FRAMEWORKS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import type { AccessQuestion } from '../../../../common/access/accessReview.ts';
-import { ReviewUnavailable } from '../operatorApi/visibility.ts';
+import { ReviewUnavailable } from '../mesos/operatorApi/visibility.ts';
 import { feedVisibilityFor } from './feedVisibility.ts';
 
 const IN_APPS: FeedAccess = { ref: PODS, namespace: 'apps' };

@@ -1,9 +1,9 @@
 import { Router } from 'express';
 import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
 import type { RouteContext } from '../context.ts';
-import { countStream } from '../countStream.ts';
+import { countStream } from '../streams/countStream.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
-import { ReviewUnavailable } from '../operatorApi/visibility.ts';
+import { ReviewUnavailable } from '../mesos/operatorApi/visibility.ts';
 import { answeredElsewhere, createGuard, limitOf, tooManyRequests } from '../routes/guard.ts';
 import { FeedReaders } from './feedReaders.ts';
 

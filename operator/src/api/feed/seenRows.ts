@@ -4,7 +4,7 @@ import type { Principal } from '../../mesos/frameworks/types.ts';
 import type { RouteContext } from '../context.ts';
 import { sendError } from '../errors.ts';
 import { markPartial } from '../../../../common/http/markPartial.ts';
-import { ReviewUnavailable } from '../operatorApi/visibility.ts';
+import { ReviewUnavailable } from '../mesos/operatorApi/visibility.ts';
 import { type FeedVisibility, feedVisibilityFor } from './feedVisibility.ts';
 
 export interface Caller {

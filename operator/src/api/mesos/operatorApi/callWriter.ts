@@ -1,0 +1,78 @@
+import type { Principal } from '../../../mesos/frameworks/types.ts';
+import { planCall, type WriteCall } from '../../../mesos/calls/planCall.ts';
+import type { CallRefusal } from '../../../mesos/calls/types.ts';
+import { type BackOff, backOffMs } from '../../../../../common/model/backOff.ts';
+import { sleep } from '../../../../../common/ports/clock.ts';
+import type { OperatorCallType } from '../../../../../common/schema/mesos/operatorCall.ts';
+import type { RouteContext } from '../../context.ts';
+import { applyWrites } from './applyWrites.ts';
+
+/** Carries out a write call; undefined when it has succeeded. Throws on unexpected errors. */
+export type CallWriter = (
+  call: WriteCall,
+  principal: Principal,
+) => Promise<CallRefusal | undefined>;
+
+/** Most attempts with a stale plan: controllers update the objects that a call has just changed, so the next call may conflict. */
+const MAX_TRIES = 5;
+const PAUSE: BackOff = { firstMs: 50, longestMs: 400 };
+
+/** Carries out the writes of all routes in sequence, since each is planned from the result of the previous one. */
+export function createCallWriter(context: RouteContext): CallWriter {
+  let last: Promise<unknown> = Promise.resolve();
+  return async (call, principal) => {
+    const perform = async (): Promise<CallRefusal | undefined> => {
+      const { cluster, kube, access, impersonate, onWritten } = context.operatorApi;
+      const nowMs = context.clock.nowMs();
+      const plan = planCall(call, { view: cluster(), principal: principal.name, nowMs });
+      if (!plan.ok) return plan.refusal;
+      const refusal = await applyWrites(plan.value, { kube, access, principal, impersonate });
+      if (refusal === undefined)
+        onWritten?.({ kind: call.kind, principal: principal.name, writes: plan.value });
+      return refusal;
+    };
+    const persist = async (): Promise<CallRefusal | undefined> => {
+      for (let tries = 1; ; tries += 1) {
+        const refusal = await perform();
+        if (refusal?.isStale !== true || tries === MAX_TRIES) return refusal;
+        await sleep(context.clock, backOffMs(PAUSE, tries));
+      }
+    };
+    const turn = last.then(persist);
+    last = turn.catch(() => undefined);
+    const refusal = await turn;
+    context.log.info('operator call', {
+      call: call.kind,
+      principal: principal.name,
+      outcome: refusal?.kind ?? 'done',
+      ...(refusal === undefined ? {} : { reason: refusal.message }),
+    });
+    return refusal;
+  };
+}
+
+/** Calls that are answered before they are complete. */
+const ACCEPTED: ReadonlySet<OperatorCallType> = new Set([
+  'RESERVE_RESOURCES',
+  'UNRESERVE_RESOURCES',
+  'CREATE_VOLUMES',
+  'DESTROY_VOLUMES',
+  'GROW_VOLUME',
+  'SHRINK_VOLUME',
+]);
+
+/** HTTP status of each refusal. */
+const STATUS_OF = {
+  badRequest: 400,
+  forbidden: 403,
+  notFound: 404,
+  conflict: 409,
+  notImplemented: 501,
+  unavailable: 503,
+} as const satisfies Record<CallRefusal['kind'], number>;
+
+/** The HTTP status for the outcome of a call. */
+export function statusOfWrite(kind: OperatorCallType, refusal: CallRefusal | undefined): number {
+  if (refusal !== undefined) return STATUS_OF[refusal.kind];
+  return ACCEPTED.has(kind) ? 202 : 200;
+}

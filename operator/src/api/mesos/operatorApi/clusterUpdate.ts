@@ -1,0 +1,175 @@
+import type { ClusterView, ViewedTask } from '../../../mesos/state/types.ts';
+import type { Principal } from '../../../mesos/frameworks/types.ts';
+import type { Clock } from '../../../../../common/ports/clock.ts';
+import { OPERATOR_EVENT_CODEC } from '../../../../../common/schema/mesos/operatorCodec.ts';
+import type { WireObject } from '../../../../../common/schema/mesos/proto/types.ts';
+import type { AccessReviewer } from '../../../../../common/access/accessReview.ts';
+import { JSON_TYPE, type WireType } from '../../../../../common/http/mediaType.ts';
+import { encodeJsonRecord, frameRecord } from '../../../../../common/http/recordIo.ts';
+import type { ClusterEvent } from './diffEvents.ts';
+import { jsonTexts } from './jsonTexts.ts';
+import { packRecord, type StoredRecord, storedAsIs } from '../../streams/storedRecord.ts';
+import {
+  getAgents,
+  getExecutors,
+  getFrameworks,
+  getState,
+  getTasks,
+  v1Agent,
+  v1Framework,
+  v1FrameworkInfo,
+  v1NewestStatus,
+  v1Task,
+} from './v1.ts';
+import { type Visibility, visibilityFor, visibleFramework, visiblePart } from './visibility.ts';
+
+export interface ObservedChange {
+  readonly view: ClusterView;
+  readonly events: readonly ClusterEvent[];
+  /** Tasks that have left the view. */
+  readonly departed: readonly ViewedTask[];
+}
+
+interface UpdateOptions {
+  readonly access: AccessReviewer;
+  readonly clock: Clock;
+  readonly heartbeatSeconds: number;
+}
+
+/** A view of the cluster and the events since the previous one, encoded once for all callers with the same permissions. */
+export class ClusterUpdate {
+  readonly view: ClusterView;
+  readonly #change: ObservedChange;
+  readonly #options: UpdateOptions;
+  readonly #made = new Map<string, Promise<unknown>>();
+
+  constructor(change: ObservedChange, options: UpdateOptions) {
+    this.view = change.view;
+    this.#change = change;
+    this.#options = options;
+  }
+
+  /** The SUBSCRIBED event with all that the caller may see. Rejects with `ReviewUnavailable` if permissions cannot be reviewed. */
+  async snapshot(principal: Principal, type: WireType): Promise<StoredRecord> {
+    const visibility = await this.#visibility('view', this.view, principal);
+    return await this.#once(`snapshot ${type} ${visibility.key}`, () =>
+      this.#writeSnapshot(visiblePart(this.view, visibility), type),
+    );
+  }
+
+  /** Whether the caller may see the whole cluster. Rejects as `snapshot` does. */
+  async isWholeFor(principal: Principal): Promise<boolean> {
+    return (await this.#visibility('view', this.view, principal)).isWhole;
+  }
+
+  /** The events the caller may see, in order. Rejects as `snapshot` does. */
+  async records(principal: Principal, type: WireType): Promise<readonly StoredRecord[]> {
+    const { view, events, departed } = this.#change;
+    // Departed tasks need the same permissions as present ones.
+    const judged = departed.length === 0 ? view : { ...view, tasks: [...view.tasks, ...departed] };
+    const visibility = await this.#visibility('events', judged, principal);
+    return await this.#once(`events ${type} ${visibility.key}`, () => {
+      const visible = visiblePart(view, visibility);
+      const nowMs = this.#options.clock.nowMs();
+      const visibleEvents = events
+        .filter((event) => isVisible(event, visibility, visible))
+        .map((event) =>
+          'framework' in event
+            ? { ...event, framework: visibleFramework(event.framework, visibility, visible.tasks) }
+            : event,
+        );
+      return Promise.resolve(
+        visibleEvents.map((event) => storedAsIs(recordOf(written(event, visible, nowMs), type))),
+      );
+    });
+  }
+
+  #visibility(what: string, view: ClusterView, principal: Principal): Promise<Visibility> {
+    return this.#once(`${what} for ${JSON.stringify(principal)}`, () =>
+      visibilityFor(view, principal, this.#options.access),
+    );
+  }
+
+  /** Shares one result among all callers; a failure is not cached. */
+  #once<T>(name: string, make: () => Promise<T>): Promise<T> {
+    const known = this.#made.get(name) as Promise<T> | undefined;
+    if (known !== undefined) return known;
+    const made = make();
+    this.#made.set(name, made);
+    made.catch(() => this.#made.delete(name));
+    return made;
+  }
+
+  async #writeSnapshot(visible: ClusterView, type: WireType): Promise<StoredRecord> {
+    const { heartbeatSeconds: heartbeat_interval_seconds } = this.#options;
+    if (type !== JSON_TYPE) {
+      const subscribed = { get_state: getState(visible), heartbeat_interval_seconds };
+      const bytes = OPERATOR_EVENT_CODEC.toProto({ type: 'SUBSCRIBED', subscribed });
+      return await packRecord([bytes]);
+    }
+    const get_state = {
+      get_tasks: () => getTasks(visible),
+      get_executors: () => getExecutors(visible),
+      get_frameworks: () => getFrameworks(visible),
+      get_agents: () => getAgents(visible),
+    };
+    const subscribed = { get_state, heartbeat_interval_seconds };
+    return await packRecord(jsonTexts({ type: 'SUBSCRIBED', subscribed }));
+  }
+}
+
+export const recordOf = (event: WireObject, type: WireType): Buffer =>
+  type === JSON_TYPE
+    ? Buffer.from(encodeJsonRecord(event), 'latin1')
+    : frameRecord(OPERATOR_EVENT_CODEC.toProto(event));
+
+function isVisible(event: ClusterEvent, visibility: Visibility, visible: ClusterView): boolean {
+  switch (event.kind) {
+    case 'TASK_ADDED':
+    case 'TASK_UPDATED':
+      return visibility.task(event.task);
+    case 'FRAMEWORK_ADDED':
+    case 'FRAMEWORK_UPDATED':
+    case 'FRAMEWORK_REMOVED':
+      return visibility.framework(event.framework);
+    case 'AGENT_ADDED':
+      return visible.agents.some((one) => one.id === event.agent.id);
+    case 'AGENT_REMOVED':
+      return visibility.allAgents;
+  }
+}
+
+function written(event: ClusterEvent, view: ClusterView, nowMs: number): WireObject {
+  switch (event.kind) {
+    case 'TASK_ADDED':
+      return { type: event.kind, task_added: { task: v1Task(event.task) } };
+    case 'TASK_UPDATED':
+      return {
+        type: event.kind,
+        task_updated: {
+          framework_id: { value: event.task.framework },
+          status: v1NewestStatus(event.task, nowMs),
+          state: event.task.state,
+        },
+      };
+    case 'AGENT_ADDED':
+      return { type: event.kind, agent_added: { agent: v1Agent(event.agent, view) } };
+    case 'AGENT_REMOVED':
+      return { type: event.kind, agent_removed: { agent_id: { value: event.agent.id } } };
+    case 'FRAMEWORK_ADDED':
+      return {
+        type: event.kind,
+        framework_added: { framework: v1Framework(event.framework, view) },
+      };
+    case 'FRAMEWORK_UPDATED':
+      return {
+        type: event.kind,
+        framework_updated: { framework: v1Framework(event.framework, view) },
+      };
+    case 'FRAMEWORK_REMOVED':
+      return {
+        type: event.kind,
+        framework_removed: { framework_info: v1FrameworkInfo(event.framework) },
+      };
+  }
+}

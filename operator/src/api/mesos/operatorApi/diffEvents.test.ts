@@ -1,0 +1,58 @@
+import { expect, test } from '@jest/globals';
+import type { ClusterView, ViewedTask } from '../../../mesos/state/types.ts';
+import { diffEvents } from './diffEvents.ts';
+
+const task = (id: string, state: ViewedTask['state']): ViewedTask => ({
+  podUid: `uid-${id}`,
+  podName: id,
+  namespace: 'apps',
+  container: 'task',
+  labels: undefined,
+  discovery: undefined,
+  id,
+  name: id,
+  framework: 'f',
+  executor: undefined,
+  agent: 'node-1',
+  role: 'web',
+  resources: {},
+  revocable: {},
+  reserved: {},
+  volumes: [],
+  state,
+  message: '',
+  statuses: [],
+  image: undefined,
+  podIp: undefined,
+  used: undefined,
+});
+const view = (...tasks: ViewedTask[]): ClusterView => ({
+  agents: [],
+  reservations: new Map(),
+  frameworks: [],
+  tasks,
+  roles: [],
+  windows: [],
+  inverseAnswers: [],
+});
+
+const RUNNING = task('t', 'TASK_RUNNING');
+const FINISHED = task('t', 'TASK_FINISHED');
+test.each<[string, ClusterView, ClusterView, ViewedTask[], string[]]>([
+  ['ended and gone since', view(RUNNING), view(), [FINISHED], ['TASK_UPDATED TASK_FINISHED']],
+  ['was reported as ended', view(FINISHED), view(), [FINISHED], []],
+  [
+    'came and went',
+    view(),
+    view(),
+    [FINISHED],
+    ['TASK_ADDED TASK_STAGING', 'TASK_UPDATED TASK_FINISHED'],
+  ],
+  ['is still there', view(RUNNING), view(FINISHED), [], ['TASK_UPDATED TASK_FINISHED']],
+  ['is there again', view(RUNNING), view(RUNNING), [FINISHED], []],
+])('a task that %s', (_what, before, after, departed, events) => {
+  const found = diffEvents(before, after, departed).map((event) =>
+    'task' in event ? `${event.kind} ${event.task.state}` : event.kind,
+  );
+  expect(found).toEqual(events);
+});

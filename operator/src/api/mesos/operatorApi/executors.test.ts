@@ -1,0 +1,63 @@
+import { expect, test } from '@jest/globals';
+import { RUNNING, taskPod } from '../../../../../test/support/operatorWorld.ts';
+import { viewedExecutors } from '../../../mesos/state/gatherExecutors.ts';
+import type { ClusterView } from '../../../mesos/state/types.ts';
+import { ANNOTATION } from '../../../../../common/model/labels.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import type { AccessReviewer } from '../../../../../common/access/accessReview.ts';
+import { getExecutors } from './v1.ts';
+import { visibilityFor, visiblePart } from './visibility.ts';
+
+/** Executors whose Pods name no task: theirs have ended, and they live. */
+const executorPod = (id: string, more: object = {}, status: Pod['status'] = RUNNING): Pod => ({
+  ...taskPod({
+    agent: 'node-1',
+    annotations: { [ANNOTATION.frameworkId]: 'fw-1', [ANNOTATION.executorId]: id, ...more },
+  }),
+  status,
+});
+const custom = { [ANNOTATION.executorInfo]: '{}' };
+
+const view: ClusterView = {
+  executors: viewedExecutors([
+    executorPod('Own_1', custom),
+    executorPod('Group'),
+    executorPod('Group'),
+    executorPod('Over', custom, { phase: 'Succeeded' }),
+    taskPod(),
+  ]),
+  agents: [],
+  frameworks: [],
+  tasks: [],
+  roles: [],
+  windows: [],
+  inverseAnswers: [],
+};
+
+test('every live executor is listed once, with or without tasks', () => {
+  const executor = (id: string, type: string): object => ({
+    agent_id: { value: 'node-1' },
+    executor_info: { executor_id: { value: id }, framework_id: { value: 'fw-1' }, type },
+  });
+  expect(getExecutors(view)).toEqual({
+    executors: [executor('Own_1', 'CUSTOM'), executor('Group', 'DEFAULT')],
+  });
+});
+
+test('and visible to those who may list Pods of its namespace', async () => {
+  const access = (namespace: string): AccessReviewer => ({
+    may: (_principal, question) =>
+      Promise.resolve(
+        'namespace' in question && question.namespace === namespace
+          ? { kind: 'allowed' }
+          : { kind: 'denied', missing: 'it' },
+      ),
+  });
+  const shownIn = async (namespace: string): Promise<number | undefined> => {
+    const principal = { name: 'alice', groups: [] };
+    const visibility = await visibilityFor(view, principal, access(namespace));
+    return visiblePart(view, visibility).executors?.length;
+  };
+  expect(await shownIn(executorPod('Own_1').metadata.namespace ?? '')).toBe(2);
+  expect(await shownIn('elsewhere')).toBe(0);
+});

@@ -1,0 +1,41 @@
+import { asciiJson } from '../../../../../common/http/recordIo.ts';
+
+/** List elements per text. */
+const AT_ONCE = 64;
+
+/** JSON whose long lists are created only when they are written. */
+export interface Parts {
+  readonly [field: string]: Parts | string | number | (() => Lists);
+}
+type Lists = { readonly [field: string]: unknown };
+
+/** Encodes JSON in ASCII, as a sequence of short texts, so that the event loop is not blocked. */
+export function* jsonTexts(value: Parts): Generator<string> {
+  yield '{';
+  for (const [index, [name, part]] of Object.entries(value).entries()) {
+    yield `${index === 0 ? '' : ','}${asciiJson(name)}:`;
+    if (typeof part === 'function') yield* listsIn(part());
+    else if (typeof part === 'object') yield* jsonTexts(part);
+    else yield asciiJson(part);
+  }
+  yield '}';
+}
+
+function* listsIn(lists: Lists): Generator<string> {
+  yield '{';
+  for (const [index, [name, list]] of Object.entries(lists).entries()) {
+    yield `${index === 0 ? '' : ','}${asciiJson(name)}:`;
+    if (Array.isArray(list)) yield* elementsOf(list);
+    else yield asciiJson(list);
+  }
+  yield '}';
+}
+
+function* elementsOf(list: readonly unknown[]): Generator<string> {
+  yield '[';
+  for (let at = 0; at < list.length; at += AT_ONCE) {
+    const some = list.slice(at, at + AT_ONCE).map(asciiJson);
+    yield `${at === 0 ? '' : ','}${some.join(',')}`;
+  }
+  yield ']';
+}

@@ -1,0 +1,54 @@
+import type { Holding } from '../../../mesos/state/types.ts';
+import type { PortRange } from '../../../mesos/frameworks/pod/podConfig.ts';
+import { joined } from '../../../mesos/frameworks/pod/portRanges.ts';
+import { add, type Resources } from '../../../../../common/model/resources.ts';
+import { scalarFromAmount } from '../../../../../common/schema/mesos/resource.ts';
+
+/** Scalar resources by name, in Mesos's units. */
+export type Scalars = { readonly [name: string]: number };
+
+/** Resources in the format of the read endpoints: numbers, and ports as a string. */
+export type LegacyResourceJson = Scalars | { readonly [name: string]: number | string };
+
+export function quantities(of: Resources): Scalars {
+  return Object.fromEntries(
+    Object.entries(of).map(([name, amount]) => [name, scalarFromAmount(name, amount)]),
+  );
+}
+
+/**
+ * Always contains the four names that old clients require; revocable resources have separate names.
+ * Source: Mesos `src/common/http.cpp`, JSON of `Resources`.
+ */
+export function written(of: Holding): LegacyResourceJson {
+  return of.ports === undefined ? scalars(of) : { ...scalars(of), ports: rangesText(of.ports) };
+}
+
+export const rangesText = (ranges: readonly PortRange[]): string =>
+  `[${ranges.map(({ begin, end }) => `${begin}-${end}`).join(', ')}]`;
+
+/** Like `written`, but without ports. */
+export function scalars(of: Resources | Holding): Scalars {
+  const { resources, revocable } = isHolding(of) ? of : { resources: of, revocable: {} };
+  return {
+    cpus: 0,
+    gpus: 0,
+    mem: 0,
+    disk: 0,
+    ...quantities(resources),
+    ...Object.fromEntries(
+      Object.entries(quantities(revocable)).map(([name, value]) => [`${name}_revocable`, value]),
+    ),
+  };
+}
+
+const isHolding = (of: Resources | Holding): of is Holding => typeof of['resources'] === 'object';
+
+export function together(left: Holding, right: Holding): Holding {
+  const ports = joined([...(left.ports ?? []), ...(right.ports ?? [])]);
+  return {
+    resources: add(left.resources, right.resources),
+    revocable: add(left.revocable, right.revocable),
+    ...(ports.length === 0 ? {} : { ports }),
+  };
+}

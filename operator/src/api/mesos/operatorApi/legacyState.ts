@@ -1,0 +1,296 @@
+import {
+  BUCKETS,
+  type ClusterView,
+  type TaskBucket,
+  type ViewedAgent,
+  type ViewedFramework,
+  type ViewedTask,
+} from '../../../mesos/state/types.ts';
+import { indexOf } from '../../../mesos/state/viewIndex.ts';
+import { subtract, sumOf } from '../../../../../common/model/resources.ts';
+import type { MesosTaskState } from '../../../../../common/schema/mesos/event.ts';
+import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
+import { quantities, scalars, together, written } from './legacyResources.ts';
+import { AGENT_CAPABILITIES, type MasterFacts } from './masterFacts.ts';
+import { agentResources, heldResources, inBothForms } from './wireResources.ts';
+
+/** JSON of the read endpoints, in Mesos's format. Source: Mesos `src/master/readonly_handler.cpp`, `src/common/http.cpp`. */
+
+const seconds = (ms: number | undefined): number => (ms ?? 0) / 1000;
+
+export function legacyTask(task: ViewedTask): object {
+  return {
+    id: task.id,
+    name: task.name,
+    framework_id: task.framework,
+    executor_id: task.executor ?? '',
+    slave_id: task.agent,
+    state: task.state,
+    resources: written(task),
+    role: task.role,
+    statuses: task.statuses.map(({ state, atMs, healthy }) => ({
+      state,
+      timestamp: atMs / 1000,
+      ...(healthy === undefined ? {} : { healthy }),
+      container_status: {
+        container_id: { value: task.containerId ?? task.podUid },
+        ...(task.podIp === undefined
+          ? {}
+          : {
+              network_infos: [{ ip_addresses: [{ protocol: 'IPv4', ip_address: task.podIp }] }],
+            }),
+      },
+    })),
+    ...(task.labels === undefined ? {} : { labels: task.labels }),
+    ...(task.discovery === undefined ? {} : { discovery: task.discovery }),
+    ...(task.image === undefined
+      ? {}
+      : { container: { type: 'DOCKER', docker: { image: task.image } } }),
+  };
+}
+
+function summaryOf(framework: ViewedFramework): object {
+  return {
+    id: framework.id,
+    name: framework.name,
+    used_resources: written(framework.allocated),
+    offered_resources: written(framework.offered),
+    capabilities: framework.capabilities,
+    hostname: framework.hostname,
+    webui_url: framework.webuiUrl,
+    active: framework.connected && !framework.completed,
+    connected: framework.connected,
+    recovered: false,
+  };
+}
+
+/** Renders a framework. `tasks` must contain only that framework's tasks. */
+export function legacyFramework(framework: ViewedFramework, tasks: readonly ViewedTask[]): object {
+  const { id, roles, registeredMs, reregisteredMs } = framework;
+  const inBucket = (bucket: TaskBucket): object[] =>
+    tasks.filter((task) => BUCKETS[task.state] === bucket).map(legacyTask);
+  const wasBack = reregisteredMs !== undefined && reregisteredMs !== registeredMs;
+  return {
+    ...summaryOf(framework),
+    user: framework.user,
+    failover_timeout: framework.failoverTimeoutMs / 1000,
+    checkpoint: true,
+    registered_time: seconds(registeredMs),
+    unregistered_time: seconds(framework.unregisteredMs),
+    ...(framework.principal === undefined ? {} : { principal: framework.principal }),
+    resources: written(together(framework.allocated, framework.offered)),
+    ...(wasBack ? { reregistered_time: seconds(reregisteredMs) } : {}),
+    ...(framework.capabilities.includes('MULTI_ROLE') ? { roles } : { role: roles[0] ?? '*' }),
+    tasks: inBucket('live'),
+    unreachable_tasks: inBucket('unreachable'),
+    completed_tasks: inBucket('completed'),
+    offers: framework.offers.map((offer) => ({
+      id: offer.id,
+      framework_id: id,
+      allocation_info: { role: offer.role },
+      slave_id: offer.agent,
+      resources: written(offer),
+    })),
+    executors: [],
+    offer_constraints: {},
+  };
+}
+
+export function legacyAgent(agent: ViewedAgent): object {
+  const reserved = Map.groupBy(agent.reservations, (reservation) => reservation.role);
+  const allReserved = sumOf(agent.reservations.map((reservation) => reservation.resources));
+  return {
+    id: agent.id,
+    hostname: agent.hostname,
+    port: agent.port,
+    attributes: agent.attributes,
+    pid: `slave(1)@${agent.ip}:${agent.port}`,
+    registered_time: seconds(agent.registeredMs),
+    resources: written(agent.total),
+    used_resources: written(agent.allocated),
+    offered_resources: written(agent.offered),
+    reserved_resources: Object.fromEntries(
+      [...reserved].map(([role, parts]) => [
+        role,
+        scalars(sumOf(parts.map((part) => part.resources))),
+      ]),
+    ),
+    unreserved_resources: written({
+      ...agent.total,
+      resources: subtract(agent.total.resources, allReserved),
+    }),
+    active: agent.active,
+    deactivated: agent.deactivated,
+    version: MESOS_VERSION,
+    capabilities: AGENT_CAPABILITIES,
+    ...(agent.drain === undefined
+      ? {}
+      : { drain_info: { state: agent.drain, config: { mark_gone: false } } }),
+  };
+}
+
+/** An agent in `/slaves`, which lists all resources in full. */
+function legacyAgentInFull(agent: ViewedAgent, view: ClusterView): object {
+  const here = indexOf(view).liveOn(agent.id);
+  const offers = indexOf(view).offersOn(agent.id);
+  const { reserved, unreserved } = agentResources(agent);
+  return {
+    ...legacyAgent(agent),
+    reserved_resources_full: Object.fromEntries(
+      [...Map.groupBy(reserved, (entry) => entry.role)].map(([role, parts]) => [
+        role,
+        parts.map((part) => inBothForms(part.resource)),
+      ]),
+    ),
+    unreserved_resources_full: unreserved.map(inBothForms),
+    used_resources_full: here.flatMap(heldResources).map(inBothForms),
+    offered_resources_full: offers.flatMap(heldResources).map(inBothForms),
+  };
+}
+
+export function legacyAgents(view: ClusterView, agentId: string | undefined): object {
+  const slaves = view.agents
+    .filter((agent) => agentId === undefined || agent.id === agentId)
+    .map((agent) => legacyAgentInFull(agent, view));
+  return { slaves, recovered_slaves: [] };
+}
+
+export function legacyFrameworks(view: ClusterView, frameworkId: string | undefined): object {
+  const { tasksOf } = indexOf(view);
+  const wanted = view.frameworks.filter(
+    (framework) => frameworkId === undefined || framework.id === frameworkId,
+  );
+  const render = (framework: ViewedFramework): object =>
+    legacyFramework(framework, tasksOf(framework.id));
+  return {
+    frameworks: wanted.filter((framework) => !framework.completed).map(render),
+    completed_frameworks: wanted.filter((framework) => framework.completed).map(render),
+    unregistered_frameworks: [],
+  };
+}
+
+/** Renders the `/state` response. `flags` is undefined if the caller may not see the flags. */
+export function legacyState(
+  view: ClusterView,
+  facts: MasterFacts,
+  flags: { readonly [name: string]: string } | undefined,
+): object {
+  return {
+    version: MESOS_VERSION,
+    build_user: facts.buildUser,
+    start_time: facts.startMs / 1000,
+    ...(facts.electedMs === undefined ? {} : { elected_time: facts.electedMs / 1000 }),
+    id: facts.id,
+    pid: facts.pid,
+    hostname: facts.hostname,
+    capabilities: facts.capabilities,
+    ...agentCounts(view.agents),
+    leader: facts.pid,
+    leader_info: { id: facts.id, pid: facts.pid, port: facts.port, hostname: facts.hostname },
+    ...(flags === undefined ? {} : { flags }),
+    slaves: view.agents.map(legacyAgent),
+    recovered_slaves: [],
+    ...legacyFrameworks(view, undefined),
+    orphan_tasks: [],
+  };
+}
+
+function agentCounts(agents: readonly ViewedAgent[]): object {
+  const count = (which: (agent: ViewedAgent) => boolean): number => agents.filter(which).length;
+  return {
+    activated_slaves: count((viewedAgent) => viewedAgent.active),
+    deactivated_slaves: count((viewedAgent) => !viewedAgent.active && !viewedAgent.unreachable),
+    unreachable_slaves: count((viewedAgent) => viewedAgent.unreachable),
+  };
+}
+
+/** States counted in `/state-summary`. Source: Mesos `src/master/readonly_handler.cpp`, `stateSummary`. */
+const SUMMARISED = [
+  'TASK_STAGING',
+  'TASK_STARTING',
+  'TASK_RUNNING',
+  'TASK_KILLING',
+  'TASK_FINISHED',
+  'TASK_KILLED',
+  'TASK_FAILED',
+  'TASK_LOST',
+  'TASK_ERROR',
+  'TASK_UNREACHABLE',
+] as const satisfies readonly MesosTaskState[];
+
+function stateCounts(tasks: readonly ViewedTask[]): { [state: string]: number } {
+  const counts: { [state: string]: number } = {};
+  for (const state of SUMMARISED)
+    counts[state] = tasks.reduce((sum, task) => sum + (task.state === state ? 1 : 0), 0);
+  return counts;
+}
+
+export function legacyStateSummary(view: ClusterView, facts: MasterFacts): object {
+  const frameworks = view.frameworks.filter((framework) => !framework.completed);
+  const shown = new Set(frameworks.map((framework) => framework.id));
+  const tasks = view.tasks.filter((task) => shown.has(task.framework));
+  const tasksOn = Map.groupBy(tasks, (task) => task.agent);
+  const tasksOf = Map.groupBy(tasks, (task) => task.framework);
+  const distinct = (all: readonly string[]): string[] => [...new Set(all)].toSorted();
+  return {
+    hostname: facts.hostname,
+    slaves: view.agents.map((agent) => {
+      const here = tasksOn.get(agent.id) ?? [];
+      return {
+        ...legacyAgent(agent),
+        ...stateCounts(here),
+        framework_ids: distinct(here.map((task) => task.framework)),
+      };
+    }),
+    frameworks: frameworks.map((framework) => {
+      const own = tasksOf.get(framework.id) ?? [];
+      return {
+        ...summaryOf(framework),
+        ...stateCounts(own),
+        slave_ids: distinct(own.map((task) => task.agent)),
+      };
+    }),
+  };
+}
+
+export interface TaskQuery {
+  readonly limit: number;
+  readonly offset: number;
+  readonly ascending: boolean;
+  readonly frameworkId: string | undefined;
+  readonly taskId: string | undefined;
+}
+
+/** Tasks sorted by their earliest status; tasks without one count as oldest. */
+export function legacyTasks(view: ClusterView, query: TaskQuery): object {
+  const sign = query.ascending ? 1 : -1;
+  const startOf = (task: ViewedTask): number => task.statuses[0]?.atMs ?? Number.NEGATIVE_INFINITY;
+  const tasks = view.tasks
+    .filter((task) => query.frameworkId === undefined || task.framework === query.frameworkId)
+    .filter((task) => query.taskId === undefined || task.id === query.taskId)
+    .toSorted((left, right) => {
+      const [a, b] = [startOf(left), startOf(right)];
+      return a === b ? 0 : sign * (a < b ? -1 : 1);
+    });
+  return { tasks: tasks.slice(query.offset, query.offset + query.limit).map(legacyTask) };
+}
+
+export function legacyRoles(view: ClusterView): object {
+  return {
+    roles: view.roles.map((viewedRole) => ({
+      name: viewedRole.role,
+      weight: viewedRole.weight,
+      quota: {
+        role: viewedRole.role,
+        guarantee: quantities(viewedRole.guarantees),
+        limit: quantities(viewedRole.limits),
+        consumed: quantities(viewedRole.consumed),
+      },
+      resources: quantities(sumOf([viewedRole.allocated, viewedRole.offered])),
+      allocated: quantities(viewedRole.allocated),
+      offered: quantities(viewedRole.offered),
+      reserved: quantities(viewedRole.reserved),
+      frameworks: viewedRole.frameworks,
+    })),
+  };
+}

@@ -1,0 +1,29 @@
+import type { ClusterListener, ClusterView } from '../../../mesos/state/types.ts';
+import type { WrittenCall } from '../../../mesos/calls/types.ts';
+import type { KubeApi } from '../../../../../common/ports/kubeApi.ts';
+import type { AccessReviewer } from '../../../../../common/access/accessReview.ts';
+import type { MasterFacts } from './masterFacts.ts';
+
+/** Options of the read endpoints and the operator API. */
+export interface OperatorApiOptions {
+  readonly cluster: () => ClusterView;
+  readonly access: AccessReviewer;
+  /**
+   * Kubernetes client that writes only while this process is the leader. Its writes are visible in
+   * the caches immediately.
+   */
+  readonly kube: KubeApi;
+  /**
+   * If true, writes impersonate the caller, so the audit log names the caller instead of the
+   * operator.
+   */
+  readonly impersonate: boolean;
+  /** Called when a call has changed objects. */
+  readonly onWritten?: (call: WrittenCall) => void;
+  readonly facts: () => MasterFacts;
+  /** Flags of this process as given, without secrets. */
+  readonly flags: { readonly [name: string]: string };
+  readonly logLevel: string;
+  /** Calls the listener after every change of tasks, agents and frameworks; returns a function that unsubscribes. */
+  readonly onChange: (listener: ClusterListener) => () => void;
+}

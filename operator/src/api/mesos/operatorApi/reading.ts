@@ -1,0 +1,35 @@
+import type { ServerResponse } from 'node:http';
+import type { ClusterView } from '../../../mesos/state/types.ts';
+import type { Principal } from '../../../mesos/frameworks/types.ts';
+import type { RouteContext } from '../../context.ts';
+import { markPartial } from '../../../../../common/http/markPartial.ts';
+import { visibilityFor, visiblePart } from './visibility.ts';
+
+export interface Reading {
+  /** The whole cluster. */
+  readonly all: ClusterView;
+  /** The part of the cluster that the caller may see. */
+  readonly visible: ClusterView;
+  /** The operator's flags; undefined if the caller may not see them. */
+  readonly flags: { readonly [name: string]: string } | undefined;
+}
+
+/** The permission to see the flags: `get` on the path that shows them. */
+export const FLAGS_QUESTION = { path: '/flags', verb: 'get' } as const;
+
+/**
+ * Returns the cluster as the caller may see it, and marks `response` as partial if anything is
+ * hidden. Throws `ReviewUnavailable` if permissions cannot be checked.
+ */
+export async function readFor(
+  { operatorApi }: Pick<RouteContext, 'operatorApi'>,
+  principal: Principal,
+  response: ServerResponse,
+): Promise<Reading> {
+  const all = operatorApi.cluster();
+  const visibility = await visibilityFor(all, principal, operatorApi.access);
+  if (!visibility.isWhole) markPartial(response);
+  const visible = visiblePart(all, visibility);
+  const mayFlags = await operatorApi.access.may(principal, FLAGS_QUESTION);
+  return { all, visible, flags: mayFlags.kind === 'allowed' ? operatorApi.flags : undefined };
+}

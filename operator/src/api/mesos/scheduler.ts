@@ -1,0 +1,260 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { CallOutcome } from '../../mesos/frameworks/calls.ts';
+import type { FrameworkHub } from '../../mesos/frameworks/hub.ts';
+import type { UpdateOutcome } from '../../mesos/frameworks/registration/subscriptions.ts';
+import type { Principal } from '../../mesos/frameworks/types.ts';
+import { type Call, type CallOf, parseCall, parseProtoCall } from '../../../../common/schema/mesos/call.ts';
+import type { FrameworkInfo } from '../../../../common/schema/mesos/framework.ts';
+import type { RouteContext } from '../context.ts';
+import { countStream } from '../streams/countStream.ts';
+import { answerFault, pathOf, refuseMethod, sendError } from '../errors.ts';
+import { openEventStream } from '../streams/eventStream.ts';
+import { JSON_TYPE, PROTOBUF_TYPE, replyType, type WireType } from '../../../../common/http/mediaType.ts';
+import type { RateLimit } from '../../../../common/http/rateLimit.ts';
+import { readCall } from '../readCall.ts';
+import { StreamCounts } from '../streams/streamCounts.ts';
+import { answeredElsewhere, createGuard, type Guard, limitOf, tooManyRequests } from '../routes/guard.ts';
+
+export const SCHEDULER_PATHS: ReadonlySet<string> = new Set([
+  '/api/v1/scheduler',
+  '/master/api/v1/scheduler',
+]);
+
+interface SchedulerContext {
+  readonly context: RouteContext;
+  readonly guard: Guard;
+  readonly byPrincipal: RateLimit;
+  readonly byFramework: RateLimit;
+  readonly subscriptions: RateLimit;
+  readonly streams: StreamCounts;
+  /** The principals that anonymous frameworks sent when they subscribed, by stream. */
+  readonly claims: Map<string, string | undefined>;
+}
+
+/** Handles a request for one of its paths; false for other paths. */
+export type Endpoint = (request: IncomingMessage, response: ServerResponse) => boolean;
+
+/**
+ * The Mesos v1 scheduler endpoint. Checks run in the order of Mesos `src/master/http.cpp`, `Master::Http::scheduler`.
+ * Not an express route, since for thousands of small calls per second a router would cost more than the handler.
+ */
+export function schedulerEndpoint(context: RouteContext): Endpoint {
+  const { clock, limits } = context;
+  const scheduler: SchedulerContext = {
+    context,
+    guard: createGuard(context),
+    byPrincipal: limitOf(clock, limits.callsPerSecond, limits.burst),
+    byFramework: limitOf(clock, limits.callsPerSecond, limits.burst),
+    subscriptions: limitOf(clock, limits.subscriptionsPerSecond, limits.subscriptionBurst),
+    streams: new StreamCounts(limits),
+    claims: new Map(),
+  };
+  return (request, response) => {
+    if (!SCHEDULER_PATHS.has(pathOf(request))) return false;
+    handle(scheduler, request, response).catch((error: unknown) =>
+      answerFault(context.log, error, request, response),
+    );
+    return true;
+  };
+}
+
+async function handle(
+  scheduler: SchedulerContext,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
+  const leadership = scheduler.context.leadership();
+  if (answeredElsewhere(leadership, request, response)) return;
+  if (leadership.hub === undefined) {
+    sendError(response, 503, 'The leader has not finished recovery');
+    return;
+  }
+  const principal = await scheduler.guard(request, response);
+  if (principal === undefined) return;
+  if (request.method === 'POST')
+    await handlePost(scheduler, leadership.hub, principal, request, response);
+  else refuseMethod(request, response, ['POST']);
+}
+
+async function handlePost(
+  scheduler: SchedulerContext,
+  hub: FrameworkHub,
+  principal: Principal,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
+  if (!scheduler.byPrincipal.take(principal.name)) {
+    tooManyRequests(response);
+    return;
+  }
+  const sent = await readCall(CALL_FORM, scheduler.context.limits.bodyBytes, request, response);
+  if (sent === undefined) return;
+  const streamId = headerOf(request, 'mesos-stream-id');
+  const isAnonymous = principal.isAnonymous === true;
+  if (isAnonymous && changesClaim(scheduler.claims, sent, streamId)) {
+    sendError(response, 400, "Changing framework's principal is not allowed");
+    return;
+  }
+  const call = isAnonymous ? withoutPrincipal(sent) : sent;
+  const claimed = call.kind === 'SUBSCRIBE' ? call.body.framework_info.principal : undefined;
+  if (claimed !== undefined && claimed !== principal.name) {
+    sendError(response, 400, principalMismatch(claimed, principal));
+    return;
+  }
+  const mediaType = replyType(request.headers.accept);
+  if (mediaType === undefined && CALLS_WITH_REPLY_BODY.has(call.kind)) {
+    sendError(response, 406, `Expecting 'Accept' to allow '${JSON_TYPE}' or '${PROTOBUF_TYPE}'`);
+    return;
+  }
+  if (call.kind !== 'SUBSCRIBE') {
+    if (!scheduler.byFramework.take(call.frameworkId)) tooManyRequests(response);
+    else if (call.kind === 'UPDATE_FRAMEWORK')
+      sendOutcome(response, await hub.updateFramework(call, principal, streamId));
+    else {
+      const outcome = hub.handleCall(call, { principal: principal.name, streamId });
+      // Process all calls of this event loop turn before sending the first reply. See `endOfTurn`
+      // in jsonBody.ts for the reason.
+      await Promise.resolve();
+      sendOutcome(response, outcome);
+    }
+    return;
+  }
+  if (streamId !== undefined) {
+    sendError(response, 400, "Subscribe calls should not include the 'Mesos-Stream-Id' header");
+    return;
+  }
+  const claim = isAnonymous && sent.kind === 'SUBSCRIBE' ? sent.body.framework_info : undefined;
+  const subscriber = { principal, claim, mediaType: mediaType ?? JSON_TYPE, response };
+  await subscribe(scheduler, hub, call, subscriber);
+}
+
+/**
+ * Returns true if an anonymous framework tries to change its principal, which is not allowed even
+ * though the principal has no effect.
+ * Source: Mesos `framework::validateUpdate`.
+ */
+function changesClaim(
+  claims: SchedulerContext['claims'],
+  call: Call,
+  streamId: string | undefined,
+): boolean {
+  if (call.kind !== 'UPDATE_FRAMEWORK' || streamId === undefined || !claims.has(streamId))
+    return false;
+  return call.body.framework_info.principal !== claims.get(streamId);
+}
+
+/**
+ * Removes the principal that an anonymous caller sent. It is not authenticated, so it is neither checked nor used: the
+ * caller acts as the shared anonymous principal.
+ * Source: Mesos `scheduler::call::validate`, which compares authenticated principals only.
+ */
+function withoutPrincipal(call: Call): Call {
+  switch (call.kind) {
+    case 'SUBSCRIBE':
+      return { ...call, body: { ...call.body, framework_info: unnamed(call.body.framework_info) } };
+    case 'UPDATE_FRAMEWORK':
+      return { ...call, body: { ...call.body, framework_info: unnamed(call.body.framework_info) } };
+    default:
+      return call;
+  }
+}
+
+const unnamed = ({ principal: _principal, ...info }: FrameworkInfo): FrameworkInfo => info;
+
+/** Source: Mesos `src/master/validation.cpp`, `scheduler::call::validate`. */
+const principalMismatch = (claimed: string, { name }: Principal): string =>
+  `Failed to validate scheduler call: authenticated principal '${name}' does not match principal ${JSON.stringify(claimed)} set in 'subscribe.framework_info'`;
+
+/** Calls with a reply body, for which the `Accept` header matters. */
+const CALLS_WITH_REPLY_BODY: ReadonlySet<Call['kind']> = new Set([
+  'SUBSCRIBE',
+  'RECONCILE_OPERATIONS',
+]);
+
+const CALL_FORM = {
+  name: 'scheduler call',
+  fromJson: parseCall,
+  fromProto: parseProtoCall,
+} as const;
+
+function headerOf(request: IncomingMessage, name: string): string | undefined {
+  const value = request.headers[name];
+  return Array.isArray(value) ? value.join(', ') : value;
+}
+
+interface Subscriber {
+  readonly principal: Principal;
+  /** FrameworkInfo as sent by an anonymous caller; undefined for authenticated callers. */
+  readonly claim: FrameworkInfo | undefined;
+  readonly mediaType: WireType;
+  readonly response: ServerResponse;
+}
+
+async function subscribe(
+  { context, streams, subscriptions, claims }: SchedulerContext,
+  hub: FrameworkHub,
+  call: CallOf<'SUBSCRIBE'>,
+  { principal, claim, mediaType, response }: Subscriber,
+): Promise<void> {
+  const crowded = streams.fault(principal.name);
+  if (crowded !== undefined) {
+    response.setHeader('Retry-After', '10');
+    sendError(response, 503, crowded);
+    return;
+  }
+  if (!subscriptions.take(principal.name)) {
+    tooManyRequests(response);
+    return;
+  }
+  const outcome = await hub.subscribe(call, principal);
+  if (response.destroyed) return;
+  if (outcome.kind === 'unavailable') {
+    sendError(response, 503, outcome.message);
+    return;
+  }
+  const { clock, log, limits } = context;
+  const { streamId } = outcome;
+  const sink = openEventStream(response, {
+    clock,
+    log,
+    streamId,
+    mediaType,
+    bufferBytes: limits.streamBufferBytes,
+    maxRecords: limits.streamRecords,
+  });
+  if (outcome.kind === 'refused') {
+    log.info('subscription refused', { principal: principal.name, reason: outcome.message });
+    sink.send({ type: 'ERROR', error: { message: outcome.message } });
+    sink.end();
+    return;
+  }
+  const release = streams.add(principal.name);
+  countStream(context, 'framework', response);
+  if (claim !== undefined) claims.set(streamId, claim.principal);
+  const onClose = outcome.attach(sink);
+  response.once('close', () => {
+    release();
+    claims.delete(streamId);
+    onClose();
+  });
+}
+
+/** HTTP status of each outcome. */
+const STATUS_OF = {
+  accepted: 202,
+  badRequest: 400,
+  updated: 200,
+  forbidden: 403,
+  conflict: 409,
+  notImplemented: 501,
+  unavailable: 503,
+} as const satisfies Record<Outcome['kind'], number>;
+
+type Outcome = CallOutcome | UpdateOutcome;
+
+function sendOutcome(response: ServerResponse, outcome: Outcome): void {
+  if (outcome.kind === 'accepted' || outcome.kind === 'updated') {
+    response.statusCode = STATUS_OF[outcome.kind];
+    response.end();
+  } else sendError(response, STATUS_OF[outcome.kind], outcome.message);
+}

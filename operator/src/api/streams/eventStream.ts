@@ -1,0 +1,95 @@
+import type { ServerResponse } from 'node:http';
+import type { EventSink } from '../../mesos/frameworks/types.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
+import type { SchedulerEvent } from '../../../../common/schema/mesos/event.ts';
+import { EVENT_CODEC } from '../../../../common/schema/mesos/schedulerCodec.ts';
+import type { WireType } from '../../../../common/http/mediaType.ts';
+import { createPacedWriter, type Part } from './pacedWriter.ts';
+import { encodeJsonRecord, frameRecord } from '../../../../common/http/recordIo.ts';
+
+export interface EventStreamOptions {
+  readonly clock: Clock;
+  readonly log: Logger;
+  /** Most bytes passed to the connection before further records wait for the reader. */
+  readonly bufferBytes: number;
+  /** Most records that wait for the reader; each offer of an event counts. */
+  readonly maxRecords: number;
+  readonly streamId: string;
+  /** The format of the records. */
+  readonly mediaType: WireType;
+}
+
+/** Encodes one event as one record, for each wire type. */
+const ENCODERS = {
+  'application/json': (event) => Buffer.from(encodeJsonRecord(event), 'latin1'),
+  'application/x-protobuf': (event) => frameRecord(EVENT_CODEC.toProto(event)),
+} as const satisfies Record<WireType, (event: SchedulerEvent) => Buffer>;
+
+/** Longest time for a closed stream to drain. */
+const DRAIN_MS = 10_000;
+
+/** Most offers in one event: some hundred kilobytes. */
+const OFFERS_PER_EVENT = 256;
+
+/** Splits an event into parts that are written separately: many offers become several OFFERS events. */
+function partsOf(event: SchedulerEvent, mediaType: WireType): readonly Part[] {
+  const encode = ENCODERS[mediaType];
+  if (event.type !== 'OFFERS') return [{ records: 1, encode: () => encode(event) }];
+  const { offers } = event.offers;
+  if (offers.length <= OFFERS_PER_EVENT)
+    return [{ records: offers.length, encode: () => encode(event) }];
+  return Array.from({ length: Math.ceil(offers.length / OFFERS_PER_EVENT) }, (_none, index) => {
+    const piece = offers.slice(index * OFFERS_PER_EVENT, (index + 1) * OFFERS_PER_EVENT);
+    return {
+      records: piece.length,
+      encode: () => encode({ type: 'OFFERS', offers: { offers: piece } }),
+    };
+  });
+}
+
+/**
+ * Opens the reply to a SUBSCRIBE. One record per HTTP chunk, no compression, no Content-Length.
+ * Guarantees: a slow reader gets all events; one that does not read uses at most `bufferBytes` and `maxRecords`, and then
+ * loses its connection.
+ */
+export function openEventStream(response: ServerResponse, options: EventStreamOptions): EventSink {
+  response.writeHead(200, {
+    'Content-Type': options.mediaType,
+    'Mesos-Stream-Id': options.streamId,
+    'Cache-Control': 'no-store',
+    'X-Content-Type-Options': 'nosniff',
+  });
+  response.flushHeaders();
+  const writer = createPacedWriter(response, options);
+  let open = true;
+  response.once('close', () => {
+    open = false;
+  });
+  const cut = (reason: string): void => {
+    if (!open) return;
+    open = false;
+    options.log.warn('event stream cut', { stream: options.streamId, reason });
+    response.destroy();
+  };
+  return {
+    send(event: SchedulerEvent) {
+      if (!open) return;
+      for (const part of partsOf(event, options.mediaType)) {
+        const fault = writer.push(part);
+        if (fault === undefined) continue;
+        cut(fault);
+        return;
+      }
+    },
+    end() {
+      if (!open) return;
+      open = false;
+      writer.flush();
+      response.end();
+      const cancel = options.clock.setTimer(DRAIN_MS, () => response.destroy());
+      response.once('close', cancel);
+    },
+    cut,
+  };
+}

@@ -1,0 +1,147 @@
+import type { ServerResponse } from 'node:http';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { QueueOf } from './socketQueues.ts';
+import { PIECE_BYTES, type StoredRecord } from './storedRecord.ts';
+
+/**
+ * Initial limit on a reader's unread bytes. The window grows up to its maximum while the reader
+ * keeps up.
+ */
+const FIRST_WINDOW = 2 * PIECE_BYTES;
+const MAX_WINDOW = 16 * PIECE_BYTES;
+
+/**
+ * Counts the bytes queued for all readers or in flight to slow readers. A shared record counts
+ * once.
+ */
+export class WaitingBytes {
+  readonly #readers = new Map<StoredRecord, number>();
+  #total = 0;
+
+  get total(): number {
+    return this.#total;
+  }
+
+  count(bytes: number): void {
+    this.#total += bytes;
+  }
+
+  add(record: StoredRecord): void {
+    const readers = this.#readers.get(record) ?? 0;
+    if (readers === 0) this.#total += record.keptBytes;
+    this.#readers.set(record, readers + 1);
+  }
+
+  remove(record: StoredRecord): void {
+    const readers = this.#readers.get(record) ?? 0;
+    if (readers > 1) this.#readers.set(record, readers - 1);
+    else if (this.#readers.delete(record)) this.#total -= record.keptBytes;
+  }
+}
+
+export interface OutletOptions {
+  readonly clock: Clock;
+  readonly all: WaitingBytes;
+  /**
+   * While this returns true, windows shrink, so readers are slowed down before any must be
+   * disconnected.
+   */
+  readonly isCrowded: () => boolean;
+  /**
+   * Called when records are waiting for the reader to catch up; `refill` must then be called later.
+   */
+  readonly onBehind: (outlet: SharedOutlet) => void;
+}
+
+/**
+ * Writes records only as fast as one reader consumes them, even though the kernel would buffer
+ * more.
+ */
+export class SharedOutlet {
+  readonly #response: ServerResponse;
+  readonly #options: OutletOptions;
+  #waiting: StoredRecord[] = [];
+  /** Number of pieces of the first record that have been written. */
+  #done = 0;
+  #bytes = 0;
+  #window = FIRST_WINDOW;
+  /** Bytes that may be written before the reader's progress is checked again. */
+  #credit = FIRST_WINDOW;
+  #queued = 0;
+  /** In-flight bytes that are included in the shared total. */
+  #counted = 0;
+  #takenMs: number;
+
+  constructor(response: ServerResponse, options: OutletOptions) {
+    this.#response = response;
+    this.#options = options;
+    this.#takenMs = options.clock.monotonicMs();
+    response.on('drain', () => this.#write());
+  }
+
+  /** Bytes that are not written yet. */
+  get unread(): number {
+    return this.#bytes;
+  }
+
+  /** Time for which the reader has made no progress while records are queued. */
+  get stalledMs(): number {
+    return this.#waiting.length === 0 ? 0 : this.#options.clock.monotonicMs() - this.#takenMs;
+  }
+
+  push(record: StoredRecord): void {
+    if (this.#response.destroyed) return;
+    if (this.#waiting.length === 0) this.#takenMs = this.#options.clock.monotonicMs();
+    this.#waiting.push(record);
+    this.#bytes += record.length;
+    this.#options.all.add(record);
+    this.#write();
+  }
+
+  refill(queueOf: QueueOf): void {
+    const queue = queueOf(this.#response.socket);
+    const queued = (queue ?? 0) + this.#response.writableLength;
+    if (queued !== this.#queued || queued === 0) this.#takenMs = this.#options.clock.monotonicMs();
+    this.#queued = queued;
+    if (this.#options.isCrowded()) this.#window = Math.max(this.#window / 2, FIRST_WINDOW);
+    else if (queued < this.#window / 2) this.#window = Math.min(this.#window * 2, MAX_WINDOW);
+    this.#credit = this.#window - queued;
+    this.#write();
+  }
+
+  #write(): void {
+    this.#writeWaiting();
+    this.#count(this.#waiting.length === 0 ? 0 : this.#window - this.#credit);
+  }
+
+  #count(onTheWay: number): void {
+    this.#options.all.count(onTheWay - this.#counted);
+    this.#counted = onTheWay;
+  }
+
+  #writeWaiting(): void {
+    for (let record = this.#waiting[0]; record !== undefined; record = this.#waiting[0]) {
+      for (const piece of record.pieces.slice(this.#done)) {
+        if (this.#credit <= 0 || this.#response.writableLength >= PIECE_BYTES) {
+          this.#options.onBehind(this);
+          return;
+        }
+        const bytes = piece();
+        this.#done += 1;
+        this.#bytes -= bytes.length;
+        this.#credit -= bytes.length;
+        this.#response.write(bytes);
+      }
+      this.#options.all.remove(record);
+      this.#waiting.shift();
+      this.#done = 0;
+    }
+  }
+
+  /** Drops all waiting records of a closed connection. */
+  forget(): void {
+    for (const record of this.#waiting.splice(0)) this.#options.all.remove(record);
+    this.#bytes = 0;
+    this.#count(0);
+  }
+}
