@@ -13,8 +13,8 @@ import { startServer } from '../../common/http/server.ts';
 import type { FetcherConfig } from './mesos/frameworks/pod/podConfig.ts';
 import type { FrameworkAuthorizer } from './mesos/frameworks/types.ts';
 import { type Flags, parseFlags } from './flags.ts';
-import { journalCommand } from './journal/command.ts';
-import { serveJournal } from './journal/serve.ts';
+import { journalCommand } from './commands/journal/command.ts';
+import { serveJournal } from './commands/journal/serve.ts';
 import { createOperator, type Operator } from './manager/operator.ts';
 import { DEFAULT_CONFIG, leaseOf, type OperatorConfig } from './manager/operatorConfig.ts';
 import type { Clock } from '../../common/ports/clock.ts';
@@ -34,8 +34,8 @@ import { createSystemIds } from '../../common/system/systemIds.ts';
 import { createSystemRng } from '../../common/system/systemRng.ts';
 import { createLogger } from '../../common/system/logger.ts';
 import { createMetrics, type PromMetrics } from './views/metrics.ts';
-import { uninstallCommand } from './uninstall/command.ts';
-import type { UninstallTools } from './uninstall/types.ts';
+import { uninstallCommand } from './commands/uninstall/command.ts';
+import type { UninstallTools } from './commands/uninstall/types.ts';
 
 /**
  * The only place that constructs adapters. Exit codes: 0 stopped on request, 1 error, 2 invalid

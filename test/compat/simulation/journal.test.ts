@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { written } from '../../../cli/src/print.ts';
-import { journalCommand } from '../../../operator/src/journal/command.ts';
+import { journalCommand } from '../../../operator/src/commands/journal/command.ts';
 import { SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import type { SqlPlace } from '../../../operator/src/journal/store/journalPlace.ts';
 import { createSqlJournal } from '../../../operator/src/journal/store/sqlJournal.ts';

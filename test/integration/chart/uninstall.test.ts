@@ -13,8 +13,8 @@ import {
 } from '../../../common/kube/createKubeApi.ts';
 import { KubeConfig } from '../../../common/kube/kubeConfig.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
-import { parseUninstallFlags, uninstallCommand } from '../../../operator/src/uninstall/command.ts';
-import { uninstall } from '../../../operator/src/uninstall/uninstall.ts';
+import { parseUninstallFlags, uninstallCommand } from '../../../operator/src/commands/uninstall/command.ts';
+import { uninstall } from '../../../operator/src/commands/uninstall/uninstall.ts';
 
 const NAMESPACE = 'mezzo-system';
 const OPTIONS = {

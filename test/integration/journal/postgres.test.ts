@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { Client } from 'pg';
 import { type Postgres, startPostgres } from '../../../local-cluster/postgres.ts';
 import { waitFor } from '../../../local-cluster/support/waitFor.ts';
-import { journalCommand } from '../../../operator/src/journal/command.ts';
+import { journalCommand } from '../../../operator/src/commands/journal/command.ts';
 import type { JournalPlace } from '../../../operator/src/journal/store/journalPlace.ts';
 import { createSqlJournal } from '../../../operator/src/journal/store/sqlJournal.ts';
 import { createThreadJournal } from '../../../operator/src/journal/store/threadJournal.ts';

@@ -4,7 +4,7 @@ import {
   type KubeObject,
   type ObjectKey,
   type ResourceRef,
-} from '../../../common/ports/kubeApi.ts';
+} from '../../../../common/ports/kubeApi.ts';
 
 const PAGE_SIZE = 500;
 const CONCURRENCY = 16;

@@ -1,4 +1,4 @@
-import { parseQuantity } from '../../../common/schema/quantity.ts';
+import { parseQuantity } from '../../../../common/schema/quantity.ts';
 
 /**
  * Share of the volume that the journal file may use. The rest is for SQLite's auxiliary files and

@@ -12,8 +12,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { entry } from '../../../test/contract/journal.contract.ts';
-import { createSqlJournal } from './store/sqlJournal.ts';
+import { entry } from '../../../../test/contract/journal.contract.ts';
+import { createSqlJournal } from '../../journal/store/sqlJournal.ts';
 import { type JournalTools, journalCommand } from './command.ts';
 
 describe('operator journal', () => {

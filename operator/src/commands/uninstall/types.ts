@@ -1,6 +1,6 @@
-import type { Clock } from '../../../common/ports/clock.ts';
-import type { KubeApi } from '../../../common/ports/kubeApi.ts';
-import type { Logger } from '../../../common/ports/logger.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
 
 export interface UninstallOptions {
   readonly namespace: string;

@@ -1,10 +1,10 @@
-import { LABEL } from '../../../common/model/labels.ts';
-import { sleep } from '../../../common/ports/clock.ts';
-import { isKubeError, type KubeApi, type KubeObject, type ResourceRef } from '../../../common/ports/kubeApi.ts';
-import type { Lease } from '../runtime/lease.ts';
-import { findMezzos } from '../runtime/otherMezzo.ts';
-import { LEASES, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
-import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import { LABEL } from '../../../../common/model/labels.ts';
+import { sleep } from '../../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi, type KubeObject, type ResourceRef } from '../../../../common/ports/kubeApi.ts';
+import type { Lease } from '../../runtime/lease.ts';
+import { findMezzos } from '../../runtime/otherMezzo.ts';
+import { LEASES, NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
   AGENTS,
@@ -16,7 +16,7 @@ import {
   RESERVATIONS,
   ROLES,
   SERVICE_JOBS,
-} from '../../../common/schema/mezzoKinds.ts';
+} from '../../../../common/schema/mezzoKinds.ts';
 import { ignoreMissing, inParallel, keyOf, listAll, listIn, type Namespaces } from './objects.ts';
 import { operatorRuns, stopOperator } from './operatorPods.ts';
 import type { UninstallOptions, UninstallReport, UninstallTools } from './types.ts';
