@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Browser } from 'playwright-core';
-import { faultsOf, launchBrowser } from '../../../console/web/dev/browser.ts';
+import { faultsOf, launchBrowser } from '../../console/browser.ts';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { freePorts } from '../../../local-cluster/support/freePorts.ts';
 import { httpReady } from '../../../local-cluster/support/httpReady.ts';

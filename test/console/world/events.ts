@@ -1,4 +1,4 @@
-import type { ActivityEntry } from '../../../wire.ts';
+import type { ActivityEntry } from '../../../console/wire.ts';
 import type { Random } from './random.ts';
 import { MINUTE, type World } from './types.ts';
 

@@ -7,10 +7,10 @@ import {
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import express from 'express';
-import { FEED_COLUMNS, type FeedTable } from '../../../common/schema/http/feed.ts';
-import { valuesOf } from '../../server/feed/feedRows.ts';
-import { pagesHandler, readAssets, SECURITY_HEADERS } from '../../server/pages/pages.ts';
-import type { Session, Snapshot } from '../../wire.ts';
+import { FEED_COLUMNS, type FeedTable } from '../../common/schema/http/feed.ts';
+import { valuesOf } from '../../console/server/feed/feedRows.ts';
+import { pagesHandler, readAssets, SECURITY_HEADERS } from '../../console/server/pages/pages.ts';
+import type { Session, Snapshot } from '../../console/wire.ts';
 import {
   activityOf,
   historyOf,

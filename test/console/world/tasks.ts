@@ -1,4 +1,4 @@
-import { add, type Resources } from '../../../../common/model/resources.ts';
+import { add, type Resources } from '../../../common/model/resources.ts';
 import type { JobPlan } from './jobs.ts';
 import type { Random } from './random.ts';
 import { type Agent, MINUTE, type Role, type Task, type World } from './types.ts';

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { buildPages } from '../build.mjs';
+import { buildPages } from '../../console/web/build.mjs';
 
 /** The pages of this process: others may build theirs at the same time. */
 export const OWN_PAGES = join(tmpdir(), `mezzo-pages-${process.pid}`);

@@ -1,4 +1,4 @@
-import type { About } from '../../../wire.ts';
+import type { About } from '../../../console/wire.ts';
 import { MINUTE, type World } from './types.ts';
 
 /** An operator in good health, except that one of its watches gets no news. */

@@ -1,4 +1,4 @@
-import { formatResources } from '../../../../common/schema/quantity.ts';
+import { formatResources } from '../../../common/schema/quantity.ts';
 import { type Agent, GIB, MINUTE, type Role, type World } from './types.ts';
 
 type Fields = { readonly [field: string]: unknown };

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { valuesOf } from '../../server/feed/feedRows.ts';
-import type { LogLine, RunEvents, RunRequest, TableChange } from '../../wire.ts';
+import { valuesOf } from '../../console/server/feed/feedRows.ts';
+import type { LogLine, RunEvents, RunRequest, TableChange } from '../../console/wire.ts';
 import type { Mood } from './options.ts';
 import { createRandom, type Random } from './world/random.ts';
 import { type Agent, type Job, MADE_VERSION, type World } from './world/types.ts';

@@ -1,5 +1,5 @@
 import type { Page } from 'playwright-core';
-import type { Page as PageName } from '../route/route.ts';
+import type { Page as PageName } from '../../console/web/route/route.ts';
 import type { DevOptions } from './options.ts';
 import { startDevServer } from './server.ts';
 

@@ -1,5 +1,5 @@
-import type { FeedRows } from '../../../../common/schema/http/feed.ts';
-import type { ActivityEntry } from '../../../wire.ts';
+import type { FeedRows } from '../../../common/schema/http/feed.ts';
+import type { ActivityEntry } from '../../../console/wire.ts';
 
 export const SIZES = {
   empty: { agents: 0, jobs: 0, tasks: 0 },

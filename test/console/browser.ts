@@ -66,5 +66,5 @@ export function faultsOf(page: Page): readonly string[] {
   return faults;
 }
 
-/** `node console/web/dev/browser.ts`: before tests whose time is measured. */
+/** `node test/console/browser.ts`: before tests whose time is measured. */
 if (process.argv[1] === fileURLToPath(import.meta.url)) console.log(await ensureBrowser());

@@ -1,10 +1,10 @@
-import { formatResources } from '../../../common/schema/quantity.ts';
-import { decideWaste } from '../../decideWaste.ts';
-import { matcherOf, parseFilter } from '../../filter.ts';
-import { FILTER_TABLES } from '../../filterTables.ts';
-import { splitQuery } from '../../server/activity/activityQuery.ts';
-import { decideCapacity, decideShares } from '../../server/overview/decideSums.ts';
-import { decideTasksPage } from '../../server/tasks/decideTasksPage.ts';
+import { formatResources } from '../../common/schema/quantity.ts';
+import { decideWaste } from '../../console/decideWaste.ts';
+import { matcherOf, parseFilter } from '../../console/filter.ts';
+import { FILTER_TABLES } from '../../console/filterTables.ts';
+import { splitQuery } from '../../console/server/activity/activityQuery.ts';
+import { decideCapacity, decideShares } from '../../console/server/overview/decideSums.ts';
+import { decideTasksPage } from '../../console/server/tasks/decideTasksPage.ts';
 import type {
   Activity,
   Capacity,
@@ -17,7 +17,7 @@ import type {
   TaskUsage,
   Waste,
   WasteRow,
-} from '../../wire.ts';
+} from '../../console/wire.ts';
 import { createRandom } from './world/random.ts';
 import { type Job, MINUTE, type World } from './world/types.ts';
 

@@ -1,4 +1,4 @@
-import { sumOf } from '../../../../common/model/resources.ts';
+import { sumOf } from '../../../common/model/resources.ts';
 import { makeAgents } from './agents.ts';
 import { makeEvents } from './events.ts';
 import { planJobs } from './jobs.ts';
