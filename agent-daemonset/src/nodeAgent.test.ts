@@ -18,9 +18,9 @@ import {
   procFiles,
   somePods,
   v2Files,
-} from './fixtures/cgroupTrees.ts';
-import type { MemoryHostFiles } from './fixtures/memoryHostFiles.ts';
-import { RecordingLogger } from './fixtures/recordingLogger.ts';
+} from '../../test/support/agent/cgroupTrees.ts';
+import type { MemoryHostFiles } from '../../test/support/agent/memoryHostFiles.ts';
+import { RecordingLogger } from '../../test/support/agent/recordingLogger.ts';
 import { type AgentServer, startAgentServer } from './http/agentServer.ts';
 import { NodeAgent } from './nodeAgent.ts';
 import { Backoff } from './report/backoff.ts';

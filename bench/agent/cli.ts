@@ -12,7 +12,7 @@ import {
   type PodFixture,
   procFiles,
   v2Files,
-} from '../../agent-daemonset/src/fixtures/cgroupTrees.ts';
+} from '../../test/support/agent/cgroupTrees.ts';
 import { endWithReader } from '../../common/system/endWithReader.ts';
 import { bundle, PROGRAMS } from '../../images/bundle.ts';
 import { AGENT_REPORT_PATH } from '../../common/schema/http/agentReport.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { podPath, somePods } from '../../agent-daemonset/src/fixtures/cgroupTrees.ts';
+import { podPath, somePods } from '../../test/support/agent/cgroupTrees.ts';
 import { sliceOf, slicePathOf } from './systemdSlices.ts';
 
 test('a slice has the names of its parents in its own, and its dashes part them', () => {

@@ -4,7 +4,7 @@ import {
   procFiles,
   somePods,
   v2Files,
-} from '../../agent-daemonset/src/fixtures/cgroupTrees.ts';
+} from '../support/agent/cgroupTrees.ts';
 import { NodeAgent } from '../../agent-daemonset/src/nodeAgent.ts';
 import { Backoff } from '../../agent-daemonset/src/report/backoff.ts';
 import { StatusPublisher } from '../../agent-daemonset/src/report/statusPublisher.ts';

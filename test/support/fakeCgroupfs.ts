@@ -5,8 +5,8 @@ import {
   procFiles,
   v1Files,
   v2Files,
-} from '../../agent-daemonset/src/fixtures/cgroupTrees.ts';
-import { MemoryHostFiles } from '../../agent-daemonset/src/fixtures/memoryHostFiles.ts';
+} from './agent/cgroupTrees.ts';
+import { MemoryHostFiles } from './agent/memoryHostFiles.ts';
 import type { CgroupFiles } from '../../agent-daemonset/src/ports/cgroupFiles.ts';
 
 export interface FakePod {

@@ -6,7 +6,7 @@ import {
   type FakePod,
 } from '../../../test/support/fakeCgroupfs.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { RecordingLogger } from '../fixtures/recordingLogger.ts';
+import { RecordingLogger } from '../../../test/support/agent/recordingLogger.ts';
 import { Actuator } from './actuator.ts';
 import { liftLimits } from './liftLimits.ts';
 import {

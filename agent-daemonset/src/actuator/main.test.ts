@@ -14,7 +14,7 @@ import {
   procFiles,
   somePods,
   v2Files,
-} from '../fixtures/cgroupTrees.ts';
+} from '../../../test/support/agent/cgroupTrees.ts';
 
 // The program as the chart starts it. The cgroups are files in a folder, the operator is a small server.
 

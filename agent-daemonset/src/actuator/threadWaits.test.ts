@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { MemoryHostFiles } from '../fixtures/memoryHostFiles.ts';
+import { MemoryHostFiles } from '../../../test/support/agent/memoryHostFiles.ts';
 import { ThreadWaits } from './threadWaits.ts';
 
 test.each([

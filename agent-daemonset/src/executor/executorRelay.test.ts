@@ -14,7 +14,7 @@ import {
 } from '../../../common/schema/mesos/executorCall.ts';
 import { startExecutorServer } from '../adapters/httpExecutorServer.ts';
 import { systemClock } from '../adapters/systemClock.ts';
-import { RecordingLogger } from '../fixtures/recordingLogger.ts';
+import { RecordingLogger } from '../../../test/support/agent/recordingLogger.ts';
 import { agentAtLeast } from '../http/agentAlone.ts';
 import { mesosReads } from '../http/mesosServer.ts';
 import type { OperatorLink } from '../ports/operatorLink.ts';

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { AgentView, AgentViewReply } from '../../../common/schema/http/agentView.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { createNodeTaskFiles } from '../adapters/nodeTaskFiles.ts';
-import { RecordingLogger } from '../fixtures/recordingLogger.ts';
+import { RecordingLogger } from '../../../test/support/agent/recordingLogger.ts';
 import { TaskSandbox } from '../mesos/taskSandbox.ts';
 import type { UsageSample } from '../usage/usageSample.ts';
 import { startMesosServer } from './mesosServer.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { MemoryHostFiles } from '../fixtures/memoryHostFiles.ts';
+import { MemoryHostFiles } from '../../../test/support/agent/memoryHostFiles.ts';
 import { inspectCpu } from './cpu.ts';
 import type { CpuInventory } from './types.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { HardwareInventory } from '../../../common/schema/crd/hardwareInventory.ts';
-import { BARE_METAL_PATHS, bareMetalNode } from '../fixtures/bareMetalNode.ts';
-import { MemoryHostFiles } from '../fixtures/memoryHostFiles.ts';
+import { BARE_METAL_PATHS, bareMetalNode } from '../../../test/support/agent/bareMetalNode.ts';
+import { MemoryHostFiles } from '../../../test/support/agent/memoryHostFiles.ts';
 import { inspectHardware } from './inspectHardware.ts';
 
 const GIB = 2 ** 30;

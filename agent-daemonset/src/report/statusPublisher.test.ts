@@ -10,8 +10,8 @@ import { directClient } from '../../../test/support/fakeApi/directTransport.ts';
 import { MEZZO_KINDS } from '../../../test/support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../../../test/support/fakeApiServer.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { BARE_METAL_PATHS, bareMetalNode } from '../fixtures/bareMetalNode.ts';
-import { RecordingLogger } from '../fixtures/recordingLogger.ts';
+import { BARE_METAL_PATHS, bareMetalNode } from '../../../test/support/agent/bareMetalNode.ts';
+import { RecordingLogger } from '../../../test/support/agent/recordingLogger.ts';
 import { inspectHardware } from '../inventory/inspectHardware.ts';
 import { Backoff } from './backoff.ts';
 import {

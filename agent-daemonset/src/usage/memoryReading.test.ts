@@ -8,7 +8,7 @@ import {
   somePods,
   v1Files,
   v2Files,
-} from '../fixtures/cgroupTrees.ts';
+} from '../../../test/support/agent/cgroupTrees.ts';
 import { readMemory } from './memoryReading.ts';
 
 const PATHS = { proc: '/proc', sys: '/sys' };

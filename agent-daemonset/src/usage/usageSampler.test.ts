@@ -13,8 +13,8 @@ import {
   somePods,
   v1Files,
   v2Files,
-} from '../fixtures/cgroupTrees.ts';
-import type { MemoryHostFiles } from '../fixtures/memoryHostFiles.ts';
+} from '../../../test/support/agent/cgroupTrees.ts';
+import type { MemoryHostFiles } from '../../../test/support/agent/memoryHostFiles.ts';
 import type { PodUsage, UsageSample } from './usageSample.ts';
 import { type NodeUsageSource, UsageSampler } from './usageSampler.ts';
 

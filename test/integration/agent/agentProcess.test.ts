@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createNodeHostFiles } from '../../../agent-daemonset/src/adapters/nodeHostFiles.ts';
-import { procFiles, somePods, v2Files } from '../../../agent-daemonset/src/fixtures/cgroupTrees.ts';
+import { procFiles, somePods, v2Files } from '../../support/agent/cgroupTrees.ts';
 import { inspectHardware } from '../../../agent-daemonset/src/inventory/inspectHardware.ts';
 import { kubeconfig } from '../../../local-cluster/kubeconfig.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
