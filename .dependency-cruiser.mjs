@@ -1,203 +1,201 @@
-/** The dependency rule of the house, as data. Each entry names a folder and what it may not reach. */
-const pure =
-  '^operator/src/(model|allocator|state)/|^operator/src/controllers/.*/decide[^/]*\\.ts$';
+/** The layer rules. ARCHITECTURE.md describes the rooms; test/unit/gates.test.ts breaks each rule. */
 
-/** The folders of `controllers/` by layer, as operator/README.md lists them: each may import its own layer and those before. */
-const CONTROLLER_LAYERS = [
-  ['shared', 'task', 'capacity'],
-  ['sizing', 'reservation', 'volume', 'agent', 'role'],
-  ['scheduling'],
-  ['job'],
-  ['serviceJob', 'adhocJob', 'cronJob'],
-  ['preemption', 'maintenance', 'framework'],
-  ['clusterView', 'operatorCalls', 'whatIf', 'feed', 'views', 'journal'],
+/** The rooms of `common/` and of the operator. A room imports only rooms above it in this list. */
+const ROOMS = [
+  'common/model',
+  'common/ports',
+  'common/schema',
+  'common/system',
+  'common/kube',
+  'common/http',
+  'common/access',
+  'operator/src/allocator',
+  'operator/src/runtime',
+  'operator/src/tasks',
+  'operator/src/capacity',
+  'operator/src/placement',
+  'operator/src/reservations',
+  'operator/src/offers',
+  'operator/src/scheduler',
+  'operator/src/jobs',
+  'operator/src/platform',
+  'operator/src/views',
+  'operator/src/mesos',
+  'operator/src/journal',
+  'operator/src/api',
+  'operator/src/manager',
+  'operator/src/commands',
 ];
 
-const controllersIn = (layers) => `^operator/src/controllers/(${layers.flat().join('|')})/`;
+/** Programs import `common/`, never each other. */
+const PROGRAMS = 'operator|agent-daemonset|console|cli|client|local-cluster|images/fetcher';
 
-const controllerLayers = CONTROLLER_LAYERS.map((folders, index) => ({
-  name: `controllers-layer-${index + 1}`,
-  comment: 'operator/README.md says which folders are below this one.',
+/** Code without I/O. `.oxlintrc.json` bans the clock and randomness in the same files. */
+const PURE = [
+  '^common/model/',
+  '^operator/src/allocator/',
+  '^operator/src/placement/(?!gather/)',
+  '^operator/src/.*/(rules/|decide[^/]*\\.ts$)',
+].join('|');
+
+/** Implementations of ports. Only a `main.ts` and the operator's commands construct them. */
+const ADAPTERS = [
+  '^common/kube/',
+  '^common/system/(system[A-Z]\\w*|httpWebhook|logger)\\.ts$',
+  '^operator/src/journal/store/(?!journalPlace)',
+  '^operator/src/views/metrics\\.ts$',
+].join('|');
+
+const TESTS = '\\.test\\.ts$';
+const inRooms = (rooms) => `^(${rooms.join('|')})/`;
+
+/** A rule for source files. Tests are exempt. */
+const rule = (name, comment, from, to) => ({
+  name,
+  comment,
   severity: 'error',
-  from: { path: controllersIn([folders]), pathNot: '\\.test\\.ts$' },
-  to: {
-    path: '^operator/src/controllers/',
-    pathNot: controllersIn(CONTROLLER_LAYERS.slice(0, index + 1)),
+  from: { path: from.path, pathNot: [TESTS, from.pathNot ?? []].flat() },
+  to,
+});
+
+const roomRules = ROOMS.map((room, index) =>
+  rule(
+    `room-${room.split('/').at(-1)}`,
+    'A room imports only rooms above it in ROOMS.',
+    { path: inRooms([room]) },
+    { path: `^(common|${PROGRAMS})/`, pathNot: inRooms(ROOMS.slice(0, index + 1)) },
+  ),
+);
+
+const structureRules = [
+  rule(
+    'folders-are-rooms',
+    'Add the new folder to ROOMS and to ARCHITECTURE.md.',
+    { path: '^(common|operator/src)/[^/]+/', pathNot: inRooms(ROOMS) },
+    {},
+  ),
+  rule(
+    'programs-do-not-import-each-other',
+    'Move shared code to common/. Only an example framework uses `mezzo/client`.',
+    { path: `^(${PROGRAMS})/`, pathNot: '^local-cluster/examples/' },
+    { path: `^(${PROGRAMS})/`, pathNot: '^$1/' },
+  ),
+  rule(
+    'product-imports-no-tests-or-tools',
+    'Tests, benchmarks and generators are not shipped.',
+    { path: `^(common|${PROGRAMS})/` },
+    { path: '^(test|bench|tools)/' },
+  ),
+  rule(
+    'programs-declare-their-dependencies',
+    "Add the package to `dependencies` in the package.json of the program's folder.",
+    { path: `^(common|${PROGRAMS})/`, pathNot: '^console/web/build\\.mjs$' },
+    { path: 'node_modules/', dependencyTypesNot: ['npm', 'type-only'] },
+  ),
+  { name: 'no-cycles', severity: 'error', from: {}, to: { circular: true } },
+];
+
+const purityRules = [
+  rule(
+    'decisions-do-no-io',
+    'A decision is a pure function: no Node module, client, server, cache or adapter.',
+    { path: PURE },
+    {
+      path: [
+        '^node:',
+        '^common/(system|kube|http|access)/',
+        '^operator/src/runtime/(?!rules/)',
+        '^operator/src/placement/gather/',
+        'node_modules/(?!zod|cron-parser)',
+      ],
+      dependencyTypesNot: ['type-only'],
+    },
+  ),
+  rule(
+    'allocator-imports-only-the-model',
+    'The allocator can be read and measured alone.',
+    { path: '^operator/src/allocator/' },
+    { pathNot: '^(operator/src/allocator|common/model)/' },
+  ),
+  {
+    name: 'allocator-engine-is-private',
+    comment: 'Use the engine through IncrementalAllocator.',
+    severity: 'error',
+    from: { pathNot: '^(operator/src/allocator|test/support)/' },
+    to: { path: '^operator/src/allocator/engine/' },
   },
-}));
+  rule(
+    'adapters-are-constructed-in-main',
+    'Other code receives a port, so that it runs in the simulation.',
+    {
+      path: '^(operator/src|console/server|agent-daemonset/src)/',
+      pathNot: [
+        ADAPTERS,
+        '/main\\.ts$',
+        '^(operator/src/commands|console/server/kube|agent-daemonset/src/adapters)/',
+      ],
+    },
+    { path: ADAPTERS },
+  ),
+  rule(
+    'only-the-api-knows-http',
+    'Rooms below api/ receive and return values.',
+    {
+      path: inRooms(
+        ROOMS.slice(ROOMS.indexOf('operator/src/allocator'), ROOMS.indexOf('operator/src/api')),
+      ),
+      pathNot: ADAPTERS,
+    },
+    { path: '^common/http/|node_modules/(express|undici)/' },
+  ),
+];
+
+/** What browsers, `mezzo/client` and the command may load. */
+const sizeRules = [
+  rule(
+    'model-ports-and-schema-stay-light',
+    'Browsers, the client and the command load them.',
+    { path: '^common/(model|ports|schema)/' },
+    { pathNot: '^common/|node_modules/(zod|cron-parser)/' },
+  ),
+  rule(
+    'client-has-no-dependencies',
+    'Framework authors install it.',
+    { path: '^client/' },
+    {
+      pathNot: '^client/|^common/(model/|schema/|http/(reasons|recordReader)\\.ts$)',
+      dependencyTypesNot: ['core'],
+    },
+  ),
+  rule(
+    'command-stays-light',
+    'It is installed without the dependencies of the other programs.',
+    { path: '^cli/' },
+    {
+      pathNot: [
+        '^cli/',
+        '^common/(model/|schema/|system/(endWithReader|programVersion)\\.ts$)',
+        'node_modules/(commander|js-yaml)/',
+      ],
+      dependencyTypesNot: ['core'],
+    },
+  ),
+  rule(
+    'pages-know-no-server',
+    'Browsers load only types and pure rules.',
+    { path: '^console/(web/|words/|[^/]+\\.ts$)', pathNot: '/build[^/]*$' },
+    { path: '^console/server/|^common/(?!model|schema|ports)' },
+  ),
+];
 
 // biome-ignore lint/style/noDefaultExport: dependency-cruiser loads its configuration from the default export
 export default {
-  forbidden: [
-    {
-      name: 'model-imports-only-itself',
-      severity: 'error',
-      from: { path: '^operator/src/model/', pathNot: '\\.test\\.ts$' },
-      to: { pathNot: '^operator/src/model/' },
-    },
-    {
-      name: 'allocator-and-state-import-model',
-      comment: 'and not each other, so that each can be read alone',
-      severity: 'error',
-      from: { path: '^operator/src/(allocator|state)/', pathNot: '\\.test\\.ts$' },
-      to: { pathNot: '^operator/src/(model|$1)/|node_modules/cron-parser/' },
-    },
-    {
-      name: 'allocator-has-one-door',
-      comment: 'Its engine is entered through IncrementalAllocator; tests may look inside.',
-      severity: 'error',
-      from: { pathNot: '^(operator/src/allocator|test/support)/' },
-      to: { path: '^operator/src/allocator/engine/' },
-    },
-    {
-      name: 'ports-import-model',
-      severity: 'error',
-      from: { path: '^operator/src/ports/', pathNot: '\\.test\\.ts$' },
-      to: { pathNot: '^operator/src/(ports|model)/' },
-    },
-    {
-      name: 'schema-imports-model-ports-types-and-zod',
-      severity: 'error',
-      from: { path: '^operator/src/schema/', pathNot: '\\.test\\.ts$|/generate/' },
-      to: { pathNot: '^operator/src/(schema|model|ports)/|node_modules/zod/' },
-    },
-    ...controllerLayers,
-    {
-      name: 'controllers-have-a-layer',
-      comment: 'A new folder is entered in CONTROLLER_LAYERS and in operator/README.md.',
-      severity: 'error',
-      from: {
-        path: '^operator/src/controllers/',
-        pathNot: `${controllersIn(CONTROLLER_LAYERS)}|\\.test\\.ts$`,
-      },
-      to: {},
-    },
-    {
-      name: 'runtime-imports-model-ports-schema',
-      comment: 'What controllers stand on knows no controller.',
-      severity: 'error',
-      from: { path: '^operator/src/runtime/', pathNot: '\\.test\\.ts$' },
-      to: { path: '^operator/', pathNot: '^operator/src/(runtime|model|ports|schema)/' },
-    },
-    {
-      name: 'manager-is-the-top',
-      comment: 'It composes the controllers; only main.ts and the tests start it.',
-      severity: 'error',
-      from: { path: '^operator/src/', pathNot: '\\.test\\.ts$|/manager/|/main\\.ts$' },
-      to: { path: '^operator/src/manager/' },
-    },
-    {
-      name: 'decisions-do-no-io',
-      comment: 'A decision is a pure function: no Node module, client, server, logger or adapter.',
-      severity: 'error',
-      from: { path: pure, pathNot: '\\.test\\.ts$' },
-      to: {
-        path: '^node:|^operator/src/(manager|runtime|store|telemetry|api)/|node_modules/(?!zod|cron-parser)',
-        dependencyTypesNot: ['type-only'],
-      },
-    },
-    {
-      name: 'adapters-are-constructed-in-main',
-      severity: 'error',
-      from: {
-        path: '^operator/src/(controllers|api|manager|runtime|allocator|state|model|ports|schema)/',
-        pathNot: '\\.test\\.ts$',
-      },
-      to: { path: '^operator/src/(store|telemetry)/' },
-    },
-    {
-      name: 'store-implements-ports',
-      comment: 'The node agent and the console use it too.',
-      severity: 'error',
-      from: { path: '^operator/src/store/', pathNot: '\\.test\\.ts$' },
-      to: { path: '^operator/', pathNot: '^operator/src/(store|model|ports|schema|runtime)/' },
-    },
-    {
-      name: 'controllers-know-no-server',
-      severity: 'error',
-      from: { path: '^operator/src/(controllers|manager)/', pathNot: '\\.test\\.ts$' },
-      to: { path: '^operator/src/api/|node_modules/(express|undici)/' },
-    },
-    {
-      name: 'agent-shares-model-schema-ports',
-      comment:
-        'main.ts and its adapters also use the Kubernetes transport and the system adapters.',
-      severity: 'error',
-      from: { path: '^agent-daemonset/src/', pathNot: '\\.test\\.ts$|/main\\.ts$|/adapters/' },
-      to: { path: '^operator/src/(?!model|schema|ports)' },
-    },
-    {
-      name: 'client-shares-model-and-schema',
-      comment: 'It is for other people: thin, without dependencies, and not tied to the operator.',
-      severity: 'error',
-      from: { path: '^client/', pathNot: '\\.test\\.ts$' },
-      to: { pathNot: '^client/|^operator/src/(model|schema)/', dependencyTypesNot: ['core'] },
-    },
-    {
-      name: 'command-shares-model-and-schema',
-      comment: 'It is installed without the operator.',
-      severity: 'error',
-      from: { path: '^cli/', pathNot: '\\.test\\.ts$' },
-      to: {
-        pathNot: '^cli/|^operator/src/(model|schema)/|node_modules/(commander|js-yaml)/',
-        dependencyTypesNot: ['core'],
-      },
-    },
-    {
-      name: 'console-shares-what-controllers-stand-on',
-      comment:
-        'Its server has the transport, the bounds on readers and the like from the operator, and decides nothing with it.',
-      severity: 'error',
-      from: { path: '^console/server/', pathNot: '\\.test\\.ts$' },
-      to: { path: '^operator/src/(manager|controllers|allocator|state|journal|uninstall)/' },
-    },
-    {
-      name: 'console-pages-know-no-server',
-      comment: 'What browsers run has types, and pure rules that the operator follows too.',
-      severity: 'error',
-      from: {
-        path: '^console/(web/|words/|[^/]+\\.ts$)',
-        pathNot: '\\.test\\.ts$|/dev/|/build[^/]*$',
-      },
-      to: { path: '^console/server/|^operator/src/(?!model|schema|state|ports)|^client/' },
-    },
-    {
-      name: 'console-adapters-are-constructed-in-main',
-      severity: 'error',
-      from: { path: '^console/server/(?!main\\.ts|kube/)', pathNot: '\\.test\\.ts$' },
-      to: { path: '^operator/src/(store|telemetry)/' },
-    },
-    {
-      name: 'product-knows-no-tests',
-      severity: 'error',
-      from: {
-        path: '^(operator|agent-daemonset|client|cli|console)/',
-        pathNot: '\\.test\\.ts$|\\.test/|testdata',
-      },
-      to: { path: '^(test|local-cluster)/' },
-    },
-    {
-      name: 'programs-declare-their-dependencies',
-      comment: "Add the package to `dependencies` in the package.json of the program's folder.",
-      severity: 'error',
-      from: {
-        path: '^(operator|agent-daemonset|console|local-cluster|images/fetcher|cli|client)/',
-        pathNot: '\\.test\\.ts$|^console/web/(dev/|build\\.mjs$)',
-      },
-      to: { path: 'node_modules/', dependencyTypesNot: ['npm', 'type-only'] },
-    },
-    {
-      name: 'no-cycles',
-      severity: 'error',
-      from: {},
-      to: { circular: true },
-    },
-  ],
+  forbidden: [...roomRules, ...structureRules, ...purityRules, ...sizeRules],
   options: {
     doNotFollow: { path: 'node_modules' },
     tsPreCompilationDeps: true,
     parser: 'swc',
-    // Its parser reads no JSX: what .tsx files may import stands in .oxlintrc.json.
+    // The parser reads no JSX, so .oxlintrc.json restricts the imports of .tsx files.
     exclude: { path: 'testdata|\\.tsx$' },
   },
 };

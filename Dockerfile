@@ -11,6 +11,7 @@ FROM ${BUILD_BASE} AS build
 WORKDIR /src
 # Dependencies first: they change less often than the sources.
 COPY package.json package-lock.json ./
+COPY common/package.json common/
 COPY operator/package.json operator/
 COPY agent-daemonset/package.json agent-daemonset/
 COPY console/package.json console/

@@ -36,7 +36,10 @@ export default {
     {
       ...shared,
       displayName: 'simulation',
-      testMatch: ['<rootDir>/test/simulation/**/*.test.ts', `<rootDir>/operator/**/*${PROPERTIES}`],
+      testMatch: [
+        '<rootDir>/test/simulation/**/*.test.ts',
+        `<rootDir>/{common,operator}/**/*${PROPERTIES}`,
+      ],
     },
     {
       ...shared,

@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
+import { API_VERSION, ROLES } from '../common/schema/mezzoKinds.ts';
 import { endWithReader } from '../common/system/endWithReader.ts';
 import type { WhatIf } from '../operator/src/jobs/whatIf/types.ts';
-import { API_VERSION, ROLES } from '../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../test/support/controllers.ts';
 import { FakeClock } from '../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../test/support/operatorWorld.ts';

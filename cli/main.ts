@@ -1,6 +1,6 @@
 import { CommanderError } from 'commander';
-import { UsageError } from './src/command.ts';
 import { endWithReader } from '../common/system/endWithReader.ts';
+import { UsageError } from './src/command.ts';
 import { written } from './src/print.ts';
 import { createProgram } from './src/program.ts';
 

@@ -2,14 +2,6 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { AgentReport } from '../../common/schema/http/agentReport.ts';
 import { AGENTS, type AgentObject } from '../../common/schema/mezzoKinds.ts';
-import { directClient } from '../../test/support/fakeApi/directTransport.ts';
-import { MEZZO_KINDS } from '../../test/support/fakeApi/mezzoKinds.ts';
-import { FakeApiServer } from '../../test/support/fakeApiServer.ts';
-import { FakeClock } from '../../test/support/fakeClock.ts';
-import { DEFAULT_MEMORY_CONFIG } from './estimator/estimateMemory.ts';
-import { LendingStatusReader } from './estimator/lendingStatusReader.ts';
-import { MemoryLender } from './estimator/memoryLender.ts';
-import { DEFAULT_ESTIMATOR_CONFIG } from './estimator/types.ts';
 import {
   BURSTABLE_UID,
   GUARANTEED_UID,
@@ -21,6 +13,14 @@ import {
 } from '../../test/support/agent/cgroupTrees.ts';
 import type { MemoryHostFiles } from '../../test/support/agent/memoryHostFiles.ts';
 import { RecordingLogger } from '../../test/support/agent/recordingLogger.ts';
+import { directClient } from '../../test/support/fakeApi/directTransport.ts';
+import { MEZZO_KINDS } from '../../test/support/fakeApi/mezzoKinds.ts';
+import { FakeApiServer } from '../../test/support/fakeApiServer.ts';
+import { FakeClock } from '../../test/support/fakeClock.ts';
+import { DEFAULT_MEMORY_CONFIG } from './estimator/estimateMemory.ts';
+import { LendingStatusReader } from './estimator/lendingStatusReader.ts';
+import { MemoryLender } from './estimator/memoryLender.ts';
+import { DEFAULT_ESTIMATOR_CONFIG } from './estimator/types.ts';
 import { type AgentServer, startAgentServer } from './http/agentServer.ts';
 import { NodeAgent } from './nodeAgent.ts';
 import { Backoff } from './report/backoff.ts';

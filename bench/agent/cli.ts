@@ -8,15 +8,11 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import {
-  type PodFixture,
-  procFiles,
-  v2Files,
-} from '../../test/support/agent/cgroupTrees.ts';
-import { endWithReader } from '../../common/system/endWithReader.ts';
-import { bundle, PROGRAMS } from '../../images/bundle.ts';
 import { AGENT_REPORT_PATH } from '../../common/schema/http/agentReport.ts';
 import { LENDING_REPORT_PATH } from '../../common/schema/http/lendingReport.ts';
+import { endWithReader } from '../../common/system/endWithReader.ts';
+import { bundle, PROGRAMS } from '../../images/bundle.ts';
+import { type PodFixture, procFiles, v2Files } from '../../test/support/agent/cgroupTrees.ts';
 
 endWithReader();
 

@@ -1,3 +1,5 @@
+import { type AgentId, agentId, frameworkId, type RolePath } from '../../common/model/ids.ts';
+import type { Resources } from '../../common/model/resources.ts';
 import { IncrementalAllocator } from '../../operator/src/allocator/incrementalAllocator.ts';
 import type {
   AgentFacts,
@@ -7,8 +9,6 @@ import type {
   AllocatorFramework,
   PlannedOffer,
 } from '../../operator/src/allocator/types.ts';
-import { type AgentId, agentId, frameworkId, type RolePath } from '../../common/model/ids.ts';
-import type { Resources } from '../../common/model/resources.ts';
 
 const MB = 1024 * 1024;
 

@@ -1,13 +1,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Clock } from '../../common/ports/clock.ts';
+import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { JournalBuffer } from '../../operator/src/journal/journalBuffer.ts';
+import { JournalSource } from '../../operator/src/journal/journalSource.ts';
+import { createThreadJournal } from '../../operator/src/journal/store/threadJournal.ts';
 import { ChangeCauses } from '../../operator/src/runtime/changeCauses.ts';
 import { mezzoCaches, type World } from '../../operator/src/runtime/world.ts';
-import { JournalSource } from '../../operator/src/journal/journalSource.ts';
-import type { Clock } from '../../common/ports/clock.ts';
-import { JournalBuffer } from '../../operator/src/journal/journalBuffer.ts';
-import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
-import { createThreadJournal } from '../../operator/src/journal/store/threadJournal.ts';
 import { silentLog } from '../../test/support/frameworkHarness.ts';
 
 const EVERY_MS = 10;

@@ -1,3 +1,5 @@
+import type { Clock } from '../../common/ports/clock.ts';
+import { QUOTAS, ROLES } from '../../common/schema/mezzoKinds.ts';
 import { consumptionWithoutOffers } from '../../operator/src/allocator/quotaCheck.ts';
 import { clusterHealth } from '../../operator/src/views/gatherHealth.ts';
 import {
@@ -6,8 +8,6 @@ import {
   liveFrameworks,
   roleViews,
 } from '../../operator/src/views/gatherViews.ts';
-import type { Clock } from '../../common/ports/clock.ts';
-import { QUOTAS, ROLES } from '../../common/schema/mezzoKinds.ts';
 import { createMetrics, type ScrapedViews } from '../../operator/src/views/metrics.ts';
 import { ControllersByHand } from '../../test/support/controllers.ts';
 import type { OperatorWorld } from '../../test/support/operatorWorld.ts';

@@ -1,5 +1,5 @@
-import type { PlannedOffer } from '../../operator/src/allocator/types.ts';
 import { type FrameworkId, frameworkId, rolePath } from '../../common/model/ids.ts';
+import type { PlannedOffer } from '../../operator/src/allocator/types.ts';
 import { amounts, BenchCluster, timed } from './cluster.ts';
 import { type BenchResult, emptyResult, round, rssMb, spread } from './result.ts';
 

@@ -1,20 +1,17 @@
 import { parseArgs } from 'node:util';
-import { endWithReader } from '../../common/system/endWithReader.ts';
-import { createFrameworkReservations } from '../../operator/src/reservations/frameworkReservations.ts';
-import {
-  createScheduling,
-  type SchedulingLoop,
-} from '../../operator/src/offers/scheduling.ts';
-import type { Offer } from '../../operator/src/offers/types.ts';
-import { AssumedPods } from '../../operator/src/tasks/assumedPods.ts';
-import type { LaunchQueue } from '../../operator/src/tasks/launcher.ts';
-import { DEFAULT_CONFIG } from '../../operator/src/manager/operatorConfig.ts';
 import { frameworkId, rolePath, taskId } from '../../common/model/ids.ts';
 import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
 import type { Clock } from '../../common/ports/clock.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { endWithReader } from '../../common/system/endWithReader.ts';
 import { createSystemClock } from '../../common/system/systemClock.ts';
+import { DEFAULT_CONFIG } from '../../operator/src/manager/operatorConfig.ts';
+import { createScheduling, type SchedulingLoop } from '../../operator/src/offers/scheduling.ts';
+import type { Offer } from '../../operator/src/offers/types.ts';
+import { createFrameworkReservations } from '../../operator/src/reservations/frameworkReservations.ts';
+import { AssumedPods } from '../../operator/src/tasks/assumedPods.ts';
+import type { LaunchQueue } from '../../operator/src/tasks/launcher.ts';
 import { silentLog } from '../../test/support/frameworkHarness.ts';
 import { NO_METRICS, OperatorWorld } from '../../test/support/operatorWorld.ts';
 import { type JournalWritten, startJournalLoad } from './journalLoad.ts';

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser } from 'playwright-core';
-import { launchBrowser } from '../../test/console/browser.ts';
 import { describeEnd } from '../../local-cluster/support/managedProcess.ts';
+import { launchBrowser } from '../../test/console/browser.ts';
 import type { BusySize } from '../feed/busyFeed.ts';
 import { memoryOf } from '../jobs/phase.ts';
 import { BusyConsole } from './busyConsole.ts';

@@ -1,8 +1,8 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
+import { FEED_PATH } from '../../common/schema/http/feed.ts';
 import { DEFAULT_LIMITS } from '../../operator/src/api/context.ts';
 import { FeedReaders } from '../../operator/src/api/feed/feedReaders.ts';
-import { FEED_PATH } from '../../common/schema/http/feed.ts';
 import { silentLog } from '../../test/support/frameworkHarness.ts';
 import { createLooseClock } from '../../test/support/looseClock.ts';
 import { BenchCluster, type ClusterSize } from './cluster.ts';

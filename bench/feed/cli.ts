@@ -2,9 +2,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { FEED_PATH } from '../../common/schema/http/feed.ts';
 import { endWithReader } from '../../common/system/endWithReader.ts';
 import type { FeedReaders } from '../../operator/src/api/feed/feedReaders.ts';
-import { FEED_PATH } from '../../common/schema/http/feed.ts';
 import { BusyFeed, type BusySize } from './busyFeed.ts';
 
 // The cost of the feed for the operator: the same changes without a reader, then with one in its own process.

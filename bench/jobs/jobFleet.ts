@@ -1,8 +1,8 @@
 import { Agent } from 'node:https';
-import { adminAccess } from '../../local-cluster/apiProbe.ts';
-import { describeEnd } from '../../local-cluster/support/managedProcess.ts';
 import { LABEL } from '../../common/model/labels.ts';
 import { ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { adminAccess } from '../../local-cluster/apiProbe.ts';
+import { describeEnd } from '../../local-cluster/support/managedProcess.ts';
 import {
   NAMESPACE,
   type OperatorCluster,

@@ -1,9 +1,9 @@
+import { LABEL } from '../../common/model/labels.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
 import { createAll } from '../../local-cluster/apiProbe.ts';
 import { tryEach } from '../../operator/src/runtime/tryEach.ts';
 import { CONCURRENT_CREATIONS } from '../../operator/src/tasks/launcher.ts';
 import { MAX_DELETE_BATCH } from '../../operator/src/tasks/stopOrphans.ts';
-import { LABEL } from '../../common/model/labels.ts';
-import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { copyOf, countOf, firstPending, type PodObject, podPath } from '../launch/benchPods.ts';
 import { cpuPerTask, readCpu } from '../launch/cpuClock.ts';

@@ -1,4 +1,6 @@
 import { join } from 'node:path';
+import type { KubeApiClient } from '../../common/kube/createKubeApi.ts';
+import { AGENT_REPORT_PATH } from '../../common/schema/http/agentReport.ts';
 import type { RealNode } from '../../local-cluster/nodes/realNodes.ts';
 import { freePorts } from '../../local-cluster/support/freePorts.ts';
 import { type ManagedProcess, startProcess } from '../../local-cluster/support/managedProcess.ts';
@@ -12,8 +14,6 @@ import {
   startOperator,
 } from '../../local-cluster/up/hostProcesses.ts';
 import { type Accounts, installRelease } from '../../local-cluster/up/release.ts';
-import { AGENT_REPORT_PATH } from '../../common/schema/http/agentReport.ts';
-import type { KubeApiClient } from '../../common/kube/createKubeApi.ts';
 import { clientFor } from '../../test/integration/kube/harness.ts';
 
 export interface LendingOptions {

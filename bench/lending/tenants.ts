@@ -7,9 +7,6 @@ import {
   type PodCgroup,
 } from '../../agent-daemonset/src/usage/cgroupLayout.ts';
 import { readPodCpu } from '../../agent-daemonset/src/usage/podCounters.ts';
-import { BUSYBOX_IMAGE } from '../../local-cluster/images/baseImages.ts';
-import { cgroupProcesses } from '../../local-cluster/nodes/cgroups.ts';
-import { waitFor } from '../../local-cluster/support/waitFor.ts';
 import { LABEL } from '../../common/model/labels.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
@@ -20,6 +17,9 @@ import {
   type AgentObject,
   API_VERSION,
 } from '../../common/schema/mezzoKinds.ts';
+import { BUSYBOX_IMAGE } from '../../local-cluster/images/baseImages.ts';
+import { cgroupProcesses } from '../../local-cluster/nodes/cgroups.ts';
+import { waitFor } from '../../local-cluster/support/waitFor.ts';
 import type { LendingNode } from './lendingNode.ts';
 
 const NAMESPACE = 'default';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { type CommandEntry, UsageError } from './command.ts';
-import { packageFile } from './version.ts';
+import { packageFile } from './packageFile.ts';
 
 /** The operator's, which all these programs need. */
 const OLDEST_NODE = { major: 22, minor: 19 } as const;

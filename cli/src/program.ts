@@ -1,8 +1,8 @@
 import { Command } from 'commander';
+import { programVersion } from '../../common/system/programVersion.ts';
 import { Cluster, KUBECTL_OPTIONS, type Scope } from './cluster.ts';
 import { type Answer, type CommandEntry, type Options, OUTPUT, UsageError } from './command.ts';
 import { COMMANDS, GROUPS } from './commands.ts';
-import { packageVersion } from './version.ts';
 
 type Format = 'json' | 'yaml' | undefined;
 export type OnAnswer = (answer: Answer, format: Format) => void;
@@ -11,7 +11,7 @@ export type OnAnswer = (answer: Answer, format: Format) => void;
 export function createProgram(onAnswer: OnAnswer): Command {
   const mezzo = new Command('mezzo')
     .description('Jobs, roles and agents of a Mezzo cluster')
-    .version(packageVersion())
+    .version(programVersion())
     .configureHelp({ showGlobalOptions: true })
     .exitOverride();
   for (const [flags, does] of [OUTPUT, ...KUBECTL_OPTIONS]) mezzo.option(flags, does);

@@ -1,9 +1,9 @@
+import { RecordIoError, RecordReader } from '../../common/http/recordReader.ts';
 import { Backoff, type ClientClock, machineClock, pause } from './clientClock.ts';
 import { type Codec, jsonCodec } from './codec.ts';
 import { EventHandling, type SchedulerHandlers } from './eventHandling.ts';
 import { createMemoryIdStore, type FrameworkIdStore } from './idStore.ts';
 import { Reconciliation } from './reconciliation.ts';
-import { RecordReader } from '../../common/http/recordReader.ts';
 import { errorOfEvent, SchedulerError } from './schedulerError.ts';
 import { type Credentials, Transport } from './transport.ts';
 import { Watchdog } from './watchdog.ts';
@@ -320,6 +320,8 @@ export class SchedulerClient {
         // Counts only silence, not the time of handlers.
         watchdog.watch();
       }
+    } catch (error) {
+      throw error instanceof RecordIoError ? new SchedulerError('protocol', error.message) : error;
     } finally {
       watchdog.rest();
     }

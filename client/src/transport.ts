@@ -1,6 +1,6 @@
+import { messageIn, reasonOf } from '../../common/http/reasons.ts';
 import { type ClientClock, machineClock } from './clientClock.ts';
 import type { Codec } from './codec.ts';
-import { messageIn, reasonOf } from '../../common/http/reasons.ts';
 import { errorOfStatus, SchedulerError } from './schedulerError.ts';
 
 export type Credentials =

@@ -1,16 +1,12 @@
 import { z } from 'zod';
-import { PRIVILEGE_RESOURCE } from '../../operator/src/mesos/frameworks/pod/privileges.ts';
-import type {
-  AccessVerdict,
-  FrameworkAuthorizer,
-  Principal,
-} from '../../operator/src/mesos/frameworks/types.ts';
+import { PRIVILEGE_RESOURCE } from '../model/privileges.ts';
+import type { AccessVerdict, FrameworkAuthorizer, Principal } from '../ports/access.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { KubeApi, KubeObject } from '../ports/kubeApi.ts';
 import type { Logger } from '../ports/logger.ts';
-import { ExpiringCache } from '../system/expiringCache.ts';
 import { SUBJECT_ACCESS_REVIEWS } from '../schema/kubeKinds.ts';
 import { GROUP, ROLES } from '../schema/mezzoKinds.ts';
+import { ExpiringCache } from '../system/expiringCache.ts';
 
 const ALLOWED_MS = 60_000;
 const DENIED_MS = 5_000;

@@ -57,3 +57,10 @@ export class RateLimit {
     return bucket;
   }
 }
+
+const MAX_CLIENTS = 10_000;
+
+/** A limit of `perSecond` per key, by default with a burst of twice that. */
+export function limitOf(clock: Clock, perSecond: number, burst = 2 * perSecond): RateLimit {
+  return new RateLimit({ clock, perSecond, burst, maxKeys: MAX_CLIENTS });
+}

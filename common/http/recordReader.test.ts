@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import * as fc from '../../test/support/fastCheck.ts';
-import { RecordReader } from './recordReader.ts';
+import { RecordIoError, RecordReader } from './recordReader.ts';
 
 const encode = (record: Uint8Array): Uint8Array =>
   Buffer.concat([Buffer.from(`${record.length}\n`), record]);
@@ -33,8 +33,6 @@ describe('RecordReader', () => {
     ['a length of nine digits', '123456789\n'],
     ['a length beyond the bound', '99999999\n'],
   ])('refuses %s', (_name, text) => {
-    expect(() => new RecordReader().push(Buffer.from(text))).toThrow(
-      expect.objectContaining({ code: 'protocol' }),
-    );
+    expect(() => new RecordReader().push(Buffer.from(text))).toThrow(RecordIoError);
   });
 });

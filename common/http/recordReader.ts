@@ -1,5 +1,3 @@
-import { SchedulerError } from '../../client/src/schedulerError.ts';
-
 /** The longest accepted record; the largest legal one is an OFFERS event for a whole cluster. */
 const MAX_RECORD_BYTES = 64 * 1024 * 1024;
 /** The number of its digits. */
@@ -7,9 +5,12 @@ const MAX_LENGTH_DIGITS = 8;
 
 const LINE_FEED = 0x0a;
 
+/** The stream is not RecordIO. */
+export class RecordIoError extends Error {}
+
 /**
  * Parses RecordIO: for each record its length in bytes as a decimal number, a line feed, and the bytes.
- * Input: chunks of any size. Errors: `protocol` when it is not RecordIO.
+ * Input: chunks of any size. Errors: `RecordIoError` when it is not RecordIO.
  * Source: Mesos `docs/recordio.md`.
  */
 export class RecordReader {
@@ -60,16 +61,12 @@ function lengthOf(
     'latin1',
   );
   if (!/^\d{0,8}$/.test(text) || (digits >= 0 && text === ''))
-    throw new SchedulerError(
-      'protocol',
+    throw new RecordIoError(
       `a record starts with ${JSON.stringify(text.slice(0, 20))} instead of its length`,
     );
   if (digits < 0) return undefined;
   const bytes = Number(text);
   if (bytes > MAX_RECORD_BYTES)
-    throw new SchedulerError(
-      'protocol',
-      `a record has ${bytes} bytes; the maximum is ${MAX_RECORD_BYTES}`,
-    );
+    throw new RecordIoError(`a record has ${bytes} bytes; the maximum is ${MAX_RECORD_BYTES}`);
   return { digits, bytes };
 }

@@ -60,3 +60,23 @@ export interface PendingTask {
 
 export const jobKeyOf = (kind: JobKind, namespace: string, name: string): string =>
   `${kind}/${namespace}/${name}`;
+
+/** Why a job cannot run as written, or why its tasks are refused. */
+export interface JobFault {
+  readonly reason: string;
+  readonly message: string;
+  /** Time of the next automatic retry. If unset, the job is retried only after it is corrected. */
+  readonly retryAtMs?: number;
+  /** The template of the Pod that the API server refused; absent for other faults. */
+  readonly templateHash?: string;
+}
+
+export interface PendingSlot {
+  readonly instance: number;
+  readonly generation: number;
+  /** The task is THROTTLED until then; absent: PENDING now. */
+  readonly notBeforeMs?: number;
+  /** To be written to the new Pod's annotations. */
+  readonly flaps: number;
+  readonly failures: number;
+}

@@ -40,3 +40,6 @@ export type AdhocJobObject = KubeObject & z.infer<typeof AdhocJob>;
 export type FrameworkObject = KubeObject & z.infer<typeof Framework>;
 export type AgentObject = KubeObject & z.infer<typeof Agent>;
 export type MaintenanceWindowObject = KubeObject & z.infer<typeof MaintenanceWindow>;
+
+export const frameworkIdOf = (object: FrameworkObject): string | undefined =>
+  object.status?.id ?? object.spec.frameworkId;

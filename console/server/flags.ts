@@ -1,3 +1,4 @@
+import type { Result } from '../../common/model/result.ts';
 import {
   type Environment,
   type GivenFlags,
@@ -7,7 +8,6 @@ import {
   readFlags,
   WrongFlag,
 } from '../../common/system/givenFlags.ts';
-import type { Result } from '../../common/model/result.ts';
 
 /** Flags of the console. */
 export interface Flags {

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import type { FeedRows } from '../../common/schema/http/feed.ts';
 import { TASK_STATES } from '../../common/model/taskState.ts';
+import type { FeedRows } from '../../common/schema/http/feed.ts';
 import { jobRank, jobShown, taskRank, taskShown } from './states.ts';
 
 const job = (more: Partial<FeedRows['jobs']>): FeedRows['jobs'] =>

@@ -1,5 +1,5 @@
-import type { FeedRows } from '../../common/schema/http/feed.ts';
 import type { TaskState } from '../../common/model/taskState.ts';
+import type { FeedRows } from '../../common/schema/http/feed.ts';
 import type { Mark } from '../wire.ts';
 import { isCronJob } from './jobKey.ts';
 import { countText } from './numbers.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { packageVersion } from '../../cli/src/version.ts';
+import { programVersion } from '../../common/system/programVersion.ts';
 import { tryExec } from '../support/exec.ts';
 
 test.each(['up', 'status', 'down'])('%s --version says the version', async (program) => {
@@ -8,7 +8,7 @@ test.each(['up', 'status', 'down'])('%s --version says the version', async (prog
   const args = ['--disable-warning=ExperimentalWarning', path, '--version'];
   expect(await tryExec(process.execPath, args)).toEqual({
     code: 0,
-    stdout: `${packageVersion()}\n`,
+    stdout: `${programVersion()}\n`,
     stderr: '',
   });
 });

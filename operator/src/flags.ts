@@ -1,4 +1,5 @@
-import type { ApiLimits } from './api/context.ts';
+import type { PriorityClasses } from '../../common/model/job.ts';
+import type { Result } from '../../common/model/result.ts';
 import {
   type Environment,
   type GivenFlags,
@@ -8,12 +9,11 @@ import {
   readFlags,
   WrongFlag,
 } from '../../common/system/givenFlags.ts';
+import type { ApiLimits } from './api/context.ts';
+import type { JournalPlace } from './journal/store/journalPlace.ts';
 import { journalOf } from './journalFlag.ts';
 import { LIMIT_USAGE, limitsOf } from './limitFlags.ts';
-import type { PriorityClasses } from '../../common/model/job.ts';
-import type { Result } from '../../common/model/result.ts';
 import { priorityClassesOf } from './priorityClassFlag.ts';
-import type { JournalPlace } from './journal/store/journalPlace.ts';
 
 /** The flags of the operator, with their defaults. */
 export interface Flags {

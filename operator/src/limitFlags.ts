@@ -1,5 +1,5 @@
-import { type ApiLimits, DEFAULT_LIMITS } from './api/context.ts';
 import type { GivenFlags } from '../../common/system/givenFlags.ts';
+import { type ApiLimits, DEFAULT_LIMITS } from './api/context.ts';
 
 /** A flag that limits the resources that HTTP API clients may use. */
 

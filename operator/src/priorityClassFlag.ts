@@ -1,5 +1,5 @@
-import { mustBe } from '../../common/system/givenFlags.ts';
 import { type PriorityClasses, TIERS } from '../../common/model/job.ts';
+import { mustBe } from '../../common/system/givenFlags.ts';
 
 const ENTRY = new RegExp(`^(${TIERS.join('|')})=([a-z0-9]([-a-z0-9.]*[a-z0-9])?)$`);
 const SHAPE = `classes by tier (${TIERS.join(', ')}), such as production=high,revocable=low`;

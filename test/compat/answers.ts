@@ -1,6 +1,6 @@
+import { startServer } from '../../common/http/server.ts';
 import { createAuthenticator } from '../../operator/src/api/auth/authenticator.ts';
 import { createJournalStoreApp } from '../../operator/src/api/journalStore.ts';
-import { startServer } from '../../common/http/server.ts';
 import { silentLog } from '../support/frameworkHarness.ts';
 import { startStoredAgent } from './agentServers.ts';
 import { type AllAnswers, ask, send } from './asking.ts';

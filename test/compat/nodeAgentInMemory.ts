@@ -1,16 +1,11 @@
 import { DEFAULT_ESTIMATOR_CONFIG } from '../../agent-daemonset/src/estimator/types.ts';
-import {
-  hostOf,
-  procFiles,
-  somePods,
-  v2Files,
-} from '../support/agent/cgroupTrees.ts';
 import { NodeAgent } from '../../agent-daemonset/src/nodeAgent.ts';
 import { Backoff } from '../../agent-daemonset/src/report/backoff.ts';
 import { StatusPublisher } from '../../agent-daemonset/src/report/statusPublisher.ts';
 import { AgentMetrics } from '../../agent-daemonset/src/telemetry/metrics.ts';
 import { UsageSampler } from '../../agent-daemonset/src/usage/usageSampler.ts';
 import { createSeededRng } from '../../common/model/seededRng.ts';
+import { hostOf, procFiles, somePods, v2Files } from '../support/agent/cgroupTrees.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import type { FakeApiServer } from '../support/fakeApiServer.ts';
 import type { FakeClock } from '../support/fakeClock.ts';

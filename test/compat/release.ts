@@ -4,8 +4,8 @@ import { buffer } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { brotliDecompress, gunzip } from 'node:zlib';
 import { extract } from 'tar-stream';
-import type { Bundle, Program } from '../../images/bundle.ts';
 import type { KubeObject } from '../../common/ports/kubeApi.ts';
+import type { Bundle, Program } from '../../images/bundle.ts';
 import type { AllAnswers } from './asking.ts';
 
 /** The releases, oldest first. README.md says how to add the next. */

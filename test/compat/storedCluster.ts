@@ -1,8 +1,6 @@
-import type { Operator } from '../../operator/src/manager/operator.ts';
 import { LABEL } from '../../common/model/labels.ts';
 import type { Journal } from '../../common/ports/journal.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
-import { JournalBuffer } from '../../operator/src/journal/journalBuffer.ts';
 import { KIND_TABLE } from '../../common/schema/kindTable.ts';
 import {
   CONFIG_MAPS,
@@ -16,6 +14,8 @@ import {
 } from '../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
 import type { AgentObject } from '../../common/schema/mezzoKinds.ts';
+import { JournalBuffer } from '../../operator/src/journal/journalBuffer.ts';
+import type { Operator } from '../../operator/src/manager/operator.ts';
 import { GarbageCollector } from '../support/fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../support/fakeApiServer.ts';

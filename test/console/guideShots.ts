@@ -7,7 +7,7 @@ import { openView, seeViews, VIEWS } from './views.ts';
 
 /** Takes the screenshots of the guide: `npm run console:shots`. */
 
-const FOLDER = fileURLToPath(new URL('../../../docs/guide/console/', import.meta.url));
+const FOLDER = fileURLToPath(new URL('../../docs/guide/console/', import.meta.url));
 /** Names of views, and of the files. */
 const SHOWN = ['overview', 'job', 'task', 'roles', 'agents', 'activity'];
 const QUALITY = 82;

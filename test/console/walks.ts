@@ -254,7 +254,7 @@ const READING: readonly Walk[] = [
       const last = Number((await text(page, '.title .muted')).replace(/\D/g, '')) + 1;
       // The rest of them comes while the first are on the page.
       await page.waitForSelector(`table[aria-rowcount="${last}"]`);
-      await page.evaluate(() => document.querySelector('main')?.scrollTo(0, 9e9));
+      await page.evaluate("document.querySelector('main').scrollTo(0, 9e9)");
       await page.waitForSelector(`tr[aria-rowindex="${last}"] [data-row]`);
       assert.ok((await page.locator('main tbody tr.target').count()) < 120);
     },

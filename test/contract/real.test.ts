@@ -1,10 +1,10 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { startTestCluster } from '../../local-cluster/testCluster.ts';
+import { createKubeApi } from '../../common/kube/createKubeApi.ts';
 import type { Logger } from '../../common/ports/logger.ts';
 import { NAMESPACES } from '../../common/schema/kubeKinds.ts';
-import { createKubeApi } from '../../common/kube/createKubeApi.ts';
 import { createSystemClock } from '../../common/system/systemClock.ts';
+import { startTestCluster } from '../../local-cluster/testCluster.ts';
 import { type ContractEnv, eventually, jobRef } from './fixtures.ts';
 import { kubeApiContract } from './kubeApi.contract.ts';
 

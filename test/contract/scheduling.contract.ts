@@ -1,13 +1,4 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import type {
-  FrameworkCallbacks,
-  FrameworkRegistration,
-  LaunchRequest,
-  Offer,
-  PerformOutcome,
-  Scheduling,
-} from '../../operator/src/offers/types.ts';
-import type { LaunchFailure } from '../../operator/src/tasks/launcher.ts';
 import {
   agentId,
   type FrameworkId,
@@ -20,6 +11,15 @@ import {
 import type { Resources } from '../../common/model/resources.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import { QUOTAS } from '../../common/schema/mezzoKinds.ts';
+import type {
+  FrameworkCallbacks,
+  FrameworkRegistration,
+  LaunchRequest,
+  Offer,
+  PerformOutcome,
+  Scheduling,
+} from '../../operator/src/offers/types.ts';
+import type { LaunchFailure } from '../../operator/src/tasks/launcher.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { OperatorWorld, taskPod } from '../support/operatorWorld.ts';
 

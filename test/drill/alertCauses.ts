@@ -2,9 +2,6 @@ import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { SchedulerClient } from '../../client/index.ts';
-import { REPOSITORY } from '../../local-cluster/support/paths.ts';
-import { OPERATOR_NAMESPACE } from '../../local-cluster/up/apply.ts';
-import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../../operator/src/tasks/taskView.ts';
 import { TASK_FINALIZER } from '../../common/model/labels.ts';
 import { isKubeError } from '../../common/ports/kubeApi.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
@@ -15,6 +12,9 @@ import {
   QUOTAS,
   SERVICE_JOBS,
 } from '../../common/schema/mezzoKinds.ts';
+import { REPOSITORY } from '../../local-cluster/support/paths.ts';
+import { OPERATOR_NAMESPACE } from '../../local-cluster/up/apply.ts';
+import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../../operator/src/tasks/taskView.ts';
 import {
   eventually,
   NAMESPACE,

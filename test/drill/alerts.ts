@@ -1,5 +1,5 @@
-import { Prometheus } from '../../local-cluster/prometheus.ts';
 import { ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { Prometheus } from '../../local-cluster/prometheus.ts';
 import { OperatorCluster, template } from '../integration/operator/operatorCluster.ts';
 import {
   heldTask,

@@ -3,16 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LendingNode } from '../../bench/lending/lendingNode.ts';
+import { LABEL } from '../../common/model/labels.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import { ADHOC_JOBS, type AdhocJobObject, API_VERSION } from '../../common/schema/mezzoKinds.ts';
 import { BUSYBOX_IMAGE } from '../../local-cluster/images/baseImages.ts';
 import { startPostgres } from '../../local-cluster/postgres.ts';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
-import { LABEL } from '../../common/model/labels.ts';
-import { PODS } from '../../common/schema/kubeKinds.ts';
-import {
-  ADHOC_JOBS,
-  type AdhocJobObject,
-  API_VERSION,
-} from '../../common/schema/mezzoKinds.ts';
 import { runMezzo } from '../support/mezzoCommand.ts';
 import { Reader } from '../support/reader.ts';
 import type { Drill, Finding } from './drill.ts';

@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePorts } from '../../local-cluster/support/freePorts.ts';
 import {
   ADHOC_JOBS,
   type AdhocJobObject,
@@ -7,6 +6,7 @@ import {
   SERVICE_JOBS,
   type ServiceJobObject,
 } from '../../common/schema/mezzoKinds.ts';
+import { freePorts } from '../../local-cluster/support/freePorts.ts';
 import { NAMESPACE, OperatorCluster, template } from '../integration/operator/operatorCluster.ts';
 import { type Drill, none, wrongInTheEnd } from './drill.ts';
 import { PodRecord, taskOf } from './podRecord.ts';

@@ -1,11 +1,11 @@
 import { writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseYaml, readText } from '../../cli/src/import/readFile.ts';
+import type { KubeObject } from '../../common/ports/kubeApi.ts';
+import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { startTestCluster, type TestCluster } from '../../local-cluster/testCluster.ts';
 import { type OperatorEndpoints, startOperator } from '../../local-cluster/up/hostProcesses.ts';
 import { installRelease } from '../../local-cluster/up/release.ts';
-import type { KubeObject } from '../../common/ports/kubeApi.ts';
-import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { startPodCallers } from '../e2e/podCallers.ts';
 import { until } from '../e2e/until.ts';
 import { runMezzo } from '../support/mezzoCommand.ts';

@@ -1,10 +1,10 @@
 import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
 import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { KubeApi } from '../../common/ports/kubeApi.ts';
-import { Cache } from '../../operator/src/runtime/cache.ts';
-import { Reflector } from '../../operator/src/runtime/reflector.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { Cache } from '../../operator/src/runtime/cache.ts';
+import { Reflector } from '../../operator/src/runtime/reflector.ts';
 import { clock, MemoryLog } from '../integration/kube/harness.ts';
 
 /** An instance of a job or a task of a framework, whichever Pods run it. */

@@ -1,7 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LendingNode } from '../../bench/lending/lendingNode.ts';
-import { BUSYBOX_IMAGE } from '../../local-cluster/images/baseImages.ts';
-import { waitFor } from '../../local-cluster/support/waitFor.ts';
 import type { ResourceRef } from '../../common/ports/kubeApi.ts';
 import {
   API_VERSION,
@@ -10,6 +8,8 @@ import {
   type ServiceJobObject,
 } from '../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../common/schema/quantity.ts';
+import { BUSYBOX_IMAGE } from '../../local-cluster/images/baseImages.ts';
+import { waitFor } from '../../local-cluster/support/waitFor.ts';
 import type { Finding } from './drill.ts';
 
 const NAMESPACE = 'default';

@@ -1,11 +1,6 @@
-import { BUSYBOX_IMAGE } from '../../local-cluster/images/baseImages.ts';
 import type { KubeObject } from '../../common/ports/kubeApi.ts';
-import type {
-  Container,
-  Pod,
-  PodTemplateSpec,
-  Probe,
-} from '../../common/schema/kubeObjects.ts';
+import type { Container, Pod, PodTemplateSpec, Probe } from '../../common/schema/kubeObjects.ts';
+import { BUSYBOX_IMAGE } from '../../local-cluster/images/baseImages.ts';
 
 // Deployments of other projects, without their images: in place of each program there is one that serves a page wherever its
 // container is asked, and ends at once when it is asked to.

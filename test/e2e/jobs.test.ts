@@ -2,6 +2,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { PODS, SERVICES } from '../../common/schema/kubeKinds.ts';
+import { ADHOC_JOBS, AGENTS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import type { ManagedProcess } from '../../local-cluster/support/managedProcess.ts';
 import { startTestCluster, type TestCluster } from '../../local-cluster/testCluster.ts';
 import {
@@ -10,8 +12,6 @@ import {
   startOperator,
 } from '../../local-cluster/up/hostProcesses.ts';
 import { type Accounts, installRelease } from '../../local-cluster/up/release.ts';
-import { PODS, SERVICES } from '../../common/schema/kubeKinds.ts';
-import { ADHOC_JOBS, AGENTS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { templateOfDeployment } from '../support/deployment.ts';
 import { Reader } from '../support/reader.ts';
 import { startCallers } from './callers.ts';

@@ -1,4 +1,8 @@
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
+import { createKubeApi } from '../../common/kube/createKubeApi.ts';
+import { PERSISTENT_VOLUME_CLAIMS, PODS } from '../../common/schema/kubeKinds.ts';
+import { AGENTS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { createSystemClock } from '../../common/system/systemClock.ts';
 import { kubectlFor } from '../../local-cluster/kubectl.ts';
 import type { ManagedProcess } from '../../local-cluster/support/managedProcess.ts';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
@@ -6,10 +10,6 @@ import { startTestCluster, type TestCluster } from '../../local-cluster/testClus
 import { OPERATOR_NAMESPACE } from '../../local-cluster/up/apply.ts';
 import { type OperatorEndpoints, startOperator } from '../../local-cluster/up/hostProcesses.ts';
 import { type Accounts, installRelease } from '../../local-cluster/up/release.ts';
-import { PERSISTENT_VOLUME_CLAIMS, PODS } from '../../common/schema/kubeKinds.ts';
-import { AGENTS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
-import { createKubeApi } from '../../common/kube/createKubeApi.ts';
-import { createSystemClock } from '../../common/system/systemClock.ts';
 import { silentLog } from '../support/frameworkHarness.ts';
 import { Reader } from '../support/reader.ts';
 import { exampleJobsSuite } from './localCluster/exampleJobs.ts';

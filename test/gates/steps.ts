@@ -28,6 +28,8 @@ export interface Step {
 }
 
 const SOURCES = [
+  'common',
+  'tools',
   'operator/src',
   'agent-daemonset/src',
   'local-cluster',

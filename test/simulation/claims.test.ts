@@ -1,12 +1,6 @@
 import { expect, test } from '@jest/globals';
-import {
-  PERSISTENT_VOLUME_CLAIMS,
-  PERSISTENT_VOLUMES,
-} from '../../common/schema/kubeKinds.ts';
-import type {
-  PersistentVolume,
-  PersistentVolumeClaim,
-} from '../../common/schema/kubeObjects.ts';
+import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from '../../common/schema/kubeKinds.ts';
+import type { PersistentVolume, PersistentVolumeClaim } from '../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
   type AdhocJobObject,

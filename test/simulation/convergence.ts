@@ -1,4 +1,3 @@
-import { STOPPED } from '../../operator/src/jobs/cron/decideCronStatus.ts';
 import { LABEL } from '../../common/model/labels.ts';
 import type { KubeObject } from '../../common/ports/kubeApi.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
@@ -11,6 +10,7 @@ import {
   SERVICE_JOBS,
   type ServiceJobObject,
 } from '../../common/schema/mezzoKinds.ts';
+import { STOPPED } from '../../operator/src/jobs/cron/decideCronStatus.ts';
 import { timestamp } from '../support/fakeApi/objectRules.ts';
 import type { FakeApiServer } from '../support/fakeApiServer.ts';
 import { CAPPED, FILLER } from './jobs.ts';

@@ -3,13 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { Journal } from '../../common/ports/journal.ts';
-import { JournalBuffer } from '../../operator/src/journal/journalBuffer.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
-import {
-  ADHOC_JOBS,
-  type AdhocJobObject,
-  API_VERSION,
-} from '../../common/schema/mezzoKinds.ts';
+import { ADHOC_JOBS, type AdhocJobObject, API_VERSION } from '../../common/schema/mezzoKinds.ts';
+import { JournalBuffer } from '../../operator/src/journal/journalBuffer.ts';
 import { createSqlJournal } from '../../operator/src/journal/store/sqlJournal.ts';
 import { GarbageCollector } from '../support/fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';

@@ -1,5 +1,4 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import type { Operator } from '../../operator/src/manager/operator.ts';
 import type { Taint } from '../../common/model/taints.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
@@ -8,6 +7,7 @@ import {
   SERVICE_JOBS,
   type ServiceJobObject,
 } from '../../common/schema/mezzoKinds.ts';
+import type { Operator } from '../../operator/src/manager/operator.ts';
 import { GarbageCollector } from '../support/fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../support/fakeApiServer.ts';

@@ -1,8 +1,5 @@
 import { expect, test } from '@jest/globals';
-import {
-  PERSISTENT_VOLUME_CLAIMS,
-  PERSISTENT_VOLUMES,
-} from '../../common/schema/kubeKinds.ts';
+import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from '../../common/schema/kubeKinds.ts';
 import { type PodTemplate, templateOfDeployment } from '../support/deployment.ts';
 import { Shop } from './shop.ts';
 

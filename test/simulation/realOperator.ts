@@ -1,6 +1,6 @@
+import type { Metrics } from '../../common/ports/metrics.ts';
 import { createOperator } from '../../operator/src/manager/operator.ts';
 import { DEFAULT_CONFIG } from '../../operator/src/manager/operatorConfig.ts';
-import type { Metrics } from '../../common/ports/metrics.ts';
 import type { LaunchOperator } from './process.ts';
 
 const nothing = (): void => undefined;

@@ -3,11 +3,7 @@ import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import type { Webhook, WebhookAnswer } from '../../common/ports/webhook.ts';
 import { CONTROLLER_REVISIONS, PODS, SERVICES } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
-import {
-  ROLES,
-  SERVICE_JOBS,
-  type ServiceJobObject,
-} from '../../common/schema/mezzoKinds.ts';
+import { ROLES, SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { type Authorizer, directClient } from '../support/fakeApi/directTransport.ts';
 import { BUILT_IN_KINDS } from '../support/fakeApi/kinds.ts';
 import { FakeClock, type ProcessClock } from '../support/fakeClock.ts';

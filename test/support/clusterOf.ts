@@ -1,13 +1,13 @@
-import { gatherSnapshot } from '../../operator/src/capacity/snapshot.ts';
-import { createUsageBoard } from '../../operator/src/capacity/usage.ts';
-import { gatherClusterView } from '../../operator/src/mesos/state/gatherClusterView.ts';
-import type { ClusterView, ViewedAgent } from '../../operator/src/mesos/state/types.ts';
-import type { PortRange } from '../../operator/src/mesos/frameworks/pod/podConfig.ts';
-import { reservedByAgent } from '../../operator/src/reservations/reservedByAgent.ts';
-import type { World } from '../../operator/src/runtime/world.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import { NAMESPACES, NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import * as kinds from '../../common/schema/mezzoKinds.ts';
+import { gatherSnapshot } from '../../operator/src/capacity/snapshot.ts';
+import { createUsageBoard } from '../../operator/src/capacity/usage.ts';
+import type { PortRange } from '../../operator/src/mesos/frameworks/pod/podConfig.ts';
+import { gatherClusterView } from '../../operator/src/mesos/state/gatherClusterView.ts';
+import type { ClusterView, ViewedAgent } from '../../operator/src/mesos/state/types.ts';
+import { reservedByAgent } from '../../operator/src/reservations/reservedByAgent.ts';
+import type { World } from '../../operator/src/runtime/world.ts';
 import type { FrameworkHarness } from './frameworkHarness.ts';
 
 /** The cluster as a master over the harness reports it: read anew from the fake API server, without an allocator. */

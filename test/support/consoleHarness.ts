@@ -1,12 +1,12 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Console, createConsole } from '../../console/server/createConsole.ts';
-import { createClusterClient } from '../../console/server/kube/clusterClient.ts';
-import type { LiveEvents, LogEvents, Session } from '../../console/wire.ts';
 import { type RunningServer, startServer } from '../../common/http/server.ts';
 import { KubeConfig } from '../../common/kube/kubeConfig.ts';
 import { createSystemIds } from '../../common/system/systemIds.ts';
+import { type Console, createConsole } from '../../console/server/createConsole.ts';
+import { createClusterClient } from '../../console/server/kube/clusterClient.ts';
+import type { LiveEvents, LogEvents, Session } from '../../console/wire.ts';
 import { until } from './apiHarness.ts';
 import { type HttpFront, type HttpFrontOptions, startHttpFront } from './fakeApi/httpFront.ts';
 import { silentLog } from './frameworkHarness.ts';

@@ -1,19 +1,16 @@
-import {
-  createUsageBoard,
-  type UsageBoard,
-} from '../../operator/src/capacity/usage.ts';
-import type { Offer } from '../../operator/src/offers/types.ts';
-import { ChangeCauses } from '../../operator/src/runtime/changeCauses.ts';
+import { frameworkId, rolePath } from '../../common/model/ids.ts';
+import type { Clock } from '../../common/ports/clock.ts';
+import type { KubeApi } from '../../common/ports/kubeApi.ts';
+import type { Metrics } from '../../common/ports/metrics.ts';
+import { createUsageBoard, type UsageBoard } from '../../operator/src/capacity/usage.ts';
 import {
   type ControllerName,
   type ControllerSet,
   createControllerSet,
 } from '../../operator/src/manager/controllerSet.ts';
 import { DEFAULT_CONFIG, type OperatorConfig } from '../../operator/src/manager/operatorConfig.ts';
-import { frameworkId, rolePath } from '../../common/model/ids.ts';
-import type { Clock } from '../../common/ports/clock.ts';
-import type { KubeApi } from '../../common/ports/kubeApi.ts';
-import type { Metrics } from '../../common/ports/metrics.ts';
+import type { Offer } from '../../operator/src/offers/types.ts';
+import { ChangeCauses } from '../../operator/src/runtime/changeCauses.ts';
 import type { FakeClock } from './fakeClock.ts';
 import { silentLog, TEST_CONFIG } from './frameworkHarness.ts';
 import { EventList, NO_METRICS, type OperatorWorld } from './operatorWorld.ts';

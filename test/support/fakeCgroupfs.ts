@@ -1,3 +1,4 @@
+import type { CgroupFiles } from '../../agent-daemonset/src/ports/cgroupFiles.ts';
 import {
   type Driver,
   type PodFixture,
@@ -7,7 +8,6 @@ import {
   v2Files,
 } from './agent/cgroupTrees.ts';
 import { MemoryHostFiles } from './agent/memoryHostFiles.ts';
-import type { CgroupFiles } from '../../agent-daemonset/src/ports/cgroupFiles.ts';
 
 export interface FakePod {
   readonly uid: string;

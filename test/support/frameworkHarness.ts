@@ -1,29 +1,9 @@
-import {
-  createFrameworkHub,
-  type FrameworkHub,
-} from '../../operator/src/mesos/frameworks/hub.ts';
-import { MasterCounts } from '../../operator/src/mesos/frameworks/masterCounts.ts';
-import type {
-  AccessVerdict,
-  EventSink,
-  FrameworkAction,
-  FrameworkAuthorizer,
-  FrameworkHubConfig,
-  Principal,
-} from '../../operator/src/mesos/frameworks/types.ts';
-import type { World } from '../../operator/src/runtime/world.ts';
-import { POD_INDEXERS } from '../../operator/src/manager/watches.ts';
 import { createSeededRng } from '../../common/model/seededRng.ts';
+import type { AccessVerdict, FrameworkAuthorizer, Principal } from '../../common/ports/access.ts';
 import type { Clock } from '../../common/ports/clock.ts';
 import type { IdSource } from '../../common/ports/idSource.ts';
-import type {
-  KubeApi,
-  KubeObject,
-  ObjectKey,
-  ResourceRef,
-} from '../../common/ports/kubeApi.ts';
+import type { KubeApi, KubeObject, ObjectKey, ResourceRef } from '../../common/ports/kubeApi.ts';
 import type { Logger } from '../../common/ports/logger.ts';
-import { Cache } from '../../operator/src/runtime/cache.ts';
 import { NAMESPACES, NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { ContainerState, Node, Pod } from '../../common/schema/kubeObjects.ts';
 import { type Call, parseCall } from '../../common/schema/mesos/call.ts';
@@ -38,6 +18,16 @@ import {
   ROLES,
   type RoleObject,
 } from '../../common/schema/mezzoKinds.ts';
+import { POD_INDEXERS } from '../../operator/src/manager/watches.ts';
+import { createFrameworkHub, type FrameworkHub } from '../../operator/src/mesos/frameworks/hub.ts';
+import { MasterCounts } from '../../operator/src/mesos/frameworks/masterCounts.ts';
+import type {
+  EventSink,
+  FrameworkAction,
+  FrameworkHubConfig,
+} from '../../operator/src/mesos/frameworks/types.ts';
+import { Cache } from '../../operator/src/runtime/cache.ts';
+import type { World } from '../../operator/src/runtime/world.ts';
 import { directClient } from './fakeApi/directTransport.ts';
 import { MEZZO_KINDS } from './fakeApi/mezzoKinds.ts';
 import { timestamp } from './fakeApi/objectRules.ts';

@@ -1,31 +1,3 @@
-import type { TierMeter } from '../../operator/src/allocator/tierCheck.ts';
-import { PodPlaces } from '../../operator/src/capacity/podPlaces.ts';
-import { CachedCluster } from '../../operator/src/placement/gather/seenCluster.ts';
-import { TierGate } from '../../operator/src/capacity/tierGate.ts';
-import type { OperationResult } from '../../operator/src/reservations/frameworkReservations.ts';
-import { partOf } from '../../operator/src/reservations/planOperation.ts';
-import {
-  volumeNames,
-  volumeObject,
-} from '../../operator/src/reservations/planVolume.ts';
-import type { AcceptedPool } from '../../operator/src/offers/acceptedPool.ts';
-import { ConnectedFrameworks } from '../../operator/src/offers/connectedFrameworks.ts';
-import { LaunchRoom } from '../../operator/src/offers/launchRoom.ts';
-import { placedPod } from '../../operator/src/offers/placedPod.ts';
-import type {
-  FrameworkCallbacks,
-  FrameworkRegistration,
-  LaunchRequest,
-  LaunchVerdict,
-  Offer,
-  OfferOperation,
-  OperationVerdict,
-  PerformOutcome,
-  Scheduling,
-} from '../../operator/src/offers/types.ts';
-import type { World } from '../../operator/src/runtime/world.ts';
-import { agentOfPod } from '../../operator/src/tasks/agentOfPod.ts';
-import type { LaunchFailure } from '../../operator/src/tasks/launcher.ts';
 import {
   type AgentId,
   agentId,
@@ -49,6 +21,31 @@ import {
   stepOfferBook,
   type Unavailability,
 } from '../../operator/src/allocator/offerBook.ts';
+import type { TierMeter } from '../../operator/src/allocator/tierCheck.ts';
+import { PodPlaces } from '../../operator/src/capacity/podPlaces.ts';
+import { TierGate } from '../../operator/src/capacity/tierGate.ts';
+import type { AcceptedPool } from '../../operator/src/offers/acceptedPool.ts';
+import { ConnectedFrameworks } from '../../operator/src/offers/connectedFrameworks.ts';
+import { LaunchRoom } from '../../operator/src/offers/launchRoom.ts';
+import { placedPod } from '../../operator/src/offers/placedPod.ts';
+import type {
+  FrameworkCallbacks,
+  FrameworkRegistration,
+  LaunchRequest,
+  LaunchVerdict,
+  Offer,
+  OfferOperation,
+  OperationVerdict,
+  PerformOutcome,
+  Scheduling,
+} from '../../operator/src/offers/types.ts';
+import { CachedCluster } from '../../operator/src/placement/gather/seenCluster.ts';
+import type { OperationResult } from '../../operator/src/reservations/frameworkReservations.ts';
+import { partOf } from '../../operator/src/reservations/planOperation.ts';
+import { volumeNames, volumeObject } from '../../operator/src/reservations/planVolume.ts';
+import type { World } from '../../operator/src/runtime/world.ts';
+import { agentOfPod } from '../../operator/src/tasks/agentOfPod.ts';
+import type { LaunchFailure } from '../../operator/src/tasks/launcher.ts';
 
 /** What launches are judged by. */
 type HandWorld = Pick<World, 'nodes' | 'namespaces' | 'pods' | 'roles' | 'quotas'>;

@@ -1,8 +1,8 @@
+import { rolePath } from '../../common/model/ids.ts';
+import { jobKeyOf } from '../../common/model/job.ts';
 import type { JobFacts } from '../../operator/src/jobs/shared/types.ts';
 import { isoTime } from '../../operator/src/runtime/rules/conditions.ts';
 import { taskViewOf } from '../../operator/src/tasks/taskView.ts';
-import { rolePath } from '../../common/model/ids.ts';
-import { jobKeyOf } from '../../common/model/job.ts';
 import { type TaskShape, taskPod } from './operatorWorld.ts';
 
 /** Half an hour after the Pods of `taskPod` were made. */

@@ -1,11 +1,11 @@
+import { createSeededRng } from '../../common/model/seededRng.ts';
+import type { KubeApi } from '../../common/ports/kubeApi.ts';
 import {
   createOperator,
   type Operator,
   type OperatorOptions,
 } from '../../operator/src/manager/operator.ts';
 import type { OperatorConfig } from '../../operator/src/manager/operatorConfig.ts';
-import { createSeededRng } from '../../common/model/seededRng.ts';
-import type { KubeApi } from '../../common/ports/kubeApi.ts';
 import { seededIds } from '../simulation/process.ts';
 import { directClient } from './fakeApi/directTransport.ts';
 import type { FakeApiServer } from './fakeApiServer.ts';

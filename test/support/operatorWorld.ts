@@ -1,14 +1,14 @@
-import type { Recorder } from '../../operator/src/runtime/recorder.ts';
-import type { World } from '../../operator/src/runtime/world.ts';
-import { POD_CACHE } from '../../operator/src/manager/watches.ts';
 import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../common/model/labels.ts';
 import type { Clock } from '../../common/ports/clock.ts';
 import type { KubeApi, KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import type { Metrics } from '../../common/ports/metrics.ts';
-import { Cache, type CacheOptions } from '../../operator/src/runtime/cache.ts';
 import { NAMESPACES, NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
 import * as kinds from '../../common/schema/mezzoKinds.ts';
+import { POD_CACHE } from '../../operator/src/manager/watches.ts';
+import { Cache, type CacheOptions } from '../../operator/src/runtime/cache.ts';
+import type { Recorder } from '../../operator/src/runtime/recorder.ts';
+import type { World } from '../../operator/src/runtime/world.ts';
 import { directClient } from './fakeApi/directTransport.ts';
 import { MEZZO_KINDS } from './fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from './fakeApiServer.ts';

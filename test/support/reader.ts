@@ -1,8 +1,8 @@
 import { Agent } from 'node:https';
+import { collectionPath, objectPath, withQuery } from '../../common/kube/paths.ts';
+import type { ResourceRef } from '../../common/ports/kubeApi.ts';
 import { type ApiAccess, adminAccess, apiCall } from '../../local-cluster/apiProbe.ts';
 import type { ControlPlane } from '../../local-cluster/controlPlane.ts';
-import type { ResourceRef } from '../../common/ports/kubeApi.ts';
-import { collectionPath, objectPath, withQuery } from '../../common/kube/paths.ts';
 
 /**
  * Reads what is in namespace default, and what is in none, as `kubectl get -o json` does. Who waits for something looks many

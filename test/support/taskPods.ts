@@ -1,9 +1,9 @@
-import type { PodContext } from '../../operator/src/mesos/frameworks/pod/podContext.ts';
-import { taskToPod } from '../../operator/src/mesos/frameworks/pod/taskToPod.ts';
 import { frameworkId, rolePath } from '../../common/model/ids.ts';
 import type { Container, Pod } from '../../common/schema/kubeObjects.ts';
 import { withoutNulls } from '../../common/schema/mesos/lenient.ts';
 import { TaskInfo } from '../../common/schema/mesos/task.ts';
+import type { PodContext } from '../../operator/src/mesos/frameworks/pod/podContext.ts';
+import { taskToPod } from '../../operator/src/mesos/frameworks/pod/taskToPod.ts';
 import { taskInfo } from './frameworkHarness.ts';
 
 /** A framework without any privilege, as most are. */

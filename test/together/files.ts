@@ -6,6 +6,8 @@ import { join } from 'node:path';
 const ROOT = join(import.meta.dirname, '../..');
 
 const FOLDERS = [
+  'common',
+  'tools',
   'operator',
   'agent-daemonset',
   'local-cluster',
@@ -26,7 +28,12 @@ const FOLDERS = [
  * `npm run check` leaves them to `npm test`.
  */
 export const PROPERTIES = '.property.test.ts';
-export const TALKS = ['api/operatorApi', 'api/npmClient', 'api/wire', 'api/eventStream'];
+export const TALKS = [
+  'api/mesos/operatorApi',
+  'api/npmClient',
+  'api/wire',
+  'api/streams/eventStream',
+];
 
 /** Tests of the unit tier, as jest finds them. */
 export const UNIT_TESTS = {

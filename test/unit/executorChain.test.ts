@@ -6,10 +6,10 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { startExecutorServer } from '../../agent-daemonset/src/adapters/httpExecutorServer.ts';
 import { HttpOperatorLink } from '../../agent-daemonset/src/adapters/httpOperatorLink.ts';
 import { ExecutorRelay } from '../../agent-daemonset/src/executor/executorRelay.ts';
-import { createAuthority, issue } from '../../local-cluster/pki/certificate.ts';
 import { frameworkId } from '../../common/model/ids.ts';
 import type { KubeObject } from '../../common/ports/kubeApi.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
+import { createAuthority, issue } from '../../local-cluster/pki/certificate.ts';
 import { AGENT_ACCOUNT, ApiHarness, until } from '../support/apiHarness.ts';
 import {
   type FrameworkHarness,

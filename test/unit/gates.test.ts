@@ -40,133 +40,74 @@ function run(cwd: string, program: string, ...args: readonly string[]): Ran {
 describe('the layer rule', () => {
   /** From a file that breaks the rule to the file it must not reach. */
   const BREACHES: readonly { rule: string; from: string; to: string }[] = [
+    { rule: 'room-model', from: 'common/model/a.ts', to: 'common/ports/x.ts' },
+    { rule: 'room-access', from: 'common/access/a.ts', to: 'operator/src/runtime/x.ts' },
+    { rule: 'room-runtime', from: 'operator/src/runtime/a.ts', to: 'operator/src/tasks/x.ts' },
+    { rule: 'room-placement', from: 'operator/src/placement/a.ts', to: 'operator/src/jobs/x.ts' },
+    { rule: 'room-scheduler', from: 'operator/src/scheduler/a.ts', to: 'operator/src/jobs/x.ts' },
+    { rule: 'room-jobs', from: 'operator/src/jobs/a.ts', to: 'operator/src/manager/x.ts' },
+    { rule: 'room-api', from: 'operator/src/api/c.ts', to: 'operator/src/inNoRoom.ts' },
+    { rule: 'folders-are-rooms', from: 'operator/src/unlisted/a.ts', to: 'common/ports/x.ts' },
     {
-      rule: 'model-imports-only-itself',
-      from: 'operator/src/model/a.ts',
-      to: 'operator/src/state/x.ts',
-    },
-    {
-      rule: 'allocator-and-state-import-model',
-      from: 'operator/src/allocator/a.ts',
-      to: 'operator/src/state/x.ts',
-    },
-    {
-      rule: 'allocator-has-one-door',
-      from: 'bench/allocator/b.ts',
-      to: 'operator/src/allocator/engine/x.ts',
-    },
-    { rule: 'ports-import-model', from: 'operator/src/ports/a.ts', to: 'operator/src/schema/x.ts' },
-    {
-      rule: 'schema-imports-model-ports-types-and-zod',
-      from: 'operator/src/schema/a.ts',
-      to: 'operator/src/runtime/x.ts',
-    },
-    {
-      rule: 'controllers-layer-1',
-      from: 'operator/src/controllers/capacity/a.ts',
-      to: 'operator/src/controllers/role/x.ts',
-    },
-    {
-      rule: 'controllers-layer-2',
-      from: 'operator/src/controllers/sizing/a.ts',
-      to: 'operator/src/controllers/scheduling/x.ts',
-    },
-    {
-      rule: 'controllers-layer-3',
-      from: 'operator/src/controllers/scheduling/a.ts',
-      to: 'operator/src/controllers/job/x.ts',
-    },
-    {
-      rule: 'controllers-layer-4',
-      from: 'operator/src/controllers/job/d.ts',
-      to: 'operator/src/controllers/serviceJob/x.ts',
-    },
-    {
-      rule: 'controllers-layer-5',
-      from: 'operator/src/controllers/serviceJob/a.ts',
-      to: 'operator/src/controllers/preemption/x.ts',
-    },
-    {
-      rule: 'controllers-layer-6',
-      from: 'operator/src/controllers/framework/a.ts',
-      to: 'operator/src/controllers/clusterView/x.ts',
-    },
-    {
-      rule: 'controllers-layer-7',
-      from: 'operator/src/controllers/feed/a.ts',
-      to: 'operator/src/controllers/inNoFolder.ts',
-    },
-    {
-      rule: 'controllers-have-a-layer',
-      from: 'operator/src/controllers/unlisted/a.ts',
-      to: 'operator/src/ports/x.ts',
-    },
-    {
-      rule: 'runtime-imports-model-ports-schema',
-      from: 'operator/src/runtime/a.ts',
-      to: 'operator/src/controllers/job/x.ts',
-    },
-    {
-      rule: 'manager-is-the-top',
-      from: 'operator/src/controllers/job/c.ts',
-      to: 'operator/src/manager/x.ts',
-    },
-    {
-      rule: 'decisions-do-no-io',
-      from: 'operator/src/controllers/job/decideA.ts',
-      to: 'operator/src/runtime/x.ts',
-    },
-    {
-      rule: 'adapters-are-constructed-in-main',
-      from: 'operator/src/controllers/job/a.ts',
-      to: 'operator/src/store/x.ts',
-    },
-    {
-      rule: 'store-implements-ports',
-      from: 'operator/src/store/a.ts',
-      to: 'operator/src/controllers/job/x.ts',
-    },
-    {
-      rule: 'controllers-know-no-server',
-      from: 'operator/src/controllers/job/b.ts',
-      to: 'operator/src/api/x.ts',
-    },
-    {
-      rule: 'agent-shares-model-schema-ports',
-      from: 'agent-daemonset/src/a.ts',
-      to: 'operator/src/runtime/x.ts',
-    },
-    {
-      rule: 'client-shares-model-and-schema',
-      from: 'client/src/a.ts',
-      to: 'operator/src/api/x.ts',
-    },
-    {
-      rule: 'command-shares-model-and-schema',
-      from: 'cli/src/a.ts',
-      to: 'operator/src/api/x.ts',
-    },
-    {
-      rule: 'console-shares-what-controllers-stand-on',
+      rule: 'programs-do-not-import-each-other',
       from: 'console/server/a.ts',
-      to: 'operator/src/controllers/job/x.ts',
+      to: 'operator/src/api/x.ts',
     },
     {
-      rule: 'console-pages-know-no-server',
-      from: 'console/web/a.ts',
+      rule: 'programs-do-not-import-each-other',
+      from: 'agent-daemonset/src/a.ts',
       to: 'console/server/x.ts',
     },
     {
-      rule: 'console-adapters-are-constructed-in-main',
-      from: 'console/server/b.ts',
-      to: 'operator/src/store/x.ts',
+      rule: 'programs-do-not-import-each-other',
+      from: 'operator/src/main.ts',
+      to: 'client/src/x.ts',
     },
-    { rule: 'product-knows-no-tests', from: 'operator/src/api/a.ts', to: 'test/support/x.ts' },
+    {
+      rule: 'product-imports-no-tests-or-tools',
+      from: 'operator/src/api/a.ts',
+      to: 'test/support/x.ts',
+    },
     {
       rule: 'programs-declare-their-dependencies',
       from: 'local-cluster/b.ts',
       to: 'node_modules/undeclared/x.ts',
     },
+    {
+      rule: 'decisions-do-no-io',
+      from: 'operator/src/jobs/decideA.ts',
+      to: 'operator/src/runtime/x.ts',
+    },
+    { rule: 'decisions-do-no-io', from: 'operator/src/jobs/rules/a.ts', to: 'common/system/x.ts' },
+    {
+      rule: 'allocator-imports-only-the-model',
+      from: 'operator/src/allocator/a.ts',
+      to: 'common/ports/x.ts',
+    },
+    {
+      rule: 'allocator-engine-is-private',
+      from: 'bench/allocator/b.ts',
+      to: 'operator/src/allocator/engine/x.ts',
+    },
+    {
+      rule: 'adapters-are-constructed-in-main',
+      from: 'operator/src/jobs/b.ts',
+      to: 'common/kube/x.ts',
+    },
+    {
+      rule: 'adapters-are-constructed-in-main',
+      from: 'console/server/b.ts',
+      to: 'common/system/systemClock.ts',
+    },
+    { rule: 'only-the-api-knows-http', from: 'operator/src/mesos/a.ts', to: 'common/http/x.ts' },
+    {
+      rule: 'model-ports-and-schema-stay-light',
+      from: 'common/schema/a.ts',
+      to: 'node_modules/undeclared/x.ts',
+    },
+    { rule: 'client-has-no-dependencies', from: 'client/src/a.ts', to: 'common/kube/x.ts' },
+    { rule: 'command-stays-light', from: 'cli/src/a.ts', to: 'common/http/x.ts' },
+    { rule: 'pages-know-no-server', from: 'console/web/a.ts', to: 'console/server/x.ts' },
     {
       rule: 'no-cycles',
       from: 'operator/src/runtime/ring1.ts',
@@ -182,6 +123,7 @@ describe('the layer rule', () => {
     ...Object.fromEntries(BREACHES.map(({ from, to }) => [from, importOf(from, to)])),
     'operator/src/runtime/ring2.ts': "import { y } from './ring1.ts';\nexport const x = () => y;\n",
     'local-cluster/a.ts': 'export const a = 1;\n',
+    'tools/a.ts': 'export const a = 1;\n',
     'images/a.ts': 'export const a = 1;\n',
     'charts/a.ts': 'export const a = 1;\n',
     'examples/a.ts': 'export const a = 1;\n',
@@ -223,8 +165,7 @@ describe('the layer rule', () => {
     const { output } = run(
       REPOSITORY,
       'depcruise',
-      'operator/src/model',
-      'operator/src/state',
+      'common/model',
       '--config',
       '.dependency-cruiser.mjs',
       '--output-type',
@@ -263,11 +204,15 @@ describe('the purity rule', () => {
     { what: 'the console', line: "export const a = () => console.log('x');", rule: /no-console/ },
     { what: 'the process', line: 'export const a = () => process.pid;', rule: /process/ },
   ];
-  const PURE = ['model', 'allocator', 'state', 'controllers/job'] as const;
+  const PURE = [
+    'common/model',
+    'operator/src/allocator',
+    'operator/src/placement',
+    'operator/src/jobs/shared/rules',
+    'operator/src/jobs',
+  ] as const;
   const fileIn = (place: string, index: number): string =>
-    place.startsWith('controllers')
-      ? `operator/src/${place}/decide${index}.ts`
-      : `operator/src/${place}/a${index}.ts`;
+    `${place}/${place.endsWith('jobs') ? 'decide' : 'a'}${index}.ts`;
 
   function lint(name: string, tree: Tree): Ran {
     const root = plant(name, tree);
@@ -292,11 +237,11 @@ describe('the purity rule', () => {
   );
   test('an adapter may do all of it, and a pure file that is pure passes', () => {
     const adapters = IMPURE.map(
-      ({ line }, index) => [`operator/src/store/a${index}.ts`, `${line}\n`] as const,
+      ({ line }, index) => [`common/kube/a${index}.ts`, `${line}\n`] as const,
     );
     const pure = [
       [
-        'operator/src/model/pure.ts',
+        'common/model/pure.ts',
         'export const twice = (value: number): number => value * 2;\n',
       ] as const,
     ];
@@ -308,15 +253,17 @@ describe('the purity rule', () => {
     const page = (path: string): string => `import { a } from '${path}';\nexport const b = a;\n`;
     const { output, code } = lint('pages', {
       'console/web/app/bad.tsx': page('../../server/x.ts'),
+      'console/web/app/worse.tsx': page('../../../operator/src/views/x.ts'),
       'console/web/app/good.tsx': page('../data/api.ts'),
     });
     expect(code).not.toBe(0);
     expect(output).toMatch(/bad\.tsx.*import is restricted/);
+    expect(output).toMatch(/worse\.tsx.*import is restricted/);
     expect(output).not.toContain('good.tsx');
   });
   test('a decision waits for nobody: controllers have no timers and no dice either', () => {
     const { output, code } = lint('shell', {
-      'operator/src/controllers/job/shell.ts':
+      'operator/src/jobs/shell.ts':
         'export const a = () => [Date.now(), Math.random(), setTimeout(() => undefined, 1)];\n',
     });
     expect(code).not.toBe(0);

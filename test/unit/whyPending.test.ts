@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { explainJob } from '../../cli/src/job/show.ts';
 import type { JobObject } from '../../cli/src/objects.ts';
-import { decideWhy } from '../../console/web/pages/job/decideWhy.ts';
 import {
   ADHOC_JOBS,
   QUOTAS,
@@ -9,6 +8,7 @@ import {
   SERVICE_JOBS,
   type ServiceJobObject,
 } from '../../common/schema/mezzoKinds.ts';
+import { decideWhy } from '../../console/web/pages/job/decideWhy.ts';
 import { ControllersByHand } from '../support/controllers.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { OperatorWorld } from '../support/operatorWorld.ts';

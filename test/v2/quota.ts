@@ -4,6 +4,7 @@ import { readLimit } from '../../agent-daemonset/src/actuator/cpuLimit.ts';
 import { createNodeHostFiles } from '../../agent-daemonset/src/adapters/nodeHostFiles.ts';
 import { findCgroupLayout, listPodCgroups } from '../../agent-daemonset/src/usage/cgroupLayout.ts';
 import { readPodCpu } from '../../agent-daemonset/src/usage/podCounters.ts';
+import { LENDING_REPORT_PATH } from '../../common/schema/http/lendingReport.ts';
 import type { Kubectl } from '../../local-cluster/kubectl.ts';
 import { clusterCgroup } from '../../local-cluster/nodes/clusterCgroup.ts';
 import type { CgroupDriver } from '../../local-cluster/nodes/systemdSlices.ts';
@@ -12,7 +13,6 @@ import { type ManagedProcess, startProcess } from '../../local-cluster/support/m
 import { clusterDir, REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
 import { readState } from '../../local-cluster/up/state.ts';
-import { LENDING_REPORT_PATH } from '../../common/schema/http/lendingReport.ts';
 
 const NODE = 'mezzo-node-1';
 const PATIENCE = { timeoutMs: 15 * 60_000, pollMs: 1_000 };

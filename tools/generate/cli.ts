@@ -7,7 +7,7 @@ import { GENERATED_FOLDERS, type GeneratedFile, generatedFiles } from './files.t
  * the committed files that are stale, and then exits 1.
  */
 
-const ROOT = join(import.meta.dirname, '../../../..');
+const ROOT = join(import.meta.dirname, '../..');
 
 function committedText(path: string): string | undefined {
   try {

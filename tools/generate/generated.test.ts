@@ -10,7 +10,7 @@ import { GENERATED_FOLDERS, generatedFiles } from './files.ts';
 import { structuralFaults } from './structuralRules.ts';
 import { type StructuralSchema, structuralSchemaOf } from './structuralSchema.ts';
 
-const ROOT = join(import.meta.dirname, '../../../..');
+const ROOT = join(import.meta.dirname, '../..');
 
 describe('generated files', () => {
   test.each(generatedFiles())('$path is committed as the schemas give it', ({ path, text }) => {

@@ -1,12 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
+import { RecordingLogger } from '../../../test/support/agent/recordingLogger.ts';
 import {
   FakeCgroupfs,
   type FakeCgroupfsOptions,
   type FakePod,
 } from '../../../test/support/fakeCgroupfs.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { RecordingLogger } from '../../../test/support/agent/recordingLogger.ts';
 import { Actuator } from './actuator.ts';
 import { liftLimits } from './liftLimits.ts';
 import {

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { RecordingLogger } from '../../../test/support/agent/recordingLogger.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
 import type { SendOutcome } from '../ports/reportSender.ts';
 import { Backoff } from '../report/backoff.ts';
 import { LendingClient } from './lendingClient.ts';

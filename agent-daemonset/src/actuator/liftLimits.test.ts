@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { FakeCgroupfs } from '../../../test/support/fakeCgroupfs.ts';
 import { MemoryHostFiles } from '../../../test/support/agent/memoryHostFiles.ts';
+import { FakeCgroupfs } from '../../../test/support/fakeCgroupfs.ts';
 import type { CgroupFiles } from '../ports/cgroupFiles.ts';
 import { findCgroupLayout, listPodCgroups } from '../usage/cgroupLayout.ts';
 import { writeLimit } from './cpuLimit.ts';

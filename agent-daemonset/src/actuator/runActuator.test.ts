@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { RecordingLogger } from '../../../test/support/agent/recordingLogger.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { runActuator } from './runActuator.ts';
 
 test('continues after a failed tick, and lifts the limits once at the end', async () => {

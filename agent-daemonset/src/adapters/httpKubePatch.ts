@@ -1,3 +1,7 @@
+import { HttpConnection, textOf } from '../../../common/http/httpConnection.ts';
+import { prepare } from '../../../common/kube/objects.ts';
+import { objectPath, withQuery } from '../../../common/kube/paths.ts';
+import { errorOfReply } from '../../../common/kube/statusError.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import {
   type KubeApi,
@@ -8,11 +12,7 @@ import {
   type PatchType,
   type ResourceRef,
 } from '../../../common/ports/kubeApi.ts';
-import { prepare } from '../../../common/kube/objects.ts';
-import { objectPath, withQuery } from '../../../common/kube/paths.ts';
-import { errorOfReply } from '../../../common/kube/statusError.ts';
 import { type ApiServerAccess, readAccess } from './apiServerAccess.ts';
-import { HttpConnection, textOf } from '../../../common/http/httpConnection.ts';
 
 export interface HttpKubePatchOptions {
   /** Absent: the ServiceAccount of the Pod. */

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
+import { textOf } from '../../../common/http/httpConnection.ts';
+import { OperatorConnection, redirectOf } from '../../../common/http/operatorConnection.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { AGENT_VIEW_PATH, AgentViewReply } from '../../../common/schema/http/agentView.ts';
 import type { NodeViews } from '../ports/nodeViews.ts';
-import { textOf } from '../../../common/http/httpConnection.ts';
-import { OperatorConnection, redirectOf } from '../../../common/http/operatorConnection.ts';
 
 export interface HttpNodeViewsOptions {
   readonly node: string;

@@ -4,8 +4,8 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { type Authority, createAuthority, issue } from '../../../local-cluster/pki/certificate.ts';
 import type { RelayedCall } from '../../../common/schema/http/executorRelay.ts';
+import { type Authority, createAuthority, issue } from '../../../local-cluster/pki/certificate.ts';
 import { AGENT_ACCOUNT, ApiHarness, until as within } from '../../../test/support/apiHarness.ts';
 import { HttpOperatorLink } from './httpOperatorLink.ts';
 

@@ -1,4 +1,6 @@
 import type { IncomingMessage } from 'node:http';
+import { textOf } from '../../../common/http/httpConnection.ts';
+import { OperatorConnection, redirectOf } from '../../../common/http/operatorConnection.ts';
 import {
   EXECUTOR_CALL_PATH,
   EXECUTOR_LINK_PATH,
@@ -9,8 +11,6 @@ import {
   RelayReply,
 } from '../../../common/schema/http/executorRelay.ts';
 import type { OperatorLink } from '../ports/operatorLink.ts';
-import { textOf } from '../../../common/http/httpConnection.ts';
-import { OperatorConnection, redirectOf } from '../../../common/http/operatorConnection.ts';
 
 export interface HttpOperatorLinkOptions {
   /** Any address of the operator; the path is replaced. */

@@ -1,7 +1,7 @@
-import type { AgentReport } from '../../../common/schema/http/agentReport.ts';
-import type { ReportSender, SendOutcome } from '../ports/reportSender.ts';
 import { textOf } from '../../../common/http/httpConnection.ts';
 import { OperatorConnection, redirectOf } from '../../../common/http/operatorConnection.ts';
+import type { AgentReport } from '../../../common/schema/http/agentReport.ts';
+import type { ReportSender, SendOutcome } from '../ports/reportSender.ts';
 
 export interface HttpReportSenderOptions {
   readonly url: string;

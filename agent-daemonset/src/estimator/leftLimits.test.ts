@@ -1,6 +1,12 @@
 import { expect, test } from '@jest/globals';
+import {
+  BESTEFFORT_UID,
+  hostOf,
+  podPath,
+  somePods,
+  v2Files,
+} from '../../../test/support/agent/cgroupTrees.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { BESTEFFORT_UID, hostOf, podPath, somePods, v2Files } from '../../../test/support/agent/cgroupTrees.ts';
 import { LeftLimits } from './leftLimits.ts';
 
 test('nothing is lent while Pods have the limits of an actuator that was removed', async () => {

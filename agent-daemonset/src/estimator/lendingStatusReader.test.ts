@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { LendingStatusWriter } from '../actuator/lendingStatusWriter.ts';
 import { MemoryHostFiles } from '../../../test/support/agent/memoryHostFiles.ts';
 import { RecordingLogger } from '../../../test/support/agent/recordingLogger.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { LendingStatusWriter } from '../actuator/lendingStatusWriter.ts';
 import { LendingStatusReader } from './lendingStatusReader.ts';
 
 const PATH = '/run/lending';

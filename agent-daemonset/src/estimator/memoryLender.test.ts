@@ -1,6 +1,12 @@
 import { expect, test } from '@jest/globals';
+import {
+  GUARANTEED_UID,
+  hostOf,
+  procFiles,
+  somePods,
+  v2Files,
+} from '../../../test/support/agent/cgroupTrees.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { GUARANTEED_UID, hostOf, procFiles, somePods, v2Files } from '../../../test/support/agent/cgroupTrees.ts';
 import { UsageSampler } from '../usage/usageSampler.ts';
 import { DEFAULT_MEMORY_CONFIG } from './estimateMemory.ts';
 import { MemoryLender } from './memoryLender.ts';

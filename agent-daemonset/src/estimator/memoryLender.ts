@@ -1,9 +1,6 @@
 import { histogramOf, textOfHistogram } from '../../../common/model/histogram.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
-import type {
-  AgentReportAnswer,
-  MemoryShares,
-} from '../../../common/schema/http/agentReport.ts';
+import type { AgentReportAnswer, MemoryShares } from '../../../common/schema/http/agentReport.ts';
 import type { HostPaths } from '../inventory/types.ts';
 import type { HostFiles } from '../ports/hostFiles.ts';
 import { readMemory } from '../usage/memoryReading.ts';

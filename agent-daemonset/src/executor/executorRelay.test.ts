@@ -12,9 +12,9 @@ import {
   EXECUTOR_CALL_CODEC,
   EXECUTOR_EVENT_CODEC,
 } from '../../../common/schema/mesos/executorCall.ts';
+import { RecordingLogger } from '../../../test/support/agent/recordingLogger.ts';
 import { startExecutorServer } from '../adapters/httpExecutorServer.ts';
 import { systemClock } from '../adapters/systemClock.ts';
-import { RecordingLogger } from '../../../test/support/agent/recordingLogger.ts';
 import { agentAtLeast } from '../http/agentAlone.ts';
 import { mesosReads } from '../http/mesosServer.ts';
 import type { OperatorLink } from '../ports/operatorLink.ts';

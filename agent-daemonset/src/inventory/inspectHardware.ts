@@ -1,8 +1,5 @@
 import { createHash } from 'node:crypto';
-import {
-  INVENTORY_BOUNDS,
-  NUMBER_BOUNDS,
-} from '../../../common/schema/crd/inventoryBounds.ts';
+import { INVENTORY_BOUNDS, NUMBER_BOUNDS } from '../../../common/schema/crd/inventoryBounds.ts';
 import type { HostFiles } from '../ports/hostFiles.ts';
 import { inspectDisks, inspectNics } from './blockAndNet.ts';
 import { inspectCpu } from './cpu.ts';

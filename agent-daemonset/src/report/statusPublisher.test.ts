@@ -1,17 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
-import {
-  type KubeApi,
-  KubeApiError,
-  type PatchOptions,
-} from '../../../common/ports/kubeApi.ts';
+import { type KubeApi, KubeApiError, type PatchOptions } from '../../../common/ports/kubeApi.ts';
 import { AGENTS, type AgentObject } from '../../../common/schema/mezzoKinds.ts';
+import { BARE_METAL_PATHS, bareMetalNode } from '../../../test/support/agent/bareMetalNode.ts';
+import { RecordingLogger } from '../../../test/support/agent/recordingLogger.ts';
 import { directClient } from '../../../test/support/fakeApi/directTransport.ts';
 import { MEZZO_KINDS } from '../../../test/support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../../../test/support/fakeApiServer.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { BARE_METAL_PATHS, bareMetalNode } from '../../../test/support/agent/bareMetalNode.ts';
-import { RecordingLogger } from '../../../test/support/agent/recordingLogger.ts';
 import { inspectHardware } from '../inventory/inspectHardware.ts';
 import { Backoff } from './backoff.ts';
 import {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { AgentReport } from '../../../common/schema/http/agentReport.ts';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { RecordingLogger } from '../../../test/support/agent/recordingLogger.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
 import type { ReportSender, SendOutcome } from '../ports/reportSender.ts';
 import type { PodUsage, UsageSample } from '../usage/usageSample.ts';
 import { Backoff } from './backoff.ts';

@@ -1,5 +1,4 @@
 import { describe, expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
 import {
   BESTEFFORT_UID,
   BURSTABLE_UID,
@@ -15,6 +14,7 @@ import {
   v2Files,
 } from '../../../test/support/agent/cgroupTrees.ts';
 import type { MemoryHostFiles } from '../../../test/support/agent/memoryHostFiles.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
 import type { PodUsage, UsageSample } from './usageSample.ts';
 import { type NodeUsageSource, UsageSampler } from './usageSampler.ts';
 

@@ -1,8 +1,5 @@
 import type { Clock } from '../../../common/ports/clock.ts';
-import {
-  HEALTH_PATH,
-  type OperatorHealth,
-} from '../../../common/schema/http/operatorHealth.ts';
+import { HEALTH_PATH, type OperatorHealth } from '../../../common/schema/http/operatorHealth.ts';
 import { SharedReads } from '../activity/sharedReads.ts';
 import { OperatorAway, type OperatorClient, OperatorRefusal } from '../feed/operatorClient.ts';
 

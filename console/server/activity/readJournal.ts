@@ -1,4 +1,4 @@
-import { ReviewUnavailable } from '../../../operator/src/api/mesos/operatorApi/visibility.ts';
+import { ReviewUnavailable } from '../../../common/access/namespaces.ts';
 import type { Activity, ActivityEntry } from '../../wire.ts';
 import { OperatorAway, type OperatorClient, OperatorRefusal } from '../feed/operatorClient.ts';
 

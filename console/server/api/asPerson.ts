@@ -1,6 +1,6 @@
 import type { Request, RequestHandler, Response } from 'express';
-import { ReviewUnavailable } from '../../../operator/src/api/mesos/operatorApi/visibility.ts';
-import { limitOf } from '../../../operator/src/api/routes/guard.ts';
+import { ReviewUnavailable } from '../../../common/access/namespaces.ts';
+import { limitOf } from '../../../common/http/rateLimit.ts';
 import { KubeApiError } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { OperatorAway, OperatorRefusal } from '../feed/operatorClient.ts';

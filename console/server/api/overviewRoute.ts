@@ -1,7 +1,7 @@
 import { sumOf } from '../../../common/model/resources.ts';
-import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import type { FeedRows, FeedTable } from '../../../common/schema/http/feed.ts';
 import type { OperatorHealth } from '../../../common/schema/http/operatorHealth.ts';
+import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import type { History, Overview } from '../../wire.ts';
 import { readJournalIfThere } from '../activity/readJournal.ts';
 import { SharedReads } from '../activity/sharedReads.ts';

@@ -1,7 +1,7 @@
 import { Router } from 'express';
 import { z } from 'zod';
 import { parseJson, readBody } from '../../../common/http/jsonBody.ts';
-import { limitOf } from '../../../operator/src/api/routes/guard.ts';
+import { limitOf } from '../../../common/http/rateLimit.ts';
 import type { Session as SessionAnswer } from '../../wire.ts';
 import { Refused, sendJson, taken } from '../http/reply.ts';
 import { SessionEnded } from '../kube/reviews.ts';

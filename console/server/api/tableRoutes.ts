@@ -1,9 +1,5 @@
+import { FEED_COLUMNS, FEED_TABLES, type FeedTable } from '../../../common/schema/http/feed.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
-import {
-  FEED_COLUMNS,
-  FEED_TABLES,
-  type FeedTable,
-} from '../../../common/schema/http/feed.ts';
 import { type Filter, matcherOf, parseFilter } from '../../filter.ts';
 import { FILTER_TABLES } from '../../filterTables.ts';
 import type { Snapshot, TasksPage } from '../../wire.ts';

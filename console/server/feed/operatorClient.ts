@@ -1,9 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { textOf } from '../../../common/http/httpConnection.ts';
-import {
-  OperatorConnection,
-  redirectOf,
-} from '../../../common/http/operatorConnection.ts';
+import { OperatorConnection, redirectOf } from '../../../common/http/operatorConnection.ts';
 import { messageIn, reasonOf } from '../../../common/http/reasons.ts';
 
 export interface OperatorClientOptions {

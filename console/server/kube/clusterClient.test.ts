@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
-import { createAuthority, issue } from '../../../local-cluster/pki/certificate.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
+import { createAuthority, issue } from '../../../local-cluster/pki/certificate.ts';
 import { createClusterClient } from './clusterClient.ts';
 import { whoIs } from './reviews.ts';
 

@@ -1,6 +1,4 @@
 import type { Dispatcher } from 'undici';
-import type { Clock } from '../../../common/ports/clock.ts';
-import { KubeApiError } from '../../../common/ports/kubeApi.ts';
 import { Connections, type Purpose } from '../../../common/kube/connections.ts';
 import {
   type Credential,
@@ -10,6 +8,8 @@ import {
 } from '../../../common/kube/credentials.ts';
 import { exchange, type ReplyReader } from '../../../common/kube/exchange.ts';
 import { copyOf } from '../../../common/kube/tokenFiles.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import { KubeApiError } from '../../../common/ports/kubeApi.ts';
 import type { Cluster, ClusterCall, Identity, Upgrades } from './cluster.ts';
 import { upgrade } from './upgrade.ts';
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { AccessQuestion } from '../../../common/access/accessReview.ts';
-import { ReviewUnavailable } from '../../../operator/src/api/mesos/operatorApi/visibility.ts';
+import { ReviewUnavailable } from '../../../common/access/namespaces.ts';
 import { ask, type Cluster, type ClusterReply, type Identity } from './cluster.ts';
 
 export interface Person {

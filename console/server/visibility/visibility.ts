@@ -1,18 +1,9 @@
 import type { AccessQuestion } from '../../../common/access/accessReview.ts';
 import { JOB_KINDS } from '../../../common/access/entryKind.ts';
-import { namespacesOf } from '../../../operator/src/api/mesos/operatorApi/visibility.ts';
-import {
-  FEED_TABLES,
-  type FeedRows,
-  type FeedTable,
-} from '../../../common/schema/http/feed.ts';
+import { namespacesOf } from '../../../common/access/namespaces.ts';
+import { FEED_TABLES, type FeedRows, type FeedTable } from '../../../common/schema/http/feed.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
-import {
-  AGENTS,
-  FRAMEWORKS,
-  ROLES,
-  SERVICE_JOBS,
-} from '../../../common/schema/mezzoKinds.ts';
+import { AGENTS, FRAMEWORKS, ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import type { AnyRow, RowChanges, TableMaps } from '../feed/feedRows.ts';
 
 /** The rows that one person may see: those of objects that they may list with kubectl. */

@@ -1,6 +1,6 @@
 import type { AccessQuestion } from '../../../common/access/accessReview.ts';
 import { type EntryScope, kindOfEntry } from '../../../common/access/entryKind.ts';
-import { ReviewUnavailable } from '../../../operator/src/api/mesos/operatorApi/visibility.ts';
+import { ReviewUnavailable } from '../../../common/access/namespaces.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import type { FeedFollower } from '../feed/feedFollower.ts';

@@ -1,9 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type {
-  CronJobObject,
-  QuotaObject,
-  RoleObject,
-} from '../../../common/schema/mezzoKinds.ts';
+import type { CronJobObject, QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import type { TaskRow } from '../data/taskList.ts';
 import { agentActions } from './agentActions.ts';
 import { cronJobActions } from './cronJobActions.ts';

@@ -1,9 +1,5 @@
 import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
-import {
-  formatQuantity,
-  parseQuantity,
-  parseResources,
-} from '../../../common/schema/quantity.ts';
+import { formatQuantity, parseQuantity, parseResources } from '../../../common/schema/quantity.ts';
 import { amountText, resourceName } from '../../words/amounts.ts';
 import { numberText } from '../../words/numbers.ts';
 import type { Action, Target } from './plan.ts';

@@ -1,7 +1,4 @@
 import { describe, expect, test } from '@jest/globals';
-import * as fc from '../../../test/support/fastCheck.ts';
-import { slowAllocate } from '../../../test/support/slowAllocator/slowAllocate.ts';
-import { allocate } from '../../../test/support/snapshotAllocator/allocate.ts';
 import { agentId, frameworkId, rolePath } from '../../../common/model/ids.ts';
 import {
   add,
@@ -14,6 +11,9 @@ import {
   sumOf,
 } from '../../../common/model/resources.ts';
 import { isAllocatableTo, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import * as fc from '../../../test/support/fastCheck.ts';
+import { slowAllocate } from '../../../test/support/slowAllocator/slowAllocate.ts';
+import { allocate } from '../../../test/support/snapshotAllocator/allocate.ts';
 import { consumptionOf, wouldExceed } from './quotaCheck.ts';
 import type {
   AllocateOptions,

@@ -1,4 +1,11 @@
-import { add, isEmpty, min, type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
+import {
+  add,
+  isEmpty,
+  min,
+  type Resources,
+  subtract,
+  sumOf,
+} from '../../../common/model/resources.ts';
 import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
 import type { AgentReservation, Allocation, AllocatorAgent } from './types.ts';
 

@@ -1,6 +1,18 @@
 import type { RolePath } from '../../../common/model/ids.ts';
-import { add, amountOf, max, type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
-import { comparePaths, isAllocatableTo, parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import {
+  add,
+  amountOf,
+  max,
+  type Resources,
+  subtract,
+  sumOf,
+} from '../../../common/model/resources.ts';
+import {
+  comparePaths,
+  isAllocatableTo,
+  parentPath,
+  pathAndAncestors,
+} from '../../../common/model/rolePaths.ts';
 import { consumptionOf, type RoleConsumption } from './quotaCheck.ts';
 import type { Allocation, AllocatorSnapshot, RoleSpec } from './types.ts';
 

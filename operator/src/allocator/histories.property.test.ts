@@ -1,4 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
+import { agentId, frameworkId, rolePath } from '../../../common/model/ids.ts';
+import type { Tier } from '../../../common/model/job.ts';
+import { add, type Resources, resources, sumOf } from '../../../common/model/resources.ts';
 import * as fc from '../../../test/support/fastCheck.ts';
 import type {
   ClusterEvent,
@@ -8,9 +11,6 @@ import type {
 } from '../../../test/support/mesosMaster/events.ts';
 import { type MasterOptions, MesosMaster } from '../../../test/support/mesosMaster/mesosMaster.ts';
 import { slowAllocate } from '../../../test/support/slowAllocator/slowAllocate.ts';
-import { agentId, frameworkId, rolePath } from '../../../common/model/ids.ts';
-import type { Tier } from '../../../common/model/job.ts';
-import { add, type Resources, resources, sumOf } from '../../../common/model/resources.ts';
 import type { Allocation, AllocatorSnapshot } from './types.ts';
 
 const AGENTS = ['A1', 'A2', 'A3'].map(agentId);

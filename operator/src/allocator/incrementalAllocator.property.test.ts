@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import * as fc from '../../../test/support/fastCheck.ts';
-import { allocate } from '../../../test/support/snapshotAllocator/allocate.ts';
 import { agentId, frameworkId, rolePath } from '../../../common/model/ids.ts';
 import { isEmpty, type Resources, resources } from '../../../common/model/resources.ts';
+import * as fc from '../../../test/support/fastCheck.ts';
+import { allocate } from '../../../test/support/snapshotAllocator/allocate.ts';
 import { IncrementalAllocator } from './incrementalAllocator.ts';
 import type {
   AgentFacts,

@@ -1,4 +1,9 @@
-import { type AgentId, type FrameworkId, type OfferId, offerId } from '../../../common/model/ids.ts';
+import {
+  type AgentId,
+  type FrameworkId,
+  type OfferId,
+  offerId,
+} from '../../../common/model/ids.ts';
 import type { Unavailability } from './offerBook.ts';
 
 /** A request to a framework to release its resources on an agent that will be unavailable. */

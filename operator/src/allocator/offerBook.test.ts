@@ -1,6 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
+import {
+  agentId,
+  frameworkId,
+  type OfferId,
+  offerId,
+  rolePath,
+} from '../../../common/model/ids.ts';
 import * as fc from '../../../test/support/fastCheck.ts';
-import { agentId, frameworkId, type OfferId, offerId, rolePath } from '../../../common/model/ids.ts';
 import {
   emptyOfferBook,
   type OfferBook,

@@ -1,10 +1,16 @@
 import { describe, expect, test } from '@jest/globals';
-import * as fc from '../../../test/support/fastCheck.ts';
-import { loadSnapshot } from '../../../test/support/snapshotAllocator/loadSnapshot.ts';
 import { agentId, frameworkId, rolePath } from '../../../common/model/ids.ts';
 import { TIERS } from '../../../common/model/job.ts';
-import { add, amountOf, isEmpty, type Resources, resources } from '../../../common/model/resources.ts';
+import {
+  add,
+  amountOf,
+  isEmpty,
+  type Resources,
+  resources,
+} from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import * as fc from '../../../test/support/fastCheck.ts';
+import { loadSnapshot } from '../../../test/support/snapshotAllocator/loadSnapshot.ts';
 import { TierMeter, type TierTask, tierExcess, tierUseOf } from './tierCheck.ts';
 import type { Allocation, RoleSpec } from './types.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { allocate } from '../../../test/support/snapshotAllocator/allocate.ts';
 import { agentId, frameworkId, rolePath } from '../../../common/model/ids.ts';
+import { allocate } from '../../../test/support/snapshotAllocator/allocate.ts';
 import type { AgentReservation, Allocation, AllocatorSnapshot, PlannedOffer } from './types.ts';
 
 const reserved = (

@@ -1,14 +1,14 @@
-import type { UsageBoard } from '../capacity/usage.ts';
-import type { Feed } from '../views/feed/feed.ts';
-import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
-import type { Views } from '../views/types.ts';
-import type { ImaginedJob, WhatIf } from '../jobs/whatIf/types.ts';
+import type { AccessReviewer } from '../../../common/access/accessReview.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Journal } from '../../../common/ports/journal.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { AgentReport, MemoryShares } from '../../../common/schema/http/agentReport.ts';
 import type { LendingAnswer, LendingReport } from '../../../common/schema/http/lendingReport.ts';
-import type { AccessReviewer } from '../../../common/access/accessReview.ts';
+import type { UsageBoard } from '../capacity/usage.ts';
+import type { ImaginedJob, WhatIf } from '../jobs/whatIf/types.ts';
+import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
+import type { Feed } from '../views/feed/feed.ts';
+import type { Views } from '../views/types.ts';
 import type { Authenticator } from './auth/types.ts';
 import type { OperatorApiOptions } from './mesos/operatorApi/options.ts';
 

@@ -2,16 +2,16 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { describeJournal, entry, refuseRoleIn } from '../../../test/contract/journal.contract.ts';
-import { silentLog } from '../../../test/support/frameworkHarness.ts';
+import { type RunningServer, startServer } from '../../../common/http/server.ts';
 import type { Journal } from '../../../common/ports/journal.ts';
 import { JOURNAL_CALL_PATH } from '../../../common/schema/http/journalCall.ts';
+import { createSystemClock } from '../../../common/system/systemClock.ts';
+import { describeJournal, entry, refuseRoleIn } from '../../../test/contract/journal.contract.ts';
+import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { createHttpJournal } from '../journal/store/httpJournal.ts';
 import { createSqlJournal } from '../journal/store/sqlJournal.ts';
-import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { createAuthenticator } from './auth/authenticator.ts';
 import { createJournalStoreApp } from './journalStore.ts';
-import { type RunningServer, startServer } from '../../../common/http/server.ts';
 
 /** A token is the name of its principal. */
 const serve = (journal: Journal): Promise<RunningServer> => {

@@ -1,4 +1,5 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
+import { parseJson, readBody } from '../../../common/http/jsonBody.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Journal, JournalEntry, RefusedEntry } from '../../../common/ports/journal.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
@@ -7,7 +8,6 @@ import { faultOf } from '../../../common/schema/mesos/lenient.ts';
 import type { Authenticator } from './auth/types.ts';
 import { DEFAULT_LIMITS } from './context.ts';
 import { answerFault, pathOf, refuseMethod, sendError } from './errors.ts';
-import { parseJson, readBody } from '../../../common/http/jsonBody.ts';
 import { createGuard } from './routes/guard.ts';
 
 export interface JournalStoreOptions {

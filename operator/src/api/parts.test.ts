@@ -1,19 +1,19 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { anyCodePoint } from '../../../test/support/anyCodePoint.ts';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
-import * as fc from '../../../test/support/fastCheck.ts';
-import { silentLog } from '../../../test/support/frameworkHarness.ts';
-import { rolePath } from '../../../common/model/ids.ts';
-import { type KubeApi, KubeApiError } from '../../../common/ports/kubeApi.ts';
-import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { createAccessReview } from '../../../common/access/accessReview.ts';
-import { createAuthenticator } from './auth/authenticator.ts';
-import { createBasicCheck } from './auth/basic.ts';
-import { createTokenReview } from './auth/tokenReview.ts';
 import { isShallow } from '../../../common/http/jsonBody.ts';
 import { accepts } from '../../../common/http/mediaType.ts';
 import { RateLimit } from '../../../common/http/rateLimit.ts';
 import { encodeJsonRecord } from '../../../common/http/recordIo.ts';
+import { rolePath } from '../../../common/model/ids.ts';
+import { type KubeApi, KubeApiError } from '../../../common/ports/kubeApi.ts';
+import { ExpiringCache } from '../../../common/system/expiringCache.ts';
+import { anyCodePoint } from '../../../test/support/anyCodePoint.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import * as fc from '../../../test/support/fastCheck.ts';
+import { silentLog } from '../../../test/support/frameworkHarness.ts';
+import { createAuthenticator } from './auth/authenticator.ts';
+import { createBasicCheck } from './auth/basic.ts';
+import { createTokenReview } from './auth/tokenReview.ts';
 
 let clock: FakeClock;
 beforeEach(() => {

@@ -1,16 +1,19 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { frameworkId } from '../../../common/model/ids.ts';
+import type { WireObject } from '../../../common/schema/mesos/proto/types.ts';
+import { CALL_CODEC, EVENT_CODEC } from '../../../common/schema/mesos/schedulerCodec.ts';
 import { ApiHarness, until } from '../../../test/support/apiHarness.ts';
 import * as fc from '../../../test/support/fastCheck.ts';
 import { launchOf, taskInfo } from '../../../test/support/frameworkHarness.ts';
 import { mutatedBytes, mutatedJson } from '../../../test/support/mutations.ts';
-import { frameworkId } from '../../../common/model/ids.ts';
-import type { WireObject } from '../../../common/schema/mesos/proto/types.ts';
-import { CALL_CODEC, EVENT_CODEC } from '../../../common/schema/mesos/schedulerCodec.ts';
 
 const PROTOBUF = 'application/x-protobuf';
 const GOLDEN = JSON.parse(
-  readFileSync(new URL('../../../common/schema/mesos/proto/testdata/golden.json', import.meta.url), 'utf8'),
+  readFileSync(
+    new URL('../../../common/schema/mesos/proto/testdata/golden.json', import.meta.url),
+    'utf8',
+  ),
 ) as {
   readonly calls: readonly { readonly json: WireObject & { type: string }; readonly hex: string }[];
   readonly events: readonly { readonly json: WireObject; readonly hex: string }[];

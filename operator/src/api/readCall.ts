@@ -1,8 +1,13 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { type BodyFault, parseJson, readBody } from '../../../common/http/jsonBody.ts';
+import {
+  JSON_TYPE,
+  PROTOBUF_TYPE,
+  type WireType,
+  wireTypeOf,
+} from '../../../common/http/mediaType.ts';
 import { type Result, refuse } from '../../../common/model/result.ts';
 import { sendError } from './errors.ts';
-import { type BodyFault, parseJson, readBody } from '../../../common/http/jsonBody.ts';
-import { JSON_TYPE, PROTOBUF_TYPE, type WireType, wireTypeOf } from '../../../common/http/mediaType.ts';
 
 /** The calls of one endpoint: their name in error messages, and a parser for each wire type. */
 export interface CallForm<Call> {

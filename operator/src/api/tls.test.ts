@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import express from 'express';
+import { type RunningServer, startServer } from '../../../common/http/server.ts';
 import { createAuthority, issue } from '../../../local-cluster/pki/certificate.ts';
 import { until } from '../../../test/support/apiHarness.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
-import { type RunningServer, startServer } from '../../../common/http/server.ts';
 
 const authority = createAuthority('test authority');
 let dir: string;

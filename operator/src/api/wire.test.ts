@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { frameworkId } from '../../../common/model/ids.ts';
 import { anyCodePoint } from '../../../test/support/anyCodePoint.ts';
 import { ApiHarness, until } from '../../../test/support/apiHarness.ts';
 import * as fc from '../../../test/support/fastCheck.ts';
 import { launchOf, taskInfo } from '../../../test/support/frameworkHarness.ts';
-import { frameworkId } from '../../../common/model/ids.ts';
 
 let api: ApiHarness;
 beforeEach(async () => {

@@ -1,4 +1,3 @@
-import type { AgentReservation, AllocatorAgent } from '../allocator/types.ts';
 import { type AgentId, agentId } from '../../../common/model/ids.ts';
 import {
   amountOf,
@@ -11,6 +10,7 @@ import { type Taint, type Toleration, tolerates } from '../../../common/model/ta
 import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type { AgentObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseCount, resourcesFromKube } from '../../../common/schema/quantity.ts';
+import type { AgentReservation, AllocatorAgent } from '../allocator/types.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY, timeOf } from '../tasks/taskView.ts';
 import { hardwareLabels } from './hardwareLabels.ts';
 import type { Ledger } from './ledger.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
+import { MAINTENANCE_WINDOWS } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../test/support/operatorWorld.ts';
-import { MAINTENANCE_WINDOWS } from '../../../common/schema/mezzoKinds.ts';
 import { emptiedAgents } from './emptiedAgents.ts';
 
 test('caches the set of draining agents until a maintenance window changes', () => {

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { OperatorWorld } from '../../../test/support/operatorWorld.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { QUOTAS, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { OperatorWorld } from '../../../test/support/operatorWorld.ts';
 import { keptForUpdates } from './keptRoom.ts';
 
 test('an update sets capacity aside for rollback only if its role or an ancestor has a quota', () => {

@@ -1,5 +1,3 @@
-import type { RoleConsumption } from '../allocator/quotaCheck.ts';
-import type { RoleSpec } from '../allocator/types.ts';
 import { type RolePath, rolePath } from '../../../common/model/ids.ts';
 import {
   add,
@@ -12,6 +10,8 @@ import {
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
+import type { RoleConsumption } from '../allocator/quotaCheck.ts';
+import type { RoleSpec } from '../allocator/types.ts';
 import type { World } from '../runtime/world.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { roleTableOf } from './roleTable.ts';

@@ -1,7 +1,7 @@
-import { type RoleConsumption, wouldExceed } from '../allocator/quotaCheck.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { add, NO_RESOURCES, type Resources, shortfall } from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { type RoleConsumption, wouldExceed } from '../allocator/quotaCheck.ts';
 import { type KeptRoom, withKeptRoom } from './keptRoom.ts';
 
 type Needs = Pick<TaskGroup, 'jobUid' | 'role' | 'resources'>;

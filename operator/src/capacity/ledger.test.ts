@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
-import { ended, nodeOf, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import { agentId } from '../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { Taint } from '../../../common/model/taints.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import type { AgentObject } from '../../../common/schema/mezzoKinds.ts';
+import { ended, nodeOf, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../tasks/taskView.ts';
 import { type AgentInput, allocatorAgentOf, revocableTarget } from './agents.ts';
 import { ledgerOf } from './ledger.ts';

@@ -1,6 +1,6 @@
-import type { Allocation, AllocatorAgent } from '../allocator/types.ts';
 import { NO_RESOURCES, type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
 import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
+import type { Allocation, AllocatorAgent } from '../allocator/types.ts';
 
 /**
  * Returns the agent's free resources that are reserved for roles other than `role`. `allocations`

@@ -1,9 +1,9 @@
-import type { RoleSpec, TierAmounts } from '../allocator/types.ts';
 import { type RolePath, rolePath } from '../../../common/model/ids.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseQuantity, parseResources } from '../../../common/schema/quantity.ts';
+import type { RoleSpec, TierAmounts } from '../allocator/types.ts';
 import type { ConditionValue } from '../runtime/rules/conditions.ts';
 
 /** Roles and quotas joined by path, as the allocator uses them. */

@@ -1,3 +1,7 @@
+import { agentId, JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
+import { isEmpty, NO_RESOURCES } from '../../../common/model/resources.ts';
+import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type {
   AgentReservation,
   Allocation,
@@ -7,10 +11,6 @@ import type {
   AllocatorSnapshot,
   OfferFilter,
 } from '../allocator/types.ts';
-import { agentId, JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
-import { isEmpty, NO_RESOURCES } from '../../../common/model/resources.ts';
-import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
-import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { World } from '../runtime/world.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { allocatorAgentOf } from './agents.ts';

@@ -1,9 +1,9 @@
-import { type TierExcess, TierMeter } from '../allocator/tierCheck.ts';
-import type { RoleSpec } from '../allocator/types.ts';
 import { rolePath } from '../../../common/model/ids.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
+import { type TierExcess, TierMeter } from '../allocator/tierCheck.ts';
+import type { RoleSpec } from '../allocator/types.ts';
 import type { World } from '../runtime/world.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { ledgerOf } from './ledger.ts';

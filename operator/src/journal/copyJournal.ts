@@ -1,4 +1,9 @@
-import type { Journal, JournalEntry, JournalPosition, RefusedEntry } from '../../../common/ports/journal.ts';
+import type {
+  Journal,
+  JournalEntry,
+  JournalPosition,
+  RefusedEntry,
+} from '../../../common/ports/journal.ts';
 
 /** The entries of a journal, in pages. */
 export type JournalPages = AsyncIterable<readonly JournalEntry[]>;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
+import type { JournalEntry } from '../../../common/ports/journal.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
-import type { JournalEntry } from '../../../common/ports/journal.ts';
 import { JournalBuffer } from './journalBuffer.ts';
 
 const entry = (id: string): JournalEntry => ({

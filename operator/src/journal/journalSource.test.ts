@@ -1,16 +1,16 @@
 import { expect, test } from '@jest/globals';
+import { frameworkId } from '../../../common/model/ids.ts';
+import type { JournalEntry } from '../../../common/ports/journal.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import { ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { ended, OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import { ChangeCauses } from '../runtime/changeCauses.ts';
-import { mezzoCaches } from '../runtime/world.ts';
-import { frameworkId } from '../../../common/model/ids.ts';
-import type { JournalEntry } from '../../../common/ports/journal.ts';
-import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { EventInput } from '../runtime/eventSeries.ts';
 import { OwnDeletions } from '../runtime/ownDeletions.ts';
-import { PODS } from '../../../common/schema/kubeKinds.ts';
-import { ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
+import { mezzoCaches } from '../runtime/world.ts';
 import { JournalSource } from './journalSource.ts';
 
 const FREE = { metadata: { finalizers: [] } };

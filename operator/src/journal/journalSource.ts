@@ -1,26 +1,23 @@
-import type { ActingFramework, FrameworkAction } from '../mesos/frameworks/types.ts';
-import { decideActionEntry } from './entries/decideActionEntry.ts';
-import { decideEventEntry } from './entries/decideEventEntry.ts';
-import { decideObjectEntry, type SpecObject } from './entries/decideObjectEntry.ts';
-import {
-  decideSharedPodEntries,
-  isGroupPod,
-} from './entries/decideSharedPodEntries.ts';
-import { decideRemovalEntry, decideTaskEntry } from './entries/decideTaskEntry.ts';
-import { decideWriteEntries } from './entries/decideWriteEntries.ts';
-import type { WrittenCall } from '../mesos/calls/types.ts';
-import { findJob } from '../scheduler/preemption/records.ts';
-import type { ChangeCauses } from '../runtime/changeCauses.ts';
-import { mezzoCaches, type World } from '../runtime/world.ts';
-import { isTaskPod, type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { WrittenCall } from '../mesos/calls/types.ts';
+import type { ActingFramework, FrameworkAction } from '../mesos/frameworks/types.ts';
 import type { CacheEvent, CacheReader } from '../runtime/cache.ts';
+import type { ChangeCauses } from '../runtime/changeCauses.ts';
 import { type EventInput, seriesKey } from '../runtime/eventSeries.ts';
 import { inSlices } from '../runtime/inSlices.ts';
 import type { OwnDeletions } from '../runtime/ownDeletions.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { mezzoCaches, type World } from '../runtime/world.ts';
+import { findJob } from '../scheduler/preemption/records.ts';
+import { isTaskPod, type TaskView, taskViewOf } from '../tasks/taskView.ts';
+import { decideActionEntry } from './entries/decideActionEntry.ts';
+import { decideEventEntry } from './entries/decideEventEntry.ts';
+import { decideObjectEntry, type SpecObject } from './entries/decideObjectEntry.ts';
+import { decideSharedPodEntries, isGroupPod } from './entries/decideSharedPodEntries.ts';
+import { decideRemovalEntry, decideTaskEntry } from './entries/decideTaskEntry.ts';
+import { decideWriteEntries } from './entries/decideWriteEntries.ts';
 
 export interface JournalSourceOptions {
   /** Records an entry. Must not throw or block. */

@@ -1,15 +1,14 @@
-import type { ChangeCauses } from '../runtime/changeCauses.ts';
-import type { World } from '../runtime/world.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import type { JournalBuffer } from './journalBuffer.ts';
+import type { ChangeCauses } from '../runtime/changeCauses.ts';
 import { OwnDeletions } from '../runtime/ownDeletions.ts';
-import { UnwrittenNote, type UnwrittenNoteOptions } from './unwrittenNote.ts';
+import type { World } from '../runtime/world.ts';
+import type { JournalBuffer } from './journalBuffer.ts';
 import { JournalSource } from './journalSource.ts';
-import type { OperatorConfig } from '../manager/operatorConfig.ts';
 import { RoleUseMeter, type RoleUseOptions } from './roleUseMeter.ts';
+import { UnwrittenNote, type UnwrittenNoteOptions } from './unwrittenNote.ts';
 
 /** Receives entries while this process leads. */
 export type JournalSink = Pick<JournalBuffer, 'record' | 'flush' | 'unwritten'>;
@@ -18,7 +17,7 @@ interface JournalSetup {
   readonly journal?: JournalSink;
   readonly clock: Clock;
   readonly log: Logger;
-  readonly config: Pick<OperatorConfig, 'identity'>;
+  readonly config: { readonly identity: string };
 }
 
 interface JournalInputs {

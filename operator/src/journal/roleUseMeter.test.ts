@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { RoleUseMeter } from './roleUseMeter.ts';
 
 test("records each role's allocation and usage every hour, and the partial hour when it stops", async () => {

@@ -1,7 +1,7 @@
-import type { RoleView } from '../capacity/roleView.ts';
 import { amountOf, type Resources } from '../../../common/model/resources.ts';
 import { type CancelTimer, type Clock, repeat } from '../../../common/ports/clock.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
+import type { RoleView } from '../capacity/roleView.ts';
 
 export interface RoleUseOptions {
   readonly clock: Clock;

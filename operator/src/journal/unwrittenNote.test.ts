@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
 import type { JournalGap } from './journalGap.ts';
 import { UnwrittenNote } from './unwrittenNote.ts';
 

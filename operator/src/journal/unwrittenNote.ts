@@ -1,7 +1,7 @@
 import { type CancelTimer, type Clock, repeat } from '../../../common/ports/clock.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
-import { gapEntry, type JournalGap } from './journalGap.ts';
 import type { LeaderElection } from '../runtime/leaderElection.ts';
+import { gapEntry, type JournalGap } from './journalGap.ts';
 
 /** On the lease: the entries that the journal would lack if the leader ended now. */
 const ANNOTATION = 'mezzo.dev/journal-unwritten';

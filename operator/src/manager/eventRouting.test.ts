@@ -1,6 +1,4 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { ended, OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import {
@@ -13,6 +11,8 @@ import {
   ROLES,
   SERVICE_JOBS,
 } from '../../../common/schema/mezzoKinds.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { ended, OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import { routeEvents } from './eventRouting.ts';
 
 const JOB = { role: 'web', template: { image: 'app:1', resources: { cpus: '1' } } };

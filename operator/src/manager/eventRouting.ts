@@ -1,14 +1,7 @@
-import { emptiedBy } from '../capacity/emptiedAgents.ts';
-import { isLeftToKubelet } from '../jobs/shared/decideOrphan.ts';
-import { isFiguresOnly } from '../jobs/shared/statusPace.ts';
-import { findJob, isOpen } from '../scheduler/preemption/records.ts';
-import type { World } from '../runtime/world.ts';
-import { jobOfPod } from '../tasks/jobOfPod.ts';
-import { isAmbiguousEnd, isTaskPod, taskViewOf } from '../tasks/taskView.ts';
-import { VOLUME_LABEL } from '../reservations/volumes/volumeNames.ts';
 import { equalJson, stableJson } from '../../../common/model/hash.ts';
 import { jobKeyOf } from '../../../common/model/job.ts';
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
+import type { TaskState } from '../../../common/model/taskState.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type {
@@ -18,8 +11,15 @@ import type {
   QuotaObject,
   ServiceJobObject,
 } from '../../../common/schema/mezzoKinds.ts';
+import { emptiedBy } from '../capacity/emptiedAgents.ts';
+import { isLeftToKubelet } from '../jobs/shared/decideOrphan.ts';
+import { isFiguresOnly } from '../jobs/shared/statusPace.ts';
+import { VOLUME_LABEL } from '../reservations/volumes/volumeNames.ts';
+import type { World } from '../runtime/world.ts';
+import { findJob, isOpen } from '../scheduler/preemption/records.ts';
+import { jobOfPod } from '../tasks/jobOfPod.ts';
 import { isReachable } from '../tasks/rules/taskLifecycle.ts';
-import type { TaskState } from '../../../common/model/taskState.ts';
+import { isAmbiguousEnd, isTaskPod, taskViewOf } from '../tasks/taskView.ts';
 import type { ControllerName } from './controllerSet.ts';
 
 export interface RoutingTargets {

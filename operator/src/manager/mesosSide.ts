@@ -1,10 +1,10 @@
 import type { UsageBoard } from '../capacity/usage.ts';
-import { departedTasks } from '../mesos/state/departedTasks.ts';
-import { gatherClusterView } from '../mesos/state/gatherClusterView.ts';
-import type { ClusterListener, ClusterView } from '../mesos/state/types.ts';
 import { createFrameworkHub, type FrameworkHub } from '../mesos/frameworks/hub.ts';
 import { MasterCounts } from '../mesos/frameworks/masterCounts.ts';
 import type { FrameworkHubOptions } from '../mesos/frameworks/types.ts';
+import { departedTasks } from '../mesos/state/departedTasks.ts';
+import { gatherClusterView } from '../mesos/state/gatherClusterView.ts';
+import type { ClusterListener, ClusterView } from '../mesos/state/types.ts';
 import type { World } from '../runtime/world.ts';
 import type { ControllerSet } from './controllerSet.ts';
 import type { OperatorConfig } from './operatorConfig.ts';

@@ -1,6 +1,6 @@
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import type { EventInput } from '../runtime/eventSeries.ts';
 import { GROUP, VERSION } from '../../../common/schema/mezzoKinds.ts';
+import type { EventInput } from '../runtime/eventSeries.ts';
 
 /** An event about one of Mezzo's own objects. */
 export function objectEvent(

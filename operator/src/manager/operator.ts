@@ -1,9 +1,4 @@
-import { createUsageBoard, type UsageBoard } from '../capacity/usage.ts';
-import type { ClusterListener, ClusterView } from '../mesos/state/types.ts';
-import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
-import type { FrameworkAuthorizer } from '../mesos/frameworks/types.ts';
-import type { WrittenCall } from '../mesos/calls/types.ts';
-import type { Views } from '../views/types.ts';
+import type { FrameworkAuthorizer } from '../../../common/ports/access.ts';
 import type { CancelTimer, Clock } from '../../../common/ports/clock.ts';
 import type { IdSource } from '../../../common/ports/idSource.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
@@ -11,6 +6,16 @@ import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Rng } from '../../../common/ports/rng.ts';
 import type { Webhook } from '../../../common/ports/webhook.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import { createUsageBoard, type UsageBoard } from '../capacity/usage.ts';
+import {
+  createOperatorJournal,
+  type JournalSink,
+  type OperatorJournal,
+} from '../journal/operatorJournal.ts';
+import type { WrittenCall } from '../mesos/calls/types.ts';
+import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
+import type { ClusterListener, ClusterView } from '../mesos/state/types.ts';
 import type { Unreadable } from '../runtime/cache.ts';
 import { EventRecorder } from '../runtime/eventRecorder.ts';
 import { createGuardedApi } from '../runtime/guardedApi.ts';
@@ -19,18 +24,13 @@ import { createOlderMezzoCheck } from '../runtime/otherMezzo.ts';
 import { Quarantine, quarantinedApi } from '../runtime/quarantine.ts';
 import { readBackApi } from '../runtime/readBack.ts';
 import type { WorkQueue } from '../runtime/workQueue.ts';
-import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Views } from '../views/types.ts';
 import { createControllerQueues } from './controllerQueues.ts';
 import { type ControllerName, type ControllerSet, createControllerSet } from './controllerSet.ts';
 import { routeEvents } from './eventRouting.ts';
 import { MesosSide } from './mesosSide.ts';
 import { objectEvent } from './objectEvent.ts';
 import type { OperatorConfig } from './operatorConfig.ts';
-import {
-  createOperatorJournal,
-  type JournalSink,
-  type OperatorJournal,
-} from '../journal/operatorJournal.ts';
 import { createViews } from './views.ts';
 import { Watches } from './watches.ts';
 

@@ -1,6 +1,6 @@
+import type { PriorityClasses } from '../../../common/model/job.ts';
 import type { FrameworkHubConfig } from '../mesos/frameworks/types.ts';
 import type { VolumeConfig } from '../reservations/volumes/folderPod.ts';
-import type { PriorityClasses } from '../../../common/model/job.ts';
 
 /** Every setting of the operator; times in milliseconds. */
 export interface OperatorConfig {

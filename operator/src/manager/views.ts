@@ -1,6 +1,11 @@
+import { frameworkId } from '../../../common/model/ids.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
+import type { LeaderElection } from '../runtime/leaderElection.ts';
+import type { Quarantine } from '../runtime/quarantine.ts';
+import type { WorkQueue } from '../runtime/workQueue.ts';
 import { clusterHealth } from '../views/gatherHealth.ts';
 import {
   agentViews,
@@ -12,11 +17,6 @@ import {
 } from '../views/gatherViews.ts';
 import { podScope } from '../views/podScope.ts';
 import type { ProcessHealth, Views } from '../views/types.ts';
-import { frameworkId } from '../../../common/model/ids.ts';
-import type { Clock } from '../../../common/ports/clock.ts';
-import type { LeaderElection } from '../runtime/leaderElection.ts';
-import type { Quarantine } from '../runtime/quarantine.ts';
-import type { WorkQueue } from '../runtime/workQueue.ts';
 import type { ControllerSet } from './controllerSet.ts';
 import type { Watches } from './watches.ts';
 

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
+import type { KubeApi } from '../../../common/ports/kubeApi.ts';
+import { QUOTAS } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { NO_METRICS, OperatorWorld } from '../../../test/support/operatorWorld.ts';
-import { createSeededRng } from '../../../common/model/seededRng.ts';
-import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { readBackApi } from '../runtime/readBack.ts';
-import { QUOTAS } from '../../../common/schema/mezzoKinds.ts';
 import { Watches } from './watches.ts';
 
 let clock: FakeClock;

@@ -1,23 +1,23 @@
-import { AVOIDING, isAvoiding } from '../placement/gather/seenCluster.ts';
-import { ChangeCauses } from '../runtime/changeCauses.ts';
-import { mezzoCaches, type World } from '../runtime/world.ts';
-import { agentOfPod, WAITS_FOR_DEVICES, waitsForDevices } from '../tasks/agentOfPod.ts';
-import { withEarlierEnds } from '../tasks/endedFirst.ts';
-import { jobOfPod } from '../tasks/jobOfPod.ts';
 import { LABEL } from '../../../common/model/labels.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi, KubeObject, ObjectKey, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Rng } from '../../../common/ports/rng.ts';
-import { Cache, type CacheOptions, type Unreadable } from '../runtime/cache.ts';
-import { toOperatorError } from '../../../common/system/errors.ts';
-import { readObject, substituteFor } from '../runtime/readObject.ts';
-import { Reflector } from '../runtime/reflector.ts';
-import { whereAllowed } from '../runtime/whereAllowed.ts';
 import { NAMESPACES, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import * as kinds from '../../../common/schema/mezzoKinds.ts';
+import { toOperatorError } from '../../../common/system/errors.ts';
+import { AVOIDING, isAvoiding } from '../placement/gather/seenCluster.ts';
+import { Cache, type CacheOptions, type Unreadable } from '../runtime/cache.ts';
+import { ChangeCauses } from '../runtime/changeCauses.ts';
+import { readObject, substituteFor } from '../runtime/readObject.ts';
+import { Reflector } from '../runtime/reflector.ts';
+import { whereAllowed } from '../runtime/whereAllowed.ts';
+import { mezzoCaches, type World } from '../runtime/world.ts';
+import { agentOfPod, WAITS_FOR_DEVICES, waitsForDevices } from '../tasks/agentOfPod.ts';
+import { withEarlierEnds } from '../tasks/endedFirst.ts';
+import { jobOfPod } from '../tasks/jobOfPod.ts';
 
 export interface WatchesOptions {
   /** A watch without an event or bookmark for this long is closed, and everything is listed again. */

@@ -1,4 +1,12 @@
-import { add, fits, isEmpty, min, type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
+import {
+  add,
+  fits,
+  isEmpty,
+  min,
+  type Resources,
+  subtract,
+  sumOf,
+} from '../../../common/model/resources.ts';
 import type { OutstandingOffer, ReservedPart } from '../allocator/offerBook.ts';
 import type { OfferPool } from '../reservations/planOperation.ts';
 

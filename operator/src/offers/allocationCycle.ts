@@ -1,12 +1,12 @@
+import type { AgentId } from '../../../common/model/ids.ts';
 import { compareOffers } from '../allocator/describePlan.ts';
+import type { OutstandingOffer, Unavailability } from '../allocator/offerBook.ts';
 import type {
   AgentFacts,
   AllocatorAgent,
   AllocatorSnapshot,
   PlannedOffer,
 } from '../allocator/types.ts';
-import type { AgentId } from '../../../common/model/ids.ts';
-import type { OutstandingOffer, Unavailability } from '../allocator/offerBook.ts';
 import type { AgentCache } from './agents/agentCache.ts';
 import type { ConnectedFrameworks } from './connectedFrameworks.ts';
 import { decideRescinds, newestFirst, type Rescind } from './decideRescinds.ts';

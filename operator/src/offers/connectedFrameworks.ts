@@ -1,7 +1,7 @@
-import type { AllocatorFramework } from '../allocator/types.ts';
 import { type FrameworkId, JOBS_FRAMEWORK, type RolePath } from '../../../common/model/ids.ts';
 import type { Tier } from '../../../common/model/job.ts';
 import type { Toleration } from '../../../common/model/taints.ts';
+import type { AllocatorFramework } from '../allocator/types.ts';
 import type { OfferReasonsInput } from './decideOfferReasons.ts';
 import type { FrameworkCallbacks, FrameworkRegistration } from './types.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import type { HeldBack, HoldBackCheck } from '../allocator/types.ts';
 import { agentId, frameworkId, rolePath } from '../../../common/model/ids.ts';
+import type { HeldBack, HoldBackCheck } from '../allocator/types.ts';
 import { decideOfferReasons, type OfferReasonsInput } from './decideOfferReasons.ts';
 
 const F = frameworkId('f');

@@ -1,6 +1,6 @@
-import type { HeldBack, HoldBackCheck } from '../allocator/types.ts';
 import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
+import type { HeldBack, HoldBackCheck } from '../allocator/types.ts';
 
 /** Why a framework gets no further offers in one of its roles. */
 export interface RoleReasons {

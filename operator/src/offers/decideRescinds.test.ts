@@ -1,13 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
+import { agentId, frameworkId, offerId, rolePath } from '../../../common/model/ids.ts';
+import type { Resources } from '../../../common/model/resources.ts';
+import type { OutstandingOffer, Unavailability } from '../allocator/offerBook.ts';
 import type {
   AgentReservation,
   Allocation,
   AllocatorSnapshot,
   RoleSpec,
 } from '../allocator/types.ts';
-import { agentId, frameworkId, offerId, rolePath } from '../../../common/model/ids.ts';
-import type { Resources } from '../../../common/model/resources.ts';
-import type { OutstandingOffer, Unavailability } from '../allocator/offerBook.ts';
 import { decideRescinds } from './decideRescinds.ts';
 
 const offer = (

@@ -1,8 +1,8 @@
-import type { AllocateOptions, AllocatorSnapshot, RoleSpec } from '../allocator/types.ts';
 import type { RolePath } from '../../../common/model/ids.ts';
 import { equal } from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { OutstandingOffer, Unavailability } from '../allocator/offerBook.ts';
+import type { AllocateOptions, AllocatorSnapshot, RoleSpec } from '../allocator/types.ts';
 import {
   blockingGuarantees,
   exceedingAgents,

@@ -1,9 +1,9 @@
-import type { TierMeter } from '../allocator/tierCheck.ts';
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import { ok, type Result, refuse } from '../../../common/model/result.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
+import type { TierMeter } from '../allocator/tierCheck.ts';
 import type { PodPlaces } from '../capacity/podPlaces.ts';
 import type { TierGate } from '../capacity/tierGate.ts';
 import { AcceptedPool, type PartKind } from './acceptedPool.ts';

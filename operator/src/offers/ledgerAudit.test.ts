@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { silentLog } from '../../../test/support/frameworkHarness.ts';
-import { ended, OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { silentLog } from '../../../test/support/frameworkHarness.ts';
+import { ended, OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
 import { type Ledger, ledgerOf } from '../capacity/ledger.ts';
 import { REVOCABLE_CPU } from '../tasks/taskView.ts';
 import { driftOfAmounts } from './decideLedgerDrift.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
+import { agentId, frameworkId, offerId, rolePath } from '../../../common/model/ids.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../test/support/operatorWorld.ts';
-import type { PlannedOffer } from '../allocator/types.ts';
-import { agentId, frameworkId, offerId, rolePath } from '../../../common/model/ids.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
+import type { PlannedOffer } from '../allocator/types.ts';
 import { AgentCache } from './agents/agentCache.ts';
 import { LedgerUpdater } from './ledgerUpdater.ts';
 

@@ -1,8 +1,11 @@
+import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import { isEmpty } from '../../../common/model/resources.ts';
 import {
   type AllocationRun,
   IncrementalAllocator,
   type OverLimit,
 } from '../allocator/incrementalAllocator.ts';
+import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type {
   AgentFacts,
   AgentReservation,
@@ -14,9 +17,6 @@ import type {
   PlannedOffer,
   RoleSpec,
 } from '../allocator/types.ts';
-import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
-import { isEmpty } from '../../../common/model/resources.ts';
-import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import { offerAllocation } from '../capacity/snapshot.ts';
 import type { AgentCache } from './agents/agentCache.ts';
 

@@ -1,6 +1,3 @@
-import { unmetGuarantees } from '../allocator/guaranteeCheck.ts';
-import type { OverLimit } from '../allocator/incrementalAllocator.ts';
-import type { Allocation, AllocatorSnapshot, RoleSpec } from '../allocator/types.ts';
 import {
   add,
   amountOf,
@@ -13,7 +10,10 @@ import {
 } from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { tolerates } from '../../../common/model/taints.ts';
+import { unmetGuarantees } from '../allocator/guaranteeCheck.ts';
+import type { OverLimit } from '../allocator/incrementalAllocator.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
+import type { Allocation, AllocatorSnapshot, RoleSpec } from '../allocator/types.ts';
 
 /**
  * Rules that find offers for resources that are no longer available. Each rule gets the offers

@@ -1,13 +1,4 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { silentLog } from '../../../test/support/frameworkHarness.ts';
-import {
-  NO_METRICS,
-  nodeOf,
-  OperatorWorld,
-  taskPod,
-} from '../../../test/support/operatorWorld.ts';
-import type { AgentReservation } from '../allocator/types.ts';
 import {
   frameworkId,
   type OfferId,
@@ -21,10 +12,14 @@ import type { Resources } from '../../../common/model/resources.ts';
 import { NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import { AGENTS, QUOTAS, type QuotaObject } from '../../../common/schema/mezzoKinds.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { silentLog } from '../../../test/support/frameworkHarness.ts';
+import { NO_METRICS, nodeOf, OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
 import type { InverseOffer } from '../allocator/inverseOfferBook.ts';
 import type { Unavailability } from '../allocator/offerBook.ts';
-import { matchesNode } from '../placement/podRules/nodeSelector.ts';
+import type { AgentReservation } from '../allocator/types.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
+import { matchesNode } from '../placement/podRules/nodeSelector.ts';
 import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
 import type { Launch, Launcher, LaunchFailure, LaunchResult } from '../tasks/launcher.ts';
 import { taskViewOf } from '../tasks/taskView.ts';

@@ -1,5 +1,3 @@
-import type { TierMeter } from '../allocator/tierCheck.ts';
-import type { AllocationPlan, AllocatorFramework } from '../allocator/types.ts';
 import {
   type AgentId,
   agentId,
@@ -9,17 +7,19 @@ import {
 } from '../../../common/model/ids.ts';
 import { isEmpty, type Resources } from '../../../common/model/resources.ts';
 import type { Toleration } from '../../../common/model/taints.ts';
-import { inSlices } from '../runtime/inSlices.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import type { InverseAnswerRow } from '../allocator/inverseOfferBook.ts';
 import { type OutstandingOffer, refusalSentence } from '../allocator/offerBook.ts';
+import type { TierMeter } from '../allocator/tierCheck.ts';
+import type { AllocationPlan, AllocatorFramework } from '../allocator/types.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import type { PodPlaces } from '../capacity/podPlaces.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
-import { CachedCluster } from '../placement/gather/seenCluster.ts';
 import { type AgentFigures, type GatheredSnapshot, openHoldsNow } from '../capacity/snapshot.ts';
 import { TierGate } from '../capacity/tierGate.ts';
+import { CachedCluster } from '../placement/gather/seenCluster.ts';
+import { inSlices } from '../runtime/inSlices.ts';
 import { AgentCache } from './agents/agentCache.ts';
 import { SnapshotCache } from './agents/snapshotCache.ts';
 import { AllocationCycle } from './allocationCycle.ts';

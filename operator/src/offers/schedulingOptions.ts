@@ -1,9 +1,9 @@
-import type { AgentReservation, AllocateOptions } from '../allocator/types.ts';
 import type { PriorityClasses } from '../../../common/model/job.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Unavailability } from '../allocator/offerBook.ts';
+import type { AgentReservation, AllocateOptions } from '../allocator/types.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import type { FrameworkReservations } from '../reservations/frameworkReservations.ts';
 import type { World } from '../runtime/world.ts';

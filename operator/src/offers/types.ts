@@ -1,5 +1,3 @@
-import type { RoleConstraints } from '../allocator/offerConstraints.ts';
-import type { TierMeter } from '../allocator/tierCheck.ts';
 import type { AgentId, FrameworkId, OfferId, RolePath, TaskId } from '../../../common/model/ids.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Toleration } from '../../../common/model/taints.ts';
@@ -7,8 +5,10 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import type { InverseOffer } from '../allocator/inverseOfferBook.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
-import type { SeenCluster } from '../placement/podRules/seen.ts';
+import type { RoleConstraints } from '../allocator/offerConstraints.ts';
+import type { TierMeter } from '../allocator/tierCheck.ts';
 import type { PodPlaces } from '../capacity/podPlaces.ts';
+import type { SeenCluster } from '../placement/podRules/seen.ts';
 import type { OperationResult } from '../reservations/frameworkReservations.ts';
 import type { ReservationOperation } from '../reservations/planOperation.ts';
 import type { VolumeOperation } from '../reservations/planVolume.ts';

@@ -1,12 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
-import { handCluster } from '../../../test/support/placement/handCluster.ts';
-import { TierMeter } from '../allocator/tierCheck.ts';
 import { type AgentId, agentId, offerId, rolePath } from '../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
 import type { PodRules } from '../../../common/model/podRules.ts';
-import { readPlacement } from './podRules/placementOf.ts';
+import { handCluster } from '../../../test/support/placement/handCluster.ts';
+import { TierMeter } from '../allocator/tierCheck.ts';
 import { byUrgency, decideMatch } from './decideMatch.ts';
 import { type MatchInput, type MatchOffer } from './matchInput.ts';
+import { readPlacement } from './podRules/placementOf.ts';
 
 const GIB = 2 ** 30;
 

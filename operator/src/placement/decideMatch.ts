@@ -1,9 +1,9 @@
 import type { AgentId, OfferId } from '../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
-import { PlacementPass } from './podRules/placementPass.ts';
 import { groupPlacement } from './groupPlacement.ts';
 import { JobPlaces, JobSpread } from './jobPlaces.ts';
 import type { MatchInput } from './matchInput.ts';
+import { PlacementPass } from './podRules/placementPass.ts';
 
 export interface Placement {
   readonly offer: OfferId;

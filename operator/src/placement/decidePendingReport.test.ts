@@ -1,14 +1,14 @@
 import { describe, expect, test } from '@jest/globals';
-import { type HandPod, handCluster } from '../../../test/support/placement/handCluster.ts';
-import type { AllocatorAgent, TierAmounts } from '../allocator/types.ts';
 import { agentId, rolePath } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import type { PodRules } from '../../../common/model/podRules.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import { formatResources } from '../../../common/schema/quantity.ts';
+import { type HandPod, handCluster } from '../../../test/support/placement/handCluster.ts';
+import type { AllocatorAgent, TierAmounts } from '../allocator/types.ts';
+import { decidePendingReport, type PendingReportInput } from './decidePendingReport.ts';
 import { readPlacement } from './podRules/placementOf.ts';
 import { PlacementRules } from './podRules/placementRules.ts';
-import { decidePendingReport, type PendingReportInput } from './decidePendingReport.ts';
 
 const GIB = 2 ** 30;
 

@@ -1,13 +1,19 @@
+import type { TaskGroup } from '../../../common/model/job.ts';
+import {
+  amountOf,
+  isEmpty,
+  type Resources,
+  shortfall,
+  sumOf,
+} from '../../../common/model/resources.ts';
+import { taintText, untolerated } from '../../../common/model/taints.ts';
 import { guaranteeInTheWay } from '../allocator/guaranteeCheck.ts';
 import { type QuotaExcess, type RoleConsumption, wouldExceed } from '../allocator/quotaCheck.ts';
 import { tierExcess } from '../allocator/tierCheck.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
-import type { TaskGroup } from '../../../common/model/job.ts';
-import { amountOf, isEmpty, type Resources, shortfall, sumOf } from '../../../common/model/resources.ts';
-import { taintText, untolerated } from '../../../common/model/taints.ts';
-import type { PlacementRules } from './podRules/placementRules.ts';
 import { tierExcessSentence } from '../capacity/tierGate.ts';
 import { brokenConstraint } from './constraints.ts';
+import type { PlacementRules } from './podRules/placementRules.ts';
 import type { Refusal } from './refusals.ts';
 
 /** The summary shown while nothing prevents a start. This normally lasts a second or two. */

@@ -1,15 +1,15 @@
 import { describe, expect, test } from '@jest/globals';
-import { taskPod } from '../../../test/support/operatorWorld.ts';
-import { handCluster } from '../../../test/support/placement/handCluster.ts';
-import type { AllocatorAgent } from '../allocator/types.ts';
 import { agentId, rolePath } from '../../../common/model/ids.ts';
 import { type PlacementConstraint, TIERS } from '../../../common/model/job.ts';
 import { sumOf } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { formatResources } from '../../../common/schema/quantity.ts';
+import { taskPod } from '../../../test/support/operatorWorld.ts';
+import { handCluster } from '../../../test/support/placement/handCluster.ts';
+import type { AllocatorAgent } from '../allocator/types.ts';
+import { decideReplaceable, type OldTask } from './decideReplaceable.ts';
 import { readPlacement } from './podRules/placementOf.ts';
 import { PlacementRules } from './podRules/placementRules.ts';
-import { decideReplaceable, type OldTask } from './decideReplaceable.ts';
 
 const WEB = rolePath('web');
 

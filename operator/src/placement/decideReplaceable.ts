@@ -1,7 +1,3 @@
-import { guaranteeInTheWay } from '../allocator/guaranteeCheck.ts';
-import { type RoleConsumption, wouldExceed } from '../allocator/quotaCheck.ts';
-import { tierExcess } from '../allocator/tierCheck.ts';
-import type { AllocatorAgent } from '../allocator/types.ts';
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { Tier } from '../../../common/model/job.ts';
 import {
@@ -14,8 +10,10 @@ import {
 } from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { PlacementRules } from './podRules/placementRules.ts';
-import { seenPodOf } from './gather/seenCluster.ts';
+import { guaranteeInTheWay } from '../allocator/guaranteeCheck.ts';
+import { type RoleConsumption, wouldExceed } from '../allocator/quotaCheck.ts';
+import { tierExcess } from '../allocator/tierCheck.ts';
+import type { AllocatorAgent } from '../allocator/types.ts';
 import {
   decidePendingReport,
   freeInCluster,
@@ -24,6 +22,8 @@ import {
   type PendingReportInput,
 } from './decidePendingReport.ts';
 import { groupPlacement } from './groupPlacement.ts';
+import type { PlacementRules } from './podRules/placementRules.ts';
+import { seenPodOf } from './seenPod.ts';
 
 /** A task that an update may stop, or has stopped. */
 export interface OldTask {

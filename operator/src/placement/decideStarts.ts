@@ -1,10 +1,10 @@
+import { offerId } from '../../../common/model/ids.ts';
+import type { PendingTask } from '../../../common/model/job.ts';
+import { isEmpty, NO_RESOURCES, times } from '../../../common/model/resources.ts';
 import { guaranteeInTheWay } from '../allocator/guaranteeCheck.ts';
 import { wouldExceed } from '../allocator/quotaCheck.ts';
 import { tierExcess } from '../allocator/tierCheck.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
-import { offerId } from '../../../common/model/ids.ts';
-import type { PendingTask } from '../../../common/model/job.ts';
-import { isEmpty, NO_RESOURCES, times } from '../../../common/model/resources.ts';
 import { decideMatch, type Placement } from './decideMatch.ts';
 import { freeInCluster, type PendingReportInput } from './decidePendingReport.ts';
 import type { MatchInput } from './matchInput.ts';

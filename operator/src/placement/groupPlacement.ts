@@ -1,7 +1,7 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
 import type { PodPlacement } from '../../../common/model/podPlacement.ts';
-import { readPlacement } from './podRules/placementOf.ts';
 import { groupLabels } from '../tasks/buildTaskPod.ts';
+import { readPlacement } from './podRules/placementOf.ts';
 
 const known = new WeakMap<TaskGroup, PodPlacement>();
 

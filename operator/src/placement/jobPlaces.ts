@@ -1,10 +1,10 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
 import { amountOf, fits, type Resources, subtract } from '../../../common/model/resources.ts';
-import type { PlacementRules } from './podRules/placementRules.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import { brokenConstraint } from './constraints.ts';
 import type { MatchInput, MatchOffer, Remainder } from './matchInput.ts';
+import type { PlacementRules } from './podRules/placementRules.ts';
 
 export const ZONE = 'topology.kubernetes.io/zone';
 

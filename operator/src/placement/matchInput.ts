@@ -1,9 +1,9 @@
-import type { TierMeter } from '../allocator/tierCheck.ts';
 import type { AgentId, OfferId, RolePath } from '../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
 import type { Resources } from '../../../common/model/resources.ts';
-import type { SeenCluster } from './podRules/seen.ts';
+import type { TierMeter } from '../allocator/tierCheck.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
+import type { SeenCluster } from './podRules/seen.ts';
 import type { Refusal } from './refusals.ts';
 
 export interface MatchOffer {

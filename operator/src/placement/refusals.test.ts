@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { taskPod } from '../../../test/support/operatorWorld.ts';
+import type { PendingSlot } from '../../../common/model/job.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
-import type { PendingSlot } from '../jobs/shared/rules/jobSlots.ts';
+import { taskPod } from '../../../test/support/operatorWorld.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import { refusalsOf, withoutHopeless } from './refusals.ts';
 

@@ -1,7 +1,7 @@
 import type { AgentId } from '../../../common/model/ids.ts';
-import type { PendingSlot } from '../jobs/shared/rules/jobSlots.ts';
-import { isOfTemplate, podFailureOf } from '../tasks/rules/podFailure.ts';
+import type { PendingSlot } from '../../../common/model/job.ts';
 import { wasNotBound } from '../tasks/agentOfPod.ts';
+import { isOfTemplate, podFailureOf } from '../tasks/rules/podFailure.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 
 export interface Refusal {

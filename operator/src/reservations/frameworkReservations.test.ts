@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { ControllersByHand } from '../../../test/support/controllers.ts';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
 import { frameworkId, type OfferId, rolePath, taskId } from '../../../common/model/ids.ts';
 import { type KubeApi, KubeApiError } from '../../../common/ports/kubeApi.ts';
 import { RESERVATIONS, type ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import { ControllersByHand } from '../../../test/support/controllers.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
 import type { FrameworkCallbacks, Offer, OfferOperation } from '../offers/types.ts';
 import type { OperationResult } from './frameworkReservations.ts';
 

@@ -3,9 +3,9 @@ import { equal, isEmpty } from '../../../common/model/resources.ts';
 import { type Clock, sleep } from '../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type KubeErrorCode } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import { pauseAfter } from '../../../common/system/errors.ts';
 import { RESERVATIONS, type ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../../common/schema/quantity.ts';
+import { pauseAfter } from '../../../common/system/errors.ts';
 import type { World } from '../runtime/world.ts';
 import {
   annotationsWith,

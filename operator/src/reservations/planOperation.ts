@@ -11,7 +11,11 @@ import {
   subtract,
 } from '../../../common/model/resources.ts';
 import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
-import { API_VERSION, RESERVATIONS, type ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import {
+  API_VERSION,
+  RESERVATIONS,
+  type ReservationObject,
+} from '../../../common/schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../../common/schema/quantity.ts';
 import type { ReservedPart } from '../allocator/offerBook.ts';
 import type { OperationRecord } from './operationRecords.ts';

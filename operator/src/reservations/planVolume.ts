@@ -1,6 +1,10 @@
 import { shortHash } from '../../../common/model/hash.ts';
 import { amountOf, type Resources } from '../../../common/model/resources.ts';
-import { API_VERSION, RESERVATIONS, type ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import {
+  API_VERSION,
+  RESERVATIONS,
+  type ReservationObject,
+} from '../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../common/schema/quantity.ts';
 import type { ReservedPart } from '../allocator/offerBook.ts';
 import type { OperationRecord } from './operationRecords.ts';

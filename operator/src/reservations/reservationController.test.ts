@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { RESERVATIONS, type ReservationObject, ROLES } from '../../../common/schema/mezzoKinds.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
 import {
   createReservationController,

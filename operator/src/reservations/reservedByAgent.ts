@@ -1,8 +1,8 @@
-import type { AgentReservation } from '../allocator/types.ts';
 import { rolePath } from '../../../common/model/ids.ts';
 import { add, isEmpty, type Resources, subtract } from '../../../common/model/resources.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
+import type { AgentReservation } from '../allocator/types.ts';
 import { reservesResources } from './operationRecords.ts';
 import { isVolume, sourcesOf, volumeSize } from './volumeObjects.ts';
 

@@ -1,6 +1,6 @@
-import type { AgentReservation } from '../allocator/types.ts';
 import { add, isEmpty, min, type Resources, subtract } from '../../../common/model/resources.ts';
 import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
+import type { AgentReservation } from '../allocator/types.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { type ObjectMeta, WRITTEN_BY } from '../../../common/ports/kubeApi.ts';
+import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { Cache } from './cache.ts';
 import { ChangeCauses } from './changeCauses.ts';
 

@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
-import { directClient } from '../../../test/support/fakeApi/directTransport.ts';
-import { FakeApiServer } from '../../../test/support/fakeApiServer.ts';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { type KubeApi, KubeApiError, type KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { EVENTS, PODS } from '../../../common/schema/kubeKinds.ts';
+import { directClient } from '../../../test/support/fakeApi/directTransport.ts';
+import { FakeApiServer } from '../../../test/support/fakeApiServer.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { EventRecorder } from './eventRecorder.ts';
 import { type EventInput, eventName, eventObject } from './eventSeries.ts';
 

@@ -1,12 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
-import { directClient } from '../../../test/support/fakeApi/directTransport.ts';
-import { FakeApiServer } from '../../../test/support/fakeApiServer.ts';
-import { FakeClock, type ProcessClock } from '../../../test/support/fakeClock.ts';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { type KubeApi, KubeApiError, type KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { LEASES, PODS } from '../../../common/schema/kubeKinds.ts';
 import { OperatorError } from '../../../common/system/errors.ts';
+import { directClient } from '../../../test/support/fakeApi/directTransport.ts';
+import { FakeApiServer } from '../../../test/support/fakeApiServer.ts';
+import { FakeClock, type ProcessClock } from '../../../test/support/fakeClock.ts';
 import { createGuardedApi } from './guardedApi.ts';
 import { LeaderElection, type LeaderElectionOptions } from './leaderElection.ts';
 import type { Lease } from './lease.ts';

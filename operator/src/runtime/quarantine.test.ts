@@ -1,10 +1,10 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { ROLES } from '../../../common/schema/mezzoKinds.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
 import { quarantinedApi } from './quarantine.ts';
 
 let all: OperatorWorld;

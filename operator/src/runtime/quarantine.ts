@@ -3,8 +3,8 @@ import type { KubeApi, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { OperatorError } from '../../../common/system/errors.ts';
-import type { LeaderElection } from './leaderElection.ts';
 import { microTime } from '../../../common/system/timestamps.ts';
+import type { LeaderElection } from './leaderElection.ts';
 
 /** Annotation of the lease: until this time no Pod is deleted. */
 const ANNOTATION = 'mezzo.dev/quarantined-until';

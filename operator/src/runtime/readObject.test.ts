@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { taskPod } from '../../../test/support/operatorWorld.ts';
 import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { AGENTS, QUOTAS, ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
+import { taskPod } from '../../../test/support/operatorWorld.ts';
 import { readObject, substituteFor } from './readObject.ts';
 
 const object = (spec: unknown, status?: unknown): KubeObject =>

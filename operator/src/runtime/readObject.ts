@@ -1,5 +1,9 @@
 import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
-import { kindEntryOf, type SchemaFault, schemaFaultOf } from '../../../common/schema/schemaFault.ts';
+import {
+  kindEntryOf,
+  type SchemaFault,
+  schemaFaultOf,
+} from '../../../common/schema/schemaFault.ts';
 
 /** An object that does not match the schema of this operator: another version wrote it, or it was edited without validation. */
 export class UnreadableObject extends Error {

@@ -1,5 +1,4 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import {
   KubeApiError,
@@ -12,6 +11,7 @@ import {
 } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { Cache } from './cache.ts';
 import { Reflector, type ReflectorOptions } from './reflector.ts';
 import { reflectorStep } from './reflectorStep.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
+import { ROLES, type RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../test/support/operatorWorld.ts';
-import { ROLES, type RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { isoTime, type StoredCondition, withCondition } from './rules/conditions.ts';
 import { writeStatus } from './statusWriter.ts';
 

@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { silentLog } from '../../../test/support/frameworkHarness.ts';
-import { OperatorWorld } from '../../../test/support/operatorWorld.ts';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { KubeApiError, type KubeObject } from '../../../common/ports/kubeApi.ts';
 import { NAMESPACES } from '../../../common/schema/kubeKinds.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { silentLog } from '../../../test/support/frameworkHarness.ts';
+import { OperatorWorld } from '../../../test/support/operatorWorld.ts';
 import { Cache } from './cache.ts';
 import { Reflector } from './reflector.ts';
 import { whereAllowed } from './whereAllowed.ts';

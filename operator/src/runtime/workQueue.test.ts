@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { KubeApiError } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { OperatorError } from '../../../common/system/errors.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { WorkQueue, type WorkQueueOptions, type WorkResult } from './workQueue.ts';
 
 const silentLog: Logger = {

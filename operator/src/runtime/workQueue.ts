@@ -2,7 +2,12 @@ import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
 import type { CancelTimer, Clock } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Rng } from '../../../common/ports/rng.ts';
-import { type OperatorError, REQUEUE_RULES, type RequeueRule, toOperatorError } from '../../../common/system/errors.ts';
+import {
+  type OperatorError,
+  REQUEUE_RULES,
+  type RequeueRule,
+  toOperatorError,
+} from '../../../common/system/errors.ts';
 import { FairKeys } from './fairKeys.ts';
 
 /** Result of the work on a key. `awaitChange`: nothing to do until the key is added again. */

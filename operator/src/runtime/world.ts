@@ -1,5 +1,4 @@
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import type { CacheReader } from './cache.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import type {
   AdhocJobObject,
@@ -12,6 +11,7 @@ import type {
   RoleObject,
   ServiceJobObject,
 } from '../../../common/schema/mezzoKinds.ts';
+import type { CacheReader } from './cache.ts';
 
 /** Caches of everything that the operator watches. Reads never block; writes go to the API server. */
 export interface World {

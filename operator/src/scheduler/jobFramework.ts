@@ -7,6 +7,7 @@ import {
   type RolePath,
   taskId,
 } from '../../../common/model/ids.ts';
+import type { JobFault } from '../../../common/model/job.ts';
 import { isWritten, type PendingTask, type TaskGroup } from '../../../common/model/job.ts';
 import { isEmpty, subtract } from '../../../common/model/resources.ts';
 import type { Toleration } from '../../../common/model/taints.ts';
@@ -16,17 +17,16 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { attributesOf } from '../capacity/agents.ts';
 import { type CapacityHold } from '../capacity/capacityHold.ts';
 import type { FrameworkCallbacks, LaunchRequest, Offer, Scheduling } from '../offers/types.ts';
+import { byUrgency, decideMatch, type Placement } from '../placement/decideMatch.ts';
+import type { MatchInput } from '../placement/matchInput.ts';
+import { refusalsOf } from '../placement/refusals.ts';
 import type { World } from '../runtime/world.ts';
 import type { LaunchFailure } from '../tasks/launcher.ts';
 import { podRefusal } from '../tasks/podRefusal.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
-import { byUrgency, decideMatch, type Placement } from '../placement/decideMatch.ts';
-import type { MatchInput } from '../placement/matchInput.ts';
 import { NodeNames } from './nodeNames.ts';
 import { OfferPace } from './offerPace.ts';
-import { refusalsOf } from '../placement/refusals.ts';
 import type { StartTimes } from './startTimes.ts';
-import type { JobFault } from '../jobs/shared/types.ts';
 
 export interface Demand {
   readonly task: PendingTask;

@@ -1,7 +1,7 @@
 import { AGENT_GATE } from '../../../common/model/labels.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
-import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { isGated } from '../tasks/agentOfPod.ts';
 
 const MAX_NAMESPACES = 1_000;

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { rolePath } from '../../../common/model/ids.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { OfferPace } from './offerPace.ts';
 
 const WEB = rolePath('web');

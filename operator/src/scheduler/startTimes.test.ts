@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { ended, PULL_FAILS, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import { rolePath } from '../../../common/model/ids.ts';
 import type { PendingTask } from '../../../common/model/job.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { ended, PULL_FAILS, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import { StartTimes } from './startTimes.ts';
 
 const SHOP = 'ServiceJob/apps/shop';

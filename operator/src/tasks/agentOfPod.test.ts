@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
-import { taskPod } from '../../../test/support/operatorWorld.ts';
-import { POD_INDEXERS } from '../manager/watches.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
+import { taskPod } from '../../../test/support/operatorWorld.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
+import { POD_INDEXERS } from '../manager/watches.ts';
 import { driftOfAmounts } from '../offers/decideLedgerDrift.ts';
 import { agentOfPod } from './agentOfPod.ts';
 

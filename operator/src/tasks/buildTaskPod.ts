@@ -2,7 +2,12 @@ import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
 import { AGENT_GATE, ANNOTATION, LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
 import { amountOf, isEmpty, type Resources } from '../../../common/model/resources.ts';
 import type { OwnerReference } from '../../../common/ports/kubeApi.ts';
-import type { Container, EnvVar, Pod, PodTemplateSpec } from '../../../common/schema/kubeObjects.ts';
+import type {
+  Container,
+  EnvVar,
+  Pod,
+  PodTemplateSpec,
+} from '../../../common/schema/kubeObjects.ts';
 import { formatResources, resourcesToKube } from '../../../common/schema/quantity.ts';
 import { DRAIN_SECONDS, instancesServiceOf, isWithoutPreStop } from './discovery.ts';
 import { envVar } from './taskInputs.ts';

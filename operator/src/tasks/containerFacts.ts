@@ -1,5 +1,10 @@
 import { ANNOTATION } from '../../../common/model/labels.ts';
-import type { Container, ContainerState, ContainerStatus, Pod } from '../../../common/schema/kubeObjects.ts';
+import type {
+  Container,
+  ContainerState,
+  ContainerStatus,
+  Pod,
+} from '../../../common/schema/kubeObjects.ts';
 import { CONTAINER_UNKNOWN } from './rules/podFailure.ts';
 import { timeOf } from './taskView.ts';
 

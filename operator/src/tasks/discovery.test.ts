@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import type { Container, Pod } from '../../../common/schema/kubeObjects.ts';
+import { RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import { mustLeaveFirst } from './discovery.ts';
 
 type PreStop = NonNullable<Container['lifecycle']>['preStop'];

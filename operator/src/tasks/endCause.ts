@@ -1,6 +1,5 @@
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { ContainerState, Pod } from '../../../common/schema/kubeObjects.ts';
-import { CONTAINER_UNKNOWN, type PodFailure, podFailureOf } from './rules/podFailure.ts';
 import { type PodReason, podReasonOf } from './collectedPod.ts';
 import {
   hasEnded,
@@ -12,9 +11,9 @@ import {
   wasEndRequested,
 } from './containerFacts.ts';
 import { hasEndedFirst } from './endedFirst.ts';
+import { CONTAINER_UNKNOWN, type PodFailure, podFailureOf } from './rules/podFailure.ts';
 import { diedUnhealthy } from './taskHealth.ts';
 import { timeOf } from './taskView.ts';
-import type { EndCause } from '../mesos/frameworks/status/endings.ts';
 
 export interface TaskEnd {
   readonly cause: EndCause;
@@ -163,3 +162,27 @@ function neverStarted(pod: Pod): TaskEnd {
     message: message === '' ? 'the container never started' : message,
   };
 }
+
+/** All ways a task can end, as far as its Pod shows them. */
+export const END_CAUSES = [
+  'finished',
+  'failed',
+  'outOfMemory',
+  'outOfDisk',
+  'launchFailed',
+  'vanished',
+  'completionTimeReached',
+  'killed',
+  'killedDuringLaunch',
+  'unhealthy',
+  'preempted',
+  'evicted',
+  'drained',
+  'refusedByAgent',
+  'agentShutDown',
+  'agentRemoved',
+  'removed',
+  'unreachable',
+] as const;
+
+export type EndCause = (typeof END_CAUSES)[number];

@@ -1,8 +1,8 @@
 import { ANNOTATION, TASK_FINALIZER } from '../../../common/model/labels.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
-import type { WorkResult } from '../runtime/workQueue.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { WorkResult } from '../runtime/workQueue.ts';
 import type { World } from '../runtime/world.ts';
 import { isTaskPod } from './taskView.ts';
 import { isGoneOrReplaced, keyOf } from './taskWrites.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { taskPod } from '../../../test/support/operatorWorld.ts';
 import { LABEL } from '../../../common/model/labels.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
+import { taskPod } from '../../../test/support/operatorWorld.ts';
 import { jobOfPod } from './jobOfPod.ts';
 import { isTaskPod, taskViewOf } from './taskView.ts';
 

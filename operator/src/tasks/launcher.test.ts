@@ -1,14 +1,14 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { silentLog } from '../../../test/support/frameworkHarness.ts';
-import { OperatorWorld, type TaskShape, taskPod } from '../../../test/support/operatorWorld.ts';
 import { taskId } from '../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { add } from '../../../common/model/resources.ts';
 import { type KubeApi, KubeApiError, type KubeErrorCode } from '../../../common/ports/kubeApi.ts';
-import { OperatorError } from '../../../common/system/errors.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { OperatorError } from '../../../common/system/errors.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { silentLog } from '../../../test/support/frameworkHarness.ts';
+import { OperatorWorld, type TaskShape, taskPod } from '../../../test/support/operatorWorld.ts';
 import { createLauncher, type LaunchQueue, type LaunchResult } from './launcher.ts';
 import { taskViewOf } from './taskView.ts';
 

@@ -1,12 +1,12 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { directClient } from '../../../test/support/fakeApi/directTransport.ts';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import { sleep } from '../../../common/ports/clock.ts';
 import { type KubeApi, KubeApiError, type KubeObject } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
+import { directClient } from '../../../test/support/fakeApi/directTransport.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import { stopOrphans } from './stopOrphans.ts';
 
 let all: OperatorWorld;

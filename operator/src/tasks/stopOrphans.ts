@@ -1,8 +1,8 @@
 import { LABEL } from '../../../common/model/labels.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
-import { newestVersion } from '../runtime/resourceVersion.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { newestVersion } from '../runtime/resourceVersion.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import { taskViewOf } from './taskView.ts';
 import { isGoneOrReplaced, keyOf, removeTaskFinalizer, uidOf } from './taskWrites.ts';

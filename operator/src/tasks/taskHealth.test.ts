@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { translatedContainer } from '../../../test/support/taskPods.ts';
 import type { ContainerState, Pod } from '../../../common/schema/kubeObjects.ts';
+import { translatedContainer } from '../../../test/support/taskPods.ts';
 import { updatesOf } from '../mesos/frameworks/status/podUpdates.ts';
 
 const STARTED = '2026-01-01T00:00:10Z';

@@ -1,6 +1,11 @@
 import type { z } from 'zod';
 import type { TaskTemplate } from '../../../common/schema/crd/common.ts';
-import type { Container, EnvVar, PodVolume, VolumeMount } from '../../../common/schema/kubeObjects.ts';
+import type {
+  Container,
+  EnvVar,
+  PodVolume,
+  VolumeMount,
+} from '../../../common/schema/kubeObjects.ts';
 import { literal } from './literal.ts';
 
 type Template = z.infer<typeof TaskTemplate>;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { ended, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { ended, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY, taskViewOf } from './taskView.ts';
 
 const view = (pod: Pod) => taskViewOf(pod);

@@ -12,17 +12,17 @@ import {
 import type { Tier } from '../../../common/model/job.ts';
 import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
 import { add, type Resources, resources } from '../../../common/model/resources.ts';
+import { isTerminal } from '../../../common/model/taskState.ts';
 import type { ContainerState, ContainerStatus, Pod } from '../../../common/schema/kubeObjects.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
-import { CONTAINER_UNKNOWN } from './rules/podFailure.ts';
-import { CRASH_LOOP, type PodTaskState, type PodView, taskStateOf } from './rules/podState.ts';
-import { isTerminal } from '../../../common/model/taskState.ts';
 import { agentOfPod, isUnbound, neverRuns } from './agentOfPod.ts';
 import { podReasonOf } from './collectedPod.ts';
 import { lastCrashOf } from './crashes.ts';
 import { hasPodEndedFirst } from './endedFirst.ts';
 import { isOfFramework, jobOfPod, ownerOf } from './jobOfPod.ts';
 import { podRequests } from './podRequests.ts';
+import { CONTAINER_UNKNOWN } from './rules/podFailure.ts';
+import { CRASH_LOOP, type PodTaskState, type PodView, taskStateOf } from './rules/podState.ts';
 import { wasStarved } from './starved.ts';
 import { whyUnbound } from './whyUnbound.ts';
 

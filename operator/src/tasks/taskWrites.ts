@@ -5,14 +5,14 @@ import {
   type KubeApi,
   type ObjectKey,
 } from '../../../common/ports/kubeApi.ts';
-import { OperatorError } from '../../../common/system/errors.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { Intent } from './rules/podState.ts';
-import { isoTime } from '../runtime/rules/conditions.ts';
+import { OperatorError } from '../../../common/system/errors.ts';
 import { missingRight } from '../runtime/missingRight.ts';
+import { isoTime } from '../runtime/rules/conditions.ts';
 import { hasLeft } from './discovery.ts';
 import { jobOfPod } from './jobOfPod.ts';
+import type { Intent } from './rules/podState.ts';
 import { DELETED_BY_OTHERS, STOP_DEADLINE_SECONDS, type TaskView } from './taskView.ts';
 
 export const keyOf = (pod: Pod): ObjectKey => ({

@@ -1,7 +1,7 @@
-import { type RoleConsumption, wouldExceed } from '../allocator/quotaCheck.ts';
 import type { RolePath } from '../../../common/model/ids.ts';
 import { add, amountOf, type Resources, times } from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { type RoleConsumption, wouldExceed } from '../allocator/quotaCheck.ts';
 
 /** Pending instances of one job. */
 export interface WaitingInstances {

@@ -1,11 +1,17 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
-import type { RoleConsumption } from '../allocator/quotaCheck.ts';
 import { rolePath } from '../../../common/model/ids.ts';
 import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
-import { ADHOC_JOBS, AGENTS, CRON_JOBS, QUOTAS, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
+import {
+  ADHOC_JOBS,
+  AGENTS,
+  CRON_JOBS,
+  QUOTAS,
+  SERVICE_JOBS,
+} from '../../../common/schema/mezzoKinds.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
+import type { RoleConsumption } from '../allocator/quotaCheck.ts';
 import { isoTime } from '../runtime/rules/conditions.ts';
 import { type ClusterHealth, clusterHealth } from './gatherHealth.ts';
 

@@ -1,7 +1,7 @@
-import type { RoleConsumption } from '../allocator/quotaCheck.ts';
 import { rolePath } from '../../../common/model/ids.ts';
 import { TASK_FINALIZER } from '../../../common/model/labels.ts';
 import type { Resources } from '../../../common/model/resources.ts';
+import type { RoleConsumption } from '../allocator/quotaCheck.ts';
 import { SILENT_REASONS } from '../capacity/agents.ts';
 import { quotaInEffect, roleTableOf } from '../capacity/roleTable.ts';
 import { GuaranteeTree } from '../platform/role/judgeQuotas.ts';

@@ -1,12 +1,12 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { ControllersByHand } from '../../../test/support/controllers.ts';
-import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
-import { ReadCounter } from '../../../test/support/readCounter.ts';
 import { LABEL } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { FRAMEWORKS, QUOTAS, ROLES } from '../../../common/schema/mezzoKinds.ts';
+import { ControllersByHand } from '../../../test/support/controllers.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
+import { ReadCounter } from '../../../test/support/readCounter.ts';
 import { createUsageBoard } from '../capacity/usage.ts';
 import {
   agentViews,

@@ -1,18 +1,18 @@
-import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
-import { RoleSums } from '../allocator/roleSums.ts';
-import type { AllocationPlan, AllocatorSnapshot, RoleShare } from '../allocator/types.ts';
 import { JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
 import { NO_RESOURCES, type Resources, sumOf, times } from '../../../common/model/resources.ts';
 import { AGENTS, FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
+import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
+import { RoleSums } from '../allocator/roleSums.ts';
+import type { AllocationPlan, AllocatorSnapshot, RoleShare } from '../allocator/types.ts';
 import { nodeCapacity } from '../capacity/agents.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import type { RoleView } from '../capacity/roleView.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
-import type { FeedAccess } from './feed/feedAccess.ts';
-import type { World } from '../runtime/world.ts';
 import type { JobSizing, SizingBook } from '../jobs/sizing/sizingBook.ts';
+import type { World } from '../runtime/world.ts';
 import type { TaskView } from '../tasks/taskView.ts';
+import type { FeedAccess } from './feed/feedAccess.ts';
 import type { AgentView, JobView, TaskRow } from './types.ts';
 
 export interface ViewInput {

@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { OPERATOR_METRICS } from '../../../common/ports/metricTable.ts';
 import { listedMetrics, servedMetrics } from '../../../test/support/servedMetrics.ts';
 import type { RoleView } from '../capacity/roleView.ts';
-import type { AgentView, JobView, Views } from './types.ts';
-import { OPERATOR_METRICS } from '../../../common/ports/metricTable.ts';
 import { createMetrics, type PromMetrics } from './metrics.ts';
+import type { AgentView, JobView, Views } from './types.ts';
 
 const GIB = 2 ** 30;
 const AMOUNTS = {

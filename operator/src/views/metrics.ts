@@ -1,9 +1,9 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
-import type { JobView, Views } from './types.ts';
 import { type Resources, times } from '../../../common/model/resources.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import { OPERATOR_METRICS, type OperatorMetric } from '../../../common/ports/metricTable.ts';
 import { processFigures } from './processFigures.ts';
+import type { JobView, Views } from './types.ts';
 
 /** Most jobs with series of their own, those with the largest allocations first, so that scrapes stay small. */
 const JOB_SERIES_LIMIT = 2_000;

@@ -1,9 +1,9 @@
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Amounts, RoleView } from '../capacity/roleView.ts';
-import type { FeedAccess } from './feed/feedAccess.ts';
+import type { JobSizing } from '../jobs/sizing/sizingBook.ts';
 import type { RoleReasons } from '../offers/decideOfferReasons.ts';
 import type { FoundDrifts } from '../offers/ledgerAudit.ts';
-import type { JobSizing } from '../jobs/sizing/sizingBook.ts';
+import type { FeedAccess } from './feed/feedAccess.ts';
 import type { ClusterHealth } from './gatherHealth.ts';
 
 export interface JobView extends Amounts {

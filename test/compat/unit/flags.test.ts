@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import { parseFlags as parseActuatorFlags } from '../../../agent-daemonset/src/actuator/flags.ts';
 import { parseConfig } from '../../../agent-daemonset/src/config.ts';
-import { parseFlags as parseConsoleFlags } from '../../../console/server/flags.ts';
-import { parseFlags } from '../../../operator/src/flags.ts';
-import { parseServeFlags } from '../../../operator/src/commands/journal/serve.ts';
 import type { Result } from '../../../common/model/result.ts';
+import { parseFlags as parseConsoleFlags } from '../../../console/server/flags.ts';
+import { parseServeFlags } from '../../../operator/src/commands/journal/serve.ts';
 import { parseUninstallFlags } from '../../../operator/src/commands/uninstall/command.ts';
+import { parseFlags } from '../../../operator/src/flags.ts';
 
 // Every flag and variable of the releases, with a value that is not the default, and what it sets. The operator serves these
 // fields by name at /flags, so a field that is renamed there is lost to a reader too.

@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Browser } from 'playwright-core';
-import { faultsOf, launchBrowser } from '../../console/browser.ts';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { freePorts } from '../../../local-cluster/support/freePorts.ts';
 import { httpReady } from '../../../local-cluster/support/httpReady.ts';
@@ -8,6 +7,7 @@ import {
   type ManagedProcess,
   startProcess,
 } from '../../../local-cluster/support/managedProcess.ts';
+import { faultsOf, launchBrowser } from '../../console/browser.ts';
 import { CHART, type ChartCluster, NAMESPACE, needChart, RELEASE } from './cluster.ts';
 
 const ACCOUNT = `--serviceaccount=${NAMESPACE}:viewer`;

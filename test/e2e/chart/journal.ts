@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { BUSYBOX_IMAGE } from '../../../local-cluster/images/baseImages.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { BUSYBOX_IMAGE } from '../../../local-cluster/images/baseImages.ts';
 import { runMezzo } from '../../support/mezzoCommand.ts';
 import { type ChartCluster, eventually, installChart, NAMESPACE } from './cluster.ts';
 import { listOf, roleOf } from './manifests.ts';

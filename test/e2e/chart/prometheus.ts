@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { dump, load } from 'js-yaml';
 import { createNodeHostFiles } from '../../../agent-daemonset/src/adapters/nodeHostFiles.ts';
-import { type Alert, Prometheus } from '../../../local-cluster/prometheus.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { type Alert, Prometheus } from '../../../local-cluster/prometheus.ts';
 import { CHART, type ChartCluster, eventually, NAMESPACE, needChart, RELEASE } from './cluster.ts';
 import { Dashboards } from './dashboards.ts';
 import { listOf, quotaOf, roleOf, sleepers } from './manifests.ts';

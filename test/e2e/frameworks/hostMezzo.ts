@@ -2,6 +2,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { buildMezzoImage } from '../../../images/build.ts';
 import { freePorts } from '../../../local-cluster/support/freePorts.ts';
 import type { ManagedProcess } from '../../../local-cluster/support/managedProcess.ts';
@@ -14,8 +16,6 @@ import {
   startOperator,
 } from '../../../local-cluster/up/hostProcesses.ts';
 import { type Accounts, installRelease } from '../../../local-cluster/up/release.ts';
-import { PODS } from '../../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { Reader } from '../../support/reader.ts';
 
 const MINUTE = 60_000;

@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import { SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { applyText } from '../../../local-cluster/kubectl.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import type { TestCluster } from '../../../local-cluster/testCluster.ts';
-import { PODS } from '../../../common/schema/kubeKinds.ts';
-import { SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { runMezzo } from '../../support/mezzoCommand.ts';
 import type { Reader } from '../../support/reader.ts';
 import { startPodCallers } from '../podCallers.ts';

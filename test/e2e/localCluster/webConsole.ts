@@ -1,9 +1,9 @@
 import { expect } from '@jest/globals';
 import type { Browser, Page } from 'playwright-core';
-import { faultsOf, launchBrowser } from '../../console/browser.ts';
 import type { ManagedProcess } from '../../../local-cluster/support/managedProcess.ts';
 import type { TestCluster } from '../../../local-cluster/testCluster.ts';
 import { loginLink, startWebConsole } from '../../../local-cluster/up/webConsole.ts';
+import { faultsOf, launchBrowser } from '../../console/browser.ts';
 import { listOf } from '../chart/manifests.ts';
 import { until } from '../until.ts';
 

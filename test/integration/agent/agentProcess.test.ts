@@ -7,14 +7,14 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createNodeHostFiles } from '../../../agent-daemonset/src/adapters/nodeHostFiles.ts';
-import { procFiles, somePods, v2Files } from '../../support/agent/cgroupTrees.ts';
 import { inspectHardware } from '../../../agent-daemonset/src/inventory/inspectHardware.ts';
+import { AgentReport } from '../../../common/schema/http/agentReport.ts';
+import { AGENTS, type AgentObject } from '../../../common/schema/mezzoKinds.ts';
 import { kubeconfig } from '../../../local-cluster/kubeconfig.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { waitFor } from '../../../local-cluster/support/waitFor.ts';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
-import { AgentReport } from '../../../common/schema/http/agentReport.ts';
-import { AGENTS, type AgentObject } from '../../../common/schema/mezzoKinds.ts';
+import { procFiles, somePods, v2Files } from '../../support/agent/cgroupTrees.ts';
 import { Reader } from '../../support/reader.ts';
 
 /**

@@ -1,13 +1,13 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { freePorts } from '../../../local-cluster/support/freePorts.ts';
 import {
   describeEnd,
   type ManagedProcess,
   startProcess,
 } from '../../../local-cluster/support/managedProcess.ts';
-import { ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { eventually, OperatorCluster, template } from '../operator/operatorCluster.ts';
 
 /**

@@ -3,6 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { dump, loadAll } from 'js-yaml';
+import { createKubeApi } from '../../../common/kube/createKubeApi.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import { AGENTS } from '../../../common/schema/mezzoKinds.ts';
+import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { chooseKubernetes } from '../../../local-cluster/assets/kubernetesVersions.ts';
 import { exec, tryExec } from '../../../local-cluster/support/exec.ts';
@@ -14,11 +19,6 @@ import {
   persistentVolumeClaim,
 } from '../../../operator/src/reservations/volumes/claims.ts';
 import { folderPod } from '../../../operator/src/reservations/volumes/folderPod.ts';
-import type { Logger } from '../../../common/ports/logger.ts';
-import { PODS } from '../../../common/schema/kubeKinds.ts';
-import { AGENTS } from '../../../common/schema/mezzoKinds.ts';
-import { createKubeApi } from '../../../common/kube/createKubeApi.ts';
-import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { loadExamples } from '../crds/examples.ts';
 import { type OpenApi, SCHEMA_LOCATION, writeJsonSchemas } from './jsonSchemas.ts';

@@ -5,10 +5,10 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { load, loadAll } from 'js-yaml';
 import { AGENT_METRICS } from '../../../agent-daemonset/src/telemetry/metricTable.ts';
 import { staleCrds } from '../../../charts/sync.ts';
+import { OPERATOR_METRICS } from '../../../common/ports/metricTable.ts';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { exec, tryExec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
-import { OPERATOR_METRICS } from '../../../common/ports/metricTable.ts';
 
 const CHART = join(REPOSITORY, 'charts', 'mezzo');
 const ASSETS_TIMEOUT_MS = 20 * 60_000;

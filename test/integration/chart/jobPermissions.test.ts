@@ -1,9 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
-import { exec } from '../../../local-cluster/support/exec.ts';
-import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
-import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
+import type { KubeApiClient } from '../../../common/kube/createKubeApi.ts';
 import type { KubeObject, PatchOptions, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { CONTROLLER_REVISIONS } from '../../../common/schema/kubeKinds.ts';
 import {
@@ -13,7 +10,10 @@ import {
   FRAMEWORKS,
   SERVICE_JOBS,
 } from '../../../common/schema/mezzoKinds.ts';
-import type { KubeApiClient } from '../../../common/kube/createKubeApi.ts';
+import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
+import { exec } from '../../../local-cluster/support/exec.ts';
+import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
+import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
 import { createCrds } from '../crds/createCrds.ts';
 import { clientFor } from '../kube/harness.ts';
 import { eventually } from '../operator/operatorCluster.ts';

@@ -1,19 +1,19 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { dump, loadAll } from 'js-yaml';
+import { createKubeApi, type KubeApiClient } from '../../../common/kube/createKubeApi.ts';
+import { KubeConfig } from '../../../common/kube/kubeConfig.ts';
+import { LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
+import type { Logger } from '../../../common/ports/logger.ts';
+import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { exec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
-import { LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
-import type { Logger } from '../../../common/ports/logger.ts';
 import {
-  createKubeApi,
-  type KubeApiClient,
-} from '../../../common/kube/createKubeApi.ts';
-import { KubeConfig } from '../../../common/kube/kubeConfig.ts';
-import { createSystemClock } from '../../../common/system/systemClock.ts';
-import { parseUninstallFlags, uninstallCommand } from '../../../operator/src/commands/uninstall/command.ts';
+  parseUninstallFlags,
+  uninstallCommand,
+} from '../../../operator/src/commands/uninstall/command.ts';
 import { uninstall } from '../../../operator/src/commands/uninstall/uninstall.ts';
 
 const NAMESPACE = 'mezzo-system';

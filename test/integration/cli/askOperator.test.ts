@@ -1,11 +1,11 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { type ExecResult, exec, tryExec } from '../../../local-cluster/support/exec.ts';
 import type { ManagedProcess } from '../../../local-cluster/support/managedProcess.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
-import { ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import {
   eventually,
   NAMESPACE,

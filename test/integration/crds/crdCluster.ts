@@ -1,9 +1,9 @@
 import { join } from 'node:path';
+import { KIND_TABLE } from '../../../common/schema/kindTable.ts';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { type ExecResult, tryExec } from '../../../local-cluster/support/exec.ts';
 import { startTestCluster } from '../../../local-cluster/testCluster.ts';
 import { applyFractions, mutatingPolicyVersion } from '../../../local-cluster/up/apply.ts';
-import { KIND_TABLE } from '../../../common/schema/kindTable.ts';
 import { RawApi } from './rawApi.ts';
 
 const CRDS = join(import.meta.dirname, '../../../crds');

@@ -2,9 +2,9 @@ import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { KIND_TABLE, type KindEntry } from '../../../common/schema/kindTable.ts';
 import { applyDefaults } from '../../../tools/generate/applyDefaults.ts';
 import { rootSchemaOf } from '../../../tools/generate/customResourceDefinition.ts';
-import { KIND_TABLE, type KindEntry } from '../../../common/schema/kindTable.ts';
 import { type CrdCluster, startCrdCluster } from './crdCluster.ts';
 import { collectionPath, type Example, judge, loadExamples } from './examples.ts';
 

@@ -1,11 +1,11 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
+import { KIND_TABLE } from '../../../common/schema/kindTable.ts';
+import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
 import { adminAccess, apiGet, createAll } from '../../../local-cluster/apiProbe.ts';
 import type { ControlPlane } from '../../../local-cluster/controlPlane.ts';
 import { waitFor } from '../../../local-cluster/support/waitFor.ts';
-import { KIND_TABLE } from '../../../common/schema/kindTable.ts';
-import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
 
 const CRDS = join(import.meta.dirname, '../../../crds');
 const PATH = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';

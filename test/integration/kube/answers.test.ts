@@ -1,13 +1,10 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
+import { createKubeApi, type KubeApiClient } from '../../../common/kube/createKubeApi.ts';
 import type { KubeErrorCode, KubeObject } from '../../../common/ports/kubeApi.ts';
 import { NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import {
-  createKubeApi,
-  type KubeApiClient,
-} from '../../../common/kube/createKubeApi.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
+import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
 import { silentLog } from '../../support/frameworkHarness.ts';
 
 const QUOTAS = {

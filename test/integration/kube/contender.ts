@@ -2,13 +2,14 @@
  * One process that wants to lead and, while it leads, stamps its epoch on a ConfigMap again and again.
  * Arguments: kubeconfig, namespace, identity. Prints one JSON line per thing that happens.
  */
+
+import { createKubeApi } from '../../../common/kube/createKubeApi.ts';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import { CONFIG_MAPS } from '../../../common/schema/kubeKinds.ts';
+import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { createGuardedApi } from '../../../operator/src/runtime/guardedApi.ts';
 import { LeaderElection } from '../../../operator/src/runtime/leaderElection.ts';
-import { CONFIG_MAPS } from '../../../common/schema/kubeKinds.ts';
-import { createKubeApi } from '../../../common/kube/createKubeApi.ts';
-import { createSystemClock } from '../../../common/system/systemClock.ts';
 
 interface Stamp extends KubeObject {
   readonly data: { readonly epoch: string; readonly count: string };

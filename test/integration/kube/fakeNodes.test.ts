@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { waitFor } from '../../../local-cluster/support/waitFor.ts';
-import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
+import type { KubeApiClient } from '../../../common/kube/createKubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { KubeApiClient } from '../../../common/kube/createKubeApi.ts';
+import { waitFor } from '../../../local-cluster/support/waitFor.ts';
+import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
 import { clientFor } from './harness.ts';
 
 let cluster: TestCluster;

@@ -1,17 +1,17 @@
-import type { TestCluster } from '../../../local-cluster/testCluster.ts';
-import { createSeededRng } from '../../../common/model/seededRng.ts';
-import type { KubeApi, KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
-import type { LogFields, Logger } from '../../../common/ports/logger.ts';
-import { Cache } from '../../../operator/src/runtime/cache.ts';
-import { Reflector, type ReflectorOptions } from '../../../operator/src/runtime/reflector.ts';
-import { CONFIG_MAPS } from '../../../common/schema/kubeKinds.ts';
 import {
   createKubeApi,
   type KubeApiClient,
   type KubeApiOptions,
 } from '../../../common/kube/createKubeApi.ts';
 import { KubeConfig } from '../../../common/kube/kubeConfig.ts';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
+import type { KubeApi, KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
+import type { LogFields, Logger } from '../../../common/ports/logger.ts';
+import { CONFIG_MAPS } from '../../../common/schema/kubeKinds.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
+import type { TestCluster } from '../../../local-cluster/testCluster.ts';
+import { Cache } from '../../../operator/src/runtime/cache.ts';
+import { Reflector, type ReflectorOptions } from '../../../operator/src/runtime/reflector.ts';
 
 export const clock = createSystemClock();
 

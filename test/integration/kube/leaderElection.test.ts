@@ -2,10 +2,10 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
+import type { KubeApiClient } from '../../../common/kube/createKubeApi.ts';
+import { CONFIG_MAPS, LEASES, NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
 import type { Lease } from '../../../operator/src/runtime/lease.ts';
-import { CONFIG_MAPS, LEASES, NAMESPACES } from '../../../common/schema/kubeKinds.ts';
-import type { KubeApiClient } from '../../../common/kube/createKubeApi.ts';
 import { type ConfigMap, clientFor, clock, configMap, eventually } from './harness.ts';
 
 interface Line {

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
-import { CONFIG_MAPS, NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import type { KubeApiClient } from '../../../common/kube/createKubeApi.ts';
+import { CONFIG_MAPS, NAMESPACES } from '../../../common/schema/kubeKinds.ts';
+import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
 import {
   clientFor,
   configMap,

@@ -3,7 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
+import {
+  createKubeApi,
+  type KubeApiClient,
+  type KubeApiOptions,
+} from '../../../common/kube/createKubeApi.ts';
+import { KubeConfig } from '../../../common/kube/kubeConfig.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import {
   type KubeApi,
@@ -12,7 +17,6 @@ import {
   type ResourceRef,
   type WatchEvent,
 } from '../../../common/ports/kubeApi.ts';
-import { EventRecorder } from '../../../operator/src/runtime/eventRecorder.ts';
 import {
   CONFIG_MAPS,
   EVENTS,
@@ -23,13 +27,9 @@ import {
   TOKEN_REVIEWS,
 } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import {
-  createKubeApi,
-  type KubeApiClient,
-  type KubeApiOptions,
-} from '../../../common/kube/createKubeApi.ts';
-import { KubeConfig } from '../../../common/kube/kubeConfig.ts';
 import { createSystemIds } from '../../../common/system/systemIds.ts';
+import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
+import { EventRecorder } from '../../../operator/src/runtime/eventRecorder.ts';
 import {
   clientFor,
   clock,

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { podRefusal } from '../../../operator/src/tasks/podRefusal.ts';
-import { podOfShortTemplate } from '../../../operator/src/tasks/shortTemplate.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
+import { podRefusal } from '../../../operator/src/tasks/podRefusal.ts';
+import { podOfShortTemplate } from '../../../operator/src/tasks/shortTemplate.ts';
 import { eventually, NAMESPACE, OperatorCluster } from './operatorCluster.ts';
 import { type PodWebhook, startPodWebhook } from './podWebhook.ts';
 

@@ -1,4 +1,10 @@
 import { join } from 'node:path';
+import type { KubeApiClient } from '../../../common/kube/createKubeApi.ts';
+import { LABEL } from '../../../common/model/labels.ts';
+import { isKubeError, type KubeObject, type ResourceRef } from '../../../common/ports/kubeApi.ts';
+import { LEASES, NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
 import { freePorts } from '../../../local-cluster/support/freePorts.ts';
 import {
   describeEnd,
@@ -11,16 +17,6 @@ import {
   type TestCluster,
   type TestClusterOptions,
 } from '../../../local-cluster/testCluster.ts';
-import { LABEL } from '../../../common/model/labels.ts';
-import {
-  isKubeError,
-  type KubeObject,
-  type ResourceRef,
-} from '../../../common/ports/kubeApi.ts';
-import { LEASES, NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
-import type { KubeApiClient } from '../../../common/kube/createKubeApi.ts';
 import { createCrds } from '../crds/createCrds.ts';
 import { clientFor } from '../kube/harness.ts';
 

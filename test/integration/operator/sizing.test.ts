@@ -2,11 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { AGENT_REPORT_PATH } from '../../../common/schema/http/agentReport.ts';
-import {
-  ROLES,
-  SERVICE_JOBS,
-  type ServiceJobObject,
-} from '../../../common/schema/mezzoKinds.ts';
+import { ROLES, SERVICE_JOBS, type ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { servedMetrics } from '../../support/servedMetrics.ts';
 import { eventually, OperatorCluster, type OperatorProcess, template } from './operatorCluster.ts';
 

@@ -1,16 +1,13 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
 import { createAccessReview } from '../../../common/access/accessReview.ts';
-import { principalNamed } from '../../../operator/src/mesos/frameworks/pod/askedPrivileges.ts';
-import type { PodContext } from '../../../operator/src/mesos/frameworks/pod/podContext.ts';
-import {
-  PRIVILEGES,
-  type Privilege,
-} from '../../../operator/src/mesos/frameworks/pod/privileges.ts';
+import type { KubeApiClient } from '../../../common/kube/createKubeApi.ts';
+import { PRIVILEGES, type Privilege } from '../../../common/model/privileges.ts';
 import { isKubeError } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { KubeApiClient } from '../../../common/kube/createKubeApi.ts';
+import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
+import { principalNamed } from '../../../operator/src/mesos/frameworks/pod/askedPrivileges.ts';
+import type { PodContext } from '../../../operator/src/mesos/frameworks/pod/podContext.ts';
 import { silentLog } from '../../support/frameworkHarness.ts';
 import { dockerImage, POD_CONTEXT, translatedPod, withPorts } from '../../support/taskPods.ts';
 import { clientFor, clock } from '../kube/harness.ts';

@@ -1,15 +1,12 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
-import { ensureClaim } from '../../../operator/src/reservations/volumes/ensureClaim.ts';
-import { claimName } from '../../../operator/src/reservations/volumes/volumeNames.ts';
+import { createKubeApi, type KubeApiClient } from '../../../common/kube/createKubeApi.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { NODES, PERSISTENT_VOLUME_CLAIMS, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import {
-  createKubeApi,
-  type KubeApiClient,
-} from '../../../common/kube/createKubeApi.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
+import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
+import { ensureClaim } from '../../../operator/src/reservations/volumes/ensureClaim.ts';
+import { claimName } from '../../../operator/src/reservations/volumes/volumeNames.ts';
 import { silentLog } from '../../support/frameworkHarness.ts';
 
 interface Claim extends KubeObject {

@@ -1,11 +1,5 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { freePorts } from '../../../local-cluster/support/freePorts.ts';
-import {
-  describeEnd,
-  type ManagedProcess,
-  startProcess,
-} from '../../../local-cluster/support/managedProcess.ts';
 import {
   AGENTS,
   MAINTENANCE_WINDOWS,
@@ -13,6 +7,12 @@ import {
   RESERVATIONS,
   SERVICE_JOBS,
 } from '../../../common/schema/mezzoKinds.ts';
+import { freePorts } from '../../../local-cluster/support/freePorts.ts';
+import {
+  describeEnd,
+  type ManagedProcess,
+  startProcess,
+} from '../../../local-cluster/support/managedProcess.ts';
 import { eventually, OperatorCluster, template } from '../operator/operatorCluster.ts';
 
 const REPOSITORY = join(import.meta.dirname, '../../..');

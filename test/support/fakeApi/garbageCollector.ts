@@ -1,9 +1,5 @@
 import type { Clock } from '../../../common/ports/clock.ts';
-import {
-  isKubeError,
-  type KubeObject,
-  type ResourceRef,
-} from '../../../common/ports/kubeApi.ts';
+import { isKubeError, type KubeObject, type ResourceRef } from '../../../common/ports/kubeApi.ts';
 import type { FakeApiServer } from '../fakeApiServer.ts';
 
 interface Dependent {

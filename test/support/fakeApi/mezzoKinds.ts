@@ -1,8 +1,8 @@
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { applyDefaults } from '../../../tools/generate/applyDefaults.ts';
-import { rootSchemaOf } from '../../../tools/generate/customResourceDefinition.ts';
 import { KIND_TABLE, type KindEntry } from '../../../common/schema/kindTable.ts';
 import { schemaFaultOf } from '../../../common/schema/schemaFault.ts';
+import { applyDefaults } from '../../../tools/generate/applyDefaults.ts';
+import { rootSchemaOf } from '../../../tools/generate/customResourceDefinition.ts';
 import { frozenCopy, valueAt } from './json.ts';
 import { customKind, type KindOptions } from './kinds.ts';
 import type { FieldReader } from './selectors.ts';

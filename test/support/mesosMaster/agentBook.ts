@@ -1,8 +1,3 @@
-import type {
-  AgentFacts,
-  Allocation,
-  PlannedOffer,
-} from '../../../operator/src/allocator/types.ts';
 import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import { TIERS, type Tier } from '../../../common/model/job.ts';
 import {
@@ -14,6 +9,11 @@ import {
   subtract,
   sumOf,
 } from '../../../common/model/resources.ts';
+import type {
+  AgentFacts,
+  Allocation,
+  PlannedOffer,
+} from '../../../operator/src/allocator/types.ts';
 import { counted, splitPorts, uncounted } from './amounts.ts';
 import type { AgentFields, Holder, MesosOffer, Parts, Unavailability } from './events.ts';
 import { marks } from './notText.ts';

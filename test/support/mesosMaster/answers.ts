@@ -1,4 +1,3 @@
-import type { OfferFilter } from '../../../operator/src/allocator/types.ts';
 import { TIERS, type Tier } from '../../../common/model/job.ts';
 import {
   add,
@@ -9,6 +8,7 @@ import {
   subtract,
   sumOf,
 } from '../../../common/model/resources.ts';
+import type { OfferFilter } from '../../../operator/src/allocator/types.ts';
 import {
   type AgentBook,
   type Holding,

@@ -1,8 +1,8 @@
-import type { RoleConstraints } from '../../../operator/src/allocator/offerConstraints.ts';
-import type { TierAmounts } from '../../../operator/src/allocator/types.ts';
 import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import type { Tier } from '../../../common/model/job.ts';
 import type { Resources } from '../../../common/model/resources.ts';
+import type { RoleConstraints } from '../../../operator/src/allocator/offerConstraints.ts';
+import type { TierAmounts } from '../../../operator/src/allocator/types.ts';
 
 /** Whole ports as inclusive ranges: `[first, last]`. */
 export type PortRanges = readonly (readonly [first: number, last: number])[];

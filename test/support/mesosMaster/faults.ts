@@ -1,8 +1,8 @@
+import { linearPattern } from '../../../common/model/linearPattern.ts';
 import {
   constraintsFault,
   type RoleConstraints,
 } from '../../../operator/src/allocator/offerConstraints.ts';
-import { linearPattern } from '../../../common/model/linearPattern.ts';
 import { amountsFault } from './amounts.ts';
 import type { AgentFields, FrameworkFields } from './events.ts';
 

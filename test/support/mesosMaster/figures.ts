@@ -1,6 +1,3 @@
-import { unmetGuarantees } from '../../../operator/src/allocator/guaranteeCheck.ts';
-import { tierUseOf } from '../../../operator/src/allocator/tierCheck.ts';
-import type { AllocatorSnapshot, RoleShare } from '../../../operator/src/allocator/types.ts';
 import type { AgentId, RolePath } from '../../../common/model/ids.ts';
 import { TIERS, type Tier } from '../../../common/model/job.ts';
 import {
@@ -10,6 +7,9 @@ import {
   subtract,
   sumOf,
 } from '../../../common/model/resources.ts';
+import { unmetGuarantees } from '../../../operator/src/allocator/guaranteeCheck.ts';
+import { tierUseOf } from '../../../operator/src/allocator/tierCheck.ts';
+import type { AllocatorSnapshot, RoleShare } from '../../../operator/src/allocator/types.ts';
 import type { AgentBook } from './agentBook.ts';
 import { counted, inUnits } from './amounts.ts';
 import { tierTasksOf } from './policies.ts';

@@ -1,6 +1,6 @@
+import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import type { RoleConstraints } from '../../../operator/src/allocator/offerConstraints.ts';
 import type { AllocatorFramework } from '../../../operator/src/allocator/types.ts';
-import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import type { EventOf, FrameworkFields } from './events.ts';
 import { frameworkFault } from './faults.ts';
 import { orMarked } from './notText.ts';

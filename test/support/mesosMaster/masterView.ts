@@ -1,9 +1,9 @@
+import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { sharesOf } from '../../../operator/src/allocator/describePlan.ts';
 import type { Core } from '../../../operator/src/allocator/engine/core.ts';
 import type { IncrementalAllocator } from '../../../operator/src/allocator/incrementalAllocator.ts';
 import type { AllocatorSnapshot, RoleShare } from '../../../operator/src/allocator/types.ts';
-import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
-import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { usedOf } from './agentBook.ts';
 import type { Agents } from './agents.ts';
 import type { Piece } from './answers.ts';

@@ -1,6 +1,9 @@
+import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import { isEmpty, sumOf } from '../../../common/model/resources.ts';
 import { Core } from '../../../operator/src/allocator/engine/core.ts';
 import type { EngineOptions } from '../../../operator/src/allocator/engine/options.ts';
 import { IncrementalAllocator } from '../../../operator/src/allocator/incrementalAllocator.ts';
+import type { OutstandingOffer } from '../../../operator/src/allocator/offerBook.ts';
 import type { AllocatorSnapshot } from '../../../operator/src/allocator/types.ts';
 import {
   decideRescinds,
@@ -9,9 +12,6 @@ import {
 } from '../../../operator/src/offers/decideRescinds.ts';
 import { OfferBackOffs } from '../../../operator/src/offers/offerBackOffs.ts';
 import { offersToMeetLimits } from '../../../operator/src/offers/rescindRules.ts';
-import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
-import { isEmpty, sumOf } from '../../../common/model/resources.ts';
-import type { OutstandingOffer } from '../../../operator/src/allocator/offerBook.ts';
 import { type AgentBook, REVOCABLE } from './agentBook.ts';
 import { Agents } from './agents.ts';
 import { hold, type Piece, recover, unhold, use } from './answers.ts';

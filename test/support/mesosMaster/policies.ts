@@ -1,9 +1,9 @@
-import { consumptionWithoutOffers } from '../../../operator/src/allocator/quotaCheck.ts';
-import { type TierTask, tierExcess, tierUseOf } from '../../../operator/src/allocator/tierCheck.ts';
-import type { AllocatorSnapshot, RoleSpec } from '../../../operator/src/allocator/types.ts';
 import type { RolePath } from '../../../common/model/ids.ts';
 import { TIERS } from '../../../common/model/job.ts';
 import { amountOf } from '../../../common/model/resources.ts';
+import { consumptionWithoutOffers } from '../../../operator/src/allocator/quotaCheck.ts';
+import { type TierTask, tierExcess, tierUseOf } from '../../../operator/src/allocator/tierCheck.ts';
+import type { AllocatorSnapshot, RoleSpec } from '../../../operator/src/allocator/types.ts';
 import { amountsFault, inUnits } from './amounts.ts';
 import type { EventOf } from './events.ts';
 import { rolePathFault } from './faults.ts';

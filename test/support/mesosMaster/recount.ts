@@ -1,7 +1,7 @@
+import { TIERS } from '../../../common/model/job.ts';
 import { PoolKind } from '../../../operator/src/allocator/engine/agentTable.ts';
 import type { Core } from '../../../operator/src/allocator/engine/core.ts';
 import { NONE, ROOT } from '../../../operator/src/allocator/engine/roleTree.ts';
-import { TIERS } from '../../../common/model/job.ts';
 
 /**
  * Computes every derived figure again from the pools and the holdings, and says where the ledger differs.

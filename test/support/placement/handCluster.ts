@@ -1,5 +1,8 @@
 import type { Taint } from '../../../common/model/taints.ts';
-import { type PodLike, readPlacement } from '../../../operator/src/placement/podRules/placementOf.ts';
+import {
+  type PodLike,
+  readPlacement,
+} from '../../../operator/src/placement/podRules/placementOf.ts';
 import type { SeenCluster, SeenPod } from '../../../operator/src/placement/podRules/seen.ts';
 
 type Labels = Readonly<Record<string, string>>;

@@ -1,8 +1,3 @@
-import type {
-  AgentReservation,
-  Allocation,
-  AllocatorAgent,
-} from '../../../operator/src/allocator/types.ts';
 import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import {
   add,
@@ -14,6 +9,11 @@ import {
   sumOf,
 } from '../../../common/model/resources.ts';
 import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
+import type {
+  AgentReservation,
+  Allocation,
+  AllocatorAgent,
+} from '../../../operator/src/allocator/types.ts';
 
 /** What one framework could be offered in one role on one agent, by the rules that apply to each part. */
 export interface Draft {

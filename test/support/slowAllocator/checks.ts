@@ -1,5 +1,3 @@
-import { meetsConstraints } from '../../../operator/src/allocator/offerConstraints.ts';
-import type { AllocatorFramework, HoldBackCheck } from '../../../operator/src/allocator/types.ts';
 import type { RolePath } from '../../../common/model/ids.ts';
 import {
   capTo,
@@ -8,6 +6,8 @@ import {
   type Resources,
   shortfall,
 } from '../../../common/model/resources.ts';
+import { meetsConstraints } from '../../../operator/src/allocator/offerConstraints.ts';
+import type { AllocatorFramework, HoldBackCheck } from '../../../operator/src/allocator/types.ts';
 import {
   type AgentLedger,
   type Draft,

@@ -1,3 +1,7 @@
+import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import { add, amountOf, type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
+import { comparePaths } from '../../../common/model/rolePaths.ts';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
 import type {
   AgentReservation,
   AllocateOptions,
@@ -7,16 +11,6 @@ import type {
   OfferFilter,
   PlannedOffer,
 } from '../../../operator/src/allocator/types.ts';
-import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
-import {
-  add,
-  amountOf,
-  type Resources,
-  subtract,
-  sumOf,
-} from '../../../common/model/resources.ts';
-import { comparePaths } from '../../../common/model/rolePaths.ts';
-import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { AgentLedger, type Draft, nonRevocableOf } from './agentLedger.ts';
 import { QuotaTree } from './quotaTree.ts';
 import { DrfSorter } from './sorter.ts';

@@ -1,11 +1,11 @@
+import type { AgentId, RolePath } from '../../../common/model/ids.ts';
+import { isEmpty, type Resources, sumOf } from '../../../common/model/resources.ts';
+import { comparePaths } from '../../../common/model/rolePaths.ts';
 import {
   type AllocatorFramework,
   type HeldBack,
   HOLD_BACK_CHECKS,
 } from '../../../operator/src/allocator/types.ts';
-import type { AgentId, RolePath } from '../../../common/model/ids.ts';
-import { isEmpty, type Resources, sumOf } from '../../../common/model/resources.ts';
-import { comparePaths } from '../../../common/model/rolePaths.ts';
 import type { Verdict } from './checks.ts';
 import { type Cycle, offerKey } from './cycle.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import type { RoleSpec } from '../../../operator/src/allocator/types.ts';
 import { rolePath } from '../../../common/model/ids.ts';
+import type { RoleSpec } from '../../../operator/src/allocator/types.ts';
 import { QuotaTree } from './quotaTree.ts';
 
 function role(

@@ -1,10 +1,6 @@
-import type { RoleSpec } from '../../../operator/src/allocator/types.ts';
 import { amountOf, type Resources } from '../../../common/model/resources.ts';
-import {
-  comparePaths,
-  parentPath,
-  pathAndAncestors,
-} from '../../../common/model/rolePaths.ts';
+import { comparePaths, parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import type { RoleSpec } from '../../../operator/src/allocator/types.ts';
 
 /** Amounts where an absent name is unlimited and zero means none: what is left under a limit. */
 export type Room = Readonly<Record<string, number>>;

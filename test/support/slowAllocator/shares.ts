@@ -1,7 +1,7 @@
-import type { RoleShare } from '../../../operator/src/allocator/types.ts';
 import type { RolePath } from '../../../common/model/ids.ts';
 import { add, type Resources, subtract } from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import type { RoleShare } from '../../../operator/src/allocator/types.ts';
 import { type Cycle, chargedAllocations } from './cycle.ts';
 
 type Sums = Map<string, Resources>;

@@ -1,3 +1,5 @@
+import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import { comparePaths } from '../../../common/model/rolePaths.ts';
 import type {
   AllocateOptions,
   AllocationCount,
@@ -5,8 +7,6 @@ import type {
   AllocatorSnapshot,
   PlannedOffer,
 } from '../../../operator/src/allocator/types.ts';
-import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
-import { comparePaths } from '../../../common/model/rolePaths.ts';
 import { type Cycle, countKey, openCycle } from './cycle.ts';
 import { Funnel } from './funnel.ts';
 import { satisfyGuarantees } from './guarantees.ts';

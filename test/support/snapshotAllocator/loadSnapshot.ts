@@ -1,3 +1,4 @@
+import { comparePaths } from '../../../common/model/rolePaths.ts';
 import { Core } from '../../../operator/src/allocator/engine/core.ts';
 import {
   admitAgent,
@@ -11,7 +12,6 @@ import {
 import { admitRole, putRole } from '../../../operator/src/allocator/engine/enterRole.ts';
 import { engineOptionsOf } from '../../../operator/src/allocator/engine/options.ts';
 import type { AllocateOptions, AllocatorSnapshot } from '../../../operator/src/allocator/types.ts';
-import { comparePaths } from '../../../common/model/rolePaths.ts';
 
 /**
  * Loads a ledger from a snapshot; the order of the snapshot's lists does not matter.

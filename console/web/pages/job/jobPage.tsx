@@ -1,8 +1,5 @@
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
-import type {
-  CronJobObject,
-  ServiceJobObject,
-} from '../../../../common/schema/mezzoKinds.ts';
+import type { CronJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Kind } from '../../data/kinds.ts';
 import { useObject } from '../../data/kube.ts';
 import { useRows } from '../../data/live.ts';

@@ -1,5 +1,5 @@
-import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
 import { updateShown } from '../../../words/states.ts';
 

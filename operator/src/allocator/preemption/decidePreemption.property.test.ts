@@ -1,7 +1,14 @@
 import { describe, expect, test } from '@jest/globals';
-import * as fc from '../../../../test/support/fastCheck.ts';
 import { agentId, offerId, rolePath } from '../../../../common/model/ids.ts';
-import { add, fits, resources, shortfall, subtract, sumOf } from '../../../../common/model/resources.ts';
+import {
+  add,
+  fits,
+  resources,
+  shortfall,
+  subtract,
+  sumOf,
+} from '../../../../common/model/resources.ts';
+import * as fc from '../../../../test/support/fastCheck.ts';
 import { decidePreemption } from './decidePreemption.ts';
 import { reclaimedFrom, ruleFor, TIER_RANK } from './rules.ts';
 import type {

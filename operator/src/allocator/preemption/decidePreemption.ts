@@ -8,7 +8,11 @@ import {
   subtract,
   sumOf,
 } from '../../../../common/model/resources.ts';
-import { comparePaths, isAllocatableTo, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import {
+  comparePaths,
+  isAllocatableTo,
+  pathAndAncestors,
+} from '../../../../common/model/rolePaths.ts';
 import { guaranteeInTheWay } from '../guaranteeCheck.ts';
 import type { RoleSpec } from '../types.ts';
 import { compareDamage, type Damage } from './damage.ts';

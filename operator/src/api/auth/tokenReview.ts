@@ -3,8 +3,8 @@ import { z } from 'zod';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi, KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
-import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import { TOKEN_REVIEWS } from '../../../../common/schema/kubeKinds.ts';
+import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import type { AuthOutcome, CredentialCheck } from './types.ts';
 
 const GOOD_MS = 60_000;

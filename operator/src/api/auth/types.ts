@@ -1,4 +1,4 @@
-import type { Principal } from '../../mesos/frameworks/types.ts';
+import type { Principal } from '../../../../common/ports/access.ts';
 
 export type AuthOutcome =
   | { readonly kind: 'principal'; readonly principal: Principal }

@@ -1,18 +1,18 @@
 import type { ServerResponse } from 'node:http';
+import type { AccessReviewer } from '../../../../common/access/accessReview.ts';
+import { ReviewUnavailable } from '../../../../common/access/namespaces.ts';
+import { markPartial } from '../../../../common/http/markPartial.ts';
+import { JSON_TYPE } from '../../../../common/http/mediaType.ts';
+import type { Principal } from '../../../../common/ports/access.ts';
+import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
+import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import type { Feed } from '../../views/feed/feed.ts';
 import type { FeedAccess } from '../../views/feed/feedAccess.ts';
 import type { FeedChanges } from '../../views/feed/feedChanges.ts';
 import type { FeedRun } from '../../views/feed/feedRun.ts';
-import type { Principal } from '../../mesos/frameworks/types.ts';
-import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
-import type { Logger } from '../../../../common/ports/logger.ts';
-import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
-import type { AccessReviewer } from '../../../../common/access/accessReview.ts';
-import { markPartial } from '../../../../common/http/markPartial.ts';
-import { JSON_TYPE } from '../../../../common/http/mediaType.ts';
 import type { StoredRecord } from '../streams/storedRecord.ts';
 import { type StreamReader, StreamReaders } from '../streams/streamReaders.ts';
-import { ReviewUnavailable } from '../mesos/operatorApi/visibility.ts';
 import {
   type FeedSnapshot,
   positionRecord,

@@ -1,10 +1,10 @@
+import { frameRecord } from '../../../../common/http/recordIo.ts';
+import { shortHash } from '../../../../common/model/hash.ts';
+import { FEED_COLUMNS, type FeedRecord } from '../../../../common/schema/http/feed.ts';
 import { allRows, decideUpdates, type TableUpdate } from '../../views/feed/decideUpdates.ts';
 import type { FeedChanges } from '../../views/feed/feedChanges.ts';
 import type { FeedRun } from '../../views/feed/feedRun.ts';
-import { shortHash } from '../../../../common/model/hash.ts';
-import { FEED_COLUMNS, type FeedRecord } from '../../../../common/schema/http/feed.ts';
 import { packRecord, type StoredRecord, storedAsIs } from '../streams/storedRecord.ts';
-import { frameRecord } from '../../../../common/http/recordIo.ts';
 import type { FeedVisibility } from './feedVisibility.ts';
 
 /** Everything that some readers may see. */

@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
-import type { FeedAccess } from '../../views/feed/feedAccess.ts';
+import type { AccessQuestion } from '../../../../common/access/accessReview.ts';
+import { ReviewUnavailable } from '../../../../common/access/namespaces.ts';
 import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { FRAMEWORKS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
-import type { AccessQuestion } from '../../../../common/access/accessReview.ts';
-import { ReviewUnavailable } from '../mesos/operatorApi/visibility.ts';
+import type { FeedAccess } from '../../views/feed/feedAccess.ts';
 import { feedVisibilityFor } from './feedVisibility.ts';
 
 const IN_APPS: FeedAccess = { ref: PODS, namespace: 'apps' };

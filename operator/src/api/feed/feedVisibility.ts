@@ -1,8 +1,8 @@
-import type { FeedAccess } from '../../views/feed/feedAccess.ts';
-import type { Principal } from '../../mesos/frameworks/types.ts';
-import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
 import type { AccessQuestion, AccessReviewer } from '../../../../common/access/accessReview.ts';
-import { isAllowed, namespacesOf } from '../mesos/operatorApi/visibility.ts';
+import { isAllowed, namespacesOf } from '../../../../common/access/namespaces.ts';
+import type { Principal } from '../../../../common/ports/access.ts';
+import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
+import type { FeedAccess } from '../../views/feed/feedAccess.ts';
 
 /** What one reader may see of the feed. */
 export interface FeedVisibility {

@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import type { AccessQuestion } from '../../../../common/access/accessReview.ts';
 import { RecordReader } from '../../../../common/http/recordReader.ts';
+import { FEED_PATH, type FeedRecord } from '../../../../common/schema/http/feed.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import { ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import { ApiHarness, until } from '../../../../test/support/apiHarness.ts';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { FEED_PATH, type FeedRecord } from '../../../../common/schema/http/feed.ts';
-import { PODS } from '../../../../common/schema/kubeKinds.ts';
-import { ROLES } from '../../../../common/schema/mezzoKinds.ts';
-import type { AccessQuestion } from '../../../../common/access/accessReview.ts';
 
 // The feed of a cluster in memory, whose time the tests move, read over real sockets.
 

@@ -1,10 +1,11 @@
 import { Router } from 'express';
+import { ReviewUnavailable } from '../../../../common/access/namespaces.ts';
+import { limitOf } from '../../../../common/http/rateLimit.ts';
 import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
 import type { RouteContext } from '../context.ts';
-import { countStream } from '../streams/countStream.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
-import { ReviewUnavailable } from '../mesos/operatorApi/visibility.ts';
-import { answeredElsewhere, createGuard, limitOf, tooManyRequests } from '../routes/guard.ts';
+import { answeredElsewhere, createGuard, tooManyRequests } from '../routes/guard.ts';
+import { countStream } from '../streams/countStream.ts';
 import { FeedReaders } from './feedReaders.ts';
 
 /** Most streams opened per second by one principal, since each may need a snapshot. */

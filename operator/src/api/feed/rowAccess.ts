@@ -1,8 +1,8 @@
-import type { FeedAccess } from '../../views/feed/feedAccess.ts';
-import type { JobView, PodScope } from '../../views/types.ts';
+import { JOB_KINDS } from '../../../../common/access/entryKind.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { FRAMEWORKS } from '../../../../common/schema/mezzoKinds.ts';
-import { JOB_KINDS } from '../../../../common/access/entryKind.ts';
+import type { FeedAccess } from '../../views/feed/feedAccess.ts';
+import type { JobView, PodScope } from '../../views/types.ts';
 
 type Frameworks = ReadonlyMap<string, FeedAccess>;
 

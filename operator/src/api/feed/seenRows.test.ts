@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { ApiHarness } from '../../../../test/support/apiHarness.ts';
+import type { AccessReviewer } from '../../../../common/access/accessReview.ts';
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
-import type { AccessReviewer } from '../../../../common/access/accessReview.ts';
+import { ApiHarness } from '../../../../test/support/apiHarness.ts';
 
 const entry: JournalEntry = {
   id: 'task/a',

@@ -1,10 +1,10 @@
 import type { ServerResponse } from 'node:http';
+import { ReviewUnavailable } from '../../../../common/access/namespaces.ts';
+import { markPartial } from '../../../../common/http/markPartial.ts';
+import type { Principal } from '../../../../common/ports/access.ts';
 import type { FeedAccess } from '../../views/feed/feedAccess.ts';
-import type { Principal } from '../../mesos/frameworks/types.ts';
 import type { RouteContext } from '../context.ts';
 import { sendError } from '../errors.ts';
-import { markPartial } from '../../../../common/http/markPartial.ts';
-import { ReviewUnavailable } from '../mesos/operatorApi/visibility.ts';
 import { type FeedVisibility, feedVisibilityFor } from './feedVisibility.ts';
 
 export interface Caller {

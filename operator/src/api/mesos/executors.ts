@@ -1,7 +1,8 @@
 import { type Request, type Response, Router } from 'express';
 import type { z } from 'zod';
-import type { AgentSink } from '../../mesos/frameworks/executor/executorLinks.ts';
-import type { FrameworkHub } from '../../mesos/frameworks/hub.ts';
+import { parseJson, readBody } from '../../../../common/http/jsonBody.ts';
+import { limitOf } from '../../../../common/http/rateLimit.ts';
+import { createReaderBound } from '../../../../common/http/readerBound.ts';
 import {
   EXECUTOR_CALL_PATH,
   EXECUTOR_LINK_PATH,
@@ -10,13 +11,13 @@ import {
   RelayHello,
 } from '../../../../common/schema/http/executorRelay.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
+import type { AgentSink } from '../../mesos/frameworks/executor/executorLinks.ts';
+import type { FrameworkHub } from '../../mesos/frameworks/hub.ts';
 import type { RouteContext } from '../context.ts';
-import { countStream } from '../streams/countStream.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
-import { parseJson, readBody } from '../../../../common/http/jsonBody.ts';
-import { createReaderBound } from '../../../../common/http/readerBound.ts';
 import { reporter } from '../routes/agent.ts';
-import { answeredElsewhere, createGuard, type Guard, limitOf, tooManyRequests } from '../routes/guard.ts';
+import { answeredElsewhere, createGuard, type Guard, tooManyRequests } from '../routes/guard.ts';
+import { countStream } from '../streams/countStream.ts';
 
 /** Maximum calls per second from all executors on one node. */
 const CALLS_PER_SECOND = 1_000;

@@ -1,7 +1,11 @@
 import { type Request, type RequestHandler, type Response, Router } from 'express';
+import { ReviewUnavailable } from '../../../../common/access/namespaces.ts';
+import type { RateLimit } from '../../../../common/http/rateLimit.ts';
+import { limitOf } from '../../../../common/http/rateLimit.ts';
 import { MESOS_VERSION } from '../../../../common/schema/mesos/version.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
+import { answeredElsewhere, createGuard, type Guard, tooManyRequests } from '../routes/guard.ts';
 import {
   legacyAgents,
   legacyFrameworks,
@@ -15,9 +19,6 @@ import { metricsSnapshot } from './operatorApi/metricsSnapshot.ts';
 import { wireQuota, wireWeights } from './operatorApi/quotaWire.ts';
 import { FLAGS_QUESTION, type Reading, readFor } from './operatorApi/reading.ts';
 import type { Subscribers } from './operatorApi/subscribers.ts';
-import { ReviewUnavailable } from './operatorApi/visibility.ts';
-import type { RateLimit } from '../../../../common/http/rateLimit.ts';
-import { answeredElsewhere, createGuard, type Guard, limitOf, tooManyRequests } from '../routes/guard.ts';
 
 const both = (path: string): string[] => [path, `/master${path}`];
 

@@ -1,19 +1,30 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import {
+  JSON_TYPE,
+  PROTOBUF_TYPE,
+  replyType,
+  type WireType,
+} from '../../../../common/http/mediaType.ts';
+import type { RateLimit } from '../../../../common/http/rateLimit.ts';
+import { limitOf } from '../../../../common/http/rateLimit.ts';
+import type { Principal } from '../../../../common/ports/access.ts';
+import {
+  type Call,
+  type CallOf,
+  parseCall,
+  parseProtoCall,
+} from '../../../../common/schema/mesos/call.ts';
+import type { FrameworkInfo } from '../../../../common/schema/mesos/framework.ts';
 import type { CallOutcome } from '../../mesos/frameworks/calls.ts';
 import type { FrameworkHub } from '../../mesos/frameworks/hub.ts';
 import type { UpdateOutcome } from '../../mesos/frameworks/registration/subscriptions.ts';
-import type { Principal } from '../../mesos/frameworks/types.ts';
-import { type Call, type CallOf, parseCall, parseProtoCall } from '../../../../common/schema/mesos/call.ts';
-import type { FrameworkInfo } from '../../../../common/schema/mesos/framework.ts';
 import type { RouteContext } from '../context.ts';
-import { countStream } from '../streams/countStream.ts';
 import { answerFault, pathOf, refuseMethod, sendError } from '../errors.ts';
-import { openEventStream } from '../streams/eventStream.ts';
-import { JSON_TYPE, PROTOBUF_TYPE, replyType, type WireType } from '../../../../common/http/mediaType.ts';
-import type { RateLimit } from '../../../../common/http/rateLimit.ts';
 import { readCall } from '../readCall.ts';
+import { answeredElsewhere, createGuard, type Guard, tooManyRequests } from '../routes/guard.ts';
+import { countStream } from '../streams/countStream.ts';
+import { openEventStream } from '../streams/eventStream.ts';
 import { StreamCounts } from '../streams/streamCounts.ts';
-import { answeredElsewhere, createGuard, type Guard, limitOf, tooManyRequests } from '../routes/guard.ts';
 
 export const SCHEDULER_PATHS: ReadonlySet<string> = new Set([
   '/api/v1/scheduler',

@@ -1,16 +1,20 @@
 import { type Request, type Response, Router } from 'express';
 import type { z } from 'zod';
+import { parseJson, readBody } from '../../../../common/http/jsonBody.ts';
+import { limitOf } from '../../../../common/http/rateLimit.ts';
 import {
   AGENT_REPORT_PATH,
   AgentReport,
   type AgentReportAnswer,
 } from '../../../../common/schema/http/agentReport.ts';
-import { LENDING_REPORT_PATH, LendingReport } from '../../../../common/schema/http/lendingReport.ts';
+import {
+  LENDING_REPORT_PATH,
+  LendingReport,
+} from '../../../../common/schema/http/lendingReport.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
-import { parseJson, readBody } from '../../../../common/http/jsonBody.ts';
-import { answeredElsewhere, createGuard, type Guard, limitOf, tooManyRequests } from './guard.ts';
+import { answeredElsewhere, createGuard, type Guard, tooManyRequests } from './guard.ts';
 
 const REPORT_BYTES = 1024 * 1024;
 /** Maximum clock skew between a report's timestamp and the operator. */

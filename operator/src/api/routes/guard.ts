@@ -1,17 +1,10 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Principal } from '../../mesos/frameworks/types.ts';
+import { limitOf, RateLimit } from '../../../../common/http/rateLimit.ts';
+import type { Principal } from '../../../../common/ports/access.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { AuthOutcome } from '../auth/types.ts';
 import type { Leadership, RouteContext } from '../context.ts';
 import { sendError } from '../errors.ts';
-import { RateLimit } from '../../../../common/http/rateLimit.ts';
-
-const MAX_CLIENTS = 10_000;
-
-/** A limit of `perSecond` per key, by default with a burst of twice that. */
-export function limitOf(clock: Clock, perSecond: number, burst = 2 * perSecond): RateLimit {
-  return new RateLimit({ clock, perSecond, burst, maxKeys: MAX_CLIENTS });
-}
 
 export function tooManyRequests(response: ServerResponse): void {
   response.setHeader('Retry-After', '1');

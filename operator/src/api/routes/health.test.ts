@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { ApiHarness } from '../../../../test/support/apiHarness.ts';
 import { HEALTH_PATH } from '../../../../common/schema/http/operatorHealth.ts';
+import { ApiHarness } from '../../../../test/support/apiHarness.ts';
 
 let api: ApiHarness;
 beforeAll(async () => {

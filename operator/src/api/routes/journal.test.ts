@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { ApiHarness } from '../../../../test/support/apiHarness.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
+import { ApiHarness } from '../../../../test/support/apiHarness.ts';
 import { createSqlJournal } from '../../journal/store/sqlJournal.ts';
 
 const entry = (id: string, timestampMs: number): JournalEntry => ({

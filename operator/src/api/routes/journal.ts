@@ -1,11 +1,11 @@
 import { Router } from 'express';
-import type { FeedAccess } from '../../views/feed/feedAccess.ts';
+import { kindOfEntry } from '../../../../common/access/entryKind.ts';
 import type { JournalEntry, JournalPage } from '../../../../common/ports/journal.ts';
 import { JournalParameters } from '../../../../common/schema/http/journalQuery.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
+import type { FeedAccess } from '../../views/feed/feedAccess.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
-import { kindOfEntry } from '../../../../common/access/entryKind.ts';
 import { type Caller, seenRows } from '../feed/seenRows.ts';
 import { cursorOf, resolveCursor } from '../journalCursor.ts';
 import { createGuard } from './guard.ts';

@@ -1,10 +1,10 @@
 import { type RequestHandler, Router } from 'express';
-import type { Amounts, RoleView } from '../../capacity/roleView.ts';
-import type { JobSizing } from '../../jobs/sizing/sizingBook.ts';
-import type { AgentView, JobView, TaskRow } from '../../views/types.ts';
 import { times } from '../../../../common/model/resources.ts';
 import { AGENTS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
+import type { Amounts, RoleView } from '../../capacity/roleView.ts';
+import type { JobSizing } from '../../jobs/sizing/sizingBook.ts';
+import type { AgentView, JobView, TaskRow } from '../../views/types.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed } from '../errors.ts';
 import { jobAccess, podAccess } from '../feed/rowAccess.ts';

@@ -1,17 +1,22 @@
 import { type Request, type Response, Router } from 'express';
-import type { FeedAccess } from '../../views/feed/feedAccess.ts';
-import type { ImaginedJob, WhatIf } from '../../jobs/whatIf/types.ts';
-import { IMAGINED_KINDS, ImaginedHead, WHAT_IF_PATH } from '../../../../common/schema/http/whatIf.ts';
+import { parseJson, readBody } from '../../../../common/http/jsonBody.ts';
+import { limitOf } from '../../../../common/http/rateLimit.ts';
+import {
+  IMAGINED_KINDS,
+  ImaginedHead,
+  WHAT_IF_PATH,
+} from '../../../../common/schema/http/whatIf.ts';
 import { PERSISTENT_VOLUME_CLAIMS } from '../../../../common/schema/kubeKinds.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
 import { SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import { kindEntryOf, schemaFaultOf } from '../../../../common/schema/schemaFault.ts';
+import type { ImaginedJob, WhatIf } from '../../jobs/whatIf/types.ts';
+import type { FeedAccess } from '../../views/feed/feedAccess.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
 import { podAccess, podKeyOf } from '../feed/rowAccess.ts';
 import { type Caller, reviewVisibility, seenRows } from '../feed/seenRows.ts';
-import { parseJson, readBody } from '../../../../common/http/jsonBody.ts';
-import { answeredElsewhere, createGuard, limitOf, tooManyRequests } from './guard.ts';
+import { answeredElsewhere, createGuard, tooManyRequests } from './guard.ts';
 
 /** The maximum size of an object in etcd. */
 const JOB_BYTES = 1.5 * 1024 * 1024;

@@ -1,8 +1,9 @@
 import { Router } from 'express';
+import { limitOf } from '../../../../common/http/rateLimit.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
 import { seenRows } from '../feed/seenRows.ts';
-import { answeredElsewhere, createGuard, limitOf, tooManyRequests } from './guard.ts';
+import { answeredElsewhere, createGuard, tooManyRequests } from './guard.ts';
 
 const PATH = '/api/why-no-offers';
 /**

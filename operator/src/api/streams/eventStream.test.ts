@@ -1,11 +1,11 @@
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import type { SchedulerEvent, WireOffer } from '../../../../common/schema/mesos/event.ts';
 import { until } from '../../../../test/support/apiHarness.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import type { EventSink } from '../../mesos/frameworks/types.ts';
-import type { SchedulerEvent, WireOffer } from '../../../../common/schema/mesos/event.ts';
 import { openEventStream } from './eventStream.ts';
 import { readSocketQueues } from './socketQueues.ts';
 

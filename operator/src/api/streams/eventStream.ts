@@ -1,12 +1,12 @@
 import type { ServerResponse } from 'node:http';
-import type { EventSink } from '../../mesos/frameworks/types.ts';
+import type { WireType } from '../../../../common/http/mediaType.ts';
+import { encodeJsonRecord, frameRecord } from '../../../../common/http/recordIo.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { SchedulerEvent } from '../../../../common/schema/mesos/event.ts';
 import { EVENT_CODEC } from '../../../../common/schema/mesos/schedulerCodec.ts';
-import type { WireType } from '../../../../common/http/mediaType.ts';
+import type { EventSink } from '../../mesos/frameworks/types.ts';
 import { createPacedWriter, type Part } from './pacedWriter.ts';
-import { encodeJsonRecord, frameRecord } from '../../../../common/http/recordIo.ts';
 
 export interface EventStreamOptions {
   readonly clock: Clock;

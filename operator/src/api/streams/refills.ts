@@ -1,7 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import type { Clock } from '../../../../common/ports/clock.ts';
-import { readSocketQueues } from './socketQueues.ts';
 import type { SharedOutlet } from './sharedOutlet.ts';
+import { readSocketQueues } from './socketQueues.ts';
 
 const EVERY_MS = 50;
 const MAX_INTERVAL_MS = 250;

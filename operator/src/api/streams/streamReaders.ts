@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import type { Principal } from '../../mesos/frameworks/types.ts';
+import type { Principal } from '../../../../common/ports/access.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { Refills } from './refills.ts';

@@ -1,9 +1,9 @@
 import { createReadStream, createWriteStream, existsSync, renameSync, rmSync } from 'node:fs';
 import type { Readable, Writable } from 'node:stream';
 import { parseArgs } from 'node:util';
-import { type Environment, withoutPasswords } from '../../../../common/system/givenFlags.ts';
 import { ok, type Result, refuse } from '../../../../common/model/result.ts';
 import type { Journal } from '../../../../common/ports/journal.ts';
+import { type Environment, withoutPasswords } from '../../../../common/system/givenFlags.ts';
 import { copyInto, type JournalCopy, pagesOf } from '../../journal/copyJournal.ts';
 import { PLACE_RULE, placeOf, type SqlPlace } from '../../journal/store/journalPlace.ts';
 import { readLines, writeLines } from './entryLines.ts';

@@ -2,9 +2,9 @@ import { Readable, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
-import type { JournalPages } from '../../journal/copyJournal.ts';
 import { SentEntry } from '../../../../common/schema/http/journalCall.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
+import type { JournalPages } from '../../journal/copyJournal.ts';
 
 // Journal format for files and pipes: one JSON entry per line, compressed as a whole so that
 // truncation is detected.

@@ -1,13 +1,13 @@
 import { parseArgs } from 'node:util';
-import { createAuthenticator } from '../../api/auth/authenticator.ts';
-import { createTokenReview } from '../../api/auth/tokenReview.ts';
-import { createJournalStoreApp } from '../../api/journalStore.ts';
 import { startServer } from '../../../../common/http/server.ts';
 import { ok, type Result, refuse } from '../../../../common/model/result.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Journal } from '../../../../common/ports/journal.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
+import { createAuthenticator } from '../../api/auth/authenticator.ts';
+import { createTokenReview } from '../../api/auth/tokenReview.ts';
+import { createJournalStoreApp } from '../../api/journalStore.ts';
 import type { SqlPlace } from '../../journal/store/journalPlace.ts';
 import { mostBytesOn } from './mostBytesOn.ts';
 

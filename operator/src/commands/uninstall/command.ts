@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
-import type { Environment } from '../../../../common/system/givenFlags.ts';
 import { ok, type Result, refuse } from '../../../../common/model/result.ts';
 import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
+import type { Environment } from '../../../../common/system/givenFlags.ts';
 import { ignoreMissing } from './objects.ts';
 import type { UninstallOptions, UninstallTools } from './types.ts';
 import { uninstall } from './uninstall.ts';

@@ -1,5 +1,9 @@
 import { sleep } from '../../../../common/ports/clock.ts';
-import { isKubeError, type KubeObject, type ResourceRef } from '../../../../common/ports/kubeApi.ts';
+import {
+  isKubeError,
+  type KubeObject,
+  type ResourceRef,
+} from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { listAll } from './objects.ts';
 import type { UninstallOptions, UninstallTools } from './types.ts';

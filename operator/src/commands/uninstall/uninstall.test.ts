@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
+import { AGENT_GATE } from '../../../../common/model/labels.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { directClient } from '../../../../test/support/fakeApi/directTransport.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { AGENT_GATE } from '../../../../common/model/labels.ts';
-import { PODS } from '../../../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { parseUninstallFlags } from './command.ts';
 import { uninstall } from './uninstall.ts';
 

@@ -1,8 +1,11 @@
 import { LABEL } from '../../../../common/model/labels.ts';
 import { sleep } from '../../../../common/ports/clock.ts';
-import { isKubeError, type KubeApi, type KubeObject, type ResourceRef } from '../../../../common/ports/kubeApi.ts';
-import type { Lease } from '../../runtime/lease.ts';
-import { findMezzos } from '../../runtime/otherMezzo.ts';
+import {
+  isKubeError,
+  type KubeApi,
+  type KubeObject,
+  type ResourceRef,
+} from '../../../../common/ports/kubeApi.ts';
 import { LEASES, NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
@@ -17,6 +20,8 @@ import {
   ROLES,
   SERVICE_JOBS,
 } from '../../../../common/schema/mezzoKinds.ts';
+import type { Lease } from '../../runtime/lease.ts';
+import { findMezzos } from '../../runtime/otherMezzo.ts';
 import { ignoreMissing, inParallel, keyOf, listAll, listIn, type Namespaces } from './objects.ts';
 import { operatorRuns, stopOperator } from './operatorPods.ts';
 import type { UninstallOptions, UninstallReport, UninstallTools } from './types.ts';

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { factsOf, NOW_MS } from '../../../../test/support/jobFacts.ts';
 import {
   ended,
@@ -6,7 +7,6 @@ import {
   RUNNING,
   type TaskShape,
 } from '../../../../test/support/operatorWorld.ts';
-import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { isoTime } from '../../runtime/rules/conditions.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { type AdhocJobFacts, decideAdhocJob, expiryOf } from './decideAdhocJob.ts';

@@ -1,12 +1,17 @@
-import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
-import { countStates, decideCommon, faultCondition, findProblemTask } from '../shared/decideCommon.ts';
+import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import {
+  countStates,
+  decideCommon,
+  faultCondition,
+  findProblemTask,
+} from '../shared/decideCommon.ts';
 import { describeTrouble, describeUnready } from '../shared/describeTask.ts';
 import { recentFailures } from '../shared/recentFailures.ts';
 import type { JobFacts, JobPlan } from '../shared/types.ts';
 import { pendingStatus, type WaitingInstances, whyWaiting } from '../shared/whyWaiting.ts';
-import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
-import type { TaskView } from '../../tasks/taskView.ts';
 
 type Spec = AdhocJobObject['spec'];
 type Status = NonNullable<AdhocJobObject['status']>;

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import { type KubeApi, KubeApiError, type KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { CSI_NODES, VOLUME_ATTACHMENTS } from '../../../../common/schema/kubeKinds.ts';
 import type { PersistentVolume } from '../../../../common/schema/kubeObjects.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import { nodesFullFor } from './attachLimits.ts';
 
 const volume = (name: string, driver = 'disk.example.com'): PersistentVolume => ({

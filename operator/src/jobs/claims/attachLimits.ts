@@ -5,7 +5,11 @@ import {
   type ResourceRef,
 } from '../../../../common/ports/kubeApi.ts';
 import { CSI_NODES, VOLUME_ATTACHMENTS } from '../../../../common/schema/kubeKinds.ts';
-import type { CsiNode, PersistentVolume, VolumeAttachment } from '../../../../common/schema/kubeObjects.ts';
+import type {
+  CsiNode,
+  PersistentVolume,
+  VolumeAttachment,
+} from '../../../../common/schema/kubeObjects.ts';
 
 /**
  * Returns the nodes that have reached the driver's attach limit and do not have this volume

@@ -1,11 +1,11 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { nodeOf, OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { AGENT_GATE, ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Toleration } from '../../../../common/model/taints.ts';
 import { NODES } from '../../../../common/schema/kubeKinds.ts';
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import { API_VERSION } from '../../../../common/schema/mezzoKinds.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { nodeOf, OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { bindingPlanOf } from './bindingPlan.ts';
 

@@ -4,9 +4,9 @@ import type { World } from '../../runtime/world.ts';
 import { isUnbound } from '../../tasks/agentOfPod.ts';
 import { decideBinding } from '../../tasks/decideBinding.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import type { ClaimsVerdict } from './decideClaims.ts';
 import type { Prepared } from '../shared/gatherJob.ts';
 import type { JobFacts, KillOrder } from '../shared/types.ts';
+import type { ClaimsVerdict } from './decideClaims.ts';
 
 /** The next steps for the tasks of a job that kube-scheduler binds. */
 export interface BindingPlan {

@@ -3,8 +3,8 @@ import { DEVICE_CLASSES } from '../../../../common/schema/kubeKinds.ts';
 import type { DeviceClass } from '../../../../common/schema/kubeObjects.ts';
 import type { World } from '../../runtime/world.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
-import type { ClaimsVerdict } from './decideClaims.ts';
 import type { RevisionSpec } from '../shared/revision.ts';
+import type { ClaimsVerdict } from './decideClaims.ts';
 
 /**
  * Prefix of the implicit extended resource name that every DeviceClass has, in addition to any name

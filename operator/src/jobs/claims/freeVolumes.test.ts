@@ -1,5 +1,8 @@
 import { expect, test } from '@jest/globals';
-import type { PersistentVolume, PersistentVolumeClaim } from '../../../../common/schema/kubeObjects.ts';
+import type {
+  PersistentVolume,
+  PersistentVolumeClaim,
+} from '../../../../common/schema/kubeObjects.ts';
 import { freeVolumes } from './freeVolumes.ts';
 
 const claim: PersistentVolumeClaim = {

@@ -1,4 +1,7 @@
-import type { PersistentVolume, PersistentVolumeClaim } from '../../../../common/schema/kubeObjects.ts';
+import type {
+  PersistentVolume,
+  PersistentVolumeClaim,
+} from '../../../../common/schema/kubeObjects.ts';
 import { parseQuantity } from '../../../../common/schema/quantity.ts';
 
 /** Volumes that a claim may get when its storage class creates none. Does not: evaluate the claim's selector. */

@@ -1,11 +1,11 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { DEVICE_CLASSES } from '../../../../common/schema/kubeKinds.ts';
-import { gatherClaims } from './gatherClaims.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import type { RevisionSpec } from '../shared/revision.ts';
+import { gatherClaims } from './gatherClaims.ts';
 
 /**
  * A script that reads the claims of a template with persistent and ephemeral volumes, while storage

@@ -1,20 +1,26 @@
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from '../../../../common/schema/kubeKinds.ts';
-import type { PersistentVolume, PersistentVolumeClaim } from '../../../../common/schema/kubeObjects.ts';
+import {
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+} from '../../../../common/schema/kubeKinds.ts';
+import type {
+  PersistentVolume,
+  PersistentVolumeClaim,
+} from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import { findObject } from '../../runtime/findObject.ts';
 import { missingRight } from '../../runtime/missingRight.ts';
 import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import { hostnameOf } from '../shared/hostnameOf.ts';
+import type { RevisionSpec } from '../shared/revision.ts';
 import { nodesFullFor } from './attachLimits.ts';
 import type { ClaimUse } from './claimUse.ts';
 import { bothClaims, type ClaimsVerdict, decideClaims } from './decideClaims.ts';
 import { whyNoExtendedResource } from './extendedDevices.ts';
 import { freeVolumes } from './freeVolumes.ts';
 import { gatherDevices } from './gatherDevices.ts';
-import { hostnameOf } from '../shared/hostnameOf.ts';
-import type { RevisionSpec } from '../shared/revision.ts';
 import { findStorageClass } from './storageClasses.ts';
 import { isReachedFrom, isReachedFromAll } from './volumeReach.ts';
 

@@ -18,10 +18,10 @@ import { findObject } from '../../runtime/findObject.ts';
 import type { World } from '../../runtime/world.ts';
 import { WAITS_FOR_DEVICES } from '../../tasks/agentOfPod.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
-import type { ClaimsVerdict } from './decideClaims.ts';
-import { decideDevices, type RequestedDevices } from './decideDevices.ts';
 import { hostnameOf } from '../shared/hostnameOf.ts';
 import type { RevisionSpec } from '../shared/revision.ts';
+import type { ClaimsVerdict } from './decideClaims.ts';
+import { decideDevices, type RequestedDevices } from './decideDevices.ts';
 
 interface GatherDevicesOptions {
   readonly kube: Pick<KubeApi, 'get' | 'list'>;

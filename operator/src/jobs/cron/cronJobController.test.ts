@@ -1,4 +1,13 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import {
+  ADHOC_JOBS,
+  type AdhocJobObject,
+  CRON_JOBS,
+  type CronJobObject,
+  ROLES,
+} from '../../../../common/schema/mezzoKinds.ts';
 import { directClient } from '../../../../test/support/fakeApi/directTransport.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import {
@@ -10,15 +19,6 @@ import {
   taskPod,
 } from '../../../../test/support/operatorWorld.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
-import { PODS } from '../../../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import {
-  ADHOC_JOBS,
-  type AdhocJobObject,
-  CRON_JOBS,
-  type CronJobObject,
-  ROLES,
-} from '../../../../common/schema/mezzoKinds.ts';
 import { createCronJobController } from './cronJobController.ts';
 
 type Spec = CronJobObject['spec'];

@@ -1,24 +1,18 @@
+import type { JobFault } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
-import type { WorkResult } from '../../runtime/workQueue.ts';
 import { startedNote } from '../../../../common/schema/cronRun.ts';
 import { CRON_JOBS, type CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
-import {
-  type CollisionPolicy,
-  type CronDecision,
-  type CronInput,
-  decideCronRuns,
-} from './rules/cron.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
-import { jobFault } from '../shared/gatherJob.ts';
-import { groupOf } from '../shared/groupOf.ts';
-import type { JobFault } from '../shared/types.ts';
-import { isoTime, withCondition } from '../../runtime/rules/conditions.ts';
 import { missingRight } from '../../runtime/missingRight.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
+import { isoTime, withCondition } from '../../runtime/rules/conditions.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
+import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
+import { jobFault } from '../shared/gatherJob.ts';
+import { groupOf } from '../shared/groupOf.ts';
 import type { SizingBook } from '../sizing/sizingBook.ts';
 import { withSizing } from '../sizing/sizingStatus.ts';
 import {
@@ -31,6 +25,12 @@ import {
 import { decideScheduleMemory } from './decideScheduleMemory.ts';
 import { gatherCronRuns, type RunView } from './gatherCronRuns.ts';
 import { type NextRun, parseSchedule } from './nextRun.ts';
+import {
+  type CollisionPolicy,
+  type CronDecision,
+  type CronInput,
+  decideCronRuns,
+} from './rules/cron.ts';
 import { createRun, runObject, stopRun, trimHistory } from './runWrites.ts';
 
 export interface CronJobOptions {

@@ -1,9 +1,9 @@
+import type { JobFault } from '../../../../common/model/job.ts';
 import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { type CronDecision, ON_TIME_MS } from './rules/cron.ts';
-import type { JobFault } from '../shared/types.ts';
 import { type ConditionValue, isoTime, withCondition } from '../../runtime/rules/conditions.ts';
 import type { ScheduleMemory } from './decideScheduleMemory.ts';
 import type { CronRuns, RunView } from './gatherCronRuns.ts';
+import { type CronDecision, ON_TIME_MS } from './rules/cron.ts';
 
 type Status = NonNullable<CronJobObject['status']>;
 

@@ -1,17 +1,17 @@
 import { equalJson, shortHash } from '../../../../common/model/hash.ts';
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { jobKeyOf } from '../../../../common/model/job.ts';
 import type { AdhocJobObject, CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { CronRun, CronRunState } from './rules/cron.ts';
-import { DEFAULT_BACKOFF } from '../shared/rules/flapping.ts';
-import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
-import { decideSlots } from '../shared/rules/jobSlots.ts';
+import type { World } from '../../runtime/world.ts';
+import { type TaskView, taskViewOf, timeOf } from '../../tasks/taskView.ts';
 import { deadlineOf } from '../adhoc/decideAdhocJob.ts';
 import { STUCK_REASONS } from '../shared/decideCommon.ts';
 import { slotPodOf } from '../shared/decideSlotPlan.ts';
 import { tasksOf } from '../shared/gatherJob.ts';
 import { templateHashOf } from '../shared/revision.ts';
-import type { World } from '../../runtime/world.ts';
-import { type TaskView, taskViewOf, timeOf } from '../../tasks/taskView.ts';
+import { DEFAULT_BACKOFF } from '../shared/rules/flapping.ts';
+import { decideSlots } from '../shared/rules/jobSlots.ts';
+import type { CronRun, CronRunState } from './rules/cron.ts';
 
 export const SCHEDULED_AT = 'mezzo.dev/scheduled-at';
 const MINUTE_MS = 60_000;

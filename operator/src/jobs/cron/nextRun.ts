@@ -1,6 +1,6 @@
-import { ok, type Result, refuse } from '../../../../common/model/result.ts';
 import { readCronFields } from '../../../../common/model/cronFields.ts';
 import { nextFire } from '../../../../common/model/cronSchedule.ts';
+import { ok, type Result, refuse } from '../../../../common/model/result.ts';
 import { zoneClockOf } from '../../../../common/model/zoneClock.ts';
 
 /** The first time after `afterMs` (exclusive) at which a schedule fires; undefined if there is none. */

@@ -1,6 +1,10 @@
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { scheduledRunOf } from '../../../../common/schema/cronRun.ts';
-import { ADHOC_JOBS, type AdhocJobObject, type CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import {
+  ADHOC_JOBS,
+  type AdhocJobObject,
+  type CronJobObject,
+} from '../../../../common/schema/mezzoKinds.ts';
 import { isoTime, withCondition } from '../../runtime/rules/conditions.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import { type RunView, SCHEDULED_AT } from './gatherCronRuns.ts';

@@ -1,6 +1,6 @@
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { withPinnedImages } from './ranImages.ts';
 import type { Revision, RevisionSpec } from '../shared/revision.ts';
+import { withPinnedImages } from './ranImages.ts';
 import type { TemplatesOfJob } from './revisionBook.ts';
 
 /** The requested template of a job and the templates that it actually runs. */

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import { SECRETS } from '../../../../common/schema/kubeKinds.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import { ConfigReader } from './configReader.ts';
 
 test('two Secrets with the same content have different hashes, so a hash does not reveal the content', async () => {

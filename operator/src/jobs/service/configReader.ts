@@ -8,17 +8,17 @@ import {
   type KubeObject,
   type ResourceRef,
 } from '../../../../common/ports/kubeApi.ts';
-import type { CacheReader } from '../../runtime/cache.ts';
-import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import { CONFIG_MAPS, SECRETS } from '../../../../common/schema/kubeKinds.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { ConfigFacts } from './followedConfig.ts';
-import { configName, type NamedConfig, namedConfig } from './namedConfig.ts';
-import { isoTime } from '../../runtime/rules/conditions.ts';
+import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
+import type { CacheReader } from '../../runtime/cache.ts';
 import { rememberFor } from '../../runtime/rememberFor.ts';
+import { isoTime } from '../../runtime/rules/conditions.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import { configCondition } from './configCondition.ts';
 import { type ConfigSnapshot, decideFollowed } from './decideFollowed.ts';
+import type { ConfigFacts } from './followedConfig.ts';
+import { configName, type NamedConfig, namedConfig } from './namedConfig.ts';
 
 export interface ConfigReaderOptions {
   readonly kube: Pick<KubeApi, 'get'>;

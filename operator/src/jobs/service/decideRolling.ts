@@ -1,8 +1,8 @@
-import type { UpdateDecision } from './rules/jobUpdate.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { isReturning, ownUpdate } from './currentUpdate.ts';
 import { heldUpdate, missedPulse, pulseDueMs } from './heldUpdate.ts';
 import { failedUpdate, judgeUpdate } from './judgeUpdate.ts';
+import type { UpdateDecision } from './rules/jobUpdate.ts';
 import { judgeStall, roomStall } from './stalledUpdate.ts';
 import type { ServiceJobFacts, Stall, UpdateStatus } from './types.ts';
 import { withEvents } from './updateEvents.ts';

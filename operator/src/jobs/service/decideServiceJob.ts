@@ -1,16 +1,21 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
-import { decideInstanceNumbers, firstNumbers } from './rules/instanceNumbers.ts';
-import { countStates, decideCommon, faultCondition, findProblemTask } from '../shared/decideCommon.ts';
-import { describeUnready } from '../shared/describeTask.ts';
-import type { JobPlan, KillOrder } from '../shared/types.ts';
-import { type WaitingInstances, whyWaiting } from '../shared/whyWaiting.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { mustLeaveFirst } from '../../tasks/discovery.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import {
+  countStates,
+  decideCommon,
+  faultCondition,
+  findProblemTask,
+} from '../shared/decideCommon.ts';
+import { describeUnready } from '../shared/describeTask.ts';
+import type { JobPlan, KillOrder } from '../shared/types.ts';
+import { type WaitingInstances, whyWaiting } from '../shared/whyWaiting.ts';
 import { askedHashOf, isPinned, isStopped } from './currentUpdate.ts';
 import { decideRolling } from './decideRolling.ts';
 import { extraForDrain } from './extraInstances.ts';
 import { troubleOf } from './lostImage.ts';
+import { decideInstanceNumbers, firstNumbers } from './rules/instanceNumbers.ts';
 import { statusOf } from './serviceJobStatus.ts';
 import { servicesCheckMs } from './servicesOf.ts';
 import { givenUp, nextGivenUpMs } from './slowStops.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { factsOf } from '../../../../test/support/jobFacts.ts';
 import { RUNNING, type TaskShape } from '../../../../test/support/operatorWorld.ts';
-import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { decideServiceJob } from './decideServiceJob.ts';
 import { extraForDrain } from './extraInstances.ts';
 import type { ServiceJobFacts } from './types.ts';

@@ -1,12 +1,12 @@
-import { isSameButConfig } from '../../../../common/model/templateHash.ts';
 import { decodeIndexRanges, encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
-import { type Attempt, decideUpdateVerdict, isOverBudget } from './rules/updateVerdict.ts';
+import { isSameButConfig } from '../../../../common/model/templateHash.ts';
 import { TASK_CONTAINER } from '../../tasks/containerFacts.ts';
 import { lastCrashOf } from '../../tasks/crashes.ts';
 import { diedUnhealthy, endedLikeUnhealthy } from '../../tasks/taskHealth.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { isReturning, ownUpdate } from './currentUpdate.ts';
 import { troubleOf } from './lostImage.ts';
+import { type Attempt, decideUpdateVerdict, isOverBudget } from './rules/updateVerdict.ts';
 import type { ServiceJobFacts, UpdateStatus } from './types.ts';
 import { newestTasks } from './updateInstances.ts';
 import { configChange } from './updateMessages.ts';

@@ -1,6 +1,6 @@
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { describeTrouble } from '../shared/describeTask.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { describeTrouble } from '../shared/describeTask.ts';
 import { isPinned, isRollback } from './currentUpdate.ts';
 import type { ServiceJobFacts } from './types.ts';
 

@@ -1,18 +1,18 @@
+import type { JobFault } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Webhook } from '../../../../common/ports/webhook.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { chooseTemplate } from './chooseTemplate.ts';
-import { tasksOf } from '../shared/gatherJob.ts';
-import type { JobControllerOptions } from '../shared/jobController.ts';
-import { RevisionBook } from './revisionBook.ts';
-import type { JobFault } from '../shared/types.ts';
 import type { ChangeCauses } from '../../runtime/changeCauses.ts';
 import { missingRight } from '../../runtime/missingRight.ts';
 import type { World } from '../../runtime/world.ts';
+import { tasksOf } from '../shared/gatherJob.ts';
+import type { JobControllerOptions } from '../shared/jobController.ts';
 import type { SizingBook } from '../sizing/sizingBook.ts';
+import { chooseTemplate } from './chooseTemplate.ts';
 import { ConfigReader } from './configReader.ts';
+import { RevisionBook } from './revisionBook.ts';
 import { ServiceReconciler } from './serviceReconciler.ts';
 import { StepGate } from './stepGate.ts';
 

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
+import { SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
-import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
-import { SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { ChangeCauses } from '../../runtime/changeCauses.ts';
 import { RevisionBook } from './revisionBook.ts';
 

@@ -1,7 +1,7 @@
 import type { KubeApiError, KubeErrorCode } from '../../../../common/ports/kubeApi.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { missingRight } from '../../runtime/missingRight.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { instancesServiceOf } from '../../tasks/discovery.ts';
 import { DISCOVERABLE } from './servicesOf.ts';
 

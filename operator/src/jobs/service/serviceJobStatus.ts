@@ -1,8 +1,12 @@
-import type { Resources } from '../../../../common/model/resources.ts';
 import { encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
+import {
+  type ConditionValue,
+  type StoredCondition,
+  withCondition,
+} from '../../runtime/rules/conditions.ts';
 import { recentFailures } from '../shared/recentFailures.ts';
 import { pendingStatus, type WaitingInstances } from '../shared/whyWaiting.ts';
-import { type ConditionValue, type StoredCondition, withCondition } from '../../runtime/rules/conditions.ts';
 import { withSizing } from '../sizing/sizingStatus.ts';
 import { CONFIG_FOLLOWED } from './configCondition.ts';
 import { DISCOVERABLE } from './servicesOf.ts';

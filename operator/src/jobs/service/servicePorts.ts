@@ -1,4 +1,9 @@
-import type { Container, Pod, PodTemplateSpec, Service } from '../../../../common/schema/kubeObjects.ts';
+import type {
+  Container,
+  Pod,
+  PodTemplateSpec,
+  Service,
+} from '../../../../common/schema/kubeObjects.ts';
 
 export type ServicePort = NonNullable<Service['spec']['ports']>[number];
 type PodSpec = PodTemplateSpec['spec'];

@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { type KubeApi, KubeApiError } from '../../../../common/ports/kubeApi.ts';
 import { SERVICES } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod, Service } from '../../../../common/schema/kubeObjects.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { ServiceReconciler } from './serviceReconciler.ts';
 

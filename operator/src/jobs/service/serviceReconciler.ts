@@ -4,8 +4,8 @@ import { isKubeError, type KubeApi, type ObjectKey } from '../../../../common/po
 import { SERVICES } from '../../../../common/schema/kubeKinds.ts';
 import type { Service } from '../../../../common/schema/kubeObjects.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { REFUSALS } from '../../runtime/refusalCodes.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { instancesServiceOf } from '../../tasks/discovery.ts';
 import { conditionOf, describeRefusal, notUpdated } from './serviceCondition.ts';
 import type { OfferedPort, ServicePort } from './servicePorts.ts';

@@ -1,11 +1,11 @@
 import { LABEL } from '../../../../common/model/labels.ts';
 import type { Service } from '../../../../common/schema/kubeObjects.ts';
 import { API_VERSION, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { RevisionSpec } from '../shared/revision.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { instancesServiceOf } from '../../tasks/discovery.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import type { RevisionSpec } from '../shared/revision.ts';
 import {
   type OfferedPort,
   portsOfPod,

@@ -1,12 +1,12 @@
+import type { JobFault } from '../../../../common/model/job.ts';
 import { isSameButConfig, isSameConfig } from '../../../../common/model/templateHash.ts';
-import { lastConfigChange } from './followedConfig.ts';
-import { looseImages, ranImages } from './ranImages.ts';
-import type { RevisionSpec } from '../shared/revision.ts';
-import type { JobFault } from '../shared/types.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import type { RevisionSpec } from '../shared/revision.ts';
 import { askedHashOf, isPinned, isRollback } from './currentUpdate.ts';
+import { lastConfigChange } from './followedConfig.ts';
 import { lostImage } from './lostImage.ts';
 import { patchLine } from './patchLine.ts';
+import { looseImages, ranImages } from './ranImages.ts';
 import type { ServiceJobFacts, UpdateStatus } from './types.ts';
 
 type Revisions = NonNullable<ServiceJobFacts['status']['revisions']>;

@@ -1,9 +1,9 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
-import type { PendingSlot } from '../shared/rules/jobSlots.ts';
-import { type Absences, decideJobUpdate, type UpdateDecision } from './rules/jobUpdate.ts';
+import type { PendingSlot } from '../../../../common/model/job.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { isReturning, ownUpdate } from './currentUpdate.ts';
 import { toleratedFailures } from './judgeUpdate.ts';
+import { type Absences, decideJobUpdate, type UpdateDecision } from './rules/jobUpdate.ts';
 import type { ServiceJobFacts } from './types.ts';
 import { surgeOf } from './updateInstances.ts';
 import { stepLimit } from './updateSteps.ts';

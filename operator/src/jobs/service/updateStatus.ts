@@ -1,7 +1,13 @@
-import { isEmpty, max, type Resources, resources, sumOf } from '../../../../common/model/resources.ts';
+import { encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import {
+  isEmpty,
+  max,
+  type Resources,
+  resources,
+  sumOf,
+} from '../../../../common/model/resources.ts';
 import { isSameButConfig } from '../../../../common/model/templateHash.ts';
 import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
-import { encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { askedHashOf, isPinned, isRollback, ownUpdate } from './currentUpdate.ts';
 import type { ServiceJobFacts, UpdateStatus } from './types.ts';

@@ -1,7 +1,7 @@
-import type { UpdateDecision } from './rules/jobUpdate.ts';
 import { askedHashOf, isRollback, ownUpdate } from './currentUpdate.ts';
 import { type PausedUpdate, pausedUpdate } from './heldUpdate.ts';
 import { patchLine } from './patchLine.ts';
+import type { UpdateDecision } from './rules/jobUpdate.ts';
 import type { ServiceJobFacts, Stall } from './types.ts';
 
 /** The outcome of a step whose instances have all been ready for long enough. */

@@ -1,4 +1,4 @@
-import type { JobKind } from '../../../../common/model/job.ts';
+import type { JobFault, JobKind } from '../../../../common/model/job.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
@@ -12,7 +12,6 @@ import { isStarting } from './isStarting.ts';
 import type { PodTrials, Trial } from './podTrials.ts';
 import { type Revision, templateHashOf } from './revision.ts';
 import { tryTemplate } from './tryTemplate.ts';
-import type { JobFault } from './types.ts';
 
 type JobObject = ServiceJobObject | AdhocJobObject;
 type Template = Pick<Revision, 'hash' | 'spec'>;

@@ -1,14 +1,14 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import { DEFAULT_BACKOFF } from './rules/flapping.ts';
-import { decideSlots, type KillWhy, type SlotsDecision } from './rules/jobSlots.ts';
-import { podFailureOf } from '../../tasks/rules/podFailure.ts';
-import { CRASH_LOOP, INTENT_STATES, type Intent } from '../../tasks/rules/podState.ts';
-import type { RestartPolicy, SlotsInput } from './rules/slots.ts';
+import { withoutHopeless } from '../../placement/refusals.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { hasLeft } from '../../tasks/discovery.ts';
+import { podFailureOf } from '../../tasks/rules/podFailure.ts';
+import { CRASH_LOOP, INTENT_STATES, type Intent } from '../../tasks/rules/podState.ts';
 import { isStoppedByDeadline, type TaskView } from '../../tasks/taskView.ts';
 import { demandOf, slotPodOf } from './decideSlotPlan.ts';
-import { withoutHopeless } from '../../placement/refusals.ts';
+import { DEFAULT_BACKOFF } from './rules/flapping.ts';
+import { decideSlots, type KillWhy, type SlotsDecision } from './rules/jobSlots.ts';
+import type { RestartPolicy, SlotsInput } from './rules/slots.ts';
 import type { DemandSlot, JobFacts, KillOrder } from './types.ts';
 
 /** The part of the plan that ServiceJobs and AdhocJobs share. */

@@ -1,4 +1,8 @@
-import { type ConditionValue, type StoredCondition, withCondition } from '../../runtime/rules/conditions.ts';
+import {
+  type ConditionValue,
+  type StoredCondition,
+  withCondition,
+} from '../../runtime/rules/conditions.ts';
 import type { JobTemplateFields } from '../../tasks/podTemplateOf.ts';
 import { droppedFields } from './droppedFields.ts';
 import type { Trial } from './podTrials.ts';

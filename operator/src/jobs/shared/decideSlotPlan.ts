@@ -1,8 +1,7 @@
-import type { TaskGroup } from '../../../../common/model/job.ts';
-import type { PendingSlot } from './rules/jobSlots.ts';
-import type { SlotPod } from './rules/slots.ts';
+import type { PendingSlot, TaskGroup } from '../../../../common/model/job.ts';
 import { wasNotBound } from '../../tasks/agentOfPod.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import type { SlotPod } from './rules/slots.ts';
 import type { DemandSlot, JobTemplate } from './types.ts';
 
 /** `<job>-<hash of the job's uid>-<instance>-<generation>`: the same decision always gives the same name. */

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { taskPod } from '../../../../test/support/operatorWorld.ts';
 import type { Container, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { taskPod } from '../../../../test/support/operatorWorld.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { describeTrouble, describeUnready } from './describeTask.ts';
 

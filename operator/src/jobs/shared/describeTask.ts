@@ -1,8 +1,8 @@
-import { isOfTemplate } from '../../tasks/rules/podFailure.ts';
-import { CREATING } from '../../tasks/rules/podState.ts';
 import { TASK_CONTAINER } from '../../tasks/containerFacts.ts';
 import { type Crash, lastCrashOf } from '../../tasks/crashes.ts';
 import { isOfPodTemplate } from '../../tasks/podTemplateOf.ts';
+import { isOfTemplate } from '../../tasks/rules/podFailure.ts';
+import { CREATING } from '../../tasks/rules/podState.ts';
 import { diedUnhealthy, endedLikeUnhealthy } from '../../tasks/taskHealth.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 

@@ -1,6 +1,4 @@
 import { describe, expect, test } from '@jest/globals';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
@@ -9,6 +7,8 @@ import {
   type RoleObject,
   type ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { type GatherOptions, gatherJob, jobFault } from './gatherJob.ts';
 import { groupOf } from './groupOf.ts';

@@ -1,28 +1,37 @@
-import { ruleFor } from '../../allocator/preemption/rules.ts';
-import type { AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
-import type { JobKind, TaskGroup } from '../../../../common/model/job.ts';
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import type { JobFault, JobKind, TaskGroup } from '../../../../common/model/job.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import { amountOf, isEmpty, subtract } from '../../../../common/model/resources.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
-import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
-import { PlacementRules } from '../../placement/podRules/placementRules.ts';
+import { ruleFor } from '../../allocator/preemption/rules.ts';
+import type { AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
 import { attributesOf } from '../../capacity/agents.ts';
 import { emptiedAgents } from '../../capacity/emptiedAgents.ts';
 import { type KeptRoom, keptForUpdates, withKeptRoom } from '../../capacity/keptRoom.ts';
 import { reservedForOthers } from '../../capacity/reservedForOthers.ts';
 import { DEFAULT_ROLE, type RoleTable, roleTableOf } from '../../capacity/roleTable.ts';
-import { CachedCluster } from '../../placement/gather/seenCluster.ts';
 import { allocationsOn, type GatheredSnapshot } from '../../capacity/snapshot.ts';
+import { clusterFigures, keptAt, kindsOf, type TaskKind } from '../../placement/clusterFigures.ts';
+import {
+  decidePendingReport,
+  FIRST_PENDING_REPORT_MS,
+  judgeAgents,
+  type PendingReportInput,
+} from '../../placement/decidePendingReport.ts';
+import { decideReplaceable } from '../../placement/decideReplaceable.ts';
+import { CachedCluster } from '../../placement/gather/seenCluster.ts';
+import { groupPlacement } from '../../placement/groupPlacement.ts';
+import { PlacementRules } from '../../placement/podRules/placementRules.ts';
+import { refusalsOf } from '../../placement/refusals.ts';
 import { type ConditionValue, isoTime } from '../../runtime/rules/conditions.ts';
 import type { World } from '../../runtime/world.ts';
-import type { MeasuredUsage } from '../sizing/sizingStatus.ts';
+import { whyNotPreempting } from '../../scheduler/mayPreempt.ts';
+import { roomBeingMade } from '../../scheduler/roomBeingMade.ts';
 import { type TaskView, taskViewOf, timeOf } from '../../tasks/taskView.ts';
-import type { ChosenTemplates } from '../service/chooseTemplate.ts';
-import { clusterFigures, keptAt, kindsOf, type TaskKind } from '../../placement/clusterFigures.ts';
 import {
   type ClaimStarts,
   type ClaimsVerdict,
@@ -31,24 +40,15 @@ import {
   withClaims,
   withFreedClaims,
 } from '../claims/decideClaims.ts';
-import {
-  decidePendingReport,
-  FIRST_PENDING_REPORT_MS,
-  judgeAgents,
-  type PendingReportInput,
-} from '../../placement/decidePendingReport.ts';
-import { decideReplaceable } from '../../placement/decideReplaceable.ts';
+import type { ChosenTemplates } from '../service/chooseTemplate.ts';
 import type { ConfigFacts } from '../service/followedConfig.ts';
+import type { MeasuredUsage } from '../sizing/sizingStatus.ts';
 import { groupOf } from './groupOf.ts';
-import { groupPlacement } from '../../placement/groupPlacement.ts';
 import { isLeftToScheduler } from './leftToScheduler.ts';
-import { whyNotPreempting } from '../../scheduler/mayPreempt.ts';
 import type { Trial } from './podTrials.ts';
-import { refusalsOf } from '../../placement/refusals.ts';
 import { type Revision, type RevisionSpec, templateHashOf } from './revision.ts';
-import { roomBeingMade } from '../../scheduler/roomBeingMade.ts';
 import { templateFault } from './templateFault.ts';
-import type { JobFacts, JobFault, JobTemplate, StepAnswer } from './types.ts';
+import type { JobFacts, JobTemplate, StepAnswer } from './types.ts';
 
 type JobObject = ServiceJobObject | AdhocJobObject;
 

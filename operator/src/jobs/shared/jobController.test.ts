@@ -1,9 +1,4 @@
 import { expect, test } from '@jest/globals';
-import { ControllersByHand } from '../../../../test/support/controllers.ts';
-import { directClient } from '../../../../test/support/fakeApi/directTransport.ts';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { ended, OperatorWorld, RUNNING } from '../../../../test/support/operatorWorld.ts';
-import { pretendKubelet } from '../../../../test/support/pretendKubelet.ts';
 import {
   type KubeApi,
   KubeApiError,
@@ -19,7 +14,16 @@ import {
   STORAGE_CLASSES,
 } from '../../../../common/schema/kubeKinds.ts';
 import type { PersistentVolumeClaim, Pod } from '../../../../common/schema/kubeObjects.ts';
-import { ROLES, SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import {
+  ROLES,
+  SERVICE_JOBS,
+  type ServiceJobObject,
+} from '../../../../common/schema/mezzoKinds.ts';
+import { ControllersByHand } from '../../../../test/support/controllers.ts';
+import { directClient } from '../../../../test/support/fakeApi/directTransport.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { ended, OperatorWorld, RUNNING } from '../../../../test/support/operatorWorld.ts';
+import { pretendKubelet } from '../../../../test/support/pretendKubelet.ts';
 
 test.each([
   ['scaled to zero', false],

@@ -1,20 +1,27 @@
+import type { JobFault } from '../../../../common/model/job.ts';
 import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type ResourceRef } from '../../../../common/ports/kubeApi.ts';
-import type { CacheReader } from '../../runtime/cache.ts';
-import { OperatorError } from '../../../../common/system/errors.ts';
-import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { ConditionValue } from '../../runtime/rules/conditions.ts';
+import { OperatorError } from '../../../../common/system/errors.ts';
+import { FIRST_PENDING_REPORT_MS, WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
+import type { CacheReader } from '../../runtime/cache.ts';
 import { missingRight } from '../../runtime/missingRight.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
+import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
+import type { Demand, JobFramework } from '../../scheduler/jobFramework.ts';
 import { buildTaskPod, graceSecondsOf } from '../../tasks/buildTaskPod.ts';
 import { handOver } from '../../tasks/handOver.ts';
-import { hashedTemplateOf, type JobTemplateFields, podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import {
+  hashedTemplateOf,
+  type JobTemplateFields,
+  podTemplateOf,
+} from '../../tasks/podTemplateOf.ts';
 import { stopOrphans } from '../../tasks/stopOrphans.ts';
 import {
   isEndingSlowerThan,
@@ -30,18 +37,16 @@ import {
   shortenGracePeriod,
 } from '../../tasks/taskWrites.ts';
 import { bindingPlanOf } from '../claims/bindingPlan.ts';
+import type { ReadinessWatch } from '../service/readinessWatch.ts';
 import { checkTemplates } from './checkTemplates.ts';
 import { droppedCondition, withDropped } from './decideDropped.ts';
 import { describeKept, withKept } from './decideKept.ts';
 import { decideOrphan, type OrphanStep } from './decideOrphan.ts';
-import { FIRST_PENDING_REPORT_MS, WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
 import { type GatherOptions, gatherJob, type Prepared } from './gatherJob.ts';
-import type { Demand, JobFramework } from '../../scheduler/jobFramework.ts';
 import { jobOwner } from './jobOwner.ts';
 import type { PodTrials } from './podTrials.ts';
-import type { ReadinessWatch } from '../service/readinessWatch.ts';
 import type { StatusPace } from './statusPace.ts';
-import type { DemandSlot, JobFacts, JobFault, JobPlan, KillOrder } from './types.ts';
+import type { DemandSlot, JobFacts, JobPlan, KillOrder } from './types.ts';
 
 type JobObject = ServiceJobObject | AdhocJobObject;
 

@@ -1,10 +1,14 @@
 import { expect, test } from '@jest/globals';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
-import { type KubeApi, KubeApiError, type KubeErrorCode } from '../../../../common/ports/kubeApi.ts';
+import {
+  type KubeApi,
+  KubeApiError,
+  type KubeErrorCode,
+} from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import { PodTrials } from './podTrials.ts';
 
 const POD: Pod = {

@@ -1,12 +1,12 @@
+import type { JobFault } from '../../../../common/model/job.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type KubeApiError } from '../../../../common/ports/kubeApi.ts';
-import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import { podRefusal } from '../../tasks/podRefusal.ts';
 import { exceedsQuotaAlone } from './exceedsQuotaAlone.ts';
-import type { JobFault } from './types.ts';
 
 /** The answer of the API server to a dry run of a Pod. */
 export type Trial =

@@ -1,6 +1,6 @@
 import { equalJson } from '../../../../common/model/hash.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
 import { WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
 
 /** The status fields that ServiceJob and AdhocJob share. */

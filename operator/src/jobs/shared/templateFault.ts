@@ -1,8 +1,8 @@
+import type { JobFault } from '../../../../common/model/job.ts';
 import { PULLABLE, PULLABLE_MUST } from '../../../../common/schema/crd/image.ts';
 import type { Container, PodTemplateSpec } from '../../../../common/schema/kubeObjects.ts';
 import { parseQuantity } from '../../../../common/schema/quantity.ts';
 import { type JobTemplateFields, podTemplateOf } from '../../tasks/podTemplateOf.ts';
-import type { JobFault } from './types.ts';
 
 /** Returns a fault in a template that the API server's validation did not catch. */
 export function templateFault(fields: JobTemplateFields): JobFault | undefined {

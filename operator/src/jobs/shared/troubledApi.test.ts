@@ -1,10 +1,14 @@
 import { expect, test } from '@jest/globals';
+import { type KubeApi, KubeApiError } from '../../../../common/ports/kubeApi.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import {
+  ROLES,
+  SERVICE_JOBS,
+  type ServiceJobObject,
+} from '../../../../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
-import { type KubeApi, KubeApiError } from '../../../../common/ports/kubeApi.ts';
-import { PODS } from '../../../../common/schema/kubeKinds.ts';
-import { ROLES, SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 
 const HOUR_MS = 3_600_000;
 

@@ -1,25 +1,15 @@
-import type { JobKind, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import type { Intent } from '../../tasks/rules/podState.ts';
-import type { ComingPod } from './rules/slots.ts';
-import type { ConditionValue } from '../../runtime/rules/conditions.ts';
-import type { MeasuredUsage } from '../sizing/sizingStatus.ts';
-import type { TaskView } from '../../tasks/taskView.ts';
-import type { ChosenTemplates } from '../service/chooseTemplate.ts';
-import type { ClaimStarts } from '../claims/decideClaims.ts';
+import type { JobFault, JobKind, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import type { PendingReport } from '../../placement/decidePendingReport.ts';
 import type { Replaceable, ReplaceableInput } from '../../placement/decideReplaceable.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
+import type { Intent } from '../../tasks/rules/podState.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import type { ClaimStarts } from '../claims/decideClaims.ts';
+import type { ChosenTemplates } from '../service/chooseTemplate.ts';
 import type { ConfigFacts } from '../service/followedConfig.ts';
+import type { MeasuredUsage } from '../sizing/sizingStatus.ts';
 import type { RevisionSpec } from './revision.ts';
-
-/** Why a job cannot run as written, or why its tasks are refused. */
-export interface JobFault {
-  readonly reason: string;
-  readonly message: string;
-  /** Time of the next automatic retry. If unset, the job is retried only after it is corrected. */
-  readonly retryAtMs?: number;
-  /** The template of the Pod that the API server refused; absent for other faults. */
-  readonly templateHash?: string;
-}
+import type { ComingPod } from './rules/slots.ts';
 
 /** A template of a job, with the requirements of its instances. */
 export interface JobTemplate extends ClaimStarts {

@@ -1,4 +1,4 @@
-import type { PendingSlot } from './rules/jobSlots.ts';
+import type { PendingSlot } from '../../../../common/model/job.ts';
 import { WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
 import type { JobFacts } from './types.ts';
 

@@ -1,12 +1,4 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { ControllersByHand } from '../../../../test/support/controllers.ts';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import {
-  OperatorWorld,
-  RUNNING,
-  type TaskShape,
-  taskPod,
-} from '../../../../test/support/operatorWorld.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import type { KubeApi, KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
@@ -21,6 +13,14 @@ import {
   SERVICE_JOBS,
   type ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
+import { ControllersByHand } from '../../../../test/support/controllers.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import {
+  OperatorWorld,
+  RUNNING,
+  type TaskShape,
+  taskPod,
+} from '../../../../test/support/operatorWorld.ts';
 import { isoTime } from '../../runtime/rules/conditions.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { SizingBook } from './sizingBook.ts';

@@ -5,6 +5,11 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { CronJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
+import { nodeCapacity } from '../../capacity/agents.ts';
+import type { PodUsage } from '../../capacity/usage.ts';
+import type { World } from '../../runtime/world.ts';
+import { isTaskPod, type TaskView, taskViewOf, timeOf } from '../../tasks/taskView.ts';
+import { killedAtBytes, mayBeThrottled } from './podSigns.ts';
 import { decideSuggestion, type Suggestion } from './rules/rightSizing.ts';
 import {
   highestOf,
@@ -16,11 +21,6 @@ import {
   withTime,
   withUse,
 } from './rules/useHistory.ts';
-import { nodeCapacity } from '../../capacity/agents.ts';
-import type { PodUsage } from '../../capacity/usage.ts';
-import type { World } from '../../runtime/world.ts';
-import { isTaskPod, type TaskView, taskViewOf, timeOf } from '../../tasks/taskView.ts';
-import { killedAtBytes, mayBeThrottled } from './podSigns.ts';
 import { historyOf, type MeasuredUsage, measuredOf } from './sizingStatus.ts';
 
 export interface SizingBookOptions {

@@ -6,9 +6,13 @@ import {
   parseQuantity,
   parseResources,
 } from '../../../../common/schema/quantity.ts';
+import {
+  type ConditionValue,
+  type StoredCondition,
+  withCondition,
+} from '../../runtime/rules/conditions.ts';
 import { decideSuggestion, type Suggestion } from './rules/rightSizing.ts';
 import { asksForMore, EMPTY_HISTORY, type Highs, type UseHistory } from './rules/useHistory.ts';
-import { type ConditionValue, type StoredCondition, withCondition } from '../../runtime/rules/conditions.ts';
 
 export type SizingStatus = NonNullable<NonNullable<ServiceJobObject['status']>['sizing']>;
 /**

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { ControllersByHand } from '../../../../test/support/controllers.ts';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from '../../../../common/schema/kubeKinds.ts';
+import {
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+} from '../../../../common/schema/kubeKinds.ts';
 import type { PersistentVolumeClaim } from '../../../../common/schema/kubeObjects.ts';
 import {
   API_VERSION,
@@ -11,6 +11,9 @@ import {
   SERVICE_JOBS,
   type ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
+import { ControllersByHand } from '../../../../test/support/controllers.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import type { WhatIf } from './types.ts';
 
 let all: OperatorWorld;

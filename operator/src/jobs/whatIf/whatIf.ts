@@ -1,10 +1,10 @@
-import type { Allocation, AllocatorAgent } from '../../allocator/types.ts';
 import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
-import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import type { JobFault, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
+import type { Allocation, AllocatorAgent } from '../../allocator/types.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
-import { type ClaimsVerdict, withClaims } from '../claims/decideClaims.ts';
+import type { SchedulingLoop } from '../../offers/scheduling.ts';
 import type { Placement } from '../../placement/decideMatch.ts';
 import {
   decidePendingReport,
@@ -12,20 +12,19 @@ import {
   judgeAgents,
   type PendingReportInput,
 } from '../../placement/decidePendingReport.ts';
+import { decideStarts } from '../../placement/decideStarts.ts';
+import { groupPlacement } from '../../placement/groupPlacement.ts';
+import { refusalsOf } from '../../placement/refusals.ts';
+import type { World } from '../../runtime/world.ts';
+import { preemptsFromMs } from '../../scheduler/mayPreempt.ts';
+import type { PreemptionController } from '../../scheduler/preemption/preemptionController.ts';
+import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import { type ClaimsVerdict, withClaims } from '../claims/decideClaims.ts';
 import { gatherClaims } from '../claims/gatherClaims.ts';
 import { jobFault, type LateCreates, reportInput, tasksOf } from '../shared/gatherJob.ts';
 import { groupOf } from '../shared/groupOf.ts';
-import { groupPlacement } from '../../placement/groupPlacement.ts';
 import { hostnameOf } from '../shared/hostnameOf.ts';
-import { preemptsFromMs } from '../../scheduler/mayPreempt.ts';
-import { refusalsOf } from '../../placement/refusals.ts';
-import type { JobFault } from '../shared/types.ts';
-import type { PreemptionController } from '../../scheduler/preemption/preemptionController.ts';
-import type { SchedulingLoop } from '../../offers/scheduling.ts';
-import type { World } from '../../runtime/world.ts';
-import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
-import type { TaskView } from '../../tasks/taskView.ts';
-import { decideStarts } from '../../placement/decideStarts.ts';
 import type { ImaginedJob, WhatIf } from './types.ts';
 
 export interface WhatIfOptions {

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { ended, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { ANNOTATION, EXECUTOR_TASK_PREFIX, LABEL } from '../../../../common/model/labels.ts';
 import type { ContainerState, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { ended, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { decideSharedPodEntries } from './decideSharedPodEntries.ts';
 
 const NOW_MS = Date.UTC(2026, 0, 1, 1);

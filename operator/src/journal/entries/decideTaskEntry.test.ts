@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { ended, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { ended, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { decideRemovalEntry, decideTaskEntry } from './decideTaskEntry.ts';
 

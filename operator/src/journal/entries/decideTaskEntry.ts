@@ -1,7 +1,7 @@
+import type { TaskState } from '../../../../common/model/taskState.ts';
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import { INTENT_STATES, type PodTaskState, UNEXPLAINED } from '../../tasks/rules/podState.ts';
 import { isReachable } from '../../tasks/rules/taskLifecycle.ts';
-import type { TaskState } from '../../../../common/model/taskState.ts';
 import {
   DELETED_BY_OTHERS,
   isUnexplainedDeletion,

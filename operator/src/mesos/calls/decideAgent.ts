@@ -5,8 +5,8 @@ import { NODES } from '../../../../common/schema/kubeKinds.ts';
 import { printable } from '../../../../common/schema/mesos/framework.ts';
 import type { OperatorCallOf } from '../../../../common/schema/mesos/operatorCall.ts';
 import { AGENTS, FRAMEWORKS, MAINTENANCE_WINDOWS } from '../../../../common/schema/mezzoKinds.ts';
-import type { ClusterView, ViewedAgent } from '../state/types.ts';
 import { isoTime } from '../../runtime/rules/conditions.ts';
+import type { ClusterView, ViewedAgent } from '../state/types.ts';
 import { creation, refuseAs } from './planning.ts';
 import type { CallPlan, PlannedWrite } from './types.ts';
 

@@ -1,8 +1,13 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import {
+  FRAMEWORKS,
+  QUOTAS,
+  type QuotaObject,
+  ROLES,
+} from '../../../../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { FRAMEWORKS, QUOTAS, type QuotaObject, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import { gatherClusterView } from '../state/gatherClusterView.ts';
 import type { ClusterView } from '../state/types.ts';
 import { decideQuota, decideSetQuota } from './decideQuota.ts';

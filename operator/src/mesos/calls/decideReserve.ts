@@ -10,12 +10,15 @@ import {
 } from '../../../../common/model/resources.ts';
 import { ok, type Result } from '../../../../common/model/result.ts';
 import { printable, roleFault } from '../../../../common/schema/mesos/framework.ts';
-import type { OperatorCallOf, OperatorResource } from '../../../../common/schema/mesos/operatorCall.ts';
+import type {
+  OperatorCallOf,
+  OperatorResource,
+} from '../../../../common/schema/mesos/operatorCall.ts';
 import { amountFromScalar } from '../../../../common/schema/mesos/resource.ts';
 import { RESERVATIONS } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
-import { BUCKETS, type ClusterView, type ViewedAgent } from '../state/types.ts';
 import { onSeveralAgents } from '../../reservations/planOperation.ts';
+import { BUCKETS, type ClusterView, type ViewedAgent } from '../state/types.ts';
 import { creation, refuseAs } from './planning.ts';
 import type { CallPlan, CallRefusal, PlannedWrite } from './types.ts';
 

@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
+import { parseOperatorCall } from '../../../../common/schema/mesos/operatorCall.ts';
+import { RESERVATIONS, type ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
 import { clusterOf } from '../../../../test/support/clusterOf.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { FrameworkHarness } from '../../../../test/support/frameworkHarness.ts';
-import { parseOperatorCall } from '../../../../common/schema/mesos/operatorCall.ts';
-import { RESERVATIONS, type ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { ClusterView } from '../state/types.ts';
 import { DESTROYED } from '../../reservations/volumeObjects.ts';
+import type { ClusterView } from '../state/types.ts';
 import { planCall, type WriteCall } from './planCall.ts';
 import type { CallPlan, PlannedWrite } from './types.ts';
 

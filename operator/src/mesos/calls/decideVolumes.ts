@@ -6,17 +6,12 @@ import type { OperatorCallOf } from '../../../../common/schema/mesos/operatorCal
 import { RESERVATIONS } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import type { ReservedPart } from '../../allocator/offerBook.ts';
-import {
-  BUCKETS,
-  type ClusterView,
-  type ViewedAgent,
-  type ViewedTask,
-} from '../state/types.ts';
-import { type VolumeOperationType, volumesAsked } from '../frameworks/accept/volumeOperations.ts';
 import type { ReservationChange } from '../../reservations/planOperation.ts';
 import { planVolume } from '../../reservations/planVolume.ts';
 import { usedByReservation } from '../../reservations/reservedUse.ts';
 import { DESTROYED, type VolumeSource, writtenSources } from '../../reservations/volumeObjects.ts';
+import { type VolumeOperationType, volumesAsked } from '../frameworks/accept/volumeOperations.ts';
+import { BUCKETS, type ClusterView, type ViewedAgent, type ViewedTask } from '../state/types.ts';
 import { refuseAs } from './planning.ts';
 import type { CallPlan, PlannedWrite } from './types.ts';
 

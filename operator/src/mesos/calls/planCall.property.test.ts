@@ -1,6 +1,4 @@
 import { describe, expect, test } from '@jest/globals';
-import { AN_AGENT } from '../../../../test/support/clusterOf.ts';
-import * as fc from '../../../../test/support/fastCheck.ts';
 import {
   type OperatorCall,
   parseOperatorCall,
@@ -8,6 +6,8 @@ import {
 } from '../../../../common/schema/mesos/operatorCall.ts';
 import { OPERATOR_CALL_CODEC } from '../../../../common/schema/mesos/operatorCodec.ts';
 import { MASTER_TABLES } from '../../../../common/schema/mesos/proto/tables/master.ts';
+import { AN_AGENT } from '../../../../test/support/clusterOf.ts';
+import * as fc from '../../../../test/support/fastCheck.ts';
 import type { ClusterView } from '../state/types.ts';
 import { planCall, type WriteCall } from './planCall.ts';
 

@@ -1,4 +1,7 @@
-import type { OperatorCall, OperatorCallType } from '../../../../common/schema/mesos/operatorCall.ts';
+import type {
+  OperatorCall,
+  OperatorCallType,
+} from '../../../../common/schema/mesos/operatorCall.ts';
 import type { ClusterView } from '../state/types.ts';
 import {
   decideDeactivate,

@@ -1,4 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { type FrameworkId, frameworkId } from '../../../../common/model/ids.ts';
+import type { AccessVerdict } from '../../../../common/ports/access.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import {
   ALICE,
@@ -7,8 +9,6 @@ import {
   type Subscription,
   taskInfo,
 } from '../../../../test/support/frameworkHarness.ts';
-import { type FrameworkId, frameworkId } from '../../../../common/model/ids.ts';
-import type { AccessVerdict } from './types.ts';
 
 let clock: FakeClock;
 let world: FrameworkHarness;

@@ -1,4 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { frameworkId } from '../../../../common/model/ids.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import { FRAMEWORKS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import {
   ALICE,
@@ -7,9 +10,6 @@ import {
   type Subscription,
   taskInfo,
 } from '../../../../test/support/frameworkHarness.ts';
-import { frameworkId } from '../../../../common/model/ids.ts';
-import { PODS } from '../../../../common/schema/kubeKinds.ts';
-import { FRAMEWORKS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 
 const RESOURCES = { cpus: 4000, mem: 2 ** 30 };
 

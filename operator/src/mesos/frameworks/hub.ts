@@ -1,5 +1,10 @@
 import { type FrameworkId, frameworkId, type OfferId } from '../../../../common/model/ids.ts';
-import type { RelayedCall, RelayHello, RelayReply } from '../../../../common/schema/http/executorRelay.ts';
+import type { Principal } from '../../../../common/ports/access.ts';
+import type {
+  RelayedCall,
+  RelayHello,
+  RelayReply,
+} from '../../../../common/schema/http/executorRelay.ts';
 import type { CallOf } from '../../../../common/schema/mesos/call.ts';
 import type { OperationRecord } from '../../reservations/operationRecords.ts';
 import { OfferCalls } from './accept/offerCalls.ts';
@@ -19,7 +24,7 @@ import {
 } from './registration/subscriptions.ts';
 import { TaskCalls } from './status/taskCalls.ts';
 import type { Tasks } from './status/tasks.ts';
-import type { FrameworkHubOptions, FrameworkSummary, Principal } from './types.ts';
+import type { FrameworkHubOptions, FrameworkSummary } from './types.ts';
 import { type RegistrationParts, wireRegistration } from './wireRegistration.ts';
 import { type TaskParts, wireTasks } from './wireTasks.ts';
 

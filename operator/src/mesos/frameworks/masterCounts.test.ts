@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
+import { frameworkId } from '../../../../common/model/ids.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { FrameworkHarness, launchOf, taskInfo } from '../../../../test/support/frameworkHarness.ts';
 import { nodeOf } from '../../../../test/support/operatorWorld.ts';
-import { frameworkId } from '../../../../common/model/ids.ts';
 import { MasterCounts } from './masterCounts.ts';
 
 const above0 = (counts: MasterCounts): object =>

@@ -1,8 +1,12 @@
 import { agentId } from '../../../../common/model/ids.ts';
-import type { CacheEvent } from '../../runtime/cache.ts';
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import type { Call } from '../../../../common/schema/mesos/call.ts';
-import type { MesosReason, MesosTaskState, SchedulerEvent } from '../../../../common/schema/mesos/event.ts';
+import type {
+  MesosReason,
+  MesosTaskState,
+  SchedulerEvent,
+} from '../../../../common/schema/mesos/event.ts';
+import type { CacheEvent } from '../../runtime/cache.ts';
 import { tasksOf } from './accept/decideOperations.ts';
 import { UnreachableAgents } from './status/unreachableAgents.ts';
 import type { CallCounts, JudgedCalls } from './types.ts';

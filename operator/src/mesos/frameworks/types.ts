@@ -1,29 +1,24 @@
 import type { FrameworkId, RolePath } from '../../../../common/model/ids.ts';
+import type { Privilege } from '../../../../common/model/privileges.ts';
+import type { FrameworkAuthorizer } from '../../../../common/ports/access.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { IdSource } from '../../../../common/ports/idSource.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Rng } from '../../../../common/ports/rng.ts';
 import type { Call } from '../../../../common/schema/mesos/call.ts';
-import type { MesosReason, MesosTaskState, SchedulerEvent } from '../../../../common/schema/mesos/event.ts';
+import type {
+  MesosReason,
+  MesosTaskState,
+  SchedulerEvent,
+} from '../../../../common/schema/mesos/event.ts';
 import type { MesosCapability } from '../../../../common/schema/mesos/framework.ts';
+import type { Scheduling } from '../../offers/types.ts';
 import type { ReservationOperation } from '../../reservations/planOperation.ts';
 import type { VolumeOperation } from '../../reservations/planVolume.ts';
-import type { Scheduling } from '../../offers/types.ts';
 import type { World } from '../../runtime/world.ts';
 import type { FetcherConfig, PortRange } from './pod/podConfig.ts';
-import type { Privilege } from './pod/privileges.ts';
 import type { OfferRules } from './registration/offerRules.ts';
-
-/** The Kubernetes identity of a caller. */
-export interface Principal {
-  readonly name: string;
-  readonly groups: readonly string[];
-  readonly uid?: string;
-  /** Set if the caller sent no credentials. All such callers share one name. */
-  readonly isAnonymous?: true;
-  readonly extra?: { readonly [key: string]: readonly string[] };
-}
 
 /** The open stream of one subscribed framework. Methods never throw and never block. */
 export interface EventSink {
@@ -61,25 +56,6 @@ export interface FrameworkPlace {
   readonly objectName: string;
   readonly objectUid: string;
 }
-
-/**
- * Checks permissions of principals. The adapter caches the results. The verdict is `unavailable` if
- * the API server cannot be reached.
- */
-export interface FrameworkAuthorizer {
-  mayOffer(principal: Principal, role: RolePath): Promise<AccessVerdict>;
-  mayCreatePods(principal: Principal, namespace: string): Promise<AccessVerdict>;
-  /**
-   * Checks a privilege that gives access to the node, such as privileged containers or host paths.
-   */
-  mayUse(principal: Principal, privilege: Privilege, namespace: string): Promise<AccessVerdict>;
-}
-
-export type AccessVerdict =
-  | { readonly kind: 'allowed' }
-  /** `missing` names the permission: `verb offer on roles.mezzo.dev "eng/web"`. */
-  | { readonly kind: 'denied'; readonly missing: string }
-  | { readonly kind: 'unavailable'; readonly message: string };
 
 export interface FrameworkHubConfig {
   /** Number of lease transitions so far. It is part of every new framework id. */

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { taskPod } from '../../../../test/support/operatorWorld.ts';
 import { ANNOTATION, EXECUTOR_TASK_PREFIX, LABEL } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { taskPod } from '../../../../test/support/operatorWorld.ts';
 import { createUsageBoard } from '../../capacity/usage.ts';
 import { departedTasks } from './departedTasks.ts';
 

@@ -1,6 +1,6 @@
-import type { CacheEvent } from '../../runtime/cache.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
+import type { CacheEvent } from '../../runtime/cache.ts';
 import { executorViewOf } from '../frameworks/executor/executorRecord.ts';
 import { updatesOf } from '../frameworks/status/podUpdates.ts';
 import { viewedTasks } from './gatherTasks.ts';

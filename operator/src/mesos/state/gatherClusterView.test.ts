@@ -1,10 +1,8 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { ControllersByHand } from '../../../../test/support/controllers.ts';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { frameworkId } from '../../../../common/model/ids.ts';
 import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
 import { sumOf } from '../../../../common/model/resources.ts';
+import { TASK_STATES } from '../../../../common/model/taskState.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
   AGENTS,
@@ -14,7 +12,9 @@ import {
   RESERVATIONS,
   ROLES,
 } from '../../../../common/schema/mezzoKinds.ts';
-import { TASK_STATES } from '../../../../common/model/taskState.ts';
+import { ControllersByHand } from '../../../../test/support/controllers.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { frameworkObjectName } from '../frameworks/names.ts';
 import type { FrameworkSummary } from '../frameworks/types.ts';
 import { gatherClusterView } from './gatherClusterView.ts';

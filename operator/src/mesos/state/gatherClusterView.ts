@@ -2,18 +2,19 @@ import { frameworkId, JOBS_FRAMEWORK, type OfferId } from '../../../../common/mo
 import { LABEL } from '../../../../common/model/labels.ts';
 import { type Resources, sumOf } from '../../../../common/model/resources.ts';
 import type { FrameworkObject, ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
+import { frameworkIdOf } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import { attributesOf } from '../../capacity/agents.ts';
+import type { Offer } from '../../offers/types.ts';
+import { reservesResources } from '../../reservations/operationRecords.ts';
+import { isOnOneAgent } from '../../reservations/planOperation.ts';
+import type { World } from '../../runtime/world.ts';
+import { timeOf } from '../../tasks/taskView.ts';
+import type { ViewInput } from '../../views/gatherViews.ts';
 import { DEFAULT_AGENT_PORT, hostnameOf, ipOf } from '../frameworks/accept/wireOffer.ts';
 import type { PortRange } from '../frameworks/pod/podConfig.ts';
 import { joined } from '../frameworks/pod/portRanges.ts';
 import type { FrameworkSummary } from '../frameworks/types.ts';
-import { reservesResources } from '../../reservations/operationRecords.ts';
-import { isOnOneAgent } from '../../reservations/planOperation.ts';
-import type { Offer } from '../../offers/types.ts';
-import type { World } from '../../runtime/world.ts';
-import { timeOf } from '../../tasks/taskView.ts';
-import type { ViewInput } from '../../views/gatherViews.ts';
 import { viewedExecutors } from './gatherExecutors.ts';
 import { viewedRoles } from './gatherRoles.ts';
 import { sentStates, viewedTasks } from './gatherTasks.ts';
@@ -83,9 +84,6 @@ const activeReservations = (world: World): ReadonlyMap<string, ReservationObject
       .filter(reservesResources)
       .map((reservation) => [reservation.metadata.name, reservation] as const),
   );
-
-export const frameworkIdOf = (object: FrameworkObject): string | undefined =>
-  object.status?.id ?? object.spec.frameworkId;
 
 const isLive = (task: ViewedTask): boolean => BUCKETS[task.state] === 'live';
 

@@ -1,8 +1,8 @@
-import { RoleSums } from '../../allocator/roleSums.ts';
 import { rolePath } from '../../../../common/model/ids.ts';
 import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
+import { RoleSums } from '../../allocator/roleSums.ts';
 import { quotaAsked, quotaShown, roleTableOf } from '../../capacity/roleTable.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
 import { roleViews, type ViewInput } from '../../views/gatherViews.ts';

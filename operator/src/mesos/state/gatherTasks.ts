@@ -5,6 +5,9 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { MesosTaskState } from '../../../../common/schema/mesos/event.ts';
 import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
+import { TASK_CONTAINER } from '../../tasks/containerFacts.ts';
+import { verdictOf } from '../../tasks/taskHealth.ts';
+import { isTaskPod, splitRevocable, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { portsIn } from '../frameworks/executor/executorPorts.ts';
 import {
   type ExecutorView,
@@ -16,9 +19,6 @@ import { hostPortsOf, rangesOf } from '../frameworks/pod/portRanges.ts';
 import { amountsOf } from '../frameworks/pod/taskResources.ts';
 import { containerIdOf } from '../frameworks/status/wireStatus.ts';
 import type { FrameworkSummary } from '../frameworks/types.ts';
-import { TASK_CONTAINER } from '../../tasks/containerFacts.ts';
-import { verdictOf } from '../../tasks/taskHealth.ts';
-import { isTaskPod, splitRevocable, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { MESOS_STATES } from './mesosTaskState.ts';
 import { BUCKETS, type ViewedStatus, type ViewedTask } from './types.ts';
 

@@ -1,13 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import * as fc from '../../../../test/support/fastCheck.ts';
-import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
-import type { AgentReservation } from '../../allocator/types.ts';
 import { agentId, frameworkId, offerId, rolePath } from '../../../../common/model/ids.ts';
 import { NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { AGENTS } from '../../../../common/schema/mezzoKinds.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import * as fc from '../../../../test/support/fastCheck.ts';
+import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import type { OutstandingOffer } from '../../allocator/offerBook.ts';
+import type { AgentReservation } from '../../allocator/types.ts';
 import type { CapacityHold } from '../../capacity/capacityHold.ts';
 import { gatherSnapshot } from '../../capacity/snapshot.ts';
 import { AgentCache } from './agentCache.ts';

@@ -1,14 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import {
-  ended,
-  OperatorWorld,
-  RUNNING,
-  taskPod,
-} from '../../../../test/support/operatorWorld.ts';
 import { agentId, frameworkId, offerId, rolePath } from '../../../../common/model/ids.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { AGENTS } from '../../../../common/schema/mezzoKinds.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { ended, OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import type { OutstandingOffer } from '../../allocator/offerBook.ts';
 import { gatherSnapshot, type SnapshotInput } from '../../capacity/snapshot.ts';
 import { AgentCache } from './agentCache.ts';

@@ -1,20 +1,20 @@
+import { equalJson } from '../../../../common/model/hash.ts';
+import { type AgentId, agentId } from '../../../../common/model/ids.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { OutstandingOffer } from '../../allocator/offerBook.ts';
 import type {
   AgentFacts,
   AgentReservation,
   Allocation,
   AllocatorAgent,
 } from '../../allocator/types.ts';
-import { equalJson } from '../../../../common/model/hash.ts';
-import { type AgentId, agentId } from '../../../../common/model/ids.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
-import type { CacheEvent } from '../../runtime/cache.ts';
-import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
-import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { OutstandingOffer } from '../../allocator/offerBook.ts';
 import { allocatorAgentOf, isRecent, REVOCABLE_MAX_AGE_MS } from '../../capacity/agents.ts';
 import type { CapacityHold } from '../../capacity/capacityHold.ts';
 import { hasEnded, type Ledger, launchKeyOf, ledgerOf } from '../../capacity/ledger.ts';
 import { allocationsOn, openHoldsNow } from '../../capacity/snapshot.ts';
+import type { CacheEvent } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import type { Launcher } from '../../tasks/launcher.ts';

@@ -1,6 +1,6 @@
-import type { AllocatorAgent, AllocatorFramework, RoleSpec } from '../../allocator/types.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
+import type { AllocatorAgent, AllocatorFramework, RoleSpec } from '../../allocator/types.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import type { AgentCache } from './agentCache.ts';
 

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { NAMESPACES } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import type { SeenPod } from '../podRules/seen.ts';
 import { CachedCluster } from './seenCluster.ts';
 

@@ -1,10 +1,11 @@
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
-import { readPlacement } from '../podRules/placementOf.ts';
-import type { SeenCluster, SeenNode, SeenPod } from '../podRules/seen.ts';
-import type { World } from '../../runtime/world.ts';
-import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { hasEnded, launchKeyOf } from '../../capacity/ledger.ts';
 import { taintsOf } from '../../capacity/taintsOf.ts';
+import type { World } from '../../runtime/world.ts';
+import { agentOfPod } from '../../tasks/agentOfPod.ts';
+import { readPlacement } from '../podRules/placementOf.ts';
+import type { SeenCluster, SeenNode, SeenPod } from '../podRules/seen.ts';
+import { seenPodOf } from '../seenPod.ts';
 
 /** The index of Pods with required anti-affinity, and its only value. */
 export const AVOIDING = 'avoiding';
@@ -77,7 +78,6 @@ const seen = (pods: readonly Pod[]): readonly SeenPod[] =>
 
 /** Objects are immutable, so each is converted once. */
 const nodes = new WeakMap<Node, SeenNode>();
-const pods = new WeakMap<Pod, SeenPod>();
 
 function seenNodeOf(node: Node): SeenNode {
   const known = nodes.get(node);
@@ -85,17 +85,5 @@ function seenNodeOf(node: Node): SeenNode {
   const { name, labels = {} } = node.metadata;
   const made = { name, labels, taints: taintsOf(node) };
   nodes.set(node, made);
-  return made;
-}
-
-export function seenPodOf(pod: Pod): SeenPod {
-  const known = pods.get(pod);
-  if (known !== undefined) return known;
-  const made = {
-    node: agentOfPod(pod) ?? '',
-    leaving: pod.metadata.deletionTimestamp !== undefined,
-    placement: readPlacement(pod, pod.metadata.namespace ?? ''),
-  };
-  pods.set(pod, made);
   return made;
 }

@@ -1,4 +1,8 @@
-import type { NodeRequirement, NodeSelectorTerm, PodPlacement } from '../../../../common/model/podPlacement.ts';
+import type {
+  NodeRequirement,
+  NodeSelectorTerm,
+  PodPlacement,
+} from '../../../../common/model/podPlacement.ts';
 import type { SeenNode } from './seen.ts';
 
 type Selected = Pick<SeenNode, 'name' | 'labels'>;

@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
+import type { PodRules, SpreadConstraint } from '../../../../common/model/podRules.ts';
 import {
   type HandNode,
   type HandPod,
   handCluster,
 } from '../../../../test/support/placement/handCluster.ts';
-import type { PodRules, SpreadConstraint } from '../../../../common/model/podRules.ts';
 import { readPlacement } from './placementOf.ts';
 import { PlacementRules } from './placementRules.ts';
 

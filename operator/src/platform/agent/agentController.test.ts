@@ -1,13 +1,13 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { ControllersByHand } from '../../../../test/support/controllers.ts';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { nodeOf, OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { DEFAULT_CONFIG } from '../../manager/operatorConfig.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { NODES } from '../../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { AGENTS, type AgentObject, API_VERSION } from '../../../../common/schema/mezzoKinds.ts';
+import { ControllersByHand } from '../../../../test/support/controllers.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { nodeOf, OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
+import { DEFAULT_CONFIG } from '../../manager/operatorConfig.ts';
 import { isoTime } from '../../runtime/rules/conditions.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../../tasks/taskView.ts';
 

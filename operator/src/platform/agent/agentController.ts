@@ -8,7 +8,6 @@ import {
   sumOf,
 } from '../../../../common/model/resources.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
-import type { WorkResult } from '../../runtime/workQueue.ts';
 import { NODES } from '../../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { AGENTS, type AgentObject, API_VERSION } from '../../../../common/schema/mezzoKinds.ts';
@@ -24,6 +23,7 @@ import type { AgentFigures } from '../../capacity/snapshot.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import { type ConditionValue, isoTime, withCondition } from '../../runtime/rules/conditions.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
+import type { WorkResult } from '../../runtime/workQueue.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY, timeOf } from '../../tasks/taskView.ts';
 import { decideNodeLabels } from './decideNodeLabels.ts';
 import { type LostOptions, maybeDeclareLost } from './declareLost.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { nodeOf } from '../../../../test/support/operatorWorld.ts';
 import { AGENTS, type AgentObject } from '../../../../common/schema/mezzoKinds.ts';
+import { nodeOf } from '../../../../test/support/operatorWorld.ts';
 import { lendingCondition } from './lendingCondition.ts';
 
 const NOW_MS = Date.UTC(2026, 0, 5);

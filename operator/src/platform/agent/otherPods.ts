@@ -1,8 +1,8 @@
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { VOLUME_LABEL } from '../../reservations/volumes/volumeNames.ts';
 import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
 import { isTaskPod } from '../../tasks/taskView.ts';
-import { VOLUME_LABEL } from '../../reservations/volumes/volumeNames.ts';
 
 /** Pods on an agent that are neither tasks nor daemons. */
 export function otherPodsOn({ pods }: Pick<World, 'pods'>, agent: string): readonly Pod[] {

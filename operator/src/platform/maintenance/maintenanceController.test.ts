@@ -1,11 +1,4 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import {
-  EventList,
-  nodeOf,
-  OperatorWorld,
-  taskPod,
-} from '../../../../test/support/operatorWorld.ts';
 import { agentId, frameworkId } from '../../../../common/model/ids.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS, NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
@@ -15,6 +8,13 @@ import {
   type MaintenanceWindowObject,
   SERVICE_JOBS,
 } from '../../../../common/schema/mezzoKinds.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import {
+  EventList,
+  nodeOf,
+  OperatorWorld,
+  taskPod,
+} from '../../../../test/support/operatorWorld.ts';
 import type { InverseAnswerRow } from '../../allocator/inverseOfferBook.ts';
 import {
   createMaintenanceController,

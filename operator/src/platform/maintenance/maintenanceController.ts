@@ -1,6 +1,5 @@
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
-import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
   MAINTENANCE_WINDOWS,
@@ -8,15 +7,16 @@ import {
   type ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
 import type { InverseAnswerRow } from '../../allocator/inverseOfferBook.ts';
-import { otherPodsOn } from '../agent/otherPods.ts';
 import { emptiedBy } from '../../capacity/emptiedAgents.ts';
-import { isoTime, withCondition } from '../../runtime/rules/conditions.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
+import { isoTime, withCondition } from '../../runtime/rules/conditions.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
+import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
 import { mustLeaveFirst } from '../../tasks/discovery.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { killTask } from '../../tasks/taskWrites.ts';
+import { otherPodsOn } from '../agent/otherPods.ts';
 import { type DrainStep, decideDrain } from './decideDrain.ts';
 import { gatherDrain, tasksOn } from './gatherDrain.ts';
 import { readyCondition } from './readyCondition.ts';

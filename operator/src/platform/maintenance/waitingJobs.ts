@@ -1,5 +1,5 @@
-import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 
 /** A job that cannot lose an instance on an agent that is being drained, and what happens next. */
 export interface WaitingJob {

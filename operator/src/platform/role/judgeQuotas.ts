@@ -1,9 +1,9 @@
-import type { TierUse } from '../../allocator/tierCheck.ts';
 import { TIERS } from '../../../../common/model/job.ts';
 import { add, amountOf, max, type Resources } from '../../../../common/model/resources.ts';
 import { parentPath, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatQuantity } from '../../../../common/schema/quantity.ts';
+import type { TierUse } from '../../allocator/tierCheck.ts';
 import {
   type QuotaValues,
   quotaAsked,

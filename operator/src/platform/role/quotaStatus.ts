@@ -1,9 +1,10 @@
-import type { TierUse } from '../../allocator/tierCheck.ts';
-import type { TierAmounts } from '../../allocator/types.ts';
 import { TIERS } from '../../../../common/model/job.ts';
 import { amountOf, type Resources, subtract } from '../../../../common/model/resources.ts';
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatQuantity, formatResources } from '../../../../common/schema/quantity.ts';
+import type { TierUse } from '../../allocator/tierCheck.ts';
+import type { TierAmounts } from '../../allocator/types.ts';
+import { formatWithZeros, shadowedBy } from '../../capacity/amountsInStatus.ts';
 import {
   type QuotaValues,
   quotaAsked,
@@ -12,7 +13,6 @@ import {
   unknownRole,
 } from '../../capacity/roleTable.ts';
 import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
-import { formatWithZeros, shadowedBy } from '../../capacity/amountsInStatus.ts';
 import { GuaranteeTree, type QuotaVerdict } from './judgeQuotas.ts';
 
 export interface QuotaFigures {

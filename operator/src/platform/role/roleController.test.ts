@@ -1,9 +1,14 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
-import { QUOTAS, type QuotaObject, ROLES, type RoleObject } from '../../../../common/schema/mezzoKinds.ts';
+import {
+  QUOTAS,
+  type QuotaObject,
+  ROLES,
+  type RoleObject,
+} from '../../../../common/schema/mezzoKinds.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
 import { createRoleController } from './roleController.ts';

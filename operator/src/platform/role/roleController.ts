@@ -1,15 +1,20 @@
-import { type TierUse, tierUseOf } from '../../allocator/tierCheck.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
-import type { WorkResult } from '../../runtime/workQueue.ts';
-import { QUOTAS, type QuotaObject, ROLES, type RoleObject } from '../../../../common/schema/mezzoKinds.ts';
+import {
+  QUOTAS,
+  type QuotaObject,
+  ROLES,
+  type RoleObject,
+} from '../../../../common/schema/mezzoKinds.ts';
+import { type TierUse, tierUseOf } from '../../allocator/tierCheck.ts';
 import { ledgerOf } from '../../capacity/ledger.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
-import { isoTime } from '../../runtime/rules/conditions.ts';
 import { rememberFor } from '../../runtime/rememberFor.ts';
+import { isoTime } from '../../runtime/rules/conditions.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
+import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
 import { isDecided, judgeQuotas, type QuotaVerdict } from './judgeQuotas.ts';
 import { quotaStatus } from './quotaStatus.ts';

@@ -1,10 +1,16 @@
-import { amountOf, isEmpty, type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
+import {
+  amountOf,
+  isEmpty,
+  type Resources,
+  subtract,
+  sumOf,
+} from '../../../../common/model/resources.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
+import { formatWithZeros, shadowedBy } from '../../capacity/amountsInStatus.ts';
 import type { Amounts, RoleView } from '../../capacity/roleView.ts';
 import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
-import { formatWithZeros, shadowedBy } from '../../capacity/amountsInStatus.ts';
 
 type RoleStatus = NonNullable<RoleObject['status']>;
 

@@ -1,5 +1,8 @@
 import type { KubeApi, KubeObject, ObjectKey } from '../../../../common/ports/kubeApi.ts';
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from '../../../../common/schema/kubeKinds.ts';
+import {
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+} from '../../../../common/schema/kubeKinds.ts';
 import { findObject } from '../../runtime/findObject.ts';
 import {
   type ClaimedVolume,

@@ -1,12 +1,16 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
+import type { KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
+import {
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+  PODS,
+} from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { RESERVATIONS, type ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { ANNOTATION } from '../../../../common/model/labels.ts';
-import type { KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, PODS } from '../../../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { RESERVATIONS, type ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
 import { UNACKNOWLEDGED } from '../operationRecords.ts';
 import { volumeObject } from '../planVolume.ts';
 import { DESTROYED, FOLDER_MADE } from '../volumeObjects.ts';

@@ -9,10 +9,20 @@ import {
   type ResourceRef,
 } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
-import type { WorkResult } from '../../runtime/workQueue.ts';
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import {
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+  PODS,
+} from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { API_VERSION, RESERVATIONS, type ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
+import {
+  API_VERSION,
+  RESERVATIONS,
+  type ReservationObject,
+} from '../../../../common/schema/mezzoKinds.ts';
+import type { WorkResult } from '../../runtime/workQueue.ts';
+import type { World } from '../../runtime/world.ts';
+import { isTaskPod, taskViewOf } from '../../tasks/taskView.ts';
 import { recordsOn, UNACKNOWLEDGED } from '../operationRecords.ts';
 import {
   DESTROYED,
@@ -22,8 +32,6 @@ import {
   VOLUME_FINALIZER,
   volumeSize,
 } from '../volumeObjects.ts';
-import type { World } from '../../runtime/world.ts';
-import { isTaskPod, taskViewOf } from '../../tasks/taskView.ts';
 import type { PersistentVolumeObject } from './claims.ts';
 import { ensureClaim } from './ensureClaim.ts';
 import { folderPod, type VolumeConfig } from './folderPod.ts';

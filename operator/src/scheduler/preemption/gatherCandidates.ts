@@ -3,8 +3,8 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import type { CapacityHold } from '../../capacity/capacityHold.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { byUrgency } from '../../placement/decideMatch.ts';
-import { preemptsFromMs } from '../mayPreempt.ts';
 import type { World } from '../../runtime/world.ts';
+import { preemptsFromMs } from '../mayPreempt.ts';
 import { findJob, isOpen } from './records.ts';
 
 /** A job with this many open preemptions starts no more. */

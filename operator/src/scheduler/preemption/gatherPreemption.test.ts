@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { rolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup, Tier } from '../../../../common/model/job.ts';
+import { RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { evictionCheck } from './gatherPreemption.ts';
 

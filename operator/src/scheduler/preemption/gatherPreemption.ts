@@ -1,4 +1,7 @@
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import { isEmpty, type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
 import { clusterRoomOf } from '../../allocator/guaranteeCheck.ts';
+import type { OutstandingOffer } from '../../allocator/offerBook.ts';
 import { ruleFor } from '../../allocator/preemption/rules.ts';
 import type {
   PreemptionAgent,
@@ -7,11 +10,6 @@ import type {
 } from '../../allocator/preemption/types.ts';
 import { consumptionWithoutOffers } from '../../allocator/quotaCheck.ts';
 import type { Allocation, AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
-import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import { isEmpty, type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
-import type { OutstandingOffer } from '../../allocator/offerBook.ts';
-import { PlacementRules } from '../../placement/podRules/placementRules.ts';
-import type { SeenCluster } from '../../placement/podRules/seen.ts';
 import type { CapacityHold } from '../../capacity/capacityHold.ts';
 import type { PodPlaces } from '../../capacity/podPlaces.ts';
 import { reservedForOthers } from '../../capacity/reservedForOthers.ts';
@@ -23,6 +21,8 @@ import {
 } from '../../capacity/snapshot.ts';
 import { brokenConstraint } from '../../placement/constraints.ts';
 import { groupPlacement } from '../../placement/groupPlacement.ts';
+import { PlacementRules } from '../../placement/podRules/placementRules.ts';
+import type { SeenCluster } from '../../placement/podRules/seen.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Claim } from './records.ts';
 

@@ -1,12 +1,17 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { ControllersByHand } from '../../../../test/support/controllers.ts';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { OperatorWorld, RUNNING } from '../../../../test/support/operatorWorld.ts';
 import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
 import { type KubeApi, KubeApiError, type KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS, NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { QUOTAS, ROLES, SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import {
+  QUOTAS,
+  ROLES,
+  SERVICE_JOBS,
+  type ServiceJobObject,
+} from '../../../../common/schema/mezzoKinds.ts';
+import { ControllersByHand } from '../../../../test/support/controllers.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { OperatorWorld, RUNNING } from '../../../../test/support/operatorWorld.ts';
 import { PodPlaces } from '../../capacity/podPlaces.ts';
 import { holdsOf } from './records.ts';
 

@@ -1,12 +1,16 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { ControllersByHand } from '../../../../test/support/controllers.ts';
-import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { ended, OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
 import { type KubeApi, KubeApiError, type KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { ADHOC_JOBS, type AdhocJobObject, API_VERSION } from '../../../../common/schema/mezzoKinds.ts';
+import {
+  ADHOC_JOBS,
+  type AdhocJobObject,
+  API_VERSION,
+} from '../../../../common/schema/mezzoKinds.ts';
+import { ControllersByHand } from '../../../../test/support/controllers.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { ended, OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 
 let clock: FakeClock;

@@ -8,8 +8,8 @@ import { MAX_REPORTED_PODS } from '../../../../common/schema/http/reportBounds.t
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
-import { isoTime } from '../../runtime/rules/conditions.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
+import { isoTime } from '../../runtime/rules/conditions.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';

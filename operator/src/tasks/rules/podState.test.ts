@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import { type PodView, taskStateOf } from './podState.ts';
 import type { TaskState } from '../../../../common/model/taskState.ts';
+import { type PodView, taskStateOf } from './podState.ts';
 
 const POD: PodView = { phase: 'Pending', ready: false, containersStarted: false, annotations: {} };
 

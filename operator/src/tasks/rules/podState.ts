@@ -1,6 +1,6 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import { CONTAINER_UNKNOWN, type PodFailure, podFailureOf } from './podFailure.ts';
 import type { TaskState } from '../../../../common/model/taskState.ts';
+import { CONTAINER_UNKNOWN, type PodFailure, podFailureOf } from './podFailure.ts';
 
 /** Values of the intent annotation, written before the deletion, and the task state each one means. */
 export const INTENT_STATES = {

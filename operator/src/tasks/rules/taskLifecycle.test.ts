@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { TASK_STATES, type TaskState } from '../../../../common/model/taskState.ts';
 import {
   EFFECT_ORDER,
   hasTimedOut,
@@ -7,7 +8,6 @@ import {
   step,
   type Target,
 } from './taskLifecycle.ts';
-import { TASK_STATES, type TaskState } from '../../../../common/model/taskState.ts';
 
 // The whole table once more, by hand: from > targets. "X>Y" means asked for X, entered Y.
 const ALLOWED: Readonly<Record<TaskState, string>> = {

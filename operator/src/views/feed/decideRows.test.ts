@@ -1,7 +1,11 @@
 import { expect, test } from '@jest/globals';
-import { taskPod } from '../../../../test/support/operatorWorld.ts';
 import { agentId, frameworkId, offerId, rolePath } from '../../../../common/model/ids.ts';
-import { FEED_COLUMNS, type FeedSums, type FeedTable } from '../../../../common/schema/http/feed.ts';
+import {
+  FEED_COLUMNS,
+  type FeedSums,
+  type FeedTable,
+} from '../../../../common/schema/http/feed.ts';
+import { taskPod } from '../../../../test/support/operatorWorld.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import {
   adhocJobRow,

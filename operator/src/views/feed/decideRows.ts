@@ -1,4 +1,3 @@
-import type { RoleSpec } from '../../allocator/types.ts';
 import { type Resources, resources, sumOf } from '../../../../common/model/resources.ts';
 import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts';
 import type {
@@ -10,9 +9,10 @@ import type {
   ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
+import type { RoleSpec } from '../../allocator/types.ts';
 import type { AgentFigures } from '../../capacity/snapshot.ts';
-import { ZONE } from '../../placement/jobPlaces.ts';
 import type { Offer } from '../../offers/types.ts';
+import { ZONE } from '../../placement/jobPlaces.ts';
 import { type TaskView, timeOf } from '../../tasks/taskView.ts';
 
 // Builds the rows of the feed from the objects they show. Readers see these rows change with their objects.

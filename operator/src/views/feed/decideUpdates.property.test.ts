@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import * as fc from '../../../../test/support/fastCheck.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import * as fc from '../../../../test/support/fastCheck.ts';
 import { allRows, decideUpdates, type TableUpdate } from './decideUpdates.ts';
 import type { FeedAccess } from './feedAccess.ts';
 import { FeedHistory } from './feedChanges.ts';

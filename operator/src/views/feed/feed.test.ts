@@ -1,4 +1,7 @@
 import { beforeEach, expect, test } from '@jest/globals';
+import { FEED_COLUMNS, type FeedTable } from '../../../../common/schema/http/feed.ts';
+import { NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import { CRON_JOBS, ROLES, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import {
@@ -9,9 +12,6 @@ import {
   taskPod,
 } from '../../../../test/support/operatorWorld.ts';
 import { DEFAULT_CONFIG } from '../../manager/operatorConfig.ts';
-import { FEED_COLUMNS, type FeedTable } from '../../../../common/schema/http/feed.ts';
-import { NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
-import { CRON_JOBS, ROLES, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import { isoTime } from '../../runtime/rules/conditions.ts';
 import type { FeedRun } from './feedRun.ts';
 

@@ -1,9 +1,9 @@
 import { type CancelTimer, type Clock, sleep } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
-import { inSlices } from '../../runtime/inSlices.ts';
-import { notReadySinceMs } from '../../platform/agent/declareLost.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import type { SchedulingLoop } from '../../offers/scheduling.ts';
+import { notReadySinceMs } from '../../platform/agent/declareLost.ts';
+import { inSlices } from '../../runtime/inSlices.ts';
 import type { World } from '../../runtime/world.ts';
 import { AgentRows } from './agentRows.ts';
 import { type FeedChanges, FeedHistory } from './feedChanges.ts';

@@ -1,6 +1,10 @@
 import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
-import { AGENTS, FRAMEWORKS, type FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
-import { frameworkIdOf } from '../../mesos/state/gatherClusterView.ts';
+import {
+  AGENTS,
+  FRAMEWORKS,
+  type FrameworkObject,
+  frameworkIdOf,
+} from '../../../../common/schema/mezzoKinds.ts';
 import type { World } from '../../runtime/world.ts';
 import { frameworkRow } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';

@@ -1,7 +1,7 @@
 import type { KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
-import type { CacheReader } from '../../runtime/cache.ts';
 import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts';
 import { ADHOC_JOBS, CRON_JOBS, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
+import type { CacheReader } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
 import { adhocJobRow, cronJobRow, serviceJobRow } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';

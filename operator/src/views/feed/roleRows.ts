@@ -1,6 +1,6 @@
-import type { RoleSpec } from '../../allocator/types.ts';
 import { rolePath } from '../../../../common/model/ids.ts';
 import { ROLES } from '../../../../common/schema/mezzoKinds.ts';
+import type { RoleSpec } from '../../allocator/types.ts';
 import { DEFAULT_ROLE, type RoleTable, roleTableOf } from '../../capacity/roleTable.ts';
 import type { World } from '../../runtime/world.ts';
 import { roleRow } from './decideRows.ts';

@@ -1,9 +1,9 @@
 import type { ObjectKey } from '../../../../common/ports/kubeApi.ts';
-import { cacheKey } from '../../runtime/objectIndex.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
+import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
 import { isTaskPod, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { taskRow } from './decideRows.ts';

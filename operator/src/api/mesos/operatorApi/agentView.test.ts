@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { HttpNodeViews } from '../../../../../agent-daemonset/src/adapters/httpNodeViews.ts';
-import { AGENT_ACCOUNT, ApiHarness } from '../../../../../test/support/apiHarness.ts';
-import { silentLog } from '../../../../../test/support/frameworkHarness.ts';
-import { RUNNING, taskPod } from '../../../../../test/support/operatorWorld.ts';
+import type { AccessQuestion } from '../../../../../common/access/accessReview.ts';
 import { AGENT_VIEW_PATH, AgentViewReply } from '../../../../../common/schema/http/agentView.ts';
 import { PODS } from '../../../../../common/schema/kubeKinds.ts';
 import { createSystemClock } from '../../../../../common/system/systemClock.ts';
-import type { AccessQuestion } from '../../../../../common/access/accessReview.ts';
+import { AGENT_ACCOUNT, ApiHarness } from '../../../../../test/support/apiHarness.ts';
+import { silentLog } from '../../../../../test/support/frameworkHarness.ts';
+import { RUNNING, taskPod } from '../../../../../test/support/operatorWorld.ts';
 
 let api: ApiHarness;
 let rights: (question: AccessQuestion) => boolean;

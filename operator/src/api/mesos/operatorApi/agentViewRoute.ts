@@ -1,6 +1,9 @@
 import { type Request, type Response, Router } from 'express';
-import { BUCKETS, type ClusterView, type ViewedTask } from '../../../mesos/state/types.ts';
-import type { Principal } from '../../../mesos/frameworks/types.ts';
+import type { AccessQuestion } from '../../../../../common/access/accessReview.ts';
+import { ReviewUnavailable } from '../../../../../common/access/namespaces.ts';
+import { parseJson, readBody } from '../../../../../common/http/jsonBody.ts';
+import { limitOf } from '../../../../../common/http/rateLimit.ts';
+import type { Principal } from '../../../../../common/ports/access.ts';
 import {
   AGENT_VIEW_PATH,
   type AgentView,
@@ -10,15 +13,14 @@ import {
 } from '../../../../../common/schema/http/agentView.ts';
 import { faultOf } from '../../../../../common/schema/mesos/lenient.ts';
 import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
-import type { AccessQuestion } from '../../../../../common/access/accessReview.ts';
+import { BUCKETS, type ClusterView, type ViewedTask } from '../../../mesos/state/types.ts';
 import type { RouteContext } from '../../context.ts';
 import { methodNotAllowed, sendError } from '../../errors.ts';
-import { parseJson, readBody } from '../../../../../common/http/jsonBody.ts';
 import { reporter } from '../../routes/agent.ts';
-import { answeredElsewhere, createGuard, limitOf, tooManyRequests } from '../../routes/guard.ts';
+import { answeredElsewhere, createGuard, tooManyRequests } from '../../routes/guard.ts';
 import { rangesText, scalars } from './legacyResources.ts';
 import { legacyAgent } from './legacyState.ts';
-import { ReviewUnavailable, visibilityFor, visiblePart } from './visibility.ts';
+import { visibilityFor, visiblePart } from './visibility.ts';
 
 const REQUEST_BYTES = 64 * 1024;
 /** Most requests per second of one agent, which caches the replies for some seconds. */

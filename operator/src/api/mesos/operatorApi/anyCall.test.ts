@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { ApiHarness } from '../../../../../test/support/apiHarness.ts';
-import * as fc from '../../../../../test/support/fastCheck.ts';
-import { mutatedBytes, mutatedJson } from '../../../../../test/support/mutations.ts';
 import type { OperatorCallType } from '../../../../../common/schema/mesos/operatorCall.ts';
 import { OPERATOR_CALL_CODEC } from '../../../../../common/schema/mesos/operatorCodec.ts';
 import type { WireObject } from '../../../../../common/schema/mesos/proto/types.ts';
+import { ApiHarness } from '../../../../../test/support/apiHarness.ts';
+import * as fc from '../../../../../test/support/fastCheck.ts';
+import { mutatedBytes, mutatedJson } from '../../../../../test/support/mutations.ts';
 
 const AGENT = { agent_id: { value: 'node-1' } };
 const CPUS = { name: 'cpus', type: 'SCALAR', scalar: { value: 1 } };

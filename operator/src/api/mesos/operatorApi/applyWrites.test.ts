@@ -1,9 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
+import type { AccessQuestion } from '../../../../../common/access/accessReview.ts';
+import {
+  KubeApiError,
+  type KubeErrorCode,
+  type WriteOptions,
+} from '../../../../../common/ports/kubeApi.ts';
+import { FRAMEWORKS, ROLES } from '../../../../../common/schema/mezzoKinds.ts';
 import { decideWeights } from '../../../mesos/calls/decideWeights.ts';
 import type { PlannedWrite } from '../../../mesos/calls/types.ts';
-import { KubeApiError, type KubeErrorCode, type WriteOptions } from '../../../../../common/ports/kubeApi.ts';
-import { FRAMEWORKS, ROLES } from '../../../../../common/schema/mezzoKinds.ts';
-import type { AccessQuestion } from '../../../../../common/access/accessReview.ts';
 import { applyWrites, type Writer } from './applyWrites.ts';
 
 const WRITES: readonly PlannedWrite[] = [

@@ -1,5 +1,5 @@
-import type { Principal } from '../../../mesos/frameworks/types.ts';
-import type { CallRefusal, PlannedWrite } from '../../../mesos/calls/types.ts';
+import type { AccessQuestion, AccessReviewer } from '../../../../../common/access/accessReview.ts';
+import type { Principal } from '../../../../../common/ports/access.ts';
 import {
   isKubeError,
   type KubeApi,
@@ -7,7 +7,7 @@ import {
   type WriteOptions,
 } from '../../../../../common/ports/kubeApi.ts';
 import { OperatorError } from '../../../../../common/system/errors.ts';
-import type { AccessQuestion, AccessReviewer } from '../../../../../common/access/accessReview.ts';
+import type { CallRefusal, PlannedWrite } from '../../../mesos/calls/types.ts';
 
 export interface Writer {
   readonly kube: KubeApi;

@@ -1,9 +1,13 @@
 import { expect, test } from '@jest/globals';
+import {
+  KubeApiError,
+  type KubeObject,
+  type WriteOptions,
+} from '../../../../../common/ports/kubeApi.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../../test/support/frameworkHarness.ts';
 import type { WriteCall } from '../../../mesos/calls/planCall.ts';
 import type { WrittenCall } from '../../../mesos/calls/types.ts';
-import { KubeApiError, type KubeObject, type WriteOptions } from '../../../../../common/ports/kubeApi.ts';
 import type { RouteContext } from '../../context.ts';
 import { createCallWriter } from './callWriter.ts';
 

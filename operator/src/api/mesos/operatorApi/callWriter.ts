@@ -1,9 +1,9 @@
-import type { Principal } from '../../../mesos/frameworks/types.ts';
-import { planCall, type WriteCall } from '../../../mesos/calls/planCall.ts';
-import type { CallRefusal } from '../../../mesos/calls/types.ts';
 import { type BackOff, backOffMs } from '../../../../../common/model/backOff.ts';
+import type { Principal } from '../../../../../common/ports/access.ts';
 import { sleep } from '../../../../../common/ports/clock.ts';
 import type { OperatorCallType } from '../../../../../common/schema/mesos/operatorCall.ts';
+import { planCall, type WriteCall } from '../../../mesos/calls/planCall.ts';
+import type { CallRefusal } from '../../../mesos/calls/types.ts';
 import type { RouteContext } from '../../context.ts';
 import { applyWrites } from './applyWrites.ts';
 

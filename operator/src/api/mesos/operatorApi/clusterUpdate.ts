@@ -1,14 +1,14 @@
-import type { ClusterView, ViewedTask } from '../../../mesos/state/types.ts';
-import type { Principal } from '../../../mesos/frameworks/types.ts';
-import type { Clock } from '../../../../../common/ports/clock.ts';
-import { OPERATOR_EVENT_CODEC } from '../../../../../common/schema/mesos/operatorCodec.ts';
-import type { WireObject } from '../../../../../common/schema/mesos/proto/types.ts';
 import type { AccessReviewer } from '../../../../../common/access/accessReview.ts';
 import { JSON_TYPE, type WireType } from '../../../../../common/http/mediaType.ts';
 import { encodeJsonRecord, frameRecord } from '../../../../../common/http/recordIo.ts';
+import type { Principal } from '../../../../../common/ports/access.ts';
+import type { Clock } from '../../../../../common/ports/clock.ts';
+import { OPERATOR_EVENT_CODEC } from '../../../../../common/schema/mesos/operatorCodec.ts';
+import type { WireObject } from '../../../../../common/schema/mesos/proto/types.ts';
+import type { ClusterView, ViewedTask } from '../../../mesos/state/types.ts';
+import { packRecord, type StoredRecord, storedAsIs } from '../../streams/storedRecord.ts';
 import type { ClusterEvent } from './diffEvents.ts';
 import { jsonTexts } from './jsonTexts.ts';
-import { packRecord, type StoredRecord, storedAsIs } from '../../streams/storedRecord.ts';
 import {
   getAgents,
   getExecutors,

@@ -1,3 +1,4 @@
+import { equalJson } from '../../../../../common/model/hash.ts';
 import {
   BUCKETS,
   type ClusterView,
@@ -5,7 +6,6 @@ import {
   type ViewedFramework,
   type ViewedTask,
 } from '../../../mesos/state/types.ts';
-import { equalJson } from '../../../../../common/model/hash.ts';
 
 /** A change between two views of the cluster, as a Mesos event. */
 export type ClusterEvent =

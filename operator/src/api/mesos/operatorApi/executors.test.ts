@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
+import type { AccessReviewer } from '../../../../../common/access/accessReview.ts';
+import { ANNOTATION } from '../../../../../common/model/labels.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { RUNNING, taskPod } from '../../../../../test/support/operatorWorld.ts';
 import { viewedExecutors } from '../../../mesos/state/gatherExecutors.ts';
 import type { ClusterView } from '../../../mesos/state/types.ts';
-import { ANNOTATION } from '../../../../../common/model/labels.ts';
-import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
-import type { AccessReviewer } from '../../../../../common/access/accessReview.ts';
 import { getExecutors } from './v1.ts';
 import { visibilityFor, visiblePart } from './visibility.ts';
 

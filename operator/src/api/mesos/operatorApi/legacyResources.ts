@@ -1,8 +1,8 @@
-import type { Holding } from '../../../mesos/state/types.ts';
-import type { PortRange } from '../../../mesos/frameworks/pod/podConfig.ts';
-import { joined } from '../../../mesos/frameworks/pod/portRanges.ts';
 import { add, type Resources } from '../../../../../common/model/resources.ts';
 import { scalarFromAmount } from '../../../../../common/schema/mesos/resource.ts';
+import type { PortRange } from '../../../mesos/frameworks/pod/podConfig.ts';
+import { joined } from '../../../mesos/frameworks/pod/portRanges.ts';
+import type { Holding } from '../../../mesos/state/types.ts';
 
 /** Scalar resources by name, in Mesos's units. */
 export type Scalars = { readonly [name: string]: number };

@@ -1,3 +1,6 @@
+import { subtract, sumOf } from '../../../../../common/model/resources.ts';
+import type { MesosTaskState } from '../../../../../common/schema/mesos/event.ts';
+import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
 import {
   BUCKETS,
   type ClusterView,
@@ -7,9 +10,6 @@ import {
   type ViewedTask,
 } from '../../../mesos/state/types.ts';
 import { indexOf } from '../../../mesos/state/viewIndex.ts';
-import { subtract, sumOf } from '../../../../../common/model/resources.ts';
-import type { MesosTaskState } from '../../../../../common/schema/mesos/event.ts';
-import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
 import { quantities, scalars, together, written } from './legacyResources.ts';
 import { AGENT_CAPABILITIES, type MasterFacts } from './masterFacts.ts';
 import { agentResources, heldResources, inBothForms } from './wireResources.ts';

@@ -1,9 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import type { ApiHarness } from '../../../../../test/support/apiHarness.ts';
-import {
-  type OperatorApiHarness,
-  startOperatorApi,
-} from '../../../../../test/support/operatorApiHarness.ts';
+import type { AccessQuestion } from '../../../../../common/access/accessReview.ts';
 import type { ResourceRef } from '../../../../../common/ports/kubeApi.ts';
 import {
   FRAMEWORKS,
@@ -12,7 +8,11 @@ import {
   RESERVATIONS,
   ROLES,
 } from '../../../../../common/schema/mezzoKinds.ts';
-import type { AccessQuestion } from '../../../../../common/access/accessReview.ts';
+import type { ApiHarness } from '../../../../../test/support/apiHarness.ts';
+import {
+  type OperatorApiHarness,
+  startOperatorApi,
+} from '../../../../../test/support/operatorApiHarness.ts';
 
 let harness: OperatorApiHarness;
 let api: ApiHarness;

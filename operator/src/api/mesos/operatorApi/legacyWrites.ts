@@ -1,14 +1,18 @@
 import { type Request, type RequestHandler, type Response, Router } from 'express';
-import type { Principal } from '../../../mesos/frameworks/types.ts';
-import type { WriteCall } from '../../../mesos/calls/planCall.ts';
+import { ReviewUnavailable } from '../../../../../common/access/namespaces.ts';
+import { parseJson, readBody } from '../../../../../common/http/jsonBody.ts';
+import { limitOf } from '../../../../../common/http/rateLimit.ts';
 import { ok, type Result, refuse } from '../../../../../common/model/result.ts';
-import { type OperatorCallType, parseOperatorCall } from '../../../../../common/schema/mesos/operatorCall.ts';
+import type { Principal } from '../../../../../common/ports/access.ts';
+import {
+  type OperatorCallType,
+  parseOperatorCall,
+} from '../../../../../common/schema/mesos/operatorCall.ts';
+import type { WriteCall } from '../../../mesos/calls/planCall.ts';
 import type { RouteContext } from '../../context.ts';
 import { methodNotAllowed, sendError } from '../../errors.ts';
-import { parseJson, readBody } from '../../../../../common/http/jsonBody.ts';
-import { answeredElsewhere, createGuard, limitOf, tooManyRequests } from '../../routes/guard.ts';
+import { answeredElsewhere, createGuard, tooManyRequests } from '../../routes/guard.ts';
 import { type CallWriter, statusOfWrite } from './callWriter.ts';
-import { ReviewUnavailable } from './visibility.ts';
 
 /**
  * The write endpoints of a Mesos master that are older than its operator API. Each is translated into a call of that API

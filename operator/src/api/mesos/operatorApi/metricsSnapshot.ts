@@ -1,3 +1,6 @@
+import { systemFigures } from '../../../../../common/http/systemFigures.ts';
+import { add, type Resources, sumOf } from '../../../../../common/model/resources.ts';
+import { scalarFromAmount } from '../../../../../common/schema/mesos/resource.ts';
 import {
   BUCKETS,
   type ClusterView,
@@ -6,9 +9,6 @@ import {
   type ViewedFramework,
   type ViewedRole,
 } from '../../../mesos/state/types.ts';
-import { add, type Resources, sumOf } from '../../../../../common/model/resources.ts';
-import { scalarFromAmount } from '../../../../../common/schema/mesos/resource.ts';
-import { systemFigures } from '../../../../../common/http/systemFigures.ts';
 
 export interface SnapshotInput {
   /** The whole cluster, used for totals, which any authenticated caller may see. */

@@ -1,19 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { ApiHarness, type RawStream, until } from '../../../../../test/support/apiHarness.ts';
-import { clusterOf } from '../../../../../test/support/clusterOf.ts';
-import { launchOf, silentLog, taskInfo } from '../../../../../test/support/frameworkHarness.ts';
-import { nodeOf, RUNNING, taskPod } from '../../../../../test/support/operatorWorld.ts';
-import { createUsageBoard } from '../../../capacity/usage.ts';
-import { departedTasks } from '../../../mesos/state/departedTasks.ts';
-import type {
-  ClusterListener,
-  ClusterView,
-  ViewedTask,
-} from '../../../mesos/state/types.ts';
-import type { AccessVerdict } from '../../../mesos/frameworks/types.ts';
+import type { AccessQuestion } from '../../../../../common/access/accessReview.ts';
 import { frameworkId } from '../../../../../common/model/ids.ts';
+import type { AccessVerdict } from '../../../../../common/ports/access.ts';
 import type { KubeObject, ResourceRef } from '../../../../../common/ports/kubeApi.ts';
-import { Cache } from '../../../runtime/cache.ts';
 import { NODES, PODS } from '../../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import {
@@ -29,7 +18,14 @@ import {
   QUOTAS,
   ROLES,
 } from '../../../../../common/schema/mezzoKinds.ts';
-import type { AccessQuestion } from '../../../../../common/access/accessReview.ts';
+import { ApiHarness, type RawStream, until } from '../../../../../test/support/apiHarness.ts';
+import { clusterOf } from '../../../../../test/support/clusterOf.ts';
+import { launchOf, silentLog, taskInfo } from '../../../../../test/support/frameworkHarness.ts';
+import { nodeOf, RUNNING, taskPod } from '../../../../../test/support/operatorWorld.ts';
+import { createUsageBoard } from '../../../capacity/usage.ts';
+import { departedTasks } from '../../../mesos/state/departedTasks.ts';
+import type { ClusterListener, ClusterView, ViewedTask } from '../../../mesos/state/types.ts';
+import { Cache } from '../../../runtime/cache.ts';
 
 let api: ApiHarness;
 let rights: (question: AccessQuestion, who: string) => boolean;

@@ -1,7 +1,7 @@
-import type { ClusterListener, ClusterView } from '../../../mesos/state/types.ts';
-import type { WrittenCall } from '../../../mesos/calls/types.ts';
-import type { KubeApi } from '../../../../../common/ports/kubeApi.ts';
 import type { AccessReviewer } from '../../../../../common/access/accessReview.ts';
+import type { KubeApi } from '../../../../../common/ports/kubeApi.ts';
+import type { WrittenCall } from '../../../mesos/calls/types.ts';
+import type { ClusterListener, ClusterView } from '../../../mesos/state/types.ts';
 import type { MasterFacts } from './masterFacts.ts';
 
 /** Options of the read endpoints and the operator API. */

@@ -1,5 +1,5 @@
-import type { ClusterView } from '../../../mesos/state/types.ts';
 import type { Resources } from '../../../../../common/model/resources.ts';
+import type { ClusterView } from '../../../mesos/state/types.ts';
 import { quantities } from './legacyResources.ts';
 
 const scalarMap = (of: Resources): object =>

@@ -1,8 +1,8 @@
 import type { ServerResponse } from 'node:http';
-import type { ClusterView } from '../../../mesos/state/types.ts';
-import type { Principal } from '../../../mesos/frameworks/types.ts';
-import type { RouteContext } from '../../context.ts';
 import { markPartial } from '../../../../../common/http/markPartial.ts';
+import type { Principal } from '../../../../../common/ports/access.ts';
+import type { ClusterView } from '../../../mesos/state/types.ts';
+import type { RouteContext } from '../../context.ts';
 import { visibilityFor, visiblePart } from './visibility.ts';
 
 export interface Reading {

@@ -1,13 +1,9 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import type { AccessQuestion } from '../../../../../common/access/accessReview.ts';
+import type { AccessVerdict } from '../../../../../common/ports/access.ts';
 import { ApiHarness } from '../../../../../test/support/apiHarness.ts';
 import { AN_AGENT } from '../../../../../test/support/clusterOf.ts';
-import type {
-  ClusterView,
-  ViewedFramework,
-  ViewedTask,
-} from '../../../mesos/state/types.ts';
-import type { AccessVerdict } from '../../../mesos/frameworks/types.ts';
-import type { AccessQuestion } from '../../../../../common/access/accessReview.ts';
+import type { ClusterView, ViewedFramework, ViewedTask } from '../../../mesos/state/types.ts';
 
 const GIB = 2 ** 30;
 

@@ -1,7 +1,7 @@
-import type { ClusterView } from '../../../mesos/state/types.ts';
 import type { OperatorCallType } from '../../../../../common/schema/mesos/operatorCall.ts';
 import type { WireObject } from '../../../../../common/schema/mesos/proto/types.ts';
 import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
+import type { ClusterView } from '../../../mesos/state/types.ts';
 import { wireMaintenanceStatus, wireSchedule } from './maintenanceWire.ts';
 import type { MasterFacts } from './masterFacts.ts';
 import { wireQuota, wireWeights } from './quotaWire.ts';

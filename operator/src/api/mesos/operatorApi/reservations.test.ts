@@ -1,4 +1,10 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { ANNOTATION } from '../../../../../common/model/labels.ts';
+import type { ResourceRef } from '../../../../../common/ports/kubeApi.ts';
+import { PODS } from '../../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import { parseOperatorCall } from '../../../../../common/schema/mesos/operatorCall.ts';
+import { RESERVATIONS } from '../../../../../common/schema/mezzoKinds.ts';
 import type { ApiHarness } from '../../../../../test/support/apiHarness.ts';
 import { AN_AGENT } from '../../../../../test/support/clusterOf.ts';
 import {
@@ -7,12 +13,6 @@ import {
 } from '../../../../../test/support/operatorApiHarness.ts';
 import { RUNNING, taskPod } from '../../../../../test/support/operatorWorld.ts';
 import { planCall, type WriteCall } from '../../../mesos/calls/planCall.ts';
-import { ANNOTATION } from '../../../../../common/model/labels.ts';
-import type { ResourceRef } from '../../../../../common/ports/kubeApi.ts';
-import { PODS } from '../../../../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
-import { parseOperatorCall } from '../../../../../common/schema/mesos/operatorCall.ts';
-import { RESERVATIONS } from '../../../../../common/schema/mezzoKinds.ts';
 
 let harness: OperatorApiHarness;
 let api: ApiHarness;

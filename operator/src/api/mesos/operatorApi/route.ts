@@ -1,28 +1,31 @@
 import { type Request, type Response, Router } from 'express';
-import type { Principal } from '../../../mesos/frameworks/types.ts';
-import type { WriteCall } from '../../../mesos/calls/planCall.ts';
-import { parseOperatorCall, parseOperatorProtoCall } from '../../../../../common/schema/mesos/operatorCall.ts';
+import { ReviewUnavailable } from '../../../../../common/access/namespaces.ts';
+import {
+  JSON_TYPE,
+  PROTOBUF_TYPE,
+  replyType,
+  type WireType,
+} from '../../../../../common/http/mediaType.ts';
+import type { RateLimit } from '../../../../../common/http/rateLimit.ts';
+import { limitOf } from '../../../../../common/http/rateLimit.ts';
+import type { Principal } from '../../../../../common/ports/access.ts';
+import {
+  parseOperatorCall,
+  parseOperatorProtoCall,
+} from '../../../../../common/schema/mesos/operatorCall.ts';
 import { OPERATOR_REPLY_CODEC } from '../../../../../common/schema/mesos/operatorCodec.ts';
 import type { WireObject } from '../../../../../common/schema/mesos/proto/types.ts';
+import type { WriteCall } from '../../../mesos/calls/planCall.ts';
 import type { RouteContext } from '../../context.ts';
-import { countStream } from '../../streams/countStream.ts';
 import { methodNotAllowed, sendError } from '../../errors.ts';
-import { JSON_TYPE, PROTOBUF_TYPE, replyType, type WireType } from '../../../../../common/http/mediaType.ts';
-import type { RateLimit } from '../../../../../common/http/rateLimit.ts';
 import { readCall } from '../../readCall.ts';
-import {
-  answeredElsewhere,
-  createGuard,
-  type Guard,
-  limitOf,
-  tooManyRequests,
-} from '../../routes/guard.ts';
+import { answeredElsewhere, createGuard, type Guard, tooManyRequests } from '../../routes/guard.ts';
+import { countStream } from '../../streams/countStream.ts';
 import { type CallWriter, statusOfWrite } from './callWriter.ts';
 import { metricsSnapshot } from './metricsSnapshot.ts';
 import { readFor } from './reading.ts';
 import { isRead, type ReadCall, replyTo } from './replies.ts';
 import type { Subscribers } from './subscribers.ts';
-import { ReviewUnavailable } from './visibility.ts';
 
 const PATHS = ['/api/v1', '/master/api/v1'];
 /**

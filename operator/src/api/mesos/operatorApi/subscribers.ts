@@ -1,21 +1,17 @@
 import type { ServerResponse } from 'node:http';
-import type {
-  ClusterListener,
-  ClusterView,
-  ViewedTask,
-} from '../../../mesos/state/types.ts';
-import type { Principal } from '../../../mesos/frameworks/types.ts';
+import type { AccessReviewer } from '../../../../../common/access/accessReview.ts';
+import { ReviewUnavailable } from '../../../../../common/access/namespaces.ts';
+import { markPartial } from '../../../../../common/http/markPartial.ts';
+import type { WireType } from '../../../../../common/http/mediaType.ts';
+import type { Principal } from '../../../../../common/ports/access.ts';
 import { type CancelTimer, type Clock, sleep } from '../../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../../common/ports/logger.ts';
 import type { WireObject } from '../../../../../common/schema/mesos/proto/types.ts';
-import type { AccessReviewer } from '../../../../../common/access/accessReview.ts';
-import { markPartial } from '../../../../../common/http/markPartial.ts';
-import type { WireType } from '../../../../../common/http/mediaType.ts';
-import { ClusterUpdate, type ObservedChange, recordOf } from './clusterUpdate.ts';
-import { diffEvents } from './diffEvents.ts';
+import type { ClusterListener, ClusterView, ViewedTask } from '../../../mesos/state/types.ts';
 import { type StoredRecord, storedAsIs } from '../../streams/storedRecord.ts';
 import { type StreamReader, StreamReaders } from '../../streams/streamReaders.ts';
-import { ReviewUnavailable } from './visibility.ts';
+import { ClusterUpdate, type ObservedChange, recordOf } from './clusterUpdate.ts';
+import { diffEvents } from './diffEvents.ts';
 
 export interface SubscribersOptions {
   readonly clock: Clock;

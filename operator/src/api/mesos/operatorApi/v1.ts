@@ -1,3 +1,7 @@
+import { sumOf } from '../../../../../common/model/resources.ts';
+import { ipToMesosInt } from '../../../../../common/schema/mesos/event.ts';
+import type { WireObject } from '../../../../../common/schema/mesos/proto/types.ts';
+import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
 import {
   BUCKETS,
   type ClusterView,
@@ -8,10 +12,6 @@ import {
   type ViewedTask,
 } from '../../../mesos/state/types.ts';
 import { indexOf } from '../../../mesos/state/viewIndex.ts';
-import { sumOf } from '../../../../../common/model/resources.ts';
-import { ipToMesosInt } from '../../../../../common/schema/mesos/event.ts';
-import type { WireObject } from '../../../../../common/schema/mesos/proto/types.ts';
-import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
 import { scalars } from './legacyResources.ts';
 import { AGENT_CAPABILITIES, type MasterFacts } from './masterFacts.ts';
 import { heldResources, inBothForms, totalResources } from './wireResources.ts';

@@ -1,9 +1,10 @@
-import type {
-  ClusterView,
-  ViewedFramework,
-  ViewedTask,
-} from '../../../mesos/state/types.ts';
-import type { AccessVerdict, Principal } from '../../../mesos/frameworks/types.ts';
+import type { AccessQuestion, AccessReviewer } from '../../../../../common/access/accessReview.ts';
+import {
+  isAllowed,
+  namespacesOf,
+  ReviewUnavailable,
+} from '../../../../../common/access/namespaces.ts';
+import type { AccessVerdict, Principal } from '../../../../../common/ports/access.ts';
 import { PODS } from '../../../../../common/schema/kubeKinds.ts';
 import {
   AGENTS,
@@ -13,7 +14,7 @@ import {
   QUOTAS,
   ROLES,
 } from '../../../../../common/schema/mezzoKinds.ts';
-import type { AccessQuestion, AccessReviewer } from '../../../../../common/access/accessReview.ts';
+import type { ClusterView, ViewedFramework, ViewedTask } from '../../../mesos/state/types.ts';
 
 /**
  * The objects that a caller may see: everything it may list with kubectl, plus its own frameworks.
@@ -30,14 +31,6 @@ export interface Visibility {
   /** The caller may list every kind, in all namespaces. */
   readonly isWhole: boolean;
 }
-
-/**
- * Maximum number of namespaces checked per request. Tasks in any further namespace are visible only
- * to callers who may list all namespaces.
- */
-const MAX_NAMESPACES = 256;
-
-export class ReviewUnavailable extends Error {}
 
 /**
  * Determines which objects `principal` may list. Throws `ReviewUnavailable` if permissions cannot
@@ -81,34 +74,6 @@ export async function visibilityFor(
     allWindows,
     isWhole: all.every(Boolean) && frameworks.seen === '*' && tasks.seen === '*',
   };
-}
-
-export function isAllowed(verdict: AccessVerdict): boolean {
-  if (verdict.kind === 'unavailable') throw new ReviewUnavailable(verdict.message);
-  return verdict.kind === 'allowed';
-}
-
-/**
- * Returns the namespaces in which the caller may list a resource. Only the first `maxNamespaces`
- * namespaces of `things` are checked.
- */
-export async function namespacesOf(
-  group: string,
-  resource: string,
-  things: readonly { readonly namespace: string | undefined }[],
-  may: (question: AccessQuestion) => Promise<boolean>,
-  maxNamespaces = MAX_NAMESPACES,
-): Promise<{ readonly sees: (namespace: string) => boolean; readonly seen: unknown }> {
-  if (await may({ group, resource, verb: 'list' })) return { sees: () => true, seen: '*' };
-  const namespaces = [...new Set(things.flatMap((item) => item.namespace ?? []))].slice(
-    0,
-    maxNamespaces,
-  );
-  const verdicts = await Promise.all(
-    namespaces.map((namespace) => may({ group, resource, verb: 'list', namespace })),
-  );
-  const seen = new Set(namespaces.filter((_one, index) => verdicts[index]));
-  return { sees: (namespace) => seen.has(namespace), seen: [...seen].toSorted() };
 }
 
 /**

@@ -1,10 +1,14 @@
 import { expect, test } from '@jest/globals';
-import { clusterOf } from '../../../../../test/support/clusterOf.ts';
-import { FakeClock } from '../../../../../test/support/fakeClock.ts';
-import { FrameworkHarness, launchOf, taskInfo } from '../../../../../test/support/frameworkHarness.ts';
-import type { ViewedAgent } from '../../../mesos/state/types.ts';
 import { frameworkId } from '../../../../../common/model/ids.ts';
 import { RESERVATIONS } from '../../../../../common/schema/mezzoKinds.ts';
+import { clusterOf } from '../../../../../test/support/clusterOf.ts';
+import { FakeClock } from '../../../../../test/support/fakeClock.ts';
+import {
+  FrameworkHarness,
+  launchOf,
+  taskInfo,
+} from '../../../../../test/support/frameworkHarness.ts';
+import type { ViewedAgent } from '../../../mesos/state/types.ts';
 import { legacyState } from './legacyState.ts';
 import type { MasterFacts } from './masterFacts.ts';
 import { agentResources } from './wireResources.ts';

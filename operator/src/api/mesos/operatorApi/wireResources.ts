@@ -1,12 +1,8 @@
-import type {
-  Holding,
-  ViewedAgent,
-  ViewedReservation,
-} from '../../../mesos/state/types.ts';
-import type { PortRange } from '../../../mesos/frameworks/pod/podConfig.ts';
-import { PORTS } from '../../../mesos/frameworks/pod/ports.ts';
 import { min, type Resources, subtract, sumOf } from '../../../../../common/model/resources.ts';
 import { scalarFromAmount } from '../../../../../common/schema/mesos/resource.ts';
+import type { PortRange } from '../../../mesos/frameworks/pod/podConfig.ts';
+import { PORTS } from '../../../mesos/frameworks/pod/ports.ts';
+import type { Holding, ViewedAgent, ViewedReservation } from '../../../mesos/state/types.ts';
 
 /** A Mesos `Resource` of the operator API, with its full reservations. */
 export interface FullResource {

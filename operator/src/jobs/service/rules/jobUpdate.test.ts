@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
+import { TASK_STATES } from '../../../../../common/model/taskState.ts';
 import * as fc from '../../../../../test/support/fastCheck.ts';
 import { decideJobUpdate, type UpdateInput, type UpdateInstance } from './jobUpdate.ts';
-import { TASK_STATES } from '../../../../../common/model/taskState.ts';
 
 const NOW = 1_000_000;
 const NONE: ReadonlySet<number> = new Set();

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { backOffMs } from '../../../../../common/model/backOff.ts';
-import { DEFAULT_BACKOFF, isFlap } from './flapping.ts';
 import type { TerminalState } from '../../../../../common/model/taskState.ts';
+import { DEFAULT_BACKOFF, isFlap } from './flapping.ts';
 
 describe('flapping', () => {
   test.each([

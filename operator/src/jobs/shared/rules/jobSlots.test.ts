@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
+import { isTerminal, TASK_STATES, type TaskState } from '../../../../../common/model/taskState.ts';
 import * as fc from '../../../../../test/support/fastCheck.ts';
 import { DEFAULT_BACKOFF } from './flapping.ts';
 import { decideSlots } from './jobSlots.ts';
 import type { SlotPod, SlotsInput } from './slots.ts';
-import { isTerminal, TASK_STATES, type TaskState } from '../../../../../common/model/taskState.ts';
 
 const JOB = 'u1';
 const NOW = 10_000_000;

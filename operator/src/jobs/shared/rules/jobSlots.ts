@@ -1,7 +1,9 @@
 import { backOffMs } from '../../../../../common/model/backOff.ts';
-import { isFlap } from './flapping.ts';
 import { decodeIndexRanges, encodeIndexRanges } from '../../../../../common/model/indexRanges.ts';
+import type { PendingSlot } from '../../../../../common/model/job.ts';
+import { isTerminal } from '../../../../../common/model/taskState.ts';
 import { firstNumbers } from '../../service/rules/instanceNumbers.ts';
+import { isFlap } from './flapping.ts';
 import { releaseAtMs } from './slotRelease.ts';
 import {
   type Ended,
@@ -11,17 +13,6 @@ import {
   type SlotPod,
   type SlotsInput,
 } from './slots.ts';
-import { isTerminal } from '../../../../../common/model/taskState.ts';
-
-export interface PendingSlot {
-  readonly instance: number;
-  readonly generation: number;
-  /** The task is THROTTLED until then; absent: PENDING now. */
-  readonly notBeforeMs?: number;
-  /** To be written to the new Pod's annotations. */
-  readonly flaps: number;
-  readonly failures: number;
-}
 
 export type KillWhy =
   | 'OtherJob'

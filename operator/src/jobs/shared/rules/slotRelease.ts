@@ -1,3 +1,4 @@
+import { isTerminal } from '../../../../../common/model/taskState.ts';
 import {
   type Ended,
   hasInstance,
@@ -6,7 +7,6 @@ import {
   type SlotPod,
   type SlotsInput,
 } from './slots.ts';
-import { isTerminal } from '../../../../../common/model/taskState.ts';
 
 /**
  * When a dead Pod may be deleted with its finalizer; undefined while an event must come first.

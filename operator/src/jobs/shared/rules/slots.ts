@@ -1,5 +1,5 @@
-import type { BackoffPolicy } from './flapping.ts';
 import type { TaskState } from '../../../../../common/model/taskState.ts';
+import type { BackoffPolicy } from './flapping.ts';
 
 /** One Pod of a job, seen as the occupant of a slot. */
 export interface SlotPod {

@@ -1,14 +1,14 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { frameworkId, rolePath } from '../../../../../common/model/ids.ts';
+import { ANNOTATION } from '../../../../../common/model/labels.ts';
+import { PODS } from '../../../../../common/schema/kubeKinds.ts';
+import type { WireOperationStatus } from '../../../../../common/schema/mesos/event.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import {
   FrameworkHarness,
   type Subscription,
   taskInfo,
 } from '../../../../../test/support/frameworkHarness.ts';
-import { frameworkId, rolePath } from '../../../../../common/model/ids.ts';
-import { ANNOTATION } from '../../../../../common/model/labels.ts';
-import { PODS } from '../../../../../common/schema/kubeKinds.ts';
-import type { WireOperationStatus } from '../../../../../common/schema/mesos/event.ts';
 
 let clock: FakeClock;
 let world: FrameworkHarness;

@@ -13,9 +13,6 @@ import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { type CallOf, refuseMsOf } from '../../../../../common/schema/mesos/call.ts';
 import type { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
-import type { OperationResult } from '../../../reservations/frameworkReservations.ts';
-import type { ReservationOperation } from '../../../reservations/planOperation.ts';
-import type { VolumeOperation } from '../../../reservations/planVolume.ts';
 import type {
   LaunchRequest,
   Offer,
@@ -23,6 +20,9 @@ import type {
   OperationVerdict,
   Scheduling,
 } from '../../../offers/types.ts';
+import type { OperationResult } from '../../../reservations/frameworkReservations.ts';
+import type { ReservationOperation } from '../../../reservations/planOperation.ts';
+import type { VolumeOperation } from '../../../reservations/planVolume.ts';
 import type { LaunchFailure } from '../../../tasks/launcher.ts';
 import type { ExecutorLaunches } from '../executor/executorLaunches.ts';
 import { taskGroupToPod } from '../pod/groupToPod.ts';

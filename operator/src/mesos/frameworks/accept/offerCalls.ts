@@ -1,10 +1,11 @@
 import { type FrameworkId, offerId, rolePath } from '../../../../../common/model/ids.ts';
+import type { Privilege } from '../../../../../common/model/privileges.ts';
 import { type CallOf, refuseMsOf } from '../../../../../common/schema/mesos/call.ts';
 import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { executorAsTask } from '../executor/executorPod.ts';
 import type { Executors } from '../executor/executors.ts';
 import { principalNamed, privilegesAsked } from '../pod/askedPrivileges.ts';
-import type { Privilege, Privileges } from '../pod/privileges.ts';
+import type { Privileges } from '../pod/privileges.ts';
 import type { Registration } from '../registration/registration.ts';
 import type { FrameworkHubOptions } from '../types.ts';
 import { tasksOf } from './decideOperations.ts';

@@ -1,4 +1,14 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { createSeededRng } from '../../../../../common/model/seededRng.ts';
+import { type KubeApi, KubeApiError } from '../../../../../common/ports/kubeApi.ts';
+import type { WireOffer, WireOperationStatus } from '../../../../../common/schema/mesos/event.ts';
+import {
+  FRAMEWORKS,
+  type FrameworkObject,
+  RESERVATIONS,
+  type ReservationObject,
+  ROLES,
+} from '../../../../../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import {
@@ -11,16 +21,6 @@ import {
   TEST_CONFIG,
 } from '../../../../../test/support/frameworkHarness.ts';
 import { OperatorWorld } from '../../../../../test/support/operatorWorld.ts';
-import { createSeededRng } from '../../../../../common/model/seededRng.ts';
-import { type KubeApi, KubeApiError } from '../../../../../common/ports/kubeApi.ts';
-import type { WireOffer, WireOperationStatus } from '../../../../../common/schema/mesos/event.ts';
-import {
-  FRAMEWORKS,
-  type FrameworkObject,
-  RESERVATIONS,
-  type ReservationObject,
-  ROLES,
-} from '../../../../../common/schema/mezzoKinds.ts';
 import { createFrameworkHub, type FrameworkHub } from '../hub.ts';
 
 /**

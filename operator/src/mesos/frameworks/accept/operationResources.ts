@@ -3,7 +3,10 @@ import { isEmpty } from '../../../../../common/model/resources.ts';
 import { ok, type Result, refuse } from '../../../../../common/model/result.ts';
 import { printable } from '../../../../../common/schema/mesos/framework.ts';
 import type { OfferOperation } from '../../../../../common/schema/mesos/operation.ts';
-import { amountsFromMesos, type MesosResource } from '../../../../../common/schema/mesos/resource.ts';
+import {
+  amountsFromMesos,
+  type MesosResource,
+} from '../../../../../common/schema/mesos/resource.ts';
 import type { ReservationStack } from '../../../reservations/planOperation.ts';
 
 /** The framework and the offers of an ACCEPT. */

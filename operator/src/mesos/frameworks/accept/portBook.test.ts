@@ -1,8 +1,8 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import { agentId, frameworkId, offerId } from '../../../../../common/model/ids.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { WireOffer } from '../../../../../common/schema/mesos/event.ts';
+import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import { PortBook } from './portBook.ts';
 
 const AGENT = agentId('n1');

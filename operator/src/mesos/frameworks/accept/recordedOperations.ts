@@ -3,10 +3,8 @@ import type { Clock } from '../../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../../common/ports/logger.ts';
 import type { Rng } from '../../../../../common/ports/rng.ts';
-import type { CacheEvent, CacheReader } from '../../../runtime/cache.ts';
-import { OperatorError } from '../../../../../common/system/errors.ts';
-import type { WorkQueue } from '../../../runtime/workQueue.ts';
 import { RESERVATIONS, type ReservationObject } from '../../../../../common/schema/mezzoKinds.ts';
+import { OperatorError } from '../../../../../common/system/errors.ts';
 import {
   isUnreserved,
   type OperationRecord,
@@ -14,6 +12,8 @@ import {
   type StoredRecord,
   UNACKNOWLEDGED,
 } from '../../../reservations/operationRecords.ts';
+import type { CacheEvent, CacheReader } from '../../../runtime/cache.ts';
+import type { WorkQueue } from '../../../runtime/workQueue.ts';
 import { writeQueue } from '../writeQueue.ts';
 import { type OperationStatuses, operationUuid } from './operationStatuses.ts';
 

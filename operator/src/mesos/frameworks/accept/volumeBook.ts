@@ -1,7 +1,7 @@
 import { amountOf } from '../../../../../common/model/resources.ts';
 import type { ReservationObject } from '../../../../../common/schema/mezzoKinds.ts';
-import { volumeNames } from '../../../reservations/planVolume.ts';
 import type { Offer } from '../../../offers/types.ts';
+import { volumeNames } from '../../../reservations/planVolume.ts';
 import type { HeldVolume } from '../pod/podConfig.ts';
 import type { RequestedVolumes } from './volumeOperations.ts';
 

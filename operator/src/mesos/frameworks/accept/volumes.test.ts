@@ -1,14 +1,14 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { frameworkId, rolePath } from '../../../../../common/model/ids.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import type { WireOffer, WireOperationStatus } from '../../../../../common/schema/mesos/event.ts';
+import type { ReservationObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import {
   FrameworkHarness,
   type Subscription,
   taskInfo,
 } from '../../../../../test/support/frameworkHarness.ts';
-import { frameworkId, rolePath } from '../../../../../common/model/ids.ts';
-import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
-import type { WireOffer, WireOperationStatus } from '../../../../../common/schema/mesos/event.ts';
-import type { ReservationObject } from '../../../../../common/schema/mezzoKinds.ts';
 
 const MB = 2 ** 20;
 const ROLE = rolePath('eng');

@@ -15,8 +15,8 @@ import {
 import type { ReservationObject } from '../../../../../common/schema/mezzoKinds.ts';
 import type { InverseOffer } from '../../../allocator/inverseOfferBook.ts';
 import type { Unavailability } from '../../../allocator/offerBook.ts';
-import { stackOf } from '../../../reservations/planOperation.ts';
 import type { Offer } from '../../../offers/types.ts';
+import { stackOf } from '../../../reservations/planOperation.ts';
 
 /** Port and path where old clients expect a Mesos agent. */
 export const DEFAULT_AGENT_PORT = 5051;

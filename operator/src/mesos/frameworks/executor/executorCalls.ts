@@ -1,6 +1,10 @@
-import { type FrameworkId, frameworkId, type TaskId, taskId } from '../../../../../common/model/ids.ts';
+import {
+  type FrameworkId,
+  frameworkId,
+  type TaskId,
+  taskId,
+} from '../../../../../common/model/ids.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
-import type { CacheReader } from '../../../runtime/cache.ts';
 import type { RelayedCall, RelayReply } from '../../../../../common/schema/http/executorRelay.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import {
@@ -10,6 +14,7 @@ import {
   parseExecutorCall,
   TERMINAL_STATES,
 } from '../../../../../common/schema/mesos/executorCall.ts';
+import type { CacheReader } from '../../../runtime/cache.ts';
 import type { ExecutorMessage } from '../types.ts';
 import { type ExecutorEntry, hasExecutorEnded } from './executorEntry.ts';
 import type { ExecutorLinks } from './executorLinks.ts';

@@ -9,10 +9,11 @@ import type {
 } from '../../../../../common/schema/mesos/event.ts';
 import { TERMINAL_STATES } from '../../../../../common/schema/mesos/executorCall.ts';
 import { hasPodEnded, stateOf, TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
+import type { EndCause } from '../../../tasks/endCause.ts';
+import { endOf } from '../../../tasks/endCause.ts';
 import { updateUuid } from '../names.ts';
 import type { PendingUpdate } from '../resend.ts';
-import { endOf } from '../../../tasks/endCause.ts';
-import { ENDINGS, type EndCause, type EndingRule } from '../status/endings.ts';
+import { ENDINGS, type EndingRule } from '../status/endings.ts';
 import { type ExecutorView, hasTaskEnded, type StoredStatus } from './executorRecord.ts';
 
 export interface PendingStatus extends PendingUpdate {

@@ -9,7 +9,10 @@ import {
 import { ANNOTATION, EXECUTOR_TASK_PREFIX } from '../../../../../common/model/labels.ts';
 import type { Resources } from '../../../../../common/model/resources.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
-import { MESOS_TASK_STATES, type MesosTaskState } from '../../../../../common/schema/mesos/event.ts';
+import {
+  MESOS_TASK_STATES,
+  type MesosTaskState,
+} from '../../../../../common/schema/mesos/event.ts';
 import { TERMINAL_STATES } from '../../../../../common/schema/mesos/executorCall.ts';
 import { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { parseResources } from '../../../../../common/schema/quantity.ts';

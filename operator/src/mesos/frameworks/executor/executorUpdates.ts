@@ -2,7 +2,6 @@ import type { AgentId, FrameworkId, TaskId } from '../../../../../common/model/i
 import { ANNOTATION } from '../../../../../common/model/labels.ts';
 import { NO_RESOURCES } from '../../../../../common/model/resources.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
-import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { uuidFromBase64 } from '../../../../../common/schema/mesos/call.ts';
 import type {
@@ -10,6 +9,7 @@ import type {
   SchedulerEvent,
   WireTaskStatus,
 } from '../../../../../common/schema/mesos/event.ts';
+import type { CacheEvent } from '../../../runtime/cache.ts';
 import { TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
 import { resendUntilAcknowledged, stopResending } from '../resend.ts';
 import type { Audience } from '../status/audience.ts';

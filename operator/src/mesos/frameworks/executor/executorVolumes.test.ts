@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { rolePath } from '../../../../../common/model/ids.ts';
+import type { ReservationObject } from '../../../../../common/schema/mezzoKinds.ts';
 import {
   EXECUTOR,
   ExecutorHarness,
   inExecutor,
 } from '../../../../../test/support/executorHarness.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
-import { rolePath } from '../../../../../common/model/ids.ts';
-import type { ReservationObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { taskViewOf } from '../../../tasks/taskView.ts';
 
 /**

@@ -3,11 +3,11 @@ import type { TaskId } from '../../../../../common/model/ids.ts';
 import { type Clock, sleep } from '../../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type ObjectKey } from '../../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../../common/ports/logger.ts';
-import type { CacheReader } from '../../../runtime/cache.ts';
-import { pauseAfter, REQUEUE_RULES, toOperatorError } from '../../../../../common/system/errors.ts';
-import { compareVersions } from '../../../runtime/resourceVersion.ts';
 import { PODS } from '../../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import { pauseAfter, REQUEUE_RULES, toOperatorError } from '../../../../../common/system/errors.ts';
+import type { CacheReader } from '../../../runtime/cache.ts';
+import { compareVersions } from '../../../runtime/resourceVersion.ts';
 import { isShrinkRefused, ledgerAnnotations, resizePatch } from './executorAmounts.ts';
 import {
   annotationsFor,

@@ -1,4 +1,11 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { frameworkId } from '../../../../../common/model/ids.ts';
+import { ANNOTATION } from '../../../../../common/model/labels.ts';
+import type { KubeObject } from '../../../../../common/ports/kubeApi.ts';
+import type { RelayReply } from '../../../../../common/schema/http/executorRelay.ts';
+import { PODS } from '../../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import type { WireTaskStatus } from '../../../../../common/schema/mesos/event.ts';
 import {
   EXECUTOR,
   ExecutorHarness,
@@ -9,13 +16,6 @@ import {
 import { timestamp } from '../../../../../test/support/fakeApi/objectRules.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import { type FrameworkHarness, launchOf } from '../../../../../test/support/frameworkHarness.ts';
-import { frameworkId } from '../../../../../common/model/ids.ts';
-import { ANNOTATION } from '../../../../../common/model/labels.ts';
-import type { KubeObject } from '../../../../../common/ports/kubeApi.ts';
-import type { RelayReply } from '../../../../../common/schema/http/executorRelay.ts';
-import { PODS } from '../../../../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
-import type { WireTaskStatus } from '../../../../../common/schema/mesos/event.ts';
 import { taskViewOf } from '../../../tasks/taskView.ts';
 
 let clock: FakeClock;

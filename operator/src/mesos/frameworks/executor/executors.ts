@@ -1,6 +1,10 @@
 import type { FrameworkId, TaskId } from '../../../../../common/model/ids.ts';
 import type { CancelTimer } from '../../../../../common/ports/clock.ts';
-import type { RelayedCall, RelayHello, RelayReply } from '../../../../../common/schema/http/executorRelay.ts';
+import type {
+  RelayedCall,
+  RelayHello,
+  RelayReply,
+} from '../../../../../common/schema/http/executorRelay.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { MesosReason, SchedulerEvent } from '../../../../../common/schema/mesos/event.ts';
 import type { ExecutorEvent } from '../../../../../common/schema/mesos/executorCall.ts';

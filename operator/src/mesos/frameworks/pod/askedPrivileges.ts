@@ -1,8 +1,9 @@
 import { frameworkId, rolePath } from '../../../../../common/model/ids.ts';
+import type { Privilege } from '../../../../../common/model/privileges.ts';
+import type { Principal } from '../../../../../common/ports/access.ts';
 import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
-import type { Principal } from '../types.ts';
 import type { PodContext } from './podContext.ts';
-import { AskedPrivileges, type Privilege } from './privileges.ts';
+import { AskedPrivileges } from './privileges.ts';
 import { partsOf } from './taskParts.ts';
 
 const NAMES = { container: 'task', fetcher: 'fetch', sandbox: 'sandbox', shared: 'shared' };

@@ -1,5 +1,10 @@
 import { ok, refuse } from '../../../../../common/model/result.ts';
-import type { Container, Pod, PodVolume, VolumeMount } from '../../../../../common/schema/kubeObjects.ts';
+import type {
+  Container,
+  Pod,
+  PodVolume,
+  VolumeMount,
+} from '../../../../../common/schema/kubeObjects.ts';
 import type { ContainerInfo, LinuxInfo } from '../../../../../common/schema/mesos/container.ts';
 import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { RESTRICTED_CONTAINER } from '../../../tasks/buildTaskPod.ts';

@@ -1,9 +1,10 @@
+import type { Privilege } from '../../../../../common/model/privileges.ts';
 import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { EnvVar, Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { DockerParameter } from '../../../../../common/schema/mesos/container.ts';
 import { literal } from '../../../tasks/literal.ts';
 import { DNS_LABEL, type PodContext, type Translated } from './podContext.ts';
-import { capabilityFault, type Privilege, privilegeFault } from './privileges.ts';
+import { capabilityFault, privilegeFault } from './privileges.ts';
 
 /** The effects of a DockerInfo's parameters on a Pod. */
 export interface ParameterEffects {

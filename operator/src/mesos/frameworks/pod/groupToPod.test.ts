@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { dockerImage, POD_CONTEXT, parsedTask } from '../../../../../test/support/taskPods.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { ExecutorInfo, type TaskInfo } from '../../../../../common/schema/mesos/task.ts';
+import { dockerImage, POD_CONTEXT, parsedTask } from '../../../../../test/support/taskPods.ts';
 import { taskGroupToPod } from './groupToPod.ts';
 import { podTasks } from './podMetadata.ts';
 

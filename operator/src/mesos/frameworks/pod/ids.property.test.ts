@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import * as fc from '../../../../../test/support/fastCheck.ts';
-import { POD_CONTEXT, parsedTask } from '../../../../../test/support/taskPods.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { ExecutorInfo } from '../../../../../common/schema/mesos/task.ts';
+import * as fc from '../../../../../test/support/fastCheck.ts';
+import { POD_CONTEXT, parsedTask } from '../../../../../test/support/taskPods.ts';
 import { taskGroupToPod } from './groupToPod.ts';
 import { podTasks } from './podMetadata.ts';
 import { taskToPod } from './taskToPod.ts';

@@ -1,7 +1,10 @@
 import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { PodVolume, VolumeMount } from '../../../../../common/schema/kubeObjects.ts';
 import { printable } from '../../../../../common/schema/mesos/framework.ts';
-import { amountFromScalar, type MesosResource } from '../../../../../common/schema/mesos/resource.ts';
+import {
+  amountFromScalar,
+  type MesosResource,
+} from '../../../../../common/schema/mesos/resource.ts';
 import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { claimName } from '../../../reservations/volumes/volumeNames.ts';
 import type { HeldVolume } from './podConfig.ts';

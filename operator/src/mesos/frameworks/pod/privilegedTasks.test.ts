@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { frameworkId } from '../../../../../common/model/ids.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import {
   FrameworkHarness,
@@ -7,7 +8,6 @@ import {
   taskInfo,
 } from '../../../../../test/support/frameworkHarness.ts';
 import { dockerImage, parsedTask, withPorts } from '../../../../../test/support/taskPods.ts';
-import { frameworkId } from '../../../../../common/model/ids.ts';
 import { principalNamed, privilegesAsked } from './askedPrivileges.ts';
 
 let clock: FakeClock;

@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { PRIVILEGES, type Privilege } from '../../../../../common/model/privileges.ts';
 import {
   dockerImage,
   POD_CONTEXT,
@@ -6,7 +7,6 @@ import {
   translatedPod,
 } from '../../../../../test/support/taskPods.ts';
 import type { PodContext } from './podContext.ts';
-import { PRIVILEGES, type Privilege } from './privileges.ts';
 
 const holding = (...held: readonly Privilege[]): PodContext => ({
   ...POD_CONTEXT,

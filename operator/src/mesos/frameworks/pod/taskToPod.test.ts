@@ -1,4 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
+import { frameworkId, taskId } from '../../../../../common/model/ids.ts';
+import { withoutNulls } from '../../../../../common/schema/mesos/lenient.ts';
+import { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { anyCodePoint } from '../../../../../test/support/anyCodePoint.ts';
 import * as fc from '../../../../../test/support/fastCheck.ts';
 import { taskInfo } from '../../../../../test/support/frameworkHarness.ts';
@@ -8,9 +11,6 @@ import {
   translatedPod as podOf,
   refusalOf,
 } from '../../../../../test/support/taskPods.ts';
-import { frameworkId, taskId } from '../../../../../common/model/ids.ts';
-import { withoutNulls } from '../../../../../common/schema/mesos/lenient.ts';
-import { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { frameworkObjectName, taskPodName, updateUuid } from '../names.ts';
 import { taskToPod } from './taskToPod.ts';
 

@@ -1,7 +1,7 @@
 import type { FrameworkId } from '../../../../../common/model/ids.ts';
 import type { Logger } from '../../../../../common/ports/logger.ts';
-import type { CacheReader } from '../../../runtime/cache.ts';
 import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
+import type { CacheReader } from '../../../runtime/cache.ts';
 import { type FrameworkObjects, MANAGED_BY, placeOf } from './frameworkObjects.ts';
 
 export interface CompletedFrameworksOptions {

@@ -5,13 +5,20 @@ import type { Clock } from '../../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type ObjectKey } from '../../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../../common/ports/logger.ts';
 import type { Rng } from '../../../../../common/ports/rng.ts';
-import type { CacheReader } from '../../../runtime/cache.ts';
-import { OperatorError } from '../../../../../common/system/errors.ts';
-import type { WorkQueue } from '../../../runtime/workQueue.ts';
 import type { FrameworkStatus } from '../../../../../common/schema/crd/framework.ts';
-import { MESOS_CAPABILITIES, type MesosCapability } from '../../../../../common/schema/mesos/framework.ts';
-import { API_VERSION, FRAMEWORKS, type FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
+import {
+  MESOS_CAPABILITIES,
+  type MesosCapability,
+} from '../../../../../common/schema/mesos/framework.ts';
+import {
+  API_VERSION,
+  FRAMEWORKS,
+  type FrameworkObject,
+} from '../../../../../common/schema/mezzoKinds.ts';
+import { OperatorError } from '../../../../../common/system/errors.ts';
+import type { CacheReader } from '../../../runtime/cache.ts';
 import { type ConditionValue, isoTime, withCondition } from '../../../runtime/rules/conditions.ts';
+import type { WorkQueue } from '../../../runtime/workQueue.ts';
 import { frameworkObjectName } from '../names.ts';
 import type { FrameworkPlace, FrameworkProfile } from '../types.ts';
 import { writeQueue } from '../writeQueue.ts';

@@ -1,7 +1,7 @@
 import type { FrameworkId } from '../../../../../common/model/ids.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
-import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { OperationStatuses } from '../accept/operationStatuses.ts';
 import type { Tasks } from '../status/tasks.ts';
 import type { FrameworkHubOptions } from '../types.ts';

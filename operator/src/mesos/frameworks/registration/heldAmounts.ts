@@ -1,7 +1,7 @@
 import type { FrameworkId } from '../../../../../common/model/ids.ts';
 import { add, type Resources, sumOf } from '../../../../../common/model/resources.ts';
-import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import type { CacheEvent } from '../../../runtime/cache.ts';
 import { taskViewOf } from '../../../tasks/taskView.ts';
 
 /** Resources of each framework's live tasks, including revocable ones. */

@@ -1,6 +1,6 @@
 import type { FrameworkId } from '../../../../../common/model/ids.ts';
-import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
+import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { OperationStatuses } from '../accept/operationStatuses.ts';
 import type { Tasks } from '../status/tasks.ts';
 import type { FrameworkHubOptions } from '../types.ts';

@@ -1,10 +1,3 @@
-import {
-  type AttributeConstraint,
-  type ConstraintPredicate,
-  type ConstraintSelector,
-  constraintsFault,
-  type RoleConstraints,
-} from '../../../allocator/offerConstraints.ts';
 import { type Resources, resources } from '../../../../../common/model/resources.ts';
 import { ok, type Result, refuse } from '../../../../../common/model/result.ts';
 import { type FrameworkInfo, printable } from '../../../../../common/schema/mesos/framework.ts';
@@ -13,6 +6,13 @@ import type {
   WireAttributeConstraint,
 } from '../../../../../common/schema/mesos/offerConstraints.ts';
 import { amountFromScalar } from '../../../../../common/schema/mesos/resource.ts';
+import {
+  type AttributeConstraint,
+  type ConstraintPredicate,
+  type ConstraintSelector,
+  constraintsFault,
+  type RoleConstraints,
+} from '../../../allocator/offerConstraints.ts';
 
 /** Offer constraints and filters of a framework, per role. */
 export interface OfferRules {

@@ -1,8 +1,8 @@
 import type { RolePath } from '../../../../../common/model/ids.ts';
-import type { CacheReader } from '../../../runtime/cache.ts';
 import type { QuotaObject, RoleObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { roleTableOf } from '../../../capacity/roleTable.ts';
 import type { Scheduling } from '../../../offers/types.ts';
+import type { CacheReader } from '../../../runtime/cache.ts';
 import { closedRoles, type RoleRule } from './decideSubscription.ts';
 import type { Registration } from './registration.ts';
 

@@ -1,11 +1,17 @@
-import { type FrameworkId, frameworkId, type RolePath, rolePath } from '../../../../../common/model/ids.ts';
+import {
+  type FrameworkId,
+  frameworkId,
+  type RolePath,
+  rolePath,
+} from '../../../../../common/model/ids.ts';
+import type { Principal } from '../../../../../common/ports/access.ts';
 import { isKubeError } from '../../../../../common/ports/kubeApi.ts';
 import type { CallOf } from '../../../../../common/schema/mesos/call.ts';
 import { ipToMesosInt, type WireMasterInfo } from '../../../../../common/schema/mesos/event.ts';
 import { rolesOf } from '../../../../../common/schema/mesos/framework.ts';
 import { MESOS_VERSION } from '../../../../../common/schema/mesos/version.ts';
 import type { FrameworkCallbacks, FrameworkRegistration } from '../../../offers/types.ts';
-import type { EventSink, FrameworkHubOptions, FrameworkProfile, Principal } from '../types.ts';
+import type { EventSink, FrameworkHubOptions, FrameworkProfile } from '../types.ts';
 import { decideSubscription, decideUpdate } from './decideSubscription.ts';
 import type { FrameworkSaves } from './frameworkSaves.ts';
 import { Heartbeats } from './heartbeats.ts';

@@ -3,29 +3,7 @@ import type {
   MesosStatusSource,
   MesosTaskState,
 } from '../../../../../common/schema/mesos/event.ts';
-
-/** All ways a task can end, as far as its Pod shows them. */
-export const END_CAUSES = [
-  'finished',
-  'failed',
-  'outOfMemory',
-  'outOfDisk',
-  'launchFailed',
-  'vanished',
-  'completionTimeReached',
-  'killed',
-  'killedDuringLaunch',
-  'unhealthy',
-  'preempted',
-  'evicted',
-  'drained',
-  'refusedByAgent',
-  'agentShutDown',
-  'agentRemoved',
-  'removed',
-  'unreachable',
-] as const;
-export type EndCause = (typeof END_CAUSES)[number];
+import type { EndCause } from '../../../tasks/endCause.ts';
 
 export interface EndingRule {
   /** The state as it is sent to partition-aware frameworks. */

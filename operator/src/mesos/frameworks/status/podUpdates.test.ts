@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { ContainerState, Pod } from '../../../../../common/schema/kubeObjects.ts';
-import { END_CAUSES, ENDINGS, stateFor } from './endings.ts';
+import { END_CAUSES } from '../../../tasks/endCause.ts';
+import { ENDINGS, stateFor } from './endings.ts';
 import { updatesOf } from './podUpdates.ts';
 
 const AT = '2026-01-01T00:00:10Z';

@@ -11,10 +11,10 @@ import type {
 import { scalarFromAmount } from '../../../../../common/schema/mesos/resource.ts';
 import { resourcesFromKube } from '../../../../../common/schema/quantity.ts';
 import { specOf, startedAtOf, stateOf, TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
+import { endOf } from '../../../tasks/endCause.ts';
 import { hasEndedFirst } from '../../../tasks/endedFirst.ts';
 import { type HealthVerdict, verdictOf } from '../../../tasks/taskHealth.ts';
 import { timeOf } from '../../../tasks/taskView.ts';
-import { endOf } from '../../../tasks/endCause.ts';
 import { ENDINGS, type EndingRule } from './endings.ts';
 
 /**

@@ -1,14 +1,18 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { TASK_FINALIZER } from '../../../../../common/model/labels.ts';
+import { createSeededRng } from '../../../../../common/model/seededRng.ts';
+import {
+  type DeleteOptions,
+  type KubeApi,
+  KubeApiError,
+} from '../../../../../common/ports/kubeApi.ts';
+import { PODS } from '../../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { directClient } from '../../../../../test/support/fakeApi/directTransport.ts';
 import { FakeApiServer } from '../../../../../test/support/fakeApiServer.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../../test/support/frameworkHarness.ts';
-import { TASK_FINALIZER } from '../../../../../common/model/labels.ts';
-import { createSeededRng } from '../../../../../common/model/seededRng.ts';
-import { type DeleteOptions, type KubeApi, KubeApiError } from '../../../../../common/ports/kubeApi.ts';
 import { Cache } from '../../../runtime/cache.ts';
-import { PODS } from '../../../../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { PodWriter } from './podWriter.ts';
 
 const KEY = { name: 'p', namespace: 'tenants' };

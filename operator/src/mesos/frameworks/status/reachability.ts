@@ -1,8 +1,13 @@
-import { type AgentId, agentId, type FrameworkId, type TaskId } from '../../../../../common/model/ids.ts';
+import {
+  type AgentId,
+  agentId,
+  type FrameworkId,
+  type TaskId,
+} from '../../../../../common/model/ids.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
-import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Node, Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { MesosTaskState, WireTaskStatus } from '../../../../../common/schema/mesos/event.ts';
+import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Audience } from './audience.ts';
 import { stateFor } from './endings.ts';
 import type { PodWriter } from './podWriter.ts';

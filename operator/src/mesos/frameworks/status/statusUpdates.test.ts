@@ -1,4 +1,10 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { frameworkId } from '../../../../../common/model/ids.ts';
+import type { KubeObject } from '../../../../../common/ports/kubeApi.ts';
+import { NODES, PODS } from '../../../../../common/schema/kubeKinds.ts';
+import type { ContainerStatus, Pod } from '../../../../../common/schema/kubeObjects.ts';
+import type { WireTaskStatus } from '../../../../../common/schema/mesos/event.ts';
+import { ExecutorInfo } from '../../../../../common/schema/mesos/task.ts';
 import { timestamp } from '../../../../../test/support/fakeApi/objectRules.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import {
@@ -6,12 +12,6 @@ import {
   type Subscription,
 } from '../../../../../test/support/frameworkHarness.ts';
 import { POD_CONTEXT, parsedTask } from '../../../../../test/support/taskPods.ts';
-import { frameworkId } from '../../../../../common/model/ids.ts';
-import type { KubeObject } from '../../../../../common/ports/kubeApi.ts';
-import { NODES, PODS } from '../../../../../common/schema/kubeKinds.ts';
-import type { ContainerStatus, Pod } from '../../../../../common/schema/kubeObjects.ts';
-import type { WireTaskStatus } from '../../../../../common/schema/mesos/event.ts';
-import { ExecutorInfo } from '../../../../../common/schema/mesos/task.ts';
 import { taskGroupToPod } from '../pod/groupToPod.ts';
 import type { PodContext, Translated } from '../pod/podContext.ts';
 import { type TranslatedTask, taskToPod } from '../pod/taskToPod.ts';

@@ -1,9 +1,9 @@
 import type { AgentId, FrameworkId, TaskId } from '../../../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../../../common/model/labels.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
-import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { MesosTaskState, WireTaskStatus } from '../../../../../common/schema/mesos/event.ts';
+import type { CacheEvent } from '../../../runtime/cache.ts';
 import { hasEnded, isSingle } from '../../../tasks/containerFacts.ts';
 import { updateUuid } from '../names.ts';
 import { graceSecondsOf } from '../pod/killPolicy.ts';

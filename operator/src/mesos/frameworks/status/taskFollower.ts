@@ -1,7 +1,7 @@
 import type { AgentId, FrameworkId, TaskId } from '../../../../../common/model/ids.ts';
-import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { MesosTaskState } from '../../../../../common/schema/mesos/event.ts';
+import type { CacheEvent } from '../../../runtime/cache.ts';
 
 export interface TaskStatus {
   readonly task: TaskId;

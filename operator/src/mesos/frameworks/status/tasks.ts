@@ -1,6 +1,6 @@
 import type { AgentId, FrameworkId, TaskId } from '../../../../../common/model/ids.ts';
-import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Node, Pod } from '../../../../../common/schema/kubeObjects.ts';
+import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Reachability } from './reachability.ts';
 import type { PodFollower, TaskFollower, TaskStatus } from './taskFollower.ts';
 

@@ -1,6 +1,6 @@
 import type { AgentId } from '../../../../../common/model/ids.ts';
-import type { CacheEvent } from '../../../runtime/cache.ts';
 import type { Node } from '../../../../../common/schema/kubeObjects.ts';
+import type { CacheEvent } from '../../../runtime/cache.ts';
 import { timeOf } from '../../../tasks/taskView.ts';
 
 /** Tracks nodes whose Ready condition is Unknown because their kubelet has stopped reporting. */

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 
 /** The nearest package.json in a parent folder: sources and compiled files are at different depths. */
 function manifest(): URL {
@@ -10,9 +10,6 @@ function manifest(): URL {
   }
   return file;
 }
-
-export const packageVersion = (): string =>
-  (JSON.parse(readFileSync(manifest(), 'utf8')) as { readonly version: string }).version;
 
 /** A file of the package, or of the checkout. */
 export const packageFile = (path: string): URL => new URL(path, manifest());

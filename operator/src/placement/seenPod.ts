@@ -1,0 +1,19 @@
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { launchKeyOf } from '../capacity/ledger.ts';
+import { agentOfPod } from '../tasks/agentOfPod.ts';
+import { readPlacement } from './podRules/placementOf.ts';
+import type { SeenPod } from './podRules/seen.ts';
+
+const pods = new WeakMap<Pod, SeenPod>();
+
+export function seenPodOf(pod: Pod): SeenPod {
+  const known = pods.get(pod);
+  if (known !== undefined) return known;
+  const made = {
+    node: agentOfPod(pod) ?? '',
+    leaving: pod.metadata.deletionTimestamp !== undefined,
+    placement: readPlacement(pod, pod.metadata.namespace ?? ''),
+  };
+  pods.set(pod, made);
+  return made;
+}
