@@ -1,4 +1,5 @@
 import { CommanderError } from 'commander';
+import { errorMessage } from '../common/model/errorMessage.ts';
 import { endWithReader } from '../common/system/endWithReader.ts';
 import { UsageError } from './src/command.ts';
 import { written } from './src/print.ts';
@@ -17,7 +18,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     return code;
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
-    process.stderr.write(`mezzo: ${error instanceof Error ? error.message : String(error)}\n`);
+    process.stderr.write(`mezzo: ${errorMessage(error)}\n`);
     return error instanceof UsageError ? 2 : 1;
   }
 }

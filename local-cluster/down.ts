@@ -1,3 +1,4 @@
+import { errorMessage } from '../common/model/errorMessage.ts';
 import { endWithReader } from '../common/system/endWithReader.ts';
 import { clusterDir } from './support/paths.ts';
 import { alone } from './up/alone.ts';
@@ -27,6 +28,6 @@ endWithReader();
 try {
   await main(process.argv.slice(2));
 } catch (error) {
-  write(`${calling('down')}: ${error instanceof Error ? error.message : String(error)}\n`);
+  write(`${calling('down')}: ${errorMessage(error)}\n`);
   process.exitCode = error instanceof UsageError ? 2 : 1;
 }

@@ -1,3 +1,4 @@
+import { errorMessage } from '../common/model/errorMessage.ts';
 import { endWithReader } from '../common/system/endWithReader.ts';
 import { clusterDir } from './support/paths.ts';
 import { calling } from './up/calling.ts';
@@ -32,6 +33,6 @@ endWithReader();
 try {
   process.exitCode = await main(process.argv.slice(2));
 } catch (error) {
-  write(`${calling('status')}: ${error instanceof Error ? error.message : String(error)}\n`);
+  write(`${calling('status')}: ${errorMessage(error)}\n`);
   process.exitCode = error instanceof UsageError ? 2 : 1;
 }

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
+import { errorMessage } from '../common/model/errorMessage.ts';
 import { endWithReader } from '../common/system/endWithReader.ts';
 import { httpReady } from './support/httpReady.ts';
 import { clusterDir } from './support/paths.ts';
@@ -59,7 +60,7 @@ async function start(
     bringUp({ options, dir, console: createConsole(write) }),
     stop.then(() => undefined),
   ]).catch(async (error: unknown) => {
-    write(`\n${calling('up')} failed: ${error instanceof Error ? error.message : String(error)}\n`);
+    write(`\n${calling('up')} failed: ${errorMessage(error)}\n`);
     return explainFailure(options, dir);
   });
   if (started === 'failed') return 1;
@@ -153,7 +154,7 @@ async function finish(dir: string, code: number): Promise<number> {
 try {
   process.exit(await main(process.argv.slice(2)));
 } catch (error) {
-  const message = error instanceof Error ? error.message : String(error);
+  const message = errorMessage(error);
   const help = `\nSee ${calling('up', { flags: '--help' })}.`;
   write(`${message}${error instanceof UsageError ? help : ''}\n`);
   process.exit(error instanceof UsageError ? 2 : 1);

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { POLICIES, type PolicyName } from './policies.ts';
 import { readTrace } from './readTrace.ts';
 import { replay, stepOf } from './replay.ts';
@@ -65,5 +66,5 @@ function refused(message: string): number {
 try {
   process.exitCode = main();
 } catch (error) {
-  process.exitCode = refused(error instanceof Error ? error.message : String(error));
+  process.exitCode = refused(errorMessage(error));
 }

@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { type Result, refuse } from '../../common/model/result.ts';
 
 export interface Flag {
@@ -105,7 +106,7 @@ function given(names: readonly string[], args: readonly string[]): Environment {
   try {
     return parseArgs({ args: [...args], options, allowPositionals: false }).values;
   } catch (error) {
-    throw new BadFlag(error instanceof Error ? error.message : String(error));
+    throw new BadFlag(errorMessage(error));
   }
 }
 

@@ -1,3 +1,4 @@
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { Clock } from '../../common/ports/clock.ts';
 import type { Logger } from '../../common/ports/logger.ts';
@@ -163,7 +164,7 @@ function createAgent(
 try {
   process.exitCode = await main();
 } catch (error) {
-  const message = error instanceof Error ? error.message : String(error);
+  const message = errorMessage(error);
   process.stderr.write(`mezzo-agent: cannot run: ${message}\n`);
   process.exitCode = 1;
 }

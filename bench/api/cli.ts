@@ -2,6 +2,7 @@ import { type ChildProcess, fork } from 'node:child_process';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { endWithReader } from '../../common/system/endWithReader.ts';
 import { Load } from './load.ts';
 import type { FromServer, ServerStats } from './server.ts';
@@ -110,7 +111,7 @@ async function main(argv: readonly string[]): Promise<number> {
   try {
     flags = parse(argv);
   } catch (error) {
-    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n${HELP}`);
+    process.stderr.write(`${errorMessage(error)}\n${HELP}`);
     return 2;
   }
   const say = (text: string): void => {

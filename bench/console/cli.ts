@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { endWithReader } from '../../common/system/endWithReader.ts';
 import type { BusySize } from '../feed/busyFeed.ts';
 import { tableOf } from './goals.ts';
@@ -57,7 +58,7 @@ async function main(argv: readonly string[]): Promise<number> {
   try {
     asked = parse(argv);
   } catch (error) {
-    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n${HELP}`);
+    process.stderr.write(`${errorMessage(error)}\n${HELP}`);
     return 2;
   }
   const { flags, json } = asked;

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { endWithReader } from '../../common/system/endWithReader.ts';
 import { bundle } from '../../images/bundle.ts';
 import { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
@@ -73,7 +74,7 @@ async function main(argv: readonly string[]): Promise<number> {
   try {
     flags = parse(argv);
   } catch (error) {
-    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n${HELP}`);
+    process.stderr.write(`${errorMessage(error)}\n${HELP}`);
     return 2;
   }
   report(`starts a cluster with ${flags.nodes} nodes`);

@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { endWithReader } from '../../common/system/endWithReader.ts';
 import { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { Legs } from './legs.ts';
@@ -50,7 +51,7 @@ async function main(argv: readonly string[]): Promise<number> {
   try {
     flags = parse(argv);
   } catch (error) {
-    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n${HELP}`);
+    process.stderr.write(`${errorMessage(error)}\n${HELP}`);
     return 2;
   }
   const all = await OperatorCluster.start({ fakeNodes: flags.nodes });

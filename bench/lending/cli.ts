@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { endWithReader } from '../../common/system/endWithReader.ts';
 import { isWorker, supervise } from '../../test/drill/supervise.ts';
 import { LendingNode } from './lendingNode.ts';
@@ -54,7 +55,7 @@ async function main(argv: readonly string[]): Promise<number> {
   try {
     flags = parse(argv);
   } catch (error) {
-    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n${HELP}`);
+    process.stderr.write(`${errorMessage(error)}\n${HELP}`);
     return 2;
   }
   if (!isWorker()) return await supervise(argv);

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
+import { errorMessage } from '../model/errorMessage.ts';
 import type { CancelTimer, Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 
@@ -31,7 +32,7 @@ export async function readCertificate(dir: string): Promise<KeyPair> {
     createSecureContext({ cert, key });
     return { cert, key };
   } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause);
+    const why = errorMessage(cause);
     throw new Error(`no usable certificate in ${dir} (tls.crt, tls.key): ${why}`, { cause });
   }
 }

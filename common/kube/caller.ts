@@ -1,3 +1,4 @@
+import { errorMessage } from '../model/errorMessage.ts';
 import type { CancelTimer, Clock } from '../ports/clock.ts';
 import { KubeApiError } from '../ports/kubeApi.ts';
 import { Semaphore } from '../system/semaphore.ts';
@@ -227,11 +228,9 @@ function transportError(call: Call, error: unknown): KubeApiError {
   // An error thrown by the reader (an ERROR event of a watch) is the server's response.
   if (error instanceof ExchangeError && error.cause instanceof KubeApiError) return error.cause;
   const mayHaveHappened = isWrite(call) && (!(error instanceof ExchangeError) || error.sent);
-  return new KubeApiError(
-    mayHaveHappened ? 'unknownOutcome' : 'unavailable',
-    error instanceof Error ? error.message : String(error),
-    { cause: error },
-  );
+  return new KubeApiError(mayHaveHappened ? 'unknownOutcome' : 'unavailable', errorMessage(error), {
+    cause: error,
+  });
 }
 
 const notSent =

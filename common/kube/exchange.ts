@@ -1,4 +1,5 @@
 import type { Dispatcher } from 'undici';
+import { errorMessage } from '../model/errorMessage.ts';
 
 /** One HTTP request; `signal` ends it at any point. */
 export interface ExchangeRequest {
@@ -124,7 +125,7 @@ class ExchangeHandler implements Dispatcher.DispatchHandler {
   fail(cause: unknown): void {
     if (!this.#settle()) return;
     const { method, path } = this.#request;
-    const message = cause instanceof Error ? cause.message : String(cause);
+    const message = errorMessage(cause);
     const sent = this.#controller !== undefined;
     this.#reject(new ExchangeError(`${method} ${path}: ${message}`, sent, cause));
   }

@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { errorMessage } from '../model/errorMessage.ts';
 import { ok, type Result, refuse } from '../model/result.ts';
 
 export type Environment = { readonly [name: string]: string | undefined };
@@ -32,7 +33,7 @@ export function readFlags<Value>(
   try {
     values = parseArgs({ args: [...argv], options, strict: true, allowPositionals: false }).values;
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = errorMessage(error);
     return refuse(`${withoutPasswords(message)}\n\n${usage}`);
   }
   if (values['help'] === true) return refuse(usage);

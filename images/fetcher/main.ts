@@ -1,4 +1,5 @@
 import { writeFile } from 'node:fs/promises';
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { programVersion } from '../../common/system/programVersion.ts';
 import { fetchAll } from './fetchAll.ts';
 import { parseFetchSpec } from './fetchSpec.ts';
@@ -28,7 +29,7 @@ async function run(): Promise<void> {
 try {
   await run();
 } catch (error) {
-  const message = `Failed to fetch all URIs: ${error instanceof Error ? error.message : String(error)}`;
+  const message = `Failed to fetch all URIs: ${errorMessage(error)}`;
   console.error(message);
   // The file exists only in a Pod.
   await writeFile(TERMINATION_LOG, message.slice(0, 4096)).catch(() => undefined);

@@ -1,5 +1,6 @@
 import { access, constants, mkdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { withFileLock } from '../support/fileLock.ts';
 import { cacheRoot, platform } from '../support/paths.ts';
 import { ChecksumError } from './download.ts';
@@ -69,7 +70,7 @@ async function fetchUnit(unit: Unit, { ways, cache, provided, log }: Fetch): Pro
       log(`${unit.name} ${version}: ${way.title}, ready after ${seconds} s`);
       return target;
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
+      const why = errorMessage(error);
       failures.push(`${way.title}: ${why}`);
       if (error instanceof ChecksumError) log(`${unit.name} ${unit.version}: ${why}`);
       // The later ways take more room.

@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { endWithReader } from '../../common/system/endWithReader.ts';
 import { ASSET_NAMES, type AssetName, isAssetName, unitOf } from './catalog.ts';
 import { ensureAssets } from './ensure.ts';
@@ -52,6 +53,6 @@ endWithReader();
 try {
   await main(process.argv.slice(2));
 } catch (error) {
-  process.stderr.write(`[assets] ${error instanceof Error ? error.message : String(error)}\n`);
+  process.stderr.write(`[assets] ${errorMessage(error)}\n`);
   process.exitCode = 1;
 }

@@ -4,6 +4,7 @@ import { chmod, mkdir, rename, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { Readable, Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { exec } from '../support/exec.ts';
 import { platform } from '../support/paths.ts';
 import type { DownloadRecipe, Unit } from './types.ts';
@@ -61,7 +62,7 @@ async function open(url: string): Promise<Response> {
     const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
     const why = connect.signal.aborted
       ? `no answer within ${CONNECT_TIMEOUT_MS / 1000} s`
-      : String(cause instanceof Error ? cause.message : cause);
+      : String(errorMessage(cause));
     throw new Error(`${url}: ${why}`, { cause: error });
   } finally {
     clearTimeout(timer);

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { describeEnd, type ManagedProcess } from './managedProcess.ts';
 import { cpuDemandMs } from './processTable.ts';
 import { SignsOfLife } from './signsOfLife.ts';
@@ -84,7 +85,7 @@ async function ask<T>(
   try {
     return { value: await check(), said: '' };
   } catch (error) {
-    return { value: undefined, said: error instanceof Error ? error.message : String(error) };
+    return { value: undefined, said: errorMessage(error) };
   }
 }
 

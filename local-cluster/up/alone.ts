@@ -1,5 +1,6 @@
 import { access, constants, mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { withFileLock } from '../support/fileLock.ts';
 
 /** Runs a command on a cluster's folder; fails at once while another command uses it. */
@@ -13,7 +14,7 @@ async function makeWritable(folder: string): Promise<void> {
     await mkdir(folder, { recursive: true });
     await access(folder, constants.W_OK);
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = errorMessage(error);
     throw new Error(`${why}; set MEZZO_CACHE to a folder that you may write to`, { cause: error });
   }
 }

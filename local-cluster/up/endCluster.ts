@@ -1,3 +1,4 @@
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { kubectlFor } from '../kubectl.ts';
 import { deleteExamples } from './apply.ts';
 import { endProcesses, findProcesses } from './processes.ts';
@@ -19,8 +20,6 @@ async function leaveForeign(dir: string, kubeconfigPath: string): Promise<readon
     await deleteExamples(await kubectlFor(kubeconfigPath));
     return ['deleted the examples from the cluster; its CRDs and namespace mezzo-system stay'];
   } catch (error) {
-    return [
-      `the examples stay in the cluster: ${error instanceof Error ? error.message : String(error)}`,
-    ];
+    return [`the examples stay in the cluster: ${errorMessage(error)}`];
   }
 }

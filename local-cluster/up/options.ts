@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import {
   DEFAULT_KUBERNETES,
   KUBERNETES_VERSIONS,
@@ -106,7 +107,7 @@ function asUsageError<T>(read: () => T): T {
   try {
     return read();
   } catch (error) {
-    throw new UsageError(error instanceof Error ? error.message : String(error));
+    throw new UsageError(errorMessage(error));
   }
 }
 

@@ -4,6 +4,7 @@ import { mkdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { parseArgs } from 'node:util';
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { buildReleaseImage, type Release } from '../../images/release/releaseImage.ts';
 import { exec } from '../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
@@ -101,6 +102,6 @@ To publish it, with your registry for images and charts:
 }
 
 process.exitCode = await main(process.argv.slice(2)).catch((error: unknown) => {
-  process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
+  process.stderr.write(`${errorMessage(error)}\n`);
   return 1;
 });

@@ -1,3 +1,4 @@
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import type { Prometheus } from '../../local-cluster/prometheus.ts';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
 import type { Finding } from './drill.ts';
@@ -70,7 +71,7 @@ export class AlertWatch {
       this.#endings.push(Promise.all(names.map(ending)));
     } catch (error) {
       // The others go on.
-      const seen = error instanceof Error ? error.message : String(error);
+      const seen = errorMessage(error);
       this.#say(`${names.join(', ')}: ${seen}`);
       const wrong = names.map((what) => ({ what, seen, right: RIGHT, isRight: false }));
       this.#endings.push(Promise.resolve(wrong));

@@ -2,6 +2,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { kubectlFor } from '../../local-cluster/kubectl.ts';
 import { exec } from '../../local-cluster/support/exec.ts';
 import { clusterDir, REPOSITORY } from '../../local-cluster/support/paths.ts';
@@ -106,7 +107,7 @@ async function timed(
   const isRight = await work().then(
     () => true,
     (error: unknown) => {
-      say(`${what}: ${error instanceof Error ? error.message : String(error)}`);
+      say(`${what}: ${errorMessage(error)}`);
       return false;
     },
   );

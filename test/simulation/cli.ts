@@ -1,5 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { endWithReader } from '../../common/system/endWithReader.ts';
 import { type CliOptions, parseCliOptions, USAGE } from './cliOptions.ts';
 import { ORACLES } from './oracles.ts';
@@ -106,9 +107,7 @@ function readOptions(): CliOptions | undefined {
     if (options !== 'help') return options;
     print(USAGE);
   } catch (error) {
-    process.stderr.write(
-      `sim: ${error instanceof Error ? error.message : String(error)}\n${USAGE}\n`,
-    );
+    process.stderr.write(`sim: ${errorMessage(error)}\n${USAGE}\n`);
     process.exitCode = 2;
   }
   return undefined;
@@ -126,6 +125,6 @@ async function main(): Promise<void> {
 
 endWithReader();
 main().catch((error: unknown) => {
-  process.stderr.write(`sim: ${error instanceof Error ? error.message : String(error)}\n`);
+  process.stderr.write(`sim: ${errorMessage(error)}\n`);
   process.exitCode = 2;
 });

@@ -1,7 +1,9 @@
 // npm run test:v2: real nodes on cgroup v2 under systemd, as nearly every production node is, whatever this machine has.
 // A small Debian is booted beside this machine's kernel (User-Mode Linux: Linux as a program; no KVM, one CPU, slow).
+
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { ensureAssets } from '../../local-cluster/assets/ensure.ts';
 import { baseImages } from '../../local-cluster/images/baseImages.ts';
 import { fetcherImage } from '../../local-cluster/images/fetcherImage.ts';
@@ -81,6 +83,6 @@ function work(): { shows: Record<string, string>; command: string } {
 }
 
 process.exitCode = await main().catch((error: unknown) => {
-  say(`failed: ${error instanceof Error ? error.message : String(error)}`);
+  say(`failed: ${errorMessage(error)}`);
   return 1;
 });

@@ -1,8 +1,10 @@
 // The part of npm run test:v2 that runs on the machine with cgroup v2 and systemd.
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { type Kubectl, kubectlFor } from '../../local-cluster/kubectl.ts';
 import { CGROUP_DRIVERS, type CgroupDriver } from '../../local-cluster/nodes/systemdSlices.ts';
 import { exec, tryExec } from '../../local-cluster/support/exec.ts';
@@ -128,7 +130,7 @@ async function succeeds(step: () => Promise<void>): Promise<boolean> {
     return true;
   } catch (error) {
     failed++;
-    say(`✗ ${error instanceof Error ? error.message : String(error)}`);
+    say(`✗ ${errorMessage(error)}`);
     return false;
   }
 }

@@ -1,4 +1,5 @@
 import { renameSync, writeFileSync } from 'node:fs';
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import {
   LENDING_REPORT_PATH,
@@ -128,7 +129,7 @@ function replaceFile(path: string | undefined, text: string): string | undefined
 try {
   process.exitCode = await main(process.argv.slice(2));
 } catch (error) {
-  const message = error instanceof Error ? error.message : String(error);
+  const message = errorMessage(error);
   process.stderr.write(`mezzo-actuator: cannot run: ${message}\n`);
   process.exitCode = 1;
 }

@@ -2,6 +2,7 @@ import { HttpConnection, textOf } from '../../../common/http/httpConnection.ts';
 import { prepare } from '../../../common/kube/objects.ts';
 import { objectPath, withQuery } from '../../../common/kube/paths.ts';
 import { errorOfReply } from '../../../common/kube/statusError.ts';
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import {
   type KubeApi,
@@ -81,7 +82,7 @@ export class HttpKubePatch implements Pick<KubeApi, 'patch'> {
       throw errorOfReply({ httpStatus, bodyText, retryAfter, asked: 'write', what });
     } catch (error) {
       if (error instanceof KubeApiError) throw error;
-      const message = error instanceof Error ? error.message : String(error);
+      const message = errorMessage(error);
       throw new KubeApiError('unavailable', `${what}: ${message}`, { cause: error });
     }
   }

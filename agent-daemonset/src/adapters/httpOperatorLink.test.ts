@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { RelayedCall } from '../../../common/schema/http/executorRelay.ts';
 import { type Authority, createAuthority, issue } from '../../../local-cluster/pki/certificate.ts';
 import { AGENT_ACCOUNT, ApiHarness, until as within } from '../../../test/support/apiHarness.ts';
@@ -83,7 +84,7 @@ function linkTo(service: string, silenceMs?: number): HttpOperatorLink {
     tokenFile,
     caFile,
     ...(silenceMs === undefined ? {} : { silenceMs }),
-    onFault: (error) => faults.push(error instanceof Error ? error.message : String(error)),
+    onFault: (error) => faults.push(errorMessage(error)),
   });
   links.push(link);
   return link;

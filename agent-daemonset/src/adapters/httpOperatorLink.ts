@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { textOf } from '../../../common/http/httpConnection.ts';
 import { OperatorConnection, redirectOf } from '../../../common/http/operatorConnection.ts';
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import {
   EXECUTOR_CALL_PATH,
   EXECUTOR_LINK_PATH,
@@ -78,7 +79,7 @@ export class HttpOperatorLink implements OperatorLink {
       return 'the operator ended it';
     } catch (error) {
       this.#leader = undefined;
-      return error instanceof Error ? error.message : String(error);
+      return errorMessage(error);
     }
   }
 

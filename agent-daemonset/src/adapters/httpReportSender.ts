@@ -1,5 +1,6 @@
 import { textOf } from '../../../common/http/httpConnection.ts';
 import { OperatorConnection, redirectOf } from '../../../common/http/operatorConnection.ts';
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { AgentReport } from '../../../common/schema/http/agentReport.ts';
 import type { ReportSender, SendOutcome } from '../ports/reportSender.ts';
 
@@ -46,7 +47,7 @@ export class HttpReportSender<Report extends object = AgentReport> implements Re
       if (second.kind === 'accepted') this.#leaderUrl = first.url;
       return this.#noteOutcome(second);
     } catch (error) {
-      return this.#noteOutcome(failed(error instanceof Error ? error.message : String(error)));
+      return this.#noteOutcome(failed(errorMessage(error)));
     }
   }
 

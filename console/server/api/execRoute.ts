@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { parseJson, readBody } from '../../../common/http/jsonBody.ts';
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { faultOf } from '../../../common/schema/mesos/lenient.ts';
 import { runCommand } from '../exec/runCommand.ts';
 import { EventStream } from '../http/eventStream.ts';
@@ -55,7 +56,7 @@ export function execHandler({ cluster, clock, allowsActions }: ApiContext): Hand
       );
       stream.send('end', JSON.stringify(end));
     } catch (error) {
-      const text = error instanceof Error ? error.message : String(error);
+      const text = errorMessage(error);
       stream.send('end', JSON.stringify({ code: null, text }));
     } finally {
       late();

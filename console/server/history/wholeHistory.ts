@@ -1,3 +1,4 @@
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { type History, type HistoryRange, RANGE_MS } from '../../wire.ts';
 import { SharedReads } from '../activity/sharedReads.ts';
@@ -31,7 +32,7 @@ export function historyReader({ clock, history, prometheus }: Sources): ReadHist
     try {
       return (await reads.read(`${of} ${range}`, ask)) ?? own;
     } catch (error) {
-      const fault = error instanceof Error ? error.message : String(error);
+      const fault = errorMessage(error);
       if (own === undefined) throw new Refused(502, fault);
       return { ...own, fault };
     }

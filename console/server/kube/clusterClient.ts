@@ -8,6 +8,7 @@ import {
 } from '../../../common/kube/credentials.ts';
 import { exchange, type ReplyReader } from '../../../common/kube/exchange.ts';
 import { copyOf } from '../../../common/kube/tokenFiles.ts';
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { KubeApiError } from '../../../common/ports/kubeApi.ts';
 import type { Cluster, ClusterCall, Identity, Upgrades } from './cluster.ts';
@@ -53,7 +54,7 @@ const headersOf = (
 });
 
 function unavailable(cause: unknown): never {
-  const said = cause instanceof Error ? cause.message : String(cause);
+  const said = errorMessage(cause);
   throw new KubeApiError('unavailable', said, { cause });
 }
 

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import type { AccessQuestion } from '../../../common/access/accessReview.ts';
 import { ReviewUnavailable } from '../../../common/access/namespaces.ts';
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { ask, type Cluster, type ClusterReply, type Identity } from './cluster.ts';
 
 export interface Person {
@@ -64,7 +65,7 @@ async function post(
   try {
     return await ask(cluster, identity, { method: 'POST', path: `/apis/${path}`, body });
   } catch (cause) {
-    const said = cause instanceof Error ? cause.message : String(cause);
+    const said = errorMessage(cause);
     throw new ReviewUnavailable(`the API server does not answer: ${said}`, { cause });
   }
 }

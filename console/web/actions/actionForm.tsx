@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { messageOf } from '../data/api.ts';
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { CopyButton } from '../parts/copyButton.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Fault } from '../parts/states.tsx';
@@ -91,7 +91,7 @@ export function ActionForm(props: { readonly action: Action; readonly close: () 
       await perform(decided);
       close();
     } catch (error) {
-      setFault(messageOf(error));
+      setFault(errorMessage(error));
       setBusy(false);
     }
   };

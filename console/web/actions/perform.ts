@@ -1,6 +1,7 @@
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { CHANGE_CAUSE } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { callKube, messageOf } from '../data/api.ts';
+import { callKube } from '../data/api.ts';
 import { unchanged, writeBesideStatus } from './besideStatus.ts';
 import type { Plan, Write } from './plan.ts';
 import { showToast } from './showToast.ts';
@@ -18,7 +19,7 @@ export function showDone(done: string, back: () => Promise<unknown>): void {
       await back();
       showToast(`Undone: ${done}`);
     } catch (error) {
-      showToast(`Not undone: ${messageOf(error)}`);
+      showToast(`Not undone: ${errorMessage(error)}`);
     }
   });
 }

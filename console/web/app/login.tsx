@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
-import { logIn, loginFault, messageOf } from '../data/api.ts';
+import { errorMessage } from '../../../common/model/errorMessage.ts';
+import { logIn, loginFault } from '../data/api.ts';
 import { Fault } from '../parts/states.tsx';
 
 const TOKEN_COMMAND = 'kubectl create token NAME --namespace NAMESPACE --duration 8h';
@@ -16,7 +17,7 @@ export function Login({ isReturn = false }: { readonly isReturn?: boolean }) {
     try {
       await logIn({ token: token.trim() });
     } catch (error) {
-      setRefusal(messageOf(error));
+      setRefusal(errorMessage(error));
       setBusy(false);
     }
   };

@@ -1,6 +1,7 @@
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { capital } from '../../words/capital.ts';
 import { showToast } from '../actions/showToast.ts';
-import { logOut, messageOf, session } from '../data/api.ts';
+import { logOut, session } from '../data/api.ts';
 import { liveFailure, lostSince, operatorState } from '../data/live.ts';
 import { now } from '../data/now.ts';
 import { useOverview } from '../data/overview.ts';
@@ -81,7 +82,9 @@ function Who() {
             <button
               type="button"
               class="button"
-              onClick={() => void logOut().catch((error: unknown) => showToast(messageOf(error)))}
+              onClick={() =>
+                void logOut().catch((error: unknown) => showToast(errorMessage(error)))
+              }
             >
               Log out
             </button>

@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals';
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { KUBE_PREFIX, type Refusal, type Session, type SessionRequest } from '../../wire.ts';
 import { BASE } from '../route/route.ts';
@@ -20,10 +21,6 @@ export class ApiError extends Error {
     this.status = status;
   }
 }
-
-/** The message of any error. */
-export const messageOf = (error: unknown): string =>
-  error instanceof Error ? error.message : String(error);
 
 interface KubeStatus {
   readonly message?: string;
@@ -81,7 +78,7 @@ export async function findSession(): Promise<void> {
   } catch (error) {
     if (error instanceof ApiError && error.status === 401) session.value = null;
     else if (session.peek() === undefined) {
-      loginFault.value = messageOf(error);
+      loginFault.value = errorMessage(error);
       setTimeout(() => void findSession(), RETRY_MS);
       return;
     }
@@ -106,7 +103,7 @@ export async function logInByLink(): Promise<void> {
   history.replaceState(null, '', `${location.pathname}${location.search}`);
   await logIn({ code }).catch(async (error: unknown) => {
     await findSession();
-    if (!session.peek()) loginFault.value = messageOf(error);
+    if (!session.peek()) loginFault.value = errorMessage(error);
   });
 }
 

@@ -1,10 +1,11 @@
 import { batch, type Signal, signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { FeedRows, FeedTable } from '../../../common/schema/http/feed.ts';
 import type { OperatorState, Snapshot, TableChange, TasksPage } from '../../wire.ts';
 import { BASE } from '../route/route.ts';
-import { ApiError, call, findSession, messageOf, session } from './api.ts';
+import { ApiError, call, findSession, session } from './api.ts';
 import { Rows } from './rows.ts';
 import { openStream } from './stream.ts';
 import { TaskList } from './taskList.ts';
@@ -93,7 +94,7 @@ async function run(): Promise<void> {
     while (isBehind()) await load();
     liveFailure.value = undefined;
   } catch (error) {
-    liveFailure.value = messageOf(error);
+    liveFailure.value = errorMessage(error);
     // After a 401 the next login calls this again.
     if (!(error instanceof ApiError && error.status === 401)) syncLater();
   } finally {

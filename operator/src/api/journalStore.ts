@@ -1,5 +1,6 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { parseJson, readBody } from '../../../common/http/jsonBody.ts';
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Journal, JournalEntry, RefusedEntry } from '../../../common/ports/journal.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
@@ -59,7 +60,7 @@ async function perform(
     sendValue(response, await resultOf(journal, call));
   } catch (error) {
     log.warn('the journal cannot be used', { method: call.method, error });
-    sendError(response, 503, error instanceof Error ? error.message : String(error));
+    sendError(response, 503, errorMessage(error));
   }
 }
 

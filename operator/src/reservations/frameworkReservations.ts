@@ -1,3 +1,4 @@
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import { equal, isEmpty } from '../../../common/model/resources.ts';
 import { type Clock, sleep } from '../../../common/ports/clock.ts';
@@ -151,7 +152,7 @@ class Writer implements FrameworkReservations {
     } catch (error) {
       for (const object of plan.creates) this.#making.delete(object.metadata.name);
       for (const { object } of plan.changes) this.#changing.delete(object.metadata.name);
-      const message = error instanceof Error ? error.message : String(error);
+      const message = errorMessage(error);
       this.#options.log.warn('reservation of a framework could not be written', { error });
       return { kind: 'failed', message };
     }

@@ -1,3 +1,4 @@
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { KubeObject, ObjectKey, WatchEvent } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { cacheKey, type Indexer, ObjectIndex } from './objectIndex.ts';
@@ -295,7 +296,7 @@ export class Cache<T extends KubeObject> implements CacheReader<T> {
       return object;
     } catch (error) {
       this.#poisonSkips += 1;
-      const message = error instanceof Error ? error.message : String(error);
+      const message = errorMessage(error);
       const former = this.#poisoned.get(key);
       this.#poisoned.set(key, { raw, message });
       if (former === undefined || versionOf(former.raw) !== versionOf(raw)) {

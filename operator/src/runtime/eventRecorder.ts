@@ -1,3 +1,4 @@
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { type CancelTimer, type Clock, sleep } from '../../../common/ports/clock.ts';
 import type { IdSource } from '../../../common/ports/idSource.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
@@ -207,7 +208,7 @@ export class EventRecorder {
           this.#options.log.debug('event dropped', {
             reason: series.input.reason,
             regarding: series.input.regarding.name,
-            error: error instanceof Error ? error.message : String(error),
+            error: errorMessage(error),
           });
           return;
         }

@@ -1,3 +1,4 @@
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { type CancelTimer, type Clock, sleep } from '../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
@@ -228,7 +229,7 @@ export class LeaderElection implements Leadership {
         log.warn('lease not written', {
           state: this.#state.kind,
           code: isKubeError(error) ? error.code : 'bug',
-          error: error instanceof Error ? error.message : String(error),
+          error: errorMessage(error),
         });
     } finally {
       cancel();
@@ -360,7 +361,7 @@ export class LeaderElection implements Leadership {
       await api.update(LEASES, released, { signal: deadline.signal });
     } catch (error) {
       log.info('could not release the lease; it will expire', {
-        error: error instanceof Error ? error.message : String(error),
+        error: errorMessage(error),
       });
     } finally {
       cancel();

@@ -1,4 +1,5 @@
 import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { type CancelTimer, type Clock, sleep } from '../../../common/ports/clock.ts';
 import {
   isKubeError,
@@ -287,7 +288,7 @@ export class Reflector<T extends KubeObject> {
     this.#options.log.warn(message, {
       plural: this.#options.ref.plural,
       code,
-      error: error instanceof Error ? error.message : String(error),
+      error: errorMessage(error),
     });
     return { code, retryAfterMs };
   }

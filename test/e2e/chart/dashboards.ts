@@ -1,3 +1,4 @@
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { Prometheus } from '../../../local-cluster/prometheus.ts';
 
 /** What of a Grafana dashboard asks Prometheus. */
@@ -69,7 +70,7 @@ export class Dashboards {
       // A graph of what is no number is as empty as one of nothing.
       return found.some(Number.isFinite) ? undefined : `no answer to ${query}`;
     } catch (error) {
-      return `${error instanceof Error ? error.message : String(error)}: ${expr}`;
+      return `${errorMessage(error)}: ${expr}`;
     }
   }
 

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { dump, loadAll } from 'js-yaml';
 import { createKubeApi } from '../../../common/kube/createKubeApi.ts';
+import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { AGENTS } from '../../../common/schema/mezzoKinds.ts';
@@ -741,7 +742,7 @@ describe('the fence around the agents', () => {
         await api.patch(AGENTS, { name }, 'merge', { status }, { subresource: 'status' });
         return 'patched';
       } catch (error) {
-        return error instanceof Error ? error.message : String(error);
+        return errorMessage(error);
       } finally {
         await api.close();
       }

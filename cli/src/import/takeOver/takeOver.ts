@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import type { Cluster } from '../../cluster.ts';
 import { isJob, resourceOf } from '../../job/findJob.ts';
 import { follow } from '../../job/updateCommand.ts';
@@ -42,7 +43,7 @@ async function attempt(cluster: Cluster, one: Converted): Promise<Converted> {
     const job = await move(cluster.in(object.metadata.namespace), replaces, written);
     return { ...one, object: job, replaces: undefined };
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorMessage(error);
     return { ...one, object: undefined, problems: [reason] };
   }
 }

@@ -1,11 +1,12 @@
 import { useState } from 'preact/hooks';
+import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { CHANGED_SINCE, showDone } from '../../actions/perform.ts';
 import { useRefusal } from '../../actions/rights.ts';
 import { managerText } from '../../actions/withManagerWarning.ts';
 import { writeObject } from '../../actions/writeObject.ts';
 import { rightTo } from '../../actions/writes.ts';
-import { messageOf, session } from '../../data/api.ts';
+import { session } from '../../data/api.ts';
 import type { Kind } from '../../data/kinds.ts';
 import { PanelButton } from '../panelButton.tsx';
 import { Fault, Loading } from '../states.tsx';
@@ -43,7 +44,7 @@ function Editor({ object: newest, kind, close }: EditProps & { readonly close: (
   const kept = managerText(object);
   const run = async (step: () => Promise<void>): Promise<void> => {
     setFault('');
-    await step().catch((error: unknown) => setFault(messageOf(error)));
+    await step().catch((error: unknown) => setFault(errorMessage(error)));
   };
   const check = () =>
     run(async () => {

@@ -1,7 +1,8 @@
 import { useState } from 'preact/hooks';
+import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import { showToast } from '../../actions/showToast.ts';
 import { createObject } from '../../actions/writeObject.ts';
-import { messageOf, session } from '../../data/api.ts';
+import { session } from '../../data/api.ts';
 import { openPage } from '../../route/navigation.ts';
 import { PanelButton } from '../panelButton.tsx';
 import { Fault, Loading } from '../states.tsx';
@@ -52,7 +53,7 @@ function NewObject({ close }: { readonly close: () => void }) {
       if (kind?.endsWith('Job') === true)
         openPage(`jobs/${kind}/${metadata.namespace ?? 'default'}/${metadata.name}`);
     } catch (error) {
-      setFault(messageOf(error));
+      setFault(errorMessage(error));
     }
   };
   return (

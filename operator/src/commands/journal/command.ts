@@ -1,6 +1,7 @@
 import { createReadStream, createWriteStream, existsSync, renameSync, rmSync } from 'node:fs';
 import type { Readable, Writable } from 'node:stream';
 import { parseArgs } from 'node:util';
+import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import { ok, type Result, refuse } from '../../../../common/model/result.ts';
 import type { Journal } from '../../../../common/ports/journal.ts';
 import { type Environment, withoutPasswords } from '../../../../common/system/givenFlags.ts';
@@ -81,7 +82,7 @@ export async function journalCommand(
     write(`${refused.length} refused by the database; the first: ${first.id}: ${first.reason}\n`);
     return 1;
   } catch (error) {
-    write(`not copied: ${error instanceof Error ? error.message : String(error)}\n`);
+    write(`not copied: ${errorMessage(error)}\n`);
     return 1;
   }
 }
@@ -119,7 +120,7 @@ function parse(args: readonly string[], environment: Environment): Result<Copy, 
   try {
     parsed = read(args);
   } catch (error) {
-    return refuse(withoutPasswords(error instanceof Error ? error.message : String(error)));
+    return refuse(withoutPasswords(errorMessage(error)));
   }
   const { values, positionals } = parsed;
   const [verb, source = '', target = '', ...rest] = positionals;

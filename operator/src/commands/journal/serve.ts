@@ -1,5 +1,6 @@
 import { parseArgs } from 'node:util';
 import { startServer } from '../../../../common/http/server.ts';
+import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import { ok, type Result, refuse } from '../../../../common/model/result.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Journal } from '../../../../common/ports/journal.ts';
@@ -76,7 +77,7 @@ export function parseServeFlags(args: readonly string[]): Result<ServeFlags, str
   try {
     values = read(args);
   } catch (error) {
-    return refuse(error instanceof Error ? error.message : String(error));
+    return refuse(errorMessage(error));
   }
   const { file, client, audience = 'mezzo-journal', port = '8080', 'tls-dir': tlsDir } = values;
   if (!file || !client) return refuse('--file and --client are needed');

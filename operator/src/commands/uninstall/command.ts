@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import { ok, type Result, refuse } from '../../../../common/model/result.ts';
 import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import type { Environment } from '../../../../common/system/givenFlags.ts';
@@ -71,7 +72,7 @@ export function parseUninstallFlags(
   try {
     values = parse(args);
   } catch (error) {
-    return refuse(error instanceof Error ? error.message : String(error));
+    return refuse(errorMessage(error));
   }
   const { namespace, deployment, lease, tasks } = values;
   if (namespace === undefined || deployment === undefined)

@@ -1,4 +1,5 @@
 import { backOffMs } from '../../../../common/model/backOff.ts';
+import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import type { Webhook, WebhookAnswer } from '../../../../common/ports/webhook.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
@@ -153,5 +154,5 @@ function verdictOf({ status, body }: WebhookAnswer): {
 
 function textOf(error: unknown): string {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-  return (cause instanceof Error ? cause.message : String(cause)).slice(0, MAX_TEXT_LENGTH);
+  return errorMessage(cause).slice(0, MAX_TEXT_LENGTH);
 }

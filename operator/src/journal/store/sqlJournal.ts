@@ -1,5 +1,6 @@
 import { type Dialect, Kysely, SqliteDialect, sql } from 'kysely';
 import { Migrator } from 'kysely/migration';
+import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import type {
   Journal,
   JournalEntry,
@@ -96,8 +97,7 @@ class SqlJournal implements Journal {
       return [];
     } catch (error) {
       if (!this.#isRefused(error)) throw error;
-      if (rows.length === 1)
-        return [{ id: first.id, reason: error instanceof Error ? error.message : String(error) }];
+      if (rows.length === 1) return [{ id: first.id, reason: errorMessage(error) }];
       const half = Math.ceil(rows.length / 2);
       const before = await this.#insert(rows.slice(0, half));
       return [...before, ...(await this.#insert(rows.slice(half)))];

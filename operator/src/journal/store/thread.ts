@@ -1,4 +1,5 @@
 import { parentPort, workerData } from 'node:worker_threads';
+import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import { createHttpJournal } from './httpJournal.ts';
 import type { JournalPlace } from './journalPlace.ts';
 import { createSqlJournal } from './sqlJournal.ts';
@@ -13,7 +14,7 @@ async function answer({ id, method, values }: JournalCall): Promise<JournalReply
     const call = journal[method].bind(journal) as (...values: readonly unknown[]) => unknown;
     return { id, value: await call(...values) };
   } catch (error) {
-    return { id, fault: error instanceof Error ? error.message : String(error) };
+    return { id, fault: errorMessage(error) };
   }
 }
 

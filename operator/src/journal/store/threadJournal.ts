@@ -1,4 +1,5 @@
 import { Worker } from 'node:worker_threads';
+import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import type {
   Journal,
   JournalEntry,
@@ -112,7 +113,7 @@ class ThreadJournal implements Journal {
       else reply?.reject(new Error(fault));
     });
     worker.on('error', (error) => {
-      reason = `${reason}: ${error instanceof Error ? error.message : String(error)}`;
+      reason = `${reason}: ${errorMessage(error)}`;
     });
     worker.on('exit', () => {
       this.#worker = undefined;

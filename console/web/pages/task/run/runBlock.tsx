@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { errorMessage } from '../../../../../common/model/errorMessage.ts';
 import type { RunEvents } from '../../../../wire.ts';
 import { quoted } from '../../../actions/writes.ts';
-import { messageOf } from '../../../data/api.ts';
 import { CopyButton } from '../../../parts/copyButton.tsx';
 import { Block } from '../../../parts/layout.tsx';
 import { drawnText } from '../../../parts/text/drawnText.tsx';
@@ -27,7 +27,7 @@ function useRun(pod: string, container: string | undefined) {
       setRan((former) => former && { ...former, output: withOutput(former.output, output) });
     const asked = { pod, command, ...(container === undefined ? {} : { container }) };
     const end = await runInTask(asked, stop.signal, hear).then(endText, (error: unknown) =>
-      stop.signal.aborted ? 'Stopped; the command may go on in its container' : messageOf(error),
+      stop.signal.aborted ? 'Stopped; the command may go on in its container' : errorMessage(error),
     );
     setRan((former) => former && { ...former, isRunning: false, end });
   };

@@ -1,3 +1,4 @@
+import { errorMessage } from '../../../../../common/model/errorMessage.ts';
 import {
   type FrameworkId,
   frameworkId,
@@ -239,7 +240,7 @@ export class Subscriptions {
   }
 
   #failure(error: unknown, streamId: string): SubscribeOutcome {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = errorMessage(error);
     this.#options.log.warn('framework could not be recorded', { error });
     return isKubeError(error, 'invalid', 'badRequest', 'forbidden', 'quotaExceeded', 'notFound')
       ? { kind: 'refused', streamId, message: `Framework could not be recorded: ${message}` }

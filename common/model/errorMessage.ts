@@ -1,0 +1,3 @@
+/** The message of a caught value, which need not be an `Error`. */
+export const errorMessage = (error: unknown): string =>
+  error instanceof Error ? error.message : String(error);
