@@ -1,3 +1,4 @@
+import { parseJobKey, parseKey } from '../common/model/keys.ts';
 import type { FeedRows, FeedTable } from '../common/schema/http/feed.ts';
 import type { Field, FilterTable } from './filter.ts';
 
@@ -12,8 +13,8 @@ export const FILTER_TABLES: { readonly [Table in FeedTable]: FilterTable<FeedRow
   jobs: {
     fields: {
       role: { kind: 'path', of: (row) => row.role },
-      namespace: { kind: 'whole', of: (row) => row.job.split('/')[1] },
-      kind: { kind: 'whole', of: (row) => row.job.split('/')[0] },
+      namespace: { kind: 'whole', of: (row) => parseJobKey(row.job).namespace },
+      kind: { kind: 'whole', of: (row) => parseJobKey(row.job).kind },
       tier: { kind: 'whole', of: (row) => row.tier },
       state: { kind: 'whole', of: jobStates },
       older: { kind: 'before', of: (row) => row.waitingSince },
@@ -58,7 +59,7 @@ export const FILTER_TABLES: { readonly [Table in FeedTable]: FilterTable<FeedRow
     fields: {
       role: { kind: 'path', of: (row) => row.role },
       state: { kind: 'whole', of: (row) => row.state },
-      namespace: { kind: 'whole', of: (row) => row.task.split('/')[0] },
+      namespace: { kind: 'whole', of: (row) => parseKey(row.task).namespace },
       job: { kind: 'part', of: (row) => row.job },
       framework: { kind: 'part', of: (row) => row.framework },
       agent: { kind: 'part', of: (row) => row.agent },

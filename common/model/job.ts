@@ -80,3 +80,10 @@ export interface PendingSlot {
   readonly flaps: number;
   readonly failures: number;
 }
+
+/** A preemption goes strictly downwards in (tier rank, priority), so no chain of preemptions can close a loop. */
+export const TIER_RANK = {
+  production: 2,
+  preemptible: 1,
+  revocable: 0,
+} as const satisfies Record<Tier, number>;

@@ -43,3 +43,6 @@ export type MaintenanceWindowObject = KubeObject & z.infer<typeof MaintenanceWin
 
 export const frameworkIdOf = (object: FrameworkObject): string | undefined =>
   object.status?.id ?? object.spec.frameworkId;
+
+/** A job that runs tasks itself. A CronJob creates AdhocJobs instead. */
+export type JobObject = ServiceJobObject | AdhocJobObject;

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { parseJson, readBody } from '../../../common/http/jsonBody.ts';
 import { errorMessage } from '../../../common/model/errorMessage.ts';
+import { parseKey } from '../../../common/model/keys.ts';
 import { faultOf } from '../../../common/schema/mesos/lenient.ts';
 import { runCommand } from '../exec/runCommand.ts';
 import { EventStream } from '../http/eventStream.ts';
@@ -31,7 +32,7 @@ export function execHandler({ cluster, clock, allowsActions }: ApiContext): Hand
     const run = Run.safeParse(taken(parseJson(taken(await readBody(request, MAX_BODY_BYTES)))));
     if (!run.success) throw new Refused(400, faultOf(run.error));
     const { pod, container, command } = run.data;
-    const [namespace = '', name = ''] = pod.split('/');
+    const { namespace, name } = parseKey(pod);
     const attributes = { group: '', resource: 'pods', subresource: 'exec', namespace, name };
     // For a WebSocket older API servers check only `get`, which people who may only read often have.
     if (!(await may(cluster, session.identity, { ...attributes, verb: 'create' })))

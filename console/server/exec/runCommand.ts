@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { reasonOf } from '../../../common/http/reasons.ts';
+import { parseKey } from '../../../common/model/keys.ts';
 import type { RunEvents } from '../../wire.ts';
 import type { Identity, Upgrades } from '../kube/cluster.ts';
 import { MessageReader, pongFor } from './messages.ts';
@@ -43,7 +44,7 @@ export async function runCommand(asked: CommandAsked, running: Running): Promise
 }
 
 function pathOf({ pod, container, command }: CommandAsked): string {
-  const [namespace = '', name = ''] = pod.split('/');
+  const { namespace, name } = parseKey(pod);
   const query = new URLSearchParams([
     ...command.map((word) => ['command', word] as [string, string]),
     ['stdout', 'true'],

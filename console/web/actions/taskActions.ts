@@ -1,3 +1,4 @@
+import { parseKey } from '../../../common/model/keys.ts';
 import { podPath } from '../data/kinds.ts';
 import type { TaskRow } from '../data/taskList.ts';
 import type { Action } from './plan.ts';
@@ -8,7 +9,7 @@ export function replaceAction(
   uid: string | undefined,
   warnings: readonly string[] = [],
 ): Action {
-  const [namespace = '', name = ''] = task.task.split('/');
+  const { namespace, name } = parseKey(task.task);
   const path = podPath(task.task);
   return {
     name: 'replace',

@@ -1,6 +1,7 @@
+import { parseJobKey } from '../../../common/model/keys.ts';
 import { parseFilter } from '../../filter.ts';
 import { FILTER_TABLES } from '../../filterTables.ts';
-import { jobName, jobOf } from '../../words/jobKey.ts';
+import { jobName } from '../../words/jobKey.ts';
 
 export interface Found {
   readonly name: string;
@@ -25,7 +26,7 @@ export interface Names {
 
 function* allNames({ jobs, roles, agents, frameworks }: Names): Generator<Found> {
   for (const key of jobs)
-    yield { name: jobName(key), kind: jobOf(key).kind, path: `jobs/${key}`, id: key };
+    yield { name: jobName(key), kind: parseJobKey(key).kind, path: `jobs/${key}`, id: key };
   for (const role of roles) yield { name: role, kind: 'role', path: `roles/${role}` };
   for (const agent of agents) yield { name: agent, kind: 'agent', path: `agents/${agent}` };
   for (const { framework: id, name, namespace, object } of frameworks)

@@ -1,3 +1,4 @@
+import { parseKey } from '../../../common/model/keys.ts';
 import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
 import {
   ADHOC_JOBS,
@@ -39,7 +40,7 @@ export function kubePath({ kind, namespace, name }: Place): string {
 
 /** API path of the Pod of a task `namespace/name`. */
 export function podPath(task: string): string {
-  const [namespace = '', name = ''] = task.split('/');
+  const { namespace, name } = parseKey(task);
   return `api/v1/namespaces/${namespace}/pods/${name}`;
 }
 

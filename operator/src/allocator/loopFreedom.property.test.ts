@@ -7,12 +7,12 @@ import {
   rolePath,
 } from '../../../common/model/ids.ts';
 import type { Tier } from '../../../common/model/job.ts';
+import { TIER_RANK } from '../../../common/model/job.ts';
 import { fits, type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
 import * as fc from '../../../test/support/fastCheck.ts';
 import type { ClusterEvent } from '../../../test/support/mesosMaster/events.ts';
 import { MesosMaster } from '../../../test/support/mesosMaster/mesosMaster.ts';
 import { decidePreemption } from './preemption/decidePreemption.ts';
-import { TIER_RANK } from './preemption/rules.ts';
 import type { PreemptionPlan, RunningTask } from './preemption/types.ts';
 
 /**

@@ -1,5 +1,6 @@
 import type { AgentId, OfferId } from '../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
+import { TIER_RANK } from '../../../common/model/job.ts';
 import { groupPlacement } from './groupPlacement.ts';
 import { JobPlaces, JobSpread } from './jobPlaces.ts';
 import type { MatchInput } from './matchInput.ts';
@@ -65,15 +66,10 @@ function readOnce(read: MatchInput['attributesOf']): MatchInput['attributesOf'] 
   };
 }
 
-const TIER_RANK = { production: 0, preemptible: 1, revocable: 2 } as const satisfies Record<
-  TaskGroup['tier'],
-  number
->;
-
 /** Production first, then priority, then waiting time. The name comes last, so that the order is total. */
 export function byUrgency(left: PendingTask, right: PendingTask): number {
   return (
-    TIER_RANK[left.group.tier] - TIER_RANK[right.group.tier] ||
+    TIER_RANK[right.group.tier] - TIER_RANK[left.group.tier] ||
     right.group.priority - left.group.priority ||
     left.sinceMs - right.sinceMs ||
     (left.podName < right.podName ? -1 : 1)

@@ -1,4 +1,5 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
+import { parseJobKey } from '../../../common/model/keys.ts';
 import type { PodPlacement } from '../../../common/model/podPlacement.ts';
 import { groupLabels } from '../tasks/buildTaskPod.ts';
 import { readPlacement } from './podRules/placementOf.ts';
@@ -13,7 +14,7 @@ export function groupPlacement(group: TaskGroup): PodPlacement {
 }
 
 function read(group: TaskGroup): PodPlacement {
-  const [, namespace = ''] = group.jobKey.split('/');
+  const { namespace } = parseJobKey(group.jobKey);
   const placement = group.placement ?? readPlacement({ spec: {} }, namespace);
   return { ...placement, labels: { ...placement.labels, ...groupLabels(group) } };
 }

@@ -9,6 +9,7 @@ import {
 } from '../../../common/model/ids.ts';
 import type { JobFault } from '../../../common/model/job.ts';
 import { isWritten, type PendingTask, type TaskGroup } from '../../../common/model/job.ts';
+import { parseJobKey } from '../../../common/model/keys.ts';
 import { isEmpty, subtract } from '../../../common/model/resources.ts';
 import type { Toleration } from '../../../common/model/taints.ts';
 import type { CancelTimer, Clock } from '../../../common/ports/clock.ts';
@@ -479,7 +480,7 @@ interface LaunchingTask {
   readonly sinceMs: number | undefined;
 }
 
-const namespaceOf = (jobKey: string): string => jobKey.split('/')[1] ?? '';
+const namespaceOf = (jobKey: string): string => parseJobKey(jobKey).namespace;
 const taskKey = (task: PendingTask): string => `${task.group.jobKey}#${task.podName}`;
 
 /** Tasks that are new or changed since `before`. */

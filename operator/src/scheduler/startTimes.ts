@@ -1,4 +1,5 @@
 import type { PendingTask } from '../../../common/model/job.ts';
+import { parseJobKey } from '../../../common/model/keys.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
@@ -62,7 +63,7 @@ export class StartTimes {
     metrics.taskAssigned(group.tier, Math.max(0, clock.nowMs() - sinceMs));
     const [oldest] = this.#starting.keys();
     if (this.#starting.size >= MAX_STARTING && oldest !== undefined) this.#starting.delete(oldest);
-    this.#starting.set(`${group.jobKey.split('/')[1]}/${podName}`, sinceMs);
+    this.#starting.set(`${parseJobKey(group.jobKey).namespace}/${podName}`, sinceMs);
   }
 
   /** Must be called with every change of a Pod. */

@@ -1,4 +1,5 @@
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
+import { parseJobKey } from '../../../common/model/keys.ts';
 import { AGENT_GATE, ANNOTATION, LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
 import { amountOf, isEmpty, type Resources } from '../../../common/model/resources.ts';
 import type { OwnerReference } from '../../../common/ports/kubeApi.ts';
@@ -183,7 +184,7 @@ export function groupLabels({
   jobUid,
   tier,
 }: Pick<TaskGroup, 'role' | 'jobKey' | 'jobUid' | 'tier'>): { [key: string]: string } {
-  const [kind = '', , name = ''] = jobKey.split('/');
+  const { kind, name } = parseJobKey(jobKey);
   return {
     [LABEL.framework]: 'mezzo-jobs',
     [LABEL.role]: roleLabel(role),

@@ -1,3 +1,4 @@
+import { keyOf, parseKey } from '../../../common/model/keys.ts';
 import { ANNOTATION, TASK_FINALIZER } from '../../../common/model/labels.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
@@ -5,7 +6,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
 import type { World } from '../runtime/world.ts';
 import { isTaskPod } from './taskView.ts';
-import { isGoneOrReplaced, keyOf } from './taskWrites.ts';
+import { isGoneOrReplaced } from './taskWrites.ts';
 
 export interface EndRecorderOptions {
   readonly world: Pick<World, 'pods'>;
@@ -27,7 +28,7 @@ export function createEndRecorder({ world, kube }: EndRecorderOptions): {
   const seen = new WeakSet<Pod>();
   return {
     async reconcile(key) {
-      const [namespace = '', name = ''] = key.split('/');
+      const { namespace, name } = parseKey(key);
       const pod = world.pods.get({ namespace, name });
       const endedFirst = pod?.metadata.annotations?.[ANNOTATION.endedFirst];
       if (pod === undefined || endedFirst === undefined || !isHeldTask(pod)) return DONE;

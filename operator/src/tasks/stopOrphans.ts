@@ -1,3 +1,4 @@
+import { keyOf } from '../../../common/model/keys.ts';
 import { LABEL } from '../../../common/model/labels.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
@@ -5,7 +6,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { newestVersion } from '../runtime/resourceVersion.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import { taskViewOf } from './taskView.ts';
-import { isGoneOrReplaced, keyOf, removeTaskFinalizer, uidOf } from './taskWrites.ts';
+import { isGoneOrReplaced, removeTaskFinalizer, uidOf } from './taskWrites.ts';
 
 interface StopOptions {
   readonly kube: Pick<KubeApi, 'patch' | 'delete' | 'deleteAll'>;

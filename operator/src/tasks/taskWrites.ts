@@ -1,3 +1,4 @@
+import { keyOf } from '../../../common/model/keys.ts';
 import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
 import {
   type DeleteOptions,
@@ -14,11 +15,6 @@ import { hasLeft } from './discovery.ts';
 import { jobOfPod } from './jobOfPod.ts';
 import type { Intent } from './rules/podState.ts';
 import { DELETED_BY_OTHERS, STOP_DEADLINE_SECONDS, type TaskView } from './taskView.ts';
-
-export const keyOf = (pod: Pod): ObjectKey => ({
-  name: pod.metadata.name,
-  ...(pod.metadata.namespace === undefined ? {} : { namespace: pod.metadata.namespace }),
-});
 
 /**
  * Value for the `managedFields` of a Pod that will be deleted soon. The API server then no longer tracks who wrote which

@@ -1,5 +1,5 @@
+import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { ActivityEntry } from '../../../wire.ts';
-import { jobOf } from '../../../words/jobKey.ts';
 import { updateShown } from '../../../words/states.ts';
 
 /** The lists of recent events in the status of a job. */
@@ -41,7 +41,7 @@ export interface StatusHistory {
 
 /** Converts them to entries of the journal, newest first. */
 export function entriesOfStatus(job: string, status: StatusHistory): readonly ActivityEntry[] {
-  const { namespace, name } = jobOf(job);
+  const { namespace, name } = parseJobKey(job);
   const entry = (
     at: string,
     said: Pick<ActivityEntry, 'kind' | 'status' | 'message'>,

@@ -1,8 +1,8 @@
 import type { ComponentChildren } from 'preact';
+import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { usedOf } from '../../../resources.ts';
 import { partText } from '../../../words/amounts.ts';
-import { jobOf } from '../../../words/jobKey.ts';
 import { numberText } from '../../../words/numbers.ts';
 import { jobShown } from '../../../words/states.ts';
 import { ActionButtons, MoreActions } from '../../actions/actionButton.tsx';
@@ -24,7 +24,7 @@ export function JobHead(props: {
   readonly actions: ActionSet;
   readonly children?: ComponentChildren;
 }) {
-  const { kind, namespace, name } = jobOf(props.job);
+  const { kind, namespace, name } = parseJobKey(props.job);
   return (
     <Head
       title={name}

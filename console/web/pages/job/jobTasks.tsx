@@ -1,4 +1,4 @@
-import { jobOf } from '../../../words/jobKey.ts';
+import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { OwnTasks } from '../../data/ownTasks.ts';
 import type { TaskRow } from '../../data/taskList.ts';
 import { Empty, Loading } from '../../parts/states.tsx';
@@ -57,7 +57,7 @@ export const tasksPart = (
   show: () => (
     <>
       <Tasks job={job} own={own} />
-      <Failures of={failures} namespace={jobOf(job).namespace} />
+      <Failures of={failures} namespace={parseJobKey(job).namespace} />
     </>
   ),
 });

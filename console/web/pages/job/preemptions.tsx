@@ -1,5 +1,5 @@
+import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { jobOf } from '../../../words/jobKey.ts';
 import { useObject } from '../../data/kube.ts';
 import { now } from '../../data/now.ts';
 import { Block } from '../../parts/layout.tsx';
@@ -16,7 +16,7 @@ import {
 
 /** The share of the role that took the place, before and after; nothing for people who may not read its job. */
 function Shares({ job, ids }: { readonly job: string; readonly ids: readonly string[] }) {
-  const { kind, namespace, name } = jobOf(job);
+  const { kind, namespace, name } = parseJobKey(job);
   const place = { kind: kind as 'ServiceJob', namespace, name };
   const { data } = useObject<ServiceJobObject>(isJob(job) ? place : undefined, {});
   const own = (data?.status?.preemptions ?? []).filter(({ id }) => ids.includes(id));

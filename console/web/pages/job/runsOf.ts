@@ -1,5 +1,5 @@
+import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
-import { jobOf } from '../../../words/jobKey.ts';
 
 export interface Run {
   readonly row: FeedRows['jobs'];
@@ -14,7 +14,7 @@ const SECONDS_FROM = 1e9;
 
 /** The runs of a CronJob, newest first. Their names start with that of the CronJob and end with the due time. */
 export function runsOf(cronJob: string, jobs: Iterable<FeedRows['jobs']>): readonly Run[] {
-  const { namespace, name } = jobOf(cronJob);
+  const { namespace, name } = parseJobKey(cronJob);
   const prefix = `AdhocJob/${namespace}/${name}-`;
   const runs = [...jobs].flatMap((row) => {
     const digits = row.job.startsWith(prefix) ? row.job.slice(prefix.length) : '';

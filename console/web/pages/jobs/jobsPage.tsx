@@ -1,7 +1,8 @@
+import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { usedOf } from '../../../resources.ts';
 import { amountText } from '../../../words/amounts.ts';
-import { isCronJob, jobName, jobOf } from '../../../words/jobKey.ts';
+import { isCronJob, jobName } from '../../../words/jobKey.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
 import { jobRank, jobShown } from '../../../words/states.ts';
 import { useFiltered } from '../../data/filtered.ts';
@@ -71,8 +72,8 @@ const COLUMNS: readonly Column<JobRow>[] = [
     title: 'Kind',
     width: 100,
     from: 900,
-    sort: ({ job }) => jobOf(job).kind,
-    cell: ({ job }) => <span class="muted">{jobOf(job).kind}</span>,
+    sort: ({ job }) => parseJobKey(job).kind,
+    cell: ({ job }) => <span class="muted">{parseJobKey(job).kind}</span>,
   },
   {
     name: 'role',

@@ -1,5 +1,5 @@
+import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { jobOf } from '../../../words/jobKey.ts';
 import { ActionButton } from '../../actions/actionButton.tsx';
 import { replaceAction } from '../../actions/taskActions.ts';
 import { useObject } from '../../data/kube.ts';
@@ -12,7 +12,7 @@ export function ReplaceButton(props: {
   readonly uid: string | undefined;
 }) {
   const { row, uid } = props;
-  const { kind, namespace, name } = jobOf(row.job ?? '');
+  const { kind, namespace, name } = parseJobKey(row.job ?? '');
   const place = { kind: 'ServiceJob', namespace, name } as const;
   const { data } = useObject<ServiceJobObject>(kind === place.kind ? place : undefined, {
     everyMs: 15_000,

@@ -1,4 +1,5 @@
 import { useRef } from 'preact/hooks';
+import { parseKey } from '../../../../common/model/keys.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { TaskDetails } from '../../../wire.ts';
 import { amountText, orderedResources, resourceName } from '../../../words/amounts.ts';
@@ -79,7 +80,7 @@ const TaskFacts = ({ row, uid }: Parameters<typeof UsedFacts>[0]) => (
 
 function TaskView({ task, details }: { readonly task: string; readonly details: TaskDetails }) {
   const { row, attempts, steps, lastWords } = details;
-  const [namespace = '', name = ''] = task.split('/');
+  const { namespace, name } = parseKey(task);
   // Keeps the last row, so that the log stays open after the Pod was deleted.
   const last = useRef(row);
   last.current = row ?? last.current;

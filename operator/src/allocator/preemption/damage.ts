@@ -1,5 +1,5 @@
+import { TIER_RANK } from '../../../../common/model/job.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
-import { TIER_RANK } from './rules.ts';
 import type { RunningTask } from './types.ts';
 
 /** The cost of a preemption. */

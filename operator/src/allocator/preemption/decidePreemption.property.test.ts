@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { agentId, offerId, rolePath } from '../../../../common/model/ids.ts';
+import { TIER_RANK } from '../../../../common/model/job.ts';
 import {
   add,
   fits,
@@ -10,7 +11,7 @@ import {
 } from '../../../../common/model/resources.ts';
 import * as fc from '../../../../test/support/fastCheck.ts';
 import { decidePreemption } from './decidePreemption.ts';
-import { reclaimedFrom, ruleFor, TIER_RANK } from './rules.ts';
+import { reclaimedFrom, ruleFor } from './rules.ts';
 import type {
   PreemptionAgent,
   PreemptionCandidate,

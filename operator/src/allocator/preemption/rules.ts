@@ -2,13 +2,6 @@ import type { Tier } from '../../../../common/model/job.ts';
 import { type Resources, subtract } from '../../../../common/model/resources.ts';
 import type { PreemptionCandidate, PreemptionRule, RunningTask } from './types.ts';
 
-/** A preemption goes strictly downwards in (tier rank, priority), so no chain of preemptions can close a loop. */
-export const TIER_RANK = {
-  production: 2,
-  preemptible: 1,
-  revocable: 0,
-} as const satisfies Record<Tier, number>;
-
 /**
  * The rule that allows the candidate to preempt the task, if any.
  *

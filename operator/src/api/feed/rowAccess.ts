@@ -1,4 +1,5 @@
 import { JOB_KINDS } from '../../../../common/access/entryKind.ts';
+import { parseKey } from '../../../../common/model/keys.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { FRAMEWORKS } from '../../../../common/schema/mezzoKinds.ts';
 import type { FeedAccess } from '../../views/feed/feedAccess.ts';
@@ -18,7 +19,7 @@ export const podAccess = (pod: PodScope | undefined, frameworks: Frameworks): Fe
 
 /** Splits `namespace/name`. */
 export function podKeyOf(text: string): { readonly namespace: string; readonly name: string } {
-  const [namespace = '', name = ''] = text.split('/');
+  const { namespace, name } = parseKey(text);
   return { namespace, name };
 }
 

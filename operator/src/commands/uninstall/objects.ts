@@ -51,11 +51,6 @@ export async function listAll<T extends KubeObject>(
   return items;
 }
 
-export function keyOf(object: KubeObject): ObjectKey {
-  const { name, namespace } = object.metadata;
-  return namespace === undefined ? { name } : { name, namespace };
-}
-
 /** Ignores that the object is gone or has changed: then the call is not needed. */
 export async function ignoreMissing(call: Promise<unknown>): Promise<void> {
   try {

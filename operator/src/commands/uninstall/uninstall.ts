@@ -1,3 +1,4 @@
+import { keyOf } from '../../../../common/model/keys.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import { sleep } from '../../../../common/ports/clock.ts';
 import {
@@ -22,7 +23,7 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import type { Lease } from '../../runtime/lease.ts';
 import { findMezzos } from '../../runtime/otherMezzo.ts';
-import { ignoreMissing, inParallel, keyOf, listAll, listIn, type Namespaces } from './objects.ts';
+import { ignoreMissing, inParallel, listAll, listIn, type Namespaces } from './objects.ts';
 import { operatorRuns, stopOperator } from './operatorPods.ts';
 import type { UninstallOptions, UninstallReport, UninstallTools } from './types.ts';
 

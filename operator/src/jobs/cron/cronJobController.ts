@@ -1,4 +1,5 @@
 import type { JobFault } from '../../../../common/model/job.ts';
+import { parseKey } from '../../../../common/model/keys.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { startedNote } from '../../../../common/schema/cronRun.ts';
@@ -64,7 +65,7 @@ export function createCronJobController(options: CronJobOptions): {
   const { world, kube, clock } = options;
   return {
     async reconcile(key) {
-      const [namespace = '', name = ''] = key.split('/');
+      const { namespace, name } = parseKey(key);
       const cron = world.cronJobs.get({ namespace, name });
       if (cron === undefined) options.sizing.forget('CronJob', key);
       if (cron === undefined || cron.metadata.deletionTimestamp !== undefined)

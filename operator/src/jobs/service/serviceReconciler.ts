@@ -1,4 +1,5 @@
 import { equalJson } from '../../../../common/model/hash.ts';
+import { keyOf } from '../../../../common/model/keys.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type ObjectKey } from '../../../../common/ports/kubeApi.ts';
 import { SERVICES } from '../../../../common/schema/kubeKinds.ts';
@@ -146,11 +147,6 @@ export class ServiceReconciler {
 
 const keysOf = ({ metadata: { name, namespace = '' } }: ServiceJobObject): readonly ObjectKey[] =>
   [name, instancesServiceOf(name)].map((service) => ({ name: service, namespace }));
-
-const keyOf = ({ metadata: { name, namespace } }: Service): ObjectKey => ({
-  name,
-  ...(namespace === undefined ? {} : { namespace }),
-});
 
 const uidOf = ({ metadata: { uid } }: Service): { readonly uid?: string } =>
   uid === undefined ? {} : { uid };

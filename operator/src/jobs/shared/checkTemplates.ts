@@ -1,6 +1,7 @@
 import type { JobFault, JobKind } from '../../../../common/model/job.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { World } from '../../runtime/world.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
@@ -13,7 +14,6 @@ import type { PodTrials, Trial } from './podTrials.ts';
 import { type Revision, templateHashOf } from './revision.ts';
 import { tryTemplate } from './tryTemplate.ts';
 
-type JobObject = ServiceJobObject | AdhocJobObject;
 type Template = Pick<Revision, 'hash' | 'spec'>;
 
 interface CheckOptions {

@@ -6,6 +6,7 @@ import { amountOf, isEmpty, subtract } from '../../../../common/model/resources.
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { ruleFor } from '../../allocator/preemption/rules.ts';
 import type { AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
@@ -49,8 +50,6 @@ import type { Trial } from './podTrials.ts';
 import { type Revision, type RevisionSpec, templateHashOf } from './revision.ts';
 import { templateFault } from './templateFault.ts';
 import type { JobFacts, JobTemplate, StepAnswer } from './types.ts';
-
-type JobObject = ServiceJobObject | AdhocJobObject;
 
 export interface GatherOptions {
   readonly world: World;

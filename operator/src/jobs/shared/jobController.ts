@@ -1,9 +1,11 @@
 import type { JobFault } from '../../../../common/model/job.ts';
 import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
+import { parseKey } from '../../../../common/model/keys.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { OperatorError } from '../../../../common/system/errors.ts';
 import { FIRST_PENDING_REPORT_MS, WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
@@ -47,8 +49,6 @@ import { jobOwner } from './jobOwner.ts';
 import type { PodTrials } from './podTrials.ts';
 import type { StatusPace } from './statusPace.ts';
 import type { DemandSlot, JobFacts, JobPlan, KillOrder } from './types.ts';
-
-type JobObject = ServiceJobObject | AdhocJobObject;
 
 export interface JobControllerOptions<T extends JobObject> {
   readonly kind: JobKind;
@@ -100,7 +100,7 @@ export function createJobController<T extends JobObject>(
   const forbidden = new Map<string, PermissionFailure>();
   return {
     async reconcile(key) {
-      const [namespace = '', name = ''] = key.split('/');
+      const { namespace, name } = parseKey(key);
       const uid = options.cache.get({ namespace, name })?.metadata.uid;
       const known = forbidden.get(key);
       // A fault of a deleted job with the same name does not apply to the current job.
@@ -128,7 +128,7 @@ async function reconcileKey<T extends JobObject>(
   key: string,
   forbidden: JobFault | undefined,
 ): Promise<WorkResult> {
-  const [namespace = '', name = ''] = key.split('/');
+  const { namespace, name } = parseKey(key);
   const jobKey = jobKeyOf(options.kind, namespace, name);
   if (options.cache.isUnreadable({ namespace, name })) {
     // The job still exists: its Pods keep running, and nothing is started or stopped until it can be read.

@@ -1,11 +1,10 @@
 import { equalJson, shortHash, stableJson } from '../../../../common/model/hash.ts';
 import { hashWithConfig } from '../../../../common/model/templateHash.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import { configMarkOf } from '../service/followedConfig.ts';
 import { POD_TEMPLATE, type Rules, shortestForm } from './templateForm.ts';
-
-type JobObject = ServiceJobObject | AdhocJobObject;
 
 /** The fields of a job's spec that form its template; `templateHashOf` covers them. */
 export type RevisionSpec = Pick<

@@ -1,4 +1,5 @@
 import { equalJson, shortHash } from '../../../../common/model/hash.ts';
+import { parseJobKey } from '../../../../common/model/keys.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
@@ -179,7 +180,7 @@ export class SizingBook {
 
   #subjectOf(jobKey: string): Subject | undefined {
     const { serviceJobs, adhocJobs, cronJobs } = this.#options.world;
-    const [kind, namespace = '', name = ''] = jobKey.split('/');
+    const { kind, namespace, name } = parseJobKey(jobKey);
     if (kind === 'ServiceJob') {
       const object = serviceJobs.get({ namespace, name });
       return object && { kind, key: jobKey, object };

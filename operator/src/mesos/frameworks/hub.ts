@@ -1,4 +1,5 @@
 import { type FrameworkId, frameworkId, type OfferId } from '../../../../common/model/ids.ts';
+import { parseKey } from '../../../../common/model/keys.ts';
 import type { Principal } from '../../../../common/ports/access.ts';
 import type {
   RelayedCall,
@@ -190,7 +191,7 @@ function isAwaited(
 ): boolean {
   const registration = registry.find(frameworkId(framework));
   if (registration !== undefined) return !isCompleted(registration.presence);
-  const [namespace = '', name = ''] = object.split('/');
+  const { namespace, name } = parseKey(object);
   return frameworks.isUnreadable({ namespace, name });
 }
 

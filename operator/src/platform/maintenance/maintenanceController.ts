@@ -1,3 +1,4 @@
+import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -184,7 +185,7 @@ async function drainStep(
 }
 
 function jobOf({ serviceJobs }: World, jobKey = ''): ServiceJobObject | undefined {
-  const [kind, namespace = '', name = ''] = jobKey.split('/');
+  const { kind, namespace, name } = parseJobKey(jobKey);
   return kind === 'ServiceJob' ? serviceJobs.get({ namespace, name }) : undefined;
 }
 

@@ -1,10 +1,12 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import { parseKey } from '../../../../common/model/keys.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Metrics } from '../../../../common/ports/metrics.ts';
+import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { decidePreemption } from '../../allocator/preemption/decidePreemption.ts';
 import type { NoPreemption, PreemptionPlan } from '../../allocator/preemption/types.ts';
@@ -26,15 +28,7 @@ import { type Contender, decideBudget, decideTurns, queuesOf } from './decideTur
 import { gatherCandidates } from './gatherCandidates.ts';
 import { evictionCheck, gatherPreemption, type Rank } from './gatherPreemption.ts';
 import { recordLoss } from './recordLoss.ts';
-import {
-  claimsOf,
-  findJob,
-  isOpen,
-  type JobObject,
-  liveVictims,
-  type Preemption,
-  withRecord,
-} from './records.ts';
+import { claimsOf, findJob, isOpen, liveVictims, type Preemption, withRecord } from './records.ts';
 import { taskShareOf } from './taskShare.ts';
 import type { TransientHolds } from './transientHolds.ts';
 
@@ -272,7 +266,7 @@ function newRecord(
 }
 
 function graceOf(options: PreemptionOptions, podKey: string): number {
-  const [namespace = '', name = ''] = podKey.split('/');
+  const { namespace, name } = parseKey(podKey);
   const pod = options.world.pods.get({ namespace, name });
   return (pod?.spec.terminationGracePeriodSeconds ?? 30) * 1000;
 }

@@ -1,9 +1,10 @@
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
+import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { World } from '../../runtime/world.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { findJob, type JobObject, type Preempted, withPreempted } from './records.ts';
+import { findJob, type Preempted, withPreempted } from './records.ts';
 
 export interface Loss {
   readonly task: TaskView;

@@ -2,12 +2,14 @@ import type { z } from 'zod';
 import { agentId, rolePath } from '../../../../common/model/ids.ts';
 import type { JobKind } from '../../../../common/model/job.ts';
 import { jobKeyOf } from '../../../../common/model/job.ts';
+import { parseJobKey, parseKey } from '../../../../common/model/keys.ts';
 import { subtract, sumOf } from '../../../../common/model/resources.ts';
 import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import type { PreemptedRecord, PreemptionRecord } from '../../../../common/schema/crd/common.ts';
 import {
   ADHOC_JOBS,
   type AdhocJobObject,
+  type JobObject,
   SERVICE_JOBS,
   type ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
@@ -18,7 +20,6 @@ import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 
 export type Preemption = z.infer<typeof PreemptionRecord>;
 export type Preempted = z.infer<typeof PreemptedRecord>;
-export type JobObject = ServiceJobObject | AdhocJobObject;
 
 /** Maximum number of records in a status (the newest are kept), so that the object stays small. */
 const MAX_RECORDS = 10;
@@ -32,7 +33,7 @@ export function findJob(
   world: World,
   jobKey: string,
 ): { readonly ref: ResourceRef; readonly job: JobObject } | undefined {
-  const [kind, namespace = '', name = ''] = jobKey.split('/');
+  const { kind, namespace, name } = parseJobKey(jobKey);
   if (kind === 'ServiceJob') {
     const job = world.serviceJobs.get({ namespace, name });
     return job === undefined ? undefined : { ref: SERVICE_JOBS, job };
@@ -87,7 +88,7 @@ function claimsOfJob(world: World, kind: JobKind, job: JobObject): readonly Clai
 /** Victims of a record that still hold resources. */
 export function liveVictims(world: World, record: Preemption): readonly TaskView[] {
   return record.victims.flatMap((victim) => {
-    const [namespace = '', name = ''] = victim.pod.split('/');
+    const { namespace, name } = parseKey(victim.pod);
     const pod = world.pods.get({ namespace, name });
     if (pod === undefined || pod.metadata.uid !== victim.uid) return [];
     const task = taskViewOf(pod);

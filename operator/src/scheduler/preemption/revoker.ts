@@ -1,3 +1,4 @@
+import { keyOf } from '../../../../common/model/keys.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { add, amountOf } from '../../../../common/model/resources.ts';
 import { type Clock, sleep } from '../../../../common/ports/clock.ts';
@@ -15,7 +16,7 @@ import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
 import { hasHealthCheck } from '../../tasks/starved.ts';
 import { isTaskPod, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import { keyOf, killTask } from '../../tasks/taskWrites.ts';
+import { killTask } from '../../tasks/taskWrites.ts';
 import { type BorrowingTask, decideRevocation, type RevocationNeed } from './decideRevocation.ts';
 import { recordLoss } from './recordLoss.ts';
 

@@ -1,3 +1,4 @@
+import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { KubeObject, ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts';
 import { ADHOC_JOBS, CRON_JOBS, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
@@ -85,7 +86,7 @@ export class JobRows {
 
   #read(key: string): void {
     const { tables, sums } = this.#options;
-    const [kind = '', namespace = '', name = ''] = key.split('/');
+    const { kind, namespace, name } = parseJobKey(key);
     const of = this.#kinds.get(kind);
     const row = of?.row({ namespace, name }, sums.jobs.of(key));
     if (of === undefined || row === undefined) tables.delete('jobs', key);

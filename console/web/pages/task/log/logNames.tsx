@@ -1,3 +1,4 @@
+import { parseKey } from '../../../../../common/model/keys.ts';
 import { inQuery, setQuery } from '../../../route/navigation.ts';
 import { hrefOf } from '../../../route/route.ts';
 
@@ -13,7 +14,7 @@ export function LogNames({ pods }: { readonly pods: readonly string[] }) {
   return (
     <ul class="log-names" aria-label="Logs">
       {pods.map((pod, index) => {
-        const [namespace = '', name = ''] = pod.split('/');
+        const { namespace, name } = parseKey(pod);
         const task = `${namespace}/${name}`;
         return (
           <li key={pod} class={`line ${edgeOf(pods, pod)}`}>

@@ -1,5 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { errorMessage } from '../../../../../common/model/errorMessage.ts';
+import { parseKey } from '../../../../../common/model/keys.ts';
 import type { RunEvents } from '../../../../wire.ts';
 import { quoted } from '../../../actions/writes.ts';
 import { CopyButton } from '../../../parts/copyButton.tsx';
@@ -37,7 +38,7 @@ function useRun(pod: string, container: string | undefined) {
 /** Runs commands in a task, one at a time: for more there is kubectl. */
 export function RunBlock(props: { readonly task: string; readonly container: string | undefined }) {
   const { task, container } = props;
-  const [namespace = '', name = ''] = task.split('/');
+  const { namespace, name } = parseKey(task);
   const [command, setCommand] = useState('');
   const field = useRef<HTMLInputElement>(null);
   useEffect(() => field.current?.focus(), []);

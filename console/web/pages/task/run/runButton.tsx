@@ -1,3 +1,4 @@
+import { parseKey } from '../../../../../common/model/keys.ts';
 import { useRefusal } from '../../../actions/rights.ts';
 import { showToast } from '../../../actions/showToast.ts';
 import { session } from '../../../data/api.ts';
@@ -8,7 +9,7 @@ export const isRunOpen = (): boolean => inQuery('run') === 'yes';
 
 /** Opens the field for commands; without the permission it names the missing one. */
 export function RunButton({ task }: { readonly task: string }) {
-  const [namespace = '', name = ''] = task.split('/');
+  const { namespace, name } = parseKey(task);
   const right = { group: '', resource: 'pods', subresource: 'exec', namespace, name } as const;
   const refusal = useRefusal({ verb: 'create', ...right });
   if (session.value?.actions === false) return null;

@@ -1,6 +1,7 @@
 import type { z } from 'zod';
 import { stableJson } from '../../../../../common/model/hash.ts';
 import { type FrameworkId, frameworkId, rolePath } from '../../../../../common/model/ids.ts';
+import { parseKey } from '../../../../../common/model/keys.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type ObjectKey } from '../../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../../common/ports/logger.ts';
@@ -161,7 +162,7 @@ export class FrameworkObjects {
 
   async #write(key: string): Promise<void> {
     const { kube, frameworks, clock } = this.#options;
-    const [namespace = '', name = ''] = key.split('/');
+    const { namespace, name } = parseKey(key);
     const where: ObjectKey = { namespace, name };
     let object = frameworks.get(where) ?? (await this.#read(where));
     for (let writes = 0; writes < MAX_WRITES_PER_RUN; writes += 1) {

@@ -1,3 +1,4 @@
+import { parseKey } from '../../../../../common/model/keys.ts';
 import { ANNOTATION, TASK_FINALIZER } from '../../../../../common/model/labels.ts';
 import type { CancelTimer, Clock } from '../../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type ObjectKey } from '../../../../../common/ports/kubeApi.ts';
@@ -195,7 +196,7 @@ export class PodWriter {
 
   async #write(key: string): Promise<void> {
     const { pods, kube } = this.#options;
-    const [namespace = '', name = ''] = key.split('/');
+    const { namespace, name } = parseKey(key);
     const where: ObjectKey = { namespace, name };
     let pod = pods.get(where);
     for (let writes = 0; writes < MAX_WRITES_PER_RUN; writes += 1) {
