@@ -1,3 +1,4 @@
+import { BoundedMap } from './boundedMap.ts';
 import type { ClockStretch } from './cronSchedule.ts';
 
 /** The period without a clock change that contains a minute, counted from 1970 in UTC. */
@@ -10,15 +11,13 @@ export function zoneClockOf(timeZone: string): ZoneClock | undefined {
   const format = formatOf(timeZone);
   if (format === undefined) return undefined;
   const clock = createClock((atMin) => offsetAt(format, atMin));
-  const oldest = clocks.keys().next().value;
-  if (clocks.size >= MAX_CLOCKS && oldest !== undefined) clocks.delete(oldest);
   clocks.set(timeZone, clock);
   return clock;
 }
 
 /** More than there are zones; names in other letter cases count extra. */
 const MAX_CLOCKS = 1_000;
-const clocks = new Map<string, ZoneClock>();
+const clocks = new BoundedMap<string, ZoneClock>(MAX_CLOCKS);
 
 function formatOf(timeZone: string): Intl.DateTimeFormat | undefined {
   try {

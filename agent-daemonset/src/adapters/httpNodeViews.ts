@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { textOf } from '../../../common/http/httpConnection.ts';
 import { OperatorConnection, redirectOf } from '../../../common/http/operatorConnection.ts';
+import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { AGENT_VIEW_PATH, AgentViewReply } from '../../../common/schema/http/agentView.ts';
@@ -31,7 +32,7 @@ interface Kept {
 /** Asks the operator over one persistent connection. Follows a standby's redirect to the leader once. */
 export class HttpNodeViews implements NodeViews {
   readonly #options: HttpNodeViewsOptions;
-  readonly #kept = new Map<string, Kept>();
+  readonly #kept = new BoundedMap<string, Kept>(MAX_KEPT);
   readonly #connection: OperatorConnection;
 
   constructor(options: HttpNodeViewsOptions) {
@@ -52,12 +53,7 @@ export class HttpNodeViews implements NodeViews {
     const kept = this.#kept.get(key);
     if (kept !== undefined && kept.untilMs > nowMs) return kept.reply;
     const reply = this.#ask(authorization);
-    this.#kept.delete(key);
     this.#kept.set(key, { reply, untilMs: nowMs + KEPT_MS });
-    if (this.#kept.size > MAX_KEPT) {
-      const oldest = this.#kept.keys().next();
-      if (!oldest.done) this.#kept.delete(oldest.value);
-    }
     return reply;
   }
 

@@ -1,4 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import { call, session } from './api.ts';
 
 /** A reply of the server. After an error the last data are kept, with their time. */
@@ -15,14 +16,11 @@ interface Known {
 }
 const MAX_KNOWN = 60;
 /** Cache, so that going back shows the previous data at once. */
-const known = new Map<string, Known>();
+const known = new BoundedMap<string, Known>(MAX_KNOWN);
 
 function remember(path: string, data: unknown): Known {
   const entry = { data, asOf: Date.now() };
-  known.delete(path);
   known.set(path, entry);
-  const [oldest] = known.keys();
-  if (known.size > MAX_KNOWN && oldest !== undefined) known.delete(oldest);
   return entry;
 }
 

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
@@ -52,7 +53,7 @@ const REST_MS = 50;
 export class JournalSource {
   readonly #options: JournalSourceOptions;
   /** When each entry that may repeat was last recorded, by its key. */
-  readonly #recent = new Map<string, number>();
+  readonly #recent = new BoundedMap<string, number>(MAX_RECENT);
 
   constructor(options: JournalSourceOptions) {
     this.#options = options;
@@ -149,10 +150,7 @@ export class JournalSource {
   #isRepeat(key: string): boolean {
     const nowMs = this.#options.clock.monotonicMs();
     const lastMs = this.#recent.get(key);
-    this.#recent.delete(key);
     this.#recent.set(key, nowMs);
-    const [oldest] = this.#recent.keys();
-    if (this.#recent.size > MAX_RECENT && oldest !== undefined) this.#recent.delete(oldest);
     return lastMs !== undefined && nowMs - lastMs <= REPEAT_WINDOW_MS;
   }
 }

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { KubeObject, ObjectKey, WatchEvent } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
@@ -96,7 +97,7 @@ export class Cache<T extends KubeObject> implements CacheReader<T> {
   readonly #options: CacheOptions<T>;
   readonly #objects: ObjectIndex<T>;
   readonly #handlers = new Set<CacheHandler<T>>();
-  readonly #tombstones = new Map<string, number>();
+  readonly #tombstones = new BoundedMap<string, number>(MAX_TOMBSTONES);
   readonly #poisoned = new Map<string, Unreadable>();
   readonly #undelivered: CacheEvent<T>[] = [];
   #isDelivering = false;
@@ -180,10 +181,6 @@ export class Cache<T extends KubeObject> implements CacheReader<T> {
   observeDeleted(key: ObjectKey, uid: string): void {
     this.#sequence += 1;
     this.#tombstones.set(uid, this.#sequence);
-    if (this.#tombstones.size > MAX_TOMBSTONES) {
-      const oldest = this.#tombstones.keys().next();
-      if (!oldest.done) this.#tombstones.delete(oldest.value);
-    }
     if (this.get(key)?.metadata.uid === uid) this.#remove(cacheKey(key), 'write');
   }
 

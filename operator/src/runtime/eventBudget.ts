@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 
 const BURST = 25;
@@ -10,7 +11,7 @@ const MAX_SUBJECTS = 4_096;
  */
 export class EventBudget {
   readonly #clock: Clock;
-  readonly #spent = new Map<string, { tokens: number; atMs: number }>();
+  readonly #spent = new BoundedMap<string, { tokens: number; atMs: number }>(MAX_SUBJECTS);
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -21,12 +22,7 @@ export class EventBudget {
     const nowMs = this.#clock.monotonicMs();
     const held = this.#spent.get(subject) ?? { tokens: BURST, atMs: nowMs };
     const tokens = Math.min(BURST, held.tokens + (nowMs - held.atMs) / REFILL_MS);
-    this.#spent.delete(subject);
     this.#spent.set(subject, { tokens: tokens >= 1 ? tokens - 1 : tokens, atMs: nowMs });
-    if (this.#spent.size > MAX_SUBJECTS) {
-      const oldest = this.#spent.keys().next();
-      if (oldest.done !== true) this.#spent.delete(oldest.value);
-    }
     return tokens >= 1;
   }
 }

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { type CancelTimer, type Clock, sleep } from '../../../common/ports/clock.ts';
 import type { IdSource } from '../../../common/ports/idSource.ts';
@@ -69,7 +70,7 @@ const RETRY_MS = 1_000;
  */
 export class EventRecorder {
   readonly #options: EventRecorderOptions;
-  readonly #series = new Map<string, Series>();
+  readonly #series = new BoundedMap<string, Series>(MAX_SERIES);
   readonly #queue: Series[] = [];
   readonly #budget: EventBudget;
   readonly #timers = new Map<Series, CancelTimer>();
@@ -124,7 +125,6 @@ export class EventRecorder {
     if (series === undefined || nowMs - series.lastMonotonicMs > SERIES_QUIET_MS) return undefined;
     // Move the series to the end of the map, so that the least recently repeated series is evicted
     // first.
-    this.#series.delete(key);
     this.#series.set(key, series);
     return series;
   }
@@ -144,12 +144,7 @@ export class EventRecorder {
       queued: false,
       nextWriteMonotonicMs: 0,
     };
-    this.#series.delete(key);
     this.#series.set(key, series);
-    if (this.#series.size > MAX_SERIES) {
-      const oldest = this.#series.keys().next();
-      if (oldest.done !== true) this.#series.delete(oldest.value);
-    }
     return series;
   }
 

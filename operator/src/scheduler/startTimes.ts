@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import type { PendingTask } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
@@ -27,7 +28,7 @@ export class StartTimes {
    * Time from which each created but not yet running Pod could have started, keyed by
    * `namespace/name`.
    */
-  readonly #starting = new Map<string, number>();
+  readonly #starting = new BoundedMap<string, number>(MAX_STARTING);
 
   constructor(tools: Tools) {
     this.#tools = tools;
@@ -61,8 +62,6 @@ export class StartTimes {
   assign({ group, podName }: PendingTask, sinceMs: number): void {
     const { clock, metrics } = this.#tools;
     metrics.taskAssigned(group.tier, Math.max(0, clock.nowMs() - sinceMs));
-    const [oldest] = this.#starting.keys();
-    if (this.#starting.size >= MAX_STARTING && oldest !== undefined) this.#starting.delete(oldest);
     this.#starting.set(`${parseJobKey(group.jobKey).namespace}/${podName}`, sinceMs);
   }
 

@@ -1,5 +1,6 @@
 import { promisify } from 'node:util';
 import { deflateRaw, inflateRawSync } from 'node:zlib';
+import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 
 /** A record queued for readers, stored in pieces that are decompressed when they are written. */
 export interface StoredRecord {
@@ -22,15 +23,12 @@ const FASTEST = { level: 1 };
  * pieces.
  */
 const MAX_CACHED_PIECES = 64;
-const inflatedCache = new Map<Buffer, Buffer>();
+const inflatedCache = new BoundedMap<Buffer, Buffer>(MAX_CACHED_PIECES);
 
 function inflatePiece({ packed, length }: PackedPiece): Buffer {
   // Larger than needed, since zlib would otherwise allocate a second buffer to detect the end.
   const bytes = inflatedCache.get(packed) ?? inflateRawSync(packed, { chunkSize: length + 64 });
-  inflatedCache.delete(packed);
   inflatedCache.set(packed, bytes);
-  const [oldest] = inflatedCache.keys();
-  if (inflatedCache.size > MAX_CACHED_PIECES && oldest !== undefined) inflatedCache.delete(oldest);
   return bytes;
 }
 

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import { readCronFields } from '../../../../common/model/cronFields.ts';
 import { nextFire } from '../../../../common/model/cronSchedule.ts';
 import { ok, type Result, refuse } from '../../../../common/model/result.ts';
@@ -15,15 +16,13 @@ export function parseSchedule(schedule: string, timeZone: string): Result<NextRu
   const known = parsed.get(key);
   if (known !== undefined) return known;
   const result = readSchedule(schedule, timeZone);
-  const oldest = parsed.keys().next().value;
-  if (parsed.size >= MAX_CACHED_SCHEDULES && oldest !== undefined) parsed.delete(oldest);
   parsed.set(key, result);
   return result;
 }
 
-/** Cache of parsed schedules. The result for a given text never changes. */
-const parsed = new Map<string, Result<NextRun, string>>();
 const MAX_CACHED_SCHEDULES = 10_000;
+/** Cache of parsed schedules. The result for a given text never changes. */
+const parsed = new BoundedMap<string, Result<NextRun, string>>(MAX_CACHED_SCHEDULES);
 
 const MINUTE_MS = 60_000;
 
