@@ -62,7 +62,7 @@ async function open(url: string): Promise<Response> {
     const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
     const why = connect.signal.aborted
       ? `no answer within ${CONNECT_TIMEOUT_MS / 1000} s`
-      : String(errorMessage(cause));
+      : errorMessage(cause);
     throw new Error(`${url}: ${why}`, { cause: error });
   } finally {
     clearTimeout(timer);

@@ -1,5 +1,5 @@
 import type { AgentId, OfferId } from '../../../common/model/ids.ts';
-import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
+import type { PendingTask } from '../../../common/model/job.ts';
 import { TIER_RANK } from '../../../common/model/job.ts';
 import { groupPlacement } from './groupPlacement.ts';
 import { JobPlaces, JobSpread } from './jobPlaces.ts';

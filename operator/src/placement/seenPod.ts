@@ -1,5 +1,4 @@
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { launchKeyOf } from '../capacity/ledger.ts';
 import { agentOfPod } from '../tasks/agentOfPod.ts';
 import { readPlacement } from './podRules/placementOf.ts';
 import type { SeenPod } from './podRules/seen.ts';

@@ -1,11 +1,6 @@
 import { keyOf } from '../../../common/model/keys.ts';
 import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
-import {
-  type DeleteOptions,
-  isKubeError,
-  type KubeApi,
-  type ObjectKey,
-} from '../../../common/ports/kubeApi.ts';
+import { type DeleteOptions, isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { OperatorError } from '../../../common/system/errors.ts';

@@ -1,4 +1,3 @@
-import type { Tier } from '../../../../common/model/job.ts';
 import { type Resources, subtract } from '../../../../common/model/resources.ts';
 import type { PreemptionCandidate, PreemptionRule, RunningTask } from './types.ts';
 

@@ -1,7 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { limitOf, RateLimit } from '../../../../common/http/rateLimit.ts';
+import { limitOf } from '../../../../common/http/rateLimit.ts';
 import type { Principal } from '../../../../common/ports/access.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
 import type { AuthOutcome } from '../auth/types.ts';
 import type { Leadership, RouteContext } from '../context.ts';
 import { sendError } from '../errors.ts';

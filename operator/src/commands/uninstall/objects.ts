@@ -2,7 +2,6 @@ import {
   isKubeError,
   type KubeApi,
   type KubeObject,
-  type ObjectKey,
   type ResourceRef,
 } from '../../../../common/ports/kubeApi.ts';
 

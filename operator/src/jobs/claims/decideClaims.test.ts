@@ -47,7 +47,7 @@ test.each<[string, Partial<ClaimUse>, RegExp]>([
   [
     'its volume is not provisioned yet',
     { claim: claim({ storageClassName: 'fast' }, 'Pending'), storageClass: classOf('Immediate') },
-    /not bound to a volume yet; kubectl describe pvc data/,
+    /not bound to a volume yet; see kubectl describe pvc data/,
   ],
   [
     'its storage class does not exist',

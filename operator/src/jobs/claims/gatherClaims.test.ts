@@ -50,7 +50,7 @@ test('an extended resource backed by a DeviceClass is reported as needing a clai
   expect(await judge('example.com/gpu')).toBe(
     'example.com/gpu is provided by DeviceClass gpu, whose devices a job must request with a claim: remove this resource and name a ResourceClaimTemplate of this class in spec.podTemplate.spec.resourceClaims',
   );
-  expect(await judge('deviceclass.resource.kubernetes.io/gpu')).toMatch(/of DeviceClass gpu/);
+  expect(await judge('deviceclass.resource.kubernetes.io/gpu')).toMatch(/by DeviceClass gpu/);
   expect(await judge('example.com/fpga')).toBeUndefined();
   world.node('node-1', { 'example.com/gpu': '1' });
   expect(await judge('example.com/gpu')).toBeUndefined();

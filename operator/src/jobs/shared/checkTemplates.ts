@@ -1,6 +1,5 @@
 import type { JobFault, JobKind } from '../../../../common/model/job.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
-import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { World } from '../../runtime/world.ts';

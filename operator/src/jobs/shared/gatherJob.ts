@@ -5,7 +5,6 @@ import { LABEL } from '../../../../common/model/labels.ts';
 import { amountOf, isEmpty, subtract } from '../../../../common/model/resources.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { ruleFor } from '../../allocator/preemption/rules.ts';

@@ -4,7 +4,6 @@ import { parseKey } from '../../../../common/model/keys.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { OperatorError } from '../../../../common/system/errors.ts';
 import { FIRST_PENDING_REPORT_MS, WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
@@ -65,9 +64,7 @@ export interface JobControllerOptions<T extends JobObject> {
   readonly readiness: ReadinessWatch;
   readonly pace: StatusPace;
   readonly trials: PodTrials;
-  readonly decide: (
-    facts: JobFacts<T['spec'], NonNullable<T['status']>>,
-  ) => JobPlan<NonNullable<T['status']>>;
+  readonly decide: (facts: FactsOf<T>) => JobPlan<NonNullable<T['status']>>;
   /**
    * Updates the objects that belong to the job, and reads the data that the decision needs from
    * them.
@@ -79,8 +76,10 @@ export interface JobControllerOptions<T extends JobObject> {
    * Called after the plan is applied. Returning true deletes the job because its time to live has
    * expired.
    */
-  readonly isExpired?: (facts: JobFacts<T['spec'], NonNullable<T['status']>>) => boolean;
+  readonly isExpired?: (facts: FactsOf<T>) => boolean;
 }
+
+type FactsOf<T extends JobObject> = JobFacts<T['spec'], NonNullable<T['status']>>;
 
 export interface JobController {
   reconcile(key: string): Promise<WorkResult>;
@@ -403,7 +402,7 @@ const isCalled = (
 
 function demandOf<T extends JobObject>(
   options: JobControllerOptions<T>,
-  facts: JobFacts<T['spec'], NonNullable<T['status']>>,
+  facts: FactsOf<T>,
   slot: DemandSlot,
 ): Demand {
   const { spec } = facts;

@@ -1,6 +1,6 @@
 import { equalJson, shortHash, stableJson } from '../../../../common/model/hash.ts';
 import { hashWithConfig } from '../../../../common/model/templateHash.ts';
-import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import { configMarkOf } from '../service/followedConfig.ts';

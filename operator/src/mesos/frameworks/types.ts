@@ -1,5 +1,4 @@
 import type { FrameworkId, RolePath } from '../../../../common/model/ids.ts';
-import type { Privilege } from '../../../../common/model/privileges.ts';
 import type { FrameworkAuthorizer } from '../../../../common/ports/access.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { IdSource } from '../../../../common/ports/idSource.ts';

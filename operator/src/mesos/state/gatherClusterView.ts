@@ -79,8 +79,7 @@ export function gatherClusterView(input: ClusterViewInput): ClusterView {
 
 const activeReservations = (world: World): ReadonlyMap<string, ReservationObject> =>
   new Map(
-    world.reservations
-      .list()
+    listed
       .filter(reservesResources)
       .map((reservation) => [reservation.metadata.name, reservation] as const),
   );
@@ -110,11 +109,8 @@ function viewedAgents(
   const tasksOn = Map.groupBy(tasks, (task) => task.agent);
   const offers = gathered.snapshot.allocations.filter((allocation) => allocation.kind === 'offer');
   const offersOn = Map.groupBy(offers, (offer) => offer.agent);
-  const reservations = new Map(
-    world.reservations
-      .list()
-      .map((reservation) => [reservation.metadata.name, reservation] as const),
-  );
+  const listed = world.reservations.list();
+  const reservations = new Map(listed.map((object) => [object.metadata.name, object] as const));
   const pending = Map.groupBy(
     world.reservations
       .list()

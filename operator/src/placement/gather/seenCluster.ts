@@ -3,7 +3,6 @@ import { hasEnded, launchKeyOf } from '../../capacity/ledger.ts';
 import { taintsOf } from '../../capacity/taintsOf.ts';
 import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
-import { readPlacement } from '../podRules/placementOf.ts';
 import type { SeenCluster, SeenNode, SeenPod } from '../podRules/seen.ts';
 import { seenPodOf } from '../seenPod.ts';
 

@@ -34,4 +34,5 @@ export function withCondition(
 }
 
 export const isoTime = (ms: number): string =>
+  // oxlint-disable-next-line no-restricted-globals -- formats the given time and reads no clock
   `${new Date(ms).toISOString().slice(0, -'.000Z'.length)}Z`;

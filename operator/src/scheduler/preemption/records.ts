@@ -6,13 +6,7 @@ import { parseJobKey, parseKey } from '../../../../common/model/keys.ts';
 import { subtract, sumOf } from '../../../../common/model/resources.ts';
 import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import type { PreemptedRecord, PreemptionRecord } from '../../../../common/schema/crd/common.ts';
-import {
-  ADHOC_JOBS,
-  type AdhocJobObject,
-  type JobObject,
-  SERVICE_JOBS,
-  type ServiceJobObject,
-} from '../../../../common/schema/mezzoKinds.ts';
+import { ADHOC_JOBS, type JobObject, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { CapacityHold } from '../../capacity/capacityHold.ts';
 import type { World } from '../../runtime/world.ts';

@@ -1,10 +1,6 @@
 import type { AccessQuestion, AccessReviewer } from '../../../../../common/access/accessReview.ts';
-import {
-  isAllowed,
-  namespacesOf,
-  ReviewUnavailable,
-} from '../../../../../common/access/namespaces.ts';
-import type { AccessVerdict, Principal } from '../../../../../common/ports/access.ts';
+import { isAllowed, namespacesOf } from '../../../../../common/access/namespaces.ts';
+import type { Principal } from '../../../../../common/ports/access.ts';
 import { PODS } from '../../../../../common/schema/kubeKinds.ts';
 import {
   AGENTS,
