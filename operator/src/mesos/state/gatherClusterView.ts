@@ -79,7 +79,8 @@ export function gatherClusterView(input: ClusterViewInput): ClusterView {
 
 const activeReservations = (world: World): ReadonlyMap<string, ReservationObject> =>
   new Map(
-    listed
+    world.reservations
+      .list()
       .filter(reservesResources)
       .map((reservation) => [reservation.metadata.name, reservation] as const),
   );
