@@ -13,7 +13,10 @@ const shared = {
   modulePathIgnorePatterns: ['<rootDir>/dist'],
 };
 
-/** `npm test` and `npm run check` run the unit tests so: the same tests in fewer environments, in two groups. */
+/**
+ * Project for `npm test` and `npm run check`: the same unit tests in fewer Jest environments, split
+ * into two groups.
+ */
 const together = (group) => ({
   ...shared,
   displayName: `unit-${group}`,
@@ -23,12 +26,17 @@ const together = (group) => ({
 });
 
 /**
- * Tiers, weakest first: `unit` does no I/O beyond loopback, `simulation` runs the whole operator in memory and what is random,
- * both without a real clock, `talks` holds whole conversations over sockets, `integration` needs a real API server, `e2e` real kubelets.
+ * Test tiers, from least to most realistic:
+ * - `unit` does no I/O beyond loopback, and uses no real clock.
+ * - `simulation` runs the whole operator in memory, and the randomized tests, without a real clock.
+ * - `talks` runs complete protocol exchanges over sockets.
+ * - `integration` needs a real API server.
+ * - `e2e` needs real kubelets.
  */
 // biome-ignore lint/style/noDefaultExport: jest loads its configuration from the default export
 export default {
-  // For what hangs, not for what is slow: on a machine with others on it a second's work takes ten.
+  // The timeout catches hung tests, not slow ones: on a shared machine a test can take ten times as
+  // long.
   testTimeout: 180_000,
   projects: [
     { ...shared, displayName: 'unit', ...UNIT_TESTS },

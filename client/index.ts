@@ -1,4 +1,7 @@
-/** The public face of `mezzo/client`: a scheduler of the Mesos v1 HTTP API, for Mezzo and for any Mesos master. */
+/**
+ * Public API of `mezzo/client`: a scheduler client for the Mesos v1 HTTP API that works with Mezzo
+ * and any Mesos master.
+ */
 export { type Codec, jsonCodec } from './src/codec.ts';
 export type { SchedulerHandlers } from './src/eventHandling.ts';
 export { createFileIdStore, type FrameworkIdStore } from './src/idStore.ts';

@@ -48,20 +48,20 @@ test.each<[string, readonly number[]]>([
   const filter = parseFilter(text, FILTER_TABLES.tasks);
   expect(filter.faults).toEqual([]);
   const matches = matcherOf(filter, FILTER_TABLES.tasks, NOW);
-  expect(TASKS.flatMap((one, index) => (matches(one) ? [index] : []))).toEqual(found);
+  expect(TASKS.flatMap((row, index) => (matches(row) ? [index] : []))).toEqual(found);
 });
 
 test.each([
-  ['rolle:eng', /^rolle: is no field of this table; use role, state/],
-  ['constructor:x', /^constructor: is no field of this table/],
-  ['older:soon', /older:soon is no duration/],
-])('%s is said to be wrong, and the rest counts', (text, fault) => {
+  ['rolle:eng', /^rolle: is not a field of this table; use role, state/],
+  ['constructor:x', /^constructor: is not a field of this table/],
+  ['older:soon', /older:soon is not a duration/],
+])('reports %s as invalid and still applies the other terms', (text, fault) => {
   const { faults, terms } = parseFilter(`${text} checkout`, FILTER_TABLES.tasks);
   expect(faults).toEqual([expect.stringMatching(fault)]);
   expect(terms).toHaveLength(1);
 });
 
-test('a length of time has units', () => {
+test('parses durations and requires a unit', () => {
   expect(['90s', '2h30m', '1w', '5', 'm', ''].map(durationOf)).toEqual([
     90_000,
     9_000_000,
@@ -89,17 +89,17 @@ test.each([
   ['cpus:2 mem:16Gi', ['b']],
   ['mem:16g', ['b', 'c']],
   ['gpus:1', []],
-])('%s finds the agents with so much that no task holds', (text, found) => {
+])('%s finds agents with at least that much unallocated capacity', (text, found) => {
   const filter = parseFilter(text, FILTER_TABLES.agents);
   const matches = matcherOf(filter, FILTER_TABLES.agents, NOW);
   const agents = [agent('a', 4_000, 8), agent('b', 2_000, 16), agent('c', 500, 64)];
-  expect(agents.filter(matches).map((one) => one.agent)).toEqual(found);
+  expect(agents.filter(matches).map((row) => row.agent)).toEqual(found);
   expect(parseFilter('cpus:many', FILTER_TABLES.agents).faults).toEqual([
-    'cpus:many is no amount; write 4, 0.5 or 64Gi',
+    'cpus:many is not an amount; write 4, 0.5 or 64Gi',
   ]);
 });
 
-test('a job is found by what some of its instances do', () => {
+test('the state filter matches a job if any of its instances is in that state', () => {
   const filter = parseFilter('state:throttled', FILTER_TABLES.jobs);
   const job = {
     job: 'ServiceJob/shop/checkout',

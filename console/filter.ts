@@ -2,8 +2,9 @@ import { isWithin } from '../common/model/rolePaths.ts';
 import { amountIn } from './amountIn.ts';
 
 /**
- * The filter of every table: terms that a row must all match, such as `role:eng state:failed,lost older:5m -canary
- * checkout`. A comma separates alternatives, a leading `-` excludes, and quotes protect blanks and colons.
+ * A table filter: terms that a row must all match, such as
+ * `role:eng state:failed,lost older:5m -canary checkout`. A comma separates alternatives, a leading
+ * `-` excludes, and quotes escape spaces and colons.
  */
 export interface Filter {
   readonly terms: readonly Term[];
@@ -12,23 +13,23 @@ export interface Filter {
 }
 
 interface Term {
-  /** Absent: the text of the row. */
+  /** Field to match. If absent, the term is matched against the row's text. */
   readonly field?: string;
-  /** In lower case; one of them must match. */
+  /** Lower-case alternatives, at least one of which must match. */
   readonly values: readonly string[];
   readonly isExcluded: boolean;
 }
 
 export type Field<Row> =
-  /** The value, or one below it: `eng` finds `eng/web`. */
+  /** Matches a path or any path below it: `eng` finds `eng/web`. */
   | { readonly kind: 'path'; readonly of: (row: Row) => Values }
-  /** The whole value. */
+  /** Matches the whole value. */
   | { readonly kind: 'whole'; readonly of: (row: Row) => Values }
-  /** A part of the value. */
+  /** Matches a substring of the value. */
   | { readonly kind: 'part'; readonly of: (row: Row) => Values }
-  /** A moment. */
+  /** Compares a timestamp with an age, such as `5m`. */
   | { readonly kind: 'before' | 'after'; readonly of: (row: Row) => number | undefined }
-  /** At least this much of a resource. */
+  /** Matches rows with at least the given amount of a resource. */
   | { readonly kind: 'least'; readonly resource: string; readonly of: (row: Row) => number };
 type Values = string | undefined | readonly (string | undefined)[];
 
@@ -52,7 +53,7 @@ export function parseFilter(text: string, { fields }: Pick<FilterTable<never>, '
     if (values.length === 0) continue;
     const known = field !== undefined && Object.hasOwn(fields, field) ? fields[field] : undefined;
     if (field !== undefined && known === undefined) {
-      faults.push(`${field}: is no field of this table; use ${Object.keys(fields).join(', ')}`);
+      faults.push(`${field}: is not a field of this table; use ${Object.keys(fields).join(', ')}`);
       continue;
     }
     const wrong = whatIsWrong(known, values);
@@ -74,11 +75,11 @@ function whatIsWrong(
     case 'before':
     case 'after':
       return isAny((value) => durationOf(value) === undefined)
-        ? 'no duration; write 90s, 5m, 2h30m or 3d'
+        ? 'not a duration; write 90s, 5m, 2h30m or 3d'
         : undefined;
     case 'least':
       return isAny((value) => amountIn(field.resource, value) === undefined)
-        ? 'no amount; write 4, 0.5 or 64Gi'
+        ? 'not an amount; write 4, 0.5 or 64Gi'
         : undefined;
     default:
       return undefined;
@@ -130,7 +131,10 @@ function someValue(values: Values, test: (value: string) => boolean): boolean {
   return values.some((value) => value !== undefined && test(value.toLowerCase()));
 }
 
-/** Milliseconds of `2h30m`; undefined for anything else. */
+/**
+ * Parses a duration such as `2h30m` into milliseconds. Returns undefined if the text is not a
+ * duration.
+ */
 export function durationOf(text: string): number | undefined {
   if (!/^(\d{1,6}[smhdw])+$/.test(text)) return undefined;
   let all = 0;

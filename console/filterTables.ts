@@ -82,7 +82,10 @@ function free(resource: string): Field<FeedRows['agents']> {
   };
 }
 
-/** States of its update, its instances and the job itself: `state:failed`, `state:paused`, `state:rolling_forward`. */
+/**
+ * Returns the states of a job, its update and its instances, for filters such as `state:failed`,
+ * `state:paused` and `state:rolling_forward`.
+ */
 function jobStates({ counts, update, paused, result }: FeedRows['jobs']): readonly string[] {
   const { desired: _, updated: __, ...states } = counts ?? {};
   const present = Object.entries(states).flatMap(([state, count = 0]) =>

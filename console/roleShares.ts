@@ -3,21 +3,21 @@ import { pathAndAncestors } from '../common/model/rolePaths.ts';
 import type { FeedRows } from '../common/schema/http/feed.ts';
 import { orderedResources } from './words/amounts.ts';
 
-/** The dominant resource: the one of which the largest part is allocated. */
+/** Returns the dominant resource: the resource with the largest allocated fraction. */
 export function dominantOf(
   allocated: Resources,
   total: Resources,
 ): { readonly resource: string; readonly share: number } {
-  let most = { resource: 'cpus', share: 0 };
+  let dominant = { resource: 'cpus', share: 0 };
   for (const resource of orderedResources(allocated)) {
     const all = amountOf(total, resource);
     const share = all === 0 ? 0 : amountOf(allocated, resource) / all;
-    if (share > most.share) most = { resource, share };
+    if (share > dominant.share) dominant = { resource, share };
   }
-  return most;
+  return dominant;
 }
 
-/** Pending instances by role; parent roles include those of their children. */
+/** Counts pending instances per role. A parent's count includes its children. */
 export function waitsByRole(
   jobs: Iterable<Pick<FeedRows['jobs'], 'role' | 'counts'>>,
 ): ReadonlyMap<string, number> {
@@ -30,8 +30,11 @@ export function waitsByRole(
   return waits;
 }
 
-/** By role, its fair share among its siblings by weight; none for roles that neither hold nor want anything. */
-export function duesOf(
+/**
+ * Returns each role's weighted fair share among its siblings. Roles with no tasks and no pending
+ * instances are omitted.
+ */
+export function fairSharesOf(
   siblings: readonly FeedRows['roles'][],
   waits: ReadonlyMap<string, number>,
 ): ReadonlyMap<string, number> {

@@ -2,9 +2,9 @@ import type { FeedRows, FeedTable } from '../common/schema/http/feed.ts';
 import type { OperatorHealth } from '../common/schema/http/operatorHealth.ts';
 
 /**
- * The data between the console's server and its pages: JSON, below `/console/api/`. Times are milliseconds since 1970,
- * amounts are integers as in the feed (thousandths of cpus, bytes), shares are parts of 1. Unknown values are null, never
- * 0.
+ * Types of the JSON that the console's server and pages exchange below `/console/api/`. Times are
+ * milliseconds since 1970, amounts are integers as in the feed (thousandths of a CPU, bytes), and
+ * shares are fractions of 1. Unknown values are null, never 0.
  */
 
 /**
@@ -12,7 +12,7 @@ import type { OperatorHealth } from '../common/schema/http/operatorHealth.ts';
  * objects.
  */
 export interface Refusal {
-  /** Says what is wrong, where, and what to do. */
+  /** Error message: what is wrong, where, and what to do. */
   readonly error: string;
 }
 
@@ -22,29 +22,33 @@ export interface Session {
   readonly groups: readonly string[];
   /** Display name of the cluster. */
   readonly cluster: string;
-  /** Address of its API server, as in a kubeconfig. */
+  /** Address of the cluster's API server, as in a kubeconfig. */
   readonly address: string;
-  /** False: this console is read-only, so pages offer no actions. */
+  /** False if this console is read-only, in which case pages offer no actions. */
   readonly actions: boolean;
-  /** True: charts reach back for a month, from a Prometheus. */
+  /** True if Prometheus is configured, so that charts can show a month of history. */
   readonly prometheus: boolean;
 }
 /**
- * Body of `POST api/session`: a token that the API server accepts, or the code from the link that `npm run up` prints,
- * `/console/#code=CODE`. The page sends the code at once and removes it from the address; it is valid once.
+ * Body of `POST api/session`: a token that the API server accepts, or the single-use code from the
+ * link that `npm run up` prints (`/console/#code=CODE`). The page sends the code immediately and
+ * removes it from the URL.
  */
 export type SessionRequest = { readonly token: string } | { readonly code: string };
 
 /** `GET api/snapshot?of=TABLE,TABLE`. */
 export interface Snapshot {
-  /** For `api/live?since=`. */
+  /** Position to pass to `api/live?since=`. */
   readonly position: string;
   readonly tables: { readonly [Table in FeedTable]?: TableRows };
-  /** The missing permissions because of which rows are hidden, such as `list roles.mezzo.dev`; none for complete tables. */
+  /**
+   * For each table with hidden rows, the permission that the user lacks, such as
+   * `list roles.mezzo.dev`. Complete tables have no entry.
+   */
   readonly missing: { readonly [Table in FeedTable]?: string };
 }
 export interface TableRows {
-  /** Names of the fields in each row, the key first: those of `FeedRows`. */
+  /** Field names of each row, as in `FeedRows`. The key comes first. */
   readonly columns: readonly string[];
   readonly rows: readonly Row[];
 }
@@ -56,16 +60,19 @@ export type Row = readonly unknown[];
  * matches counts as gone. A browser that reconnects sends `Last-Event-ID`, which takes precedence over `since`.
  */
 export interface LiveEvents {
-  /** At most once a second; its id is the new position. An empty one only updates the position. */
+  /**
+   * Sent at most once a second; the event id is the new position. An empty list only updates the
+   * position.
+   */
   readonly change: readonly TableChange[];
   /** The data of the page are too old, or the permissions have changed: fetch a new snapshot, then reconnect. */
   readonly reset: Record<string, never>;
-  /** Sent first, and whenever it changes. */
+  /** State of the operator; sent first, and whenever it changes. */
   readonly state: OperatorState;
 }
 export interface TableChange {
   readonly table: FeedTable;
-  /** New or changed. */
+  /** New or changed rows. */
   readonly rows: readonly Row[];
   /** Keys of deleted rows; the page may not have all of them. */
   readonly gone: readonly string[];
@@ -74,7 +81,7 @@ export interface OperatorState {
   /** `away`: the operator has not answered since `since`, and rows are from that time. */
   readonly operator: 'live' | 'away';
   readonly since: number;
-  /** Why it does not answer, for people. */
+  /** Human-readable reason why the operator does not respond. */
   readonly cause?: string;
 }
 
@@ -95,28 +102,34 @@ export interface Link {
   readonly path: string;
 }
 
-/** `GET api/overview`: data of the first page, at most 20 KiB. Sums include only what the person may see. */
+/**
+ * `GET api/overview`: data of the first page, at most 20 KiB. Sums include only objects that the
+ * user may see.
+ */
 export interface Overview {
   readonly state: OperatorState;
-  /** Worst first, at most 8. */
+  /** Up to 8 problems, most severe first. */
   readonly problems: readonly Problem[];
   /** Number of further problems. */
   readonly moreProblems: number;
-  /** False: there may be objects and problems that the person may not see. */
+  /** False if there may be objects and problems that the user is not allowed to see. */
   readonly isWhole: boolean;
-  /** cpus, mem, gpus, disk, then others by name; without resources that the cluster lacks. */
+  /**
+   * Capacity per resource, ordered cpus, mem, gpus, disk, then others by name. Omits resources that
+   * the cluster lacks.
+   */
   readonly capacity: readonly Capacity[];
   /** Top-level roles; largest share first, at most 12. */
   readonly roles: readonly RoleShare[];
   readonly counts: Counts;
-  /** Newest first; null if the journal cannot be read. */
+  /** Recent events, newest first; null if the journal cannot be read. */
   readonly events: readonly ActivityEntry[] | null;
 }
 export interface Problem {
   readonly mark: Mark;
-  /** `Update failed`, `Waits`. */
+  /** Short title, such as `Update failed`. */
   readonly title: string;
-  /** `shop/checkout`, `9 agents`. */
+  /** The affected objects, such as `shop/checkout` or `9 agents`. */
   readonly about: string;
   readonly text: string;
   readonly since: number | null;
@@ -130,56 +143,65 @@ export interface Capacity {
   readonly allocated: number;
   readonly offered: number;
   readonly idle: number;
-  /** `used` and `allocated`, for cpus and mem. */
+  /** The `used` and `allocated` series of the last hour; only for cpus and mem. */
   readonly lastHour: History | null;
 }
 export interface RoleShare {
   readonly role: string;
-  /** Its largest share of any resource. */
+  /** The role's largest share of any resource. */
   readonly share: number;
-  /** Its fair share: its weight over the weights of the siblings that use or request resources; null if it does neither. */
+  /**
+   * The role's fair share: its weight divided by the total weight of the siblings that use or
+   * request resources. Null if the role neither uses nor requests any.
+   */
   readonly due: number | null;
-  /** Pending instances of its jobs and those of its sub-roles. */
+  /** Number of pending instances in the role and its sub-roles. */
   readonly waits: number;
-  /** Its dominant resource; the amounts below are of this resource. */
+  /** The role's dominant resource; the amounts below refer to it. */
   readonly resource: string;
   readonly total: number;
   readonly used: number | null;
   readonly allocated: number;
   readonly offered: number;
   readonly guaranteed: number;
-  /** Null: unlimited. */
+  /** Null means unlimited. */
   readonly limit: number | null;
 }
-/** Counts for the navigation; null if the person sees none and may not see all. */
+/**
+ * Object counts for the navigation. A count is null if the user sees no objects and lacks
+ * permission to see all of them.
+ */
 export type Counts = {
   readonly [Table in Exclude<FeedTable, 'offers'>]: number | null;
 };
 
 /** `GET api/tasks?q=FILTER&after=NEXT`: newest first; filtered before it is cut into pages of 5,000 rows. */
 export interface TasksPage {
-  /** For `api/live?of=tasks&q=FILTER&since=`. */
+  /** Position to pass to `api/live?of=tasks&q=FILTER&since=`. */
   readonly position: string;
   /** Number of all matching tasks, on all pages. */
   readonly total: number;
   readonly byState: { readonly [state: string]: number };
   readonly columns: readonly string[];
   readonly rows: readonly Row[];
-  /** For `after=`; null on the last page, and after 100,000 rows. */
+  /** Cursor to pass as `after=`; null on the last page, and after 100,000 rows. */
   readonly next: string | null;
-  /** The missing permission because of which tasks are hidden, such as `list pods`; null if all are shown. */
+  /**
+   * The permission that the user lacks to see all tasks, such as `list pods`; null if all are
+   * shown.
+   */
   readonly missing: string | null;
 }
 
 /** `GET api/task/NAMESPACE/POD`; 404 if neither the feed nor the journal has it. */
 export interface TaskDetails {
-  /** Null after its Pod was deleted. */
+  /** Null once the task's Pod has been deleted. */
   readonly row: FeedRows['tasks'] | null;
   /** All attempts of the same instance, including this one, newest first. */
   readonly attempts: readonly Attempt[];
-  /** Its states in the journal, the oldest first. */
+  /** The task's states from the journal, oldest first. */
   readonly steps: readonly Step[];
-  /** The last lines of its log, or the message with which it ended; null without either. */
+  /** The last lines of the task's log, or its termination message; null if there is neither. */
   readonly lastWords: string | null;
 }
 export interface Step {
@@ -187,7 +209,7 @@ export interface Step {
   readonly time: number;
 }
 export interface Attempt {
-  /** `namespace/name` of its Pod. */
+  /** `namespace/name` of the attempt's Pod. */
   readonly task: string;
   readonly generation: number | null;
   readonly state: string;
@@ -196,7 +218,10 @@ export interface Attempt {
   readonly message: string;
 }
 
-/** `GET api/why-no-offers?framework=ID`, for a connected framework; 404 if the person sees none with this id. */
+/**
+ * `GET api/why-no-offers?framework=ID`, for a connected framework; 404 if no framework with this id
+ * is visible to the user.
+ */
 export interface OfferReasons {
   readonly connected: boolean;
   readonly roles: readonly {
@@ -231,35 +256,39 @@ export interface LogLine {
 export interface LogPod {
   readonly pod: string;
   readonly state: 'open' | 'ended' | 'refused';
-  /** Error message if it cannot be read. */
+  /** Error message if the log cannot be read. */
   readonly text?: string;
 }
 
 /**
- * Body of `POST api/exec`, which runs a command with `sh` in a task, with the permissions of the person. The reply is a stream
- * of server-sent events; who ends it stops the command.
+ * Body of `POST api/exec`, which runs a command with `sh` in a task, with the user's permissions.
+ * The response is a stream of server-sent events; closing the stream stops the command.
  */
 export interface RunRequest {
   /** `namespace/name`. */
   readonly pod: string;
-  /** Absent: the default one. */
+  /** If absent, the default container is used. */
   readonly container?: string;
   readonly command: string;
 }
 export interface RunEvents {
   readonly output: { readonly text: string; readonly of: 'output' | 'errors' };
-  /** Sent last. `code` is its exit code; null if it did not start, or was stopped: `text` says why. */
+  /**
+   * Sent last. `code` is the exit code, or null if the command did not start or was stopped; `text`
+   * then gives the reason.
+   */
   readonly end: { readonly code: number | null; readonly text?: string };
 }
 
 /**
- * `GET api/activity`: the parameters of the operator's `GET /api/journal`, and `only=trouble` for problems or
- * `only=people` for changes by people; 404 without a journal. Entries have no log lines of tasks: `api/task` has them.
+ * `GET api/activity`: takes the parameters of the operator's `GET /api/journal`, plus
+ * `only=trouble` for problems or `only=people` for changes by users. Returns 404 if there is no
+ * journal. Entries omit task log lines; use `api/task` for those.
  */
 export interface Activity {
   /** Newest first. */
   readonly entries: readonly ActivityEntry[];
-  /** For `after=`; absent on the last page. */
+  /** Cursor to pass as `after=`; absent on the last page. */
   readonly next?: string;
 }
 export interface ActivityEntry {
@@ -295,7 +324,7 @@ export interface History {
   /** Time of the first value. */
   readonly from: number;
   readonly stepMs: number;
-  /** Null: not measured. */
+  /** Values by series name; null means not measured. */
   readonly series: { readonly [name: string]: readonly (number | null)[] };
   /** When the measurements began. */
   readonly knownSince: number;
@@ -307,7 +336,7 @@ export interface History {
 export interface About {
   /** Version of the console. */
   readonly version: string | null;
-  /** Null if the operator does not answer, or is too old to tell. */
+  /** Null if the operator does not respond, or its version is too old to report health. */
   readonly operator: OperatorHealth | null;
 }
 
@@ -317,12 +346,15 @@ export interface PodUsage {
 }
 
 /**
- * `GET api/task-usage?task=NAMESPACE/POD&task=…`: Kubernetes quantities of at most 200 tasks, without those that are not
- * measured or that the person may not see.
+ * `GET api/task-usage?task=NAMESPACE/POD&task=…`: usage of up to 200 tasks as Kubernetes
+ * quantities. Omits tasks that are not measured or that the user may not see.
  */
 export type TaskUsage = { readonly [task: string]: { readonly [resource: string]: string } };
 
-/** `GET api/waste?days=1|7&resource=cpus|mem`: measured amounts times hours, since the start of the console at most. */
+/**
+ * `GET api/waste?days=1|7&resource=cpus|mem`: measured amounts multiplied by hours. Covers at most
+ * the time since the console started.
+ */
 export interface Waste {
   readonly jobs: WastePart;
   /** Top-level roles. */
@@ -335,15 +367,16 @@ export interface WastePart {
   readonly unused: number;
 }
 export interface WasteRow {
-  /** `ServiceJob/shop/checkout`, `eng`. */
+  /** Job key or role, such as `ServiceJob/shop/checkout` or `eng`. */
   readonly name: string;
   readonly allocated: number;
   readonly used: number;
 }
 
 /**
- * `api/kube/PATH` is `/PATH` of the API server, called with the token of the person. Only these calls are allowed:
- * objects of `mezzo.dev` and their `scale`; previous templates of jobs; Pods (`GET`, `DELETE` with a uid); `POST` of a
- * SelfSubjectAccessReview. Writes must be JSON from the console's own pages. Others are refused with 403.
+ * `api/kube/PATH` proxies `/PATH` of the API server, using the user's token. Only these calls are
+ * allowed: objects of `mezzo.dev` and their `scale`; previous templates of jobs; Pods (`GET`,
+ * `DELETE` with a uid); `POST` of a SelfSubjectAccessReview. Writes must be JSON from the console's
+ * own pages. Other requests are rejected with 403.
  */
 export const KUBE_PREFIX = 'api/kube/';

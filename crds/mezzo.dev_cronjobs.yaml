@@ -187,13 +187,13 @@ spec:
                     - Latest
                     - All
                 maxCatchUpRuns:
-                  description: Most missed runs that catchUp All starts late; older ones are skipped.
+                  description: Maximum number of missed runs to start when catchUp is All. Older runs are skipped.
                   type: integer
                   default: 10
                   minimum: 1
                   maximum: 100
                 suspend:
-                  description: True starts no more runs; running ones continue.
+                  description: If true, no new runs are started. Active runs continue.
                   type: boolean
                   default: false
                 historyLimits:
@@ -259,7 +259,7 @@ spec:
                           minimum: 1
                           maximum: 100000
                         parallelism:
-                          description: Most instances that run at the same time; all of them when left out.
+                          description: Maximum number of instances that run at the same time. Defaults to all instances.
                           type: integer
                           minimum: 1
                           maximum: 100000
@@ -275,7 +275,9 @@ spec:
                             - preemptible
                             - revocable
                         priority:
-                          description: 'Order within the role: higher goes first, and may preempt lower.'
+                          description: >-
+                            Priority within the role. Jobs with a higher priority are placed first and may
+                            preempt jobs with a lower priority.
                           type: integer
                           default: 0
                           minimum: 0
@@ -367,8 +369,8 @@ spec:
                                                 message: must be letters, digits, - _ and .
                                           optional:
                                             description: >-
-                                              True starts the task without it when the secret or the key does
-                                              not exist.
+                                              If true, the task starts even if the secret or the key does not
+                                              exist.
                                             type: boolean
                                       configMapKeyRef:
                                         description: A key of a config map.
@@ -397,8 +399,8 @@ spec:
                                                 message: must be letters, digits, - _ and .
                                           optional:
                                             description: >-
-                                              True starts the task without it when the config map or the key
-                                              does not exist.
+                                              If true, the task starts even if the config map or the key does
+                                              not exist.
                                             type: boolean
                                     x-kubernetes-validations:
                                       - rule: >-
@@ -416,8 +418,8 @@ spec:
                                   message: names that start with MEZZO_ are set by Mezzo; choose another name
                             envFrom:
                               description: >-
-                                Secrets and config maps whose keys all become variables. env overrides them,
-                                and a later source an earlier one.
+                                Secrets and config maps whose keys all become variables. env takes precedence,
+                                and later sources override earlier sources.
                               type: array
                               maxItems: 64
                               items:
@@ -444,7 +446,7 @@ spec:
                                               must be the name of a Kubernetes object: lower-case letters,
                                               digits, dashes and dots
                                       optional:
-                                        description: True starts the task without it when the secret does not exist.
+                                        description: If true, the task starts even if the secret does not exist.
                                         type: boolean
                                   configMapRef:
                                     description: All keys of a config map.
@@ -463,7 +465,7 @@ spec:
                                               must be the name of a Kubernetes object: lower-case letters,
                                               digits, dashes and dots
                                       optional:
-                                        description: True starts the task without it when the config map does not exist.
+                                        description: If true, the task starts even if the config map does not exist.
                                         type: boolean
                                 x-kubernetes-validations:
                                   - rule: '[has(self.secretRef), has(self.configMapRef)].filter(x, x).size() == 1'
@@ -572,8 +574,8 @@ spec:
                                   message: disk must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                             borrowsMemory:
                               description: >-
-                                True borrows the memory too: it counts in no quota but the limit of tier
-                                revocable, and the task has 2 seconds to end when its node runs short of
+                                If true, memory is borrowed too. It counts only against the quota limit of the
+                                revocable tier, and the task has 2 seconds to end when its node runs short of
                                 memory. It starts only where agents lend memory.
                               type: boolean
                             labels:
@@ -605,7 +607,7 @@ spec:
                                     - port
                                   properties:
                                     path:
-                                      description: Path to ask for.
+                                      description: HTTP path to request.
                                       type: string
                                       minLength: 1
                                       maxLength: 1024
@@ -704,7 +706,7 @@ spec:
                                       - rule: '!self.matches(''^\\/|(^|\\/)[.][.](\\/|$)'')'
                                         message: 'must be a path inside the volume: not starting with /, without ..'
                                   readOnly:
-                                    description: True mounts it read-only.
+                                    description: If true, the volume is mounted read-only.
                                     type: boolean
                                   secret:
                                     description: The keys of a secret as files.
@@ -759,9 +761,7 @@ spec:
                                         minimum: 0
                                         maximum: 511
                                       optional:
-                                        description: >-
-                                          True starts the task without it when the secret or a key does not
-                                          exist.
+                                        description: If true, the task starts even if the secret or a key does not exist.
                                         type: boolean
                                   configMap:
                                     description: The keys of a config map as files.
@@ -817,8 +817,8 @@ spec:
                                         maximum: 511
                                       optional:
                                         description: >-
-                                          True starts the task without it when the config map or a key does
-                                          not exist.
+                                          If true, the task starts even if the config map or a key does not
+                                          exist.
                                         type: boolean
                                   emptyDir:
                                     description: A folder that is empty at the start and deleted with the task.
@@ -957,8 +957,8 @@ spec:
                               fieldPath: .labels
                         podTemplate:
                           description: >-
-                            What one task runs and needs, written like the template of a Deployment; for tasks
-                            that template cannot describe.
+                            Pod template of a task, as in a Deployment. Use it for tasks that the template
+                            field cannot describe.
                           type: object
                           required:
                             - spec
@@ -1083,25 +1083,25 @@ spec:
                                         nullable: true
                                         properties:
                                           requests:
-                                            description: What is set aside, by the names of Kubernetes.
+                                            description: Resource requests, by Kubernetes resource name.
                                             type: object
                                             nullable: true
                                             properties: {}
                                             x-kubernetes-preserve-unknown-fields: true
                                           limits:
-                                            description: The most it may use, by the names of Kubernetes.
+                                            description: Resource limits, by Kubernetes resource name.
                                             type: object
                                             nullable: true
                                             properties: {}
                                             x-kubernetes-preserve-unknown-fields: true
                                         x-kubernetes-preserve-unknown-fields: true
                                       lifecycle:
-                                        description: What is done after the start and before the end.
+                                        description: Hooks that run after the container starts and before it stops.
                                         type: object
                                         nullable: true
                                         properties:
                                           preStop:
-                                            description: What is done before the signal to stop.
+                                            description: Hook that runs before the stop signal is sent.
                                             type: object
                                             nullable: true
                                             properties: {}
@@ -1182,25 +1182,25 @@ spec:
                                         nullable: true
                                         properties:
                                           requests:
-                                            description: What is set aside, by the names of Kubernetes.
+                                            description: Resource requests, by Kubernetes resource name.
                                             type: object
                                             nullable: true
                                             properties: {}
                                             x-kubernetes-preserve-unknown-fields: true
                                           limits:
-                                            description: The most it may use, by the names of Kubernetes.
+                                            description: Resource limits, by Kubernetes resource name.
                                             type: object
                                             nullable: true
                                             properties: {}
                                             x-kubernetes-preserve-unknown-fields: true
                                         x-kubernetes-preserve-unknown-fields: true
                                       lifecycle:
-                                        description: What is done after the start and before the end.
+                                        description: Hooks that run after the container starts and before it stops.
                                         type: object
                                         nullable: true
                                         properties:
                                           preStop:
-                                            description: What is done before the signal to stop.
+                                            description: Hook that runs before the stop signal is sent.
                                             type: object
                                             nullable: true
                                             properties: {}
@@ -1248,20 +1248,20 @@ spec:
                                   nullable: true
                                   properties:
                                     requests:
-                                      description: What is set aside, by the names of Kubernetes.
+                                      description: Resource requests, by Kubernetes resource name.
                                       type: object
                                       nullable: true
                                       properties: {}
                                       x-kubernetes-preserve-unknown-fields: true
                                     limits:
-                                      description: The most it may use, by the names of Kubernetes.
+                                      description: Resource limits, by Kubernetes resource name.
                                       type: object
                                       nullable: true
                                       properties: {}
                                       x-kubernetes-preserve-unknown-fields: true
                                   x-kubernetes-preserve-unknown-fields: true
                                 overhead:
-                                  description: What the runtime takes, by the names of Kubernetes.
+                                  description: Overhead of the container runtime, by Kubernetes resource name.
                                   type: object
                                   nullable: true
                                   properties: {}
@@ -1290,7 +1290,7 @@ spec:
                                   nullable: true
                                   maxLength: 253
                                 ephemeralContainers:
-                                  description: 'Must be left out: they are added to Pods that run.'
+                                  description: 'Must be left out: ephemeral containers can only be added to running Pods.'
                                   type: array
                                   nullable: true
                                   maxItems: 1024
@@ -1371,7 +1371,9 @@ spec:
                                   maxLength: 253
                                 x-kubernetes-list-type: set
                               limit:
-                                description: Most instances of the job on agents that share a value, for MaxPerValue.
+                                description: >-
+                                  For MaxPerValue: maximum number of instances of the job on agents with the
+                                  same attribute value.
                                 type: integer
                                 minimum: 1
                                 maximum: 10000
@@ -1422,13 +1424,14 @@ spec:
                             - name
                         maxRunSeconds:
                           description: >-
-                            Time after which the job fails, counted from the start of its program or, while
-                            that has not started, from its placement on an agent; no limit when left out.
+                            Time limit after which the job fails. It counts from the start of the program or,
+                            until the program starts, from placement on an agent. If omitted, there is no
+                            limit.
                           type: integer
                           minimum: 1
                           maximum: 31536000
                         ttlSecondsAfterFinished:
-                          description: Time after its end when the job is deleted; it is kept when left out.
+                          description: Time after which a finished job is deleted. If omitted, the job is kept.
                           type: integer
                           minimum: 0
                           maximum: 31536000
@@ -1463,7 +1466,7 @@ spec:
                             ServiceJob, which keeps them running
                           fieldPath: .podTemplate.spec.restartPolicy
             status:
-              description: What the operator observed; written by the operator only.
+              description: Observed state. Only the operator writes it.
               type: object
               default:
                 observedGeneration: -1
@@ -1500,7 +1503,7 @@ spec:
                           - 'False'
                           - Unknown
                       observedGeneration:
-                        description: Generation of the object this was decided for.
+                        description: Generation of the object that this condition is based on.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
@@ -1509,12 +1512,12 @@ spec:
                         type: string
                         maxLength: 64
                       reason:
-                        description: The reason for programs, in CamelCase.
+                        description: Machine-readable reason, in CamelCase.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       message:
-                        description: Why, for people, and what to do about it.
+                        description: Human-readable explanation, with advice on what to do.
                         type: string
                         maxLength: 32768
                   x-kubernetes-list-type: map
@@ -1564,8 +1567,8 @@ spec:
                   maximum: 2147483647
                 skipped:
                   description: >-
-                    Scheduled starts that never happened although it was not suspended: too late, or dropped
-                    because an earlier run was still active.
+                    Scheduled starts that were skipped while the CronJob was not suspended, because they were
+                    too late or an earlier run was still active.
                   type: integer
                   minimum: 0
                   maximum: 2147483647
@@ -1593,7 +1596,7 @@ spec:
                   properties:
                     measuredSeconds:
                       description: >-
-                        Time it was measured, up to a week and a day; time without measurements does not
+                        How long usage has been measured, up to eight days; time without measurements does not
                         count.
                       type: integer
                       minimum: 0
@@ -1639,7 +1642,7 @@ spec:
                               maxLength: 32
                       x-kubernetes-list-type: atomic
                     requested:
-                      description: What one instance requested at that time.
+                      description: Resources that one instance requested when usage was measured.
                       type: object
                       maxProperties: 32
                       additionalProperties:
@@ -1647,7 +1650,7 @@ spec:
                         type: string
                         maxLength: 32
                     usual:
-                      description: What an instance does not exceed 95 % of the time, without its first minutes.
+                      description: 95th percentile of the usage of an instance, excluding its first minutes.
                       type: object
                       maxProperties: 32
                       additionalProperties:
@@ -1656,8 +1659,9 @@ spec:
                         maxLength: 32
                     suggested:
                       description: >-
-                        What one instance should request: never less than it used in a whole week. Memory is
-                        lowered once the CPU fits. Known earlier if it ran out of memory.
+                        Suggested request for one instance, never below its usage over a whole week. Memory is
+                        lowered only once the CPU request fits. Available earlier if an instance ran out of
+                        memory.
                       type: object
                       maxProperties: 32
                       additionalProperties:
@@ -1665,7 +1669,7 @@ spec:
                         type: string
                         maxLength: 32
                     saves:
-                      description: What all instances together would free.
+                      description: Resources that the suggested request would free across all instances.
                       type: object
                       maxProperties: 32
                       additionalProperties:

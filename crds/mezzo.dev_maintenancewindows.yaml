@@ -75,7 +75,7 @@ spec:
             metadata:
               type: object
             spec:
-              description: Which agents, when, and how.
+              description: The agents, time and mode of the maintenance.
               type: object
               required:
                 - start
@@ -137,8 +137,8 @@ spec:
                     - Drain
                 slaPolicy:
                   description: >-
-                    Honour takes no ready instance from a ServiceJob that is at its spec.sla.minAvailable,
-                    until the deadline; Ignore moves all tasks.
+                    Honour does not move a ready instance of a ServiceJob that is at its
+                    spec.sla.minAvailable, until the deadline; Ignore moves all tasks.
                   type: string
                   default: Honour
                   enum:
@@ -159,7 +159,7 @@ spec:
                 - rule: has(self.agents) != has(self.selector)
                   message: must have exactly one of agents and selector
             status:
-              description: What the operator observed; written by the operator only.
+              description: Observed state. Only the operator writes it.
               type: object
               default:
                 observedGeneration: -1
@@ -196,7 +196,7 @@ spec:
                           - 'False'
                           - Unknown
                       observedGeneration:
-                        description: Generation of the object this was decided for.
+                        description: Generation of the object that this condition is based on.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
@@ -205,19 +205,19 @@ spec:
                         type: string
                         maxLength: 64
                       reason:
-                        description: The reason for programs, in CamelCase.
+                        description: Machine-readable reason, in CamelCase.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       message:
-                        description: Why, for people, and what to do about it.
+                        description: Human-readable explanation, with advice on what to do.
                         type: string
                         maxLength: 32768
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
                 phase:
-                  description: Whether the window is ahead, open or over.
+                  description: Whether the window is upcoming, open or finished.
                   type: string
                   enum:
                     - Scheduled
@@ -253,7 +253,7 @@ spec:
                         minimum: 0
                         maximum: 2147483647
                       answers:
-                        description: What frameworks answered to the inverse offers for it.
+                        description: Responses of frameworks to the inverse offers for the agent.
                         type: object
                         required:
                           - accepted
@@ -261,12 +261,12 @@ spec:
                           - unknown
                         properties:
                           accepted:
-                            description: Frameworks that agreed to leave it.
+                            description: Frameworks that agreed to vacate the agent.
                             type: integer
                             minimum: 0
                             maximum: 2147483647
                           declined:
-                            description: Frameworks that would rather stay.
+                            description: Frameworks that declined to vacate the agent.
                             type: integer
                             minimum: 0
                             maximum: 2147483647

@@ -26,7 +26,7 @@ spec:
       additionalPrinterColumns:
         - name: Role
           type: string
-          description: Path of the role the quota binds.
+          description: Path of the role that the quota applies to.
           jsonPath: .spec.role
         - name: Limit CPU
           type: string
@@ -70,11 +70,11 @@ spec:
           jsonPath: .status.conditions[?(@.type=="Ready")].status
         - name: OverCommitted
           type: string
-          description: True while more is consumed than the limit, or guaranteed than the agents can hold.
+          description: True while consumption exceeds the limit, or guarantees exceed the capacity of the agents.
           jsonPath: .status.conditions[?(@.type=="OverCommitted")].status
         - name: Reason
           type: string
-          description: Why the condition Ready is as it is.
+          description: Reason of the Ready condition.
           jsonPath: .status.conditions[?(@.type=="Ready")].reason
           priority: 1
         - name: Age
@@ -109,7 +109,7 @@ spec:
                 - role
               properties:
                 role:
-                  description: Path of the role the quota binds, with all roles below it.
+                  description: Path of the role that the quota applies to, including all roles below it.
                   type: string
                   minLength: 1
                   maxLength: 253
@@ -122,7 +122,7 @@ spec:
                     - rule: self == oldSelf
                       message: role may not be changed; create another Quota for the other role and delete this one
                 guarantees:
-                  description: Kept free for the role, whatever others ask for.
+                  description: Resources kept available for the role, regardless of demand from other roles.
                   type: object
                   minProperties: 1
                   maxProperties: 16
@@ -184,8 +184,8 @@ spec:
                       message: disk must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                 limits:
                   description: >-
-                    The most the role and all roles below it may hold together; a resource that is left out is
-                    not limited.
+                    Maximum resources that the role and all roles below it may hold together. An omitted
+                    resource is unlimited.
                   type: object
                   minProperties: 1
                   maxProperties: 16
@@ -267,9 +267,9 @@ spec:
                           - revocable
                       limits:
                         description: >-
-                          The most that tasks of this tier may hold, of the role and all roles below it:
-                          reserved and revocable amounts count too. Checked when a task is launched; an offer
-                          is cut to what tasks of all tiers may still take.
+                          Maximum resources that tasks of this tier may hold in the role and all roles below
+                          it. Reserved and revocable amounts count too. Checked when a task is launched;
+                          offers are reduced to the amount that tasks of all tiers may still use.
                         type: object
                         minProperties: 1
                         maxProperties: 16
@@ -336,7 +336,7 @@ spec:
                     - tier
                 force:
                   description: >-
-                    True accepts the quota even if its limit is below what the role consumes, or its
+                    If true, the quota is accepted even if its limit is below what the role consumes, or its
                     guarantees exceed what the agents or the parent role have; the condition OverCommitted has
                     the figures.
                   type: boolean
@@ -382,7 +382,7 @@ spec:
                     guarantee
                   fieldPath: .guarantees
             status:
-              description: What the operator observed; written by the operator only.
+              description: Observed state. Only the operator writes it.
               type: object
               default:
                 observedGeneration: -1
@@ -419,7 +419,7 @@ spec:
                           - 'False'
                           - Unknown
                       observedGeneration:
-                        description: Generation of the object this was decided for.
+                        description: Generation of the object that this condition is based on.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
@@ -428,12 +428,12 @@ spec:
                         type: string
                         maxLength: 64
                       reason:
-                        description: The reason for programs, in CamelCase.
+                        description: Machine-readable reason, in CamelCase.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       message:
-                        description: Why, for people, and what to do about it.
+                        description: Human-readable explanation, with advice on what to do.
                         type: string
                         maxLength: 32768
                   x-kubernetes-list-type: map
@@ -501,8 +501,8 @@ spec:
                         - tier
                 consumed:
                   description: >-
-                    Counted against the quota: what tasks hold, and what is reserved, used or not. Offers are
-                    not counted here.
+                    Resources counted against the quota: allocations of tasks, and reservations whether used
+                    or not. Offers are not counted here.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -510,7 +510,7 @@ spec:
                     type: string
                     maxLength: 32
                 headroom:
-                  description: Left below the limit.
+                  description: Resources remaining until the limit is reached.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -518,7 +518,7 @@ spec:
                     type: string
                     maxLength: 32
                 tiers:
-                  description: The same by tier, for tiers with limits.
+                  description: Consumption and headroom of each tier that has limits.
                   type: array
                   maxItems: 3
                   items:
@@ -538,7 +538,7 @@ spec:
                           - preemptible
                           - revocable
                       consumed:
-                        description: What tasks of the tier hold.
+                        description: Resources allocated to tasks of the tier.
                         type: object
                         maxProperties: 32
                         additionalProperties:
@@ -546,7 +546,7 @@ spec:
                           type: string
                           maxLength: 32
                       headroom:
-                        description: Left below the limit of the tier.
+                        description: Resources remaining until the limit of the tier is reached.
                         type: object
                         maxProperties: 32
                         additionalProperties:

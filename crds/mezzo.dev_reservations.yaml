@@ -46,11 +46,11 @@ spec:
           jsonPath: .status.boundCount
         - name: Allocated CPU
           type: string
-          description: CPUs of it that tasks hold, on all agents.
+          description: CPUs allocated to tasks from the reservation, on all agents.
           jsonPath: .status.allocated.cpus
         - name: Allocated Mem
           type: string
-          description: Memory of it that tasks hold, on all agents.
+          description: Memory allocated to tasks from the reservation, on all agents.
           jsonPath: .status.allocated.mem
         - name: Agent
           type: string
@@ -59,7 +59,7 @@ spec:
           priority: 1
         - name: Principal
           type: string
-          description: Who made the reservation.
+          description: Principal that created the reservation.
           jsonPath: .spec.principal
           priority: 1
         - name: Expires
@@ -73,7 +73,7 @@ spec:
           jsonPath: .status.conditions[?(@.type=="Ready")].status
         - name: Reason
           type: string
-          description: Why the condition Ready is as it is.
+          description: Reason of the Ready condition.
           jsonPath: .status.conditions[?(@.type=="Ready")].reason
           priority: 1
         - name: Age
@@ -103,7 +103,7 @@ spec:
             metadata:
               type: object
             spec:
-              description: What is kept, for whom, and where.
+              description: The resources, role and agents of the reservation.
               type: object
               required:
                 - role
@@ -127,7 +127,7 @@ spec:
                     - rule: self != '*'
                       message: may not be *; resources of the default role are those nobody reserved
                 resources:
-                  description: What is reserved on each agent.
+                  description: Resources to reserve on each agent.
                   type: object
                   minProperties: 1
                   maxProperties: 16
@@ -204,7 +204,7 @@ spec:
                     - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                       message: 'must be the name of a Kubernetes object: lower-case letters, digits, dashes and dots'
                 selector:
-                  description: Attributes the agents to reserve on must have.
+                  description: Attributes that select the agents to reserve on.
                   type: object
                   maxProperties: 16
                   additionalProperties:
@@ -241,7 +241,7 @@ spec:
                         must hold labels as Kubernetes knows them: keys such as app or example.com/app, values
                         of letters, digits, - _ and . that begin and end with a letter or digit
                 principal:
-                  description: Who may release the reservation, besides administrators.
+                  description: Principal that may release the reservation, besides administrators.
                   type: string
                   maxLength: 253
                 ttlSeconds:
@@ -250,7 +250,7 @@ spec:
                   minimum: 1
                   maximum: 31536000
                 parent:
-                  description: 'Reservation this one refines: a part of it, for a role below.'
+                  description: Parent reservation. This reservation refines part of it for a descendant role.
                   type: string
                   minLength: 1
                   maxLength: 253
@@ -274,7 +274,7 @@ spec:
                         - rule: self.matches('^[^/\\\\]+$')
                           message: 'must be a persistence id: text without slashes and backslashes'
                     principal:
-                      description: Who made the volume.
+                      description: Principal that created the volume.
                       type: string
                       maxLength: 253
                     containerPath:
@@ -282,7 +282,7 @@ spec:
                       type: string
                       maxLength: 4096
                     shared:
-                      description: True lets several tasks use it at once.
+                      description: If true, several tasks may use the volume concurrently.
                       type: boolean
                     from:
                       description: Reservations that the disk is taken from and returned to.
@@ -334,7 +334,7 @@ spec:
                   message: cannot be replaced by another volume; destroy it and create the other
                   fieldPath: .volume
             status:
-              description: What the operator observed; written by the operator only.
+              description: Observed state. Only the operator writes it.
               type: object
               default:
                 observedGeneration: -1
@@ -371,7 +371,7 @@ spec:
                           - 'False'
                           - Unknown
                       observedGeneration:
-                        description: Generation of the object this was decided for.
+                        description: Generation of the object that this condition is based on.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
@@ -380,12 +380,12 @@ spec:
                         type: string
                         maxLength: 64
                       reason:
-                        description: The reason for programs, in CamelCase.
+                        description: Machine-readable reason, in CamelCase.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       message:
-                        description: Why, for people, and what to do about it.
+                        description: Human-readable explanation, with advice on what to do.
                         type: string
                         maxLength: 32768
                   x-kubernetes-list-type: map
@@ -401,7 +401,7 @@ spec:
                     maxLength: 253
                   x-kubernetes-list-type: atomic
                 missing:
-                  description: Agents it is bound on that are gone; their place is kept for ten minutes.
+                  description: Bound agents that have disappeared. The reservation waits ten minutes for each of them.
                   type: array
                   maxItems: 1000
                   items:
@@ -415,7 +415,7 @@ spec:
                         type: string
                         maxLength: 253
                       since:
-                        description: Since when it is gone.
+                        description: When the agent disappeared.
                         type: string
                         maxLength: 64
                   x-kubernetes-list-type: atomic

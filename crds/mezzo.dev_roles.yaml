@@ -46,20 +46,20 @@ spec:
           jsonPath: .status.allocated.mem
         - name: Used CPU
           type: string
-          description: CPUs those tasks really use.
+          description: CPUs actually used by tasks of the role and below.
           jsonPath: .status.used.cpus
         - name: Used Mem
           type: string
-          description: Memory those tasks really use.
+          description: Memory actually used by tasks of the role and below.
           jsonPath: .status.used.mem
         - name: Offered CPU
           type: string
-          description: CPUs in offers that are not answered yet.
+          description: CPUs in outstanding offers.
           jsonPath: .status.offered.cpus
           priority: 1
         - name: Offered Mem
           type: string
-          description: Memory in offers that are not answered yet.
+          description: Memory in outstanding offers.
           jsonPath: .status.offered.mem
           priority: 1
         - name: Reserved CPU
@@ -127,7 +127,7 @@ spec:
             metadata:
               type: object
             spec:
-              description: What the role may do.
+              description: Settings and permissions of the role.
               type: object
               required:
                 - path
@@ -148,7 +148,7 @@ spec:
                 weight:
                   description: >-
                     Share of the role among its siblings, whole or with up to three decimal places; a role of
-                    weight 1.5 gets half as much again as one of weight 1.
+                    weight 1.5 gets 50 % more than a role of weight 1.
                   type: number
                   default: 1
                   minimum: 0.001
@@ -217,7 +217,7 @@ spec:
                       minimum: 0
                       maximum: 86400
             status:
-              description: What the operator observed; written by the operator only.
+              description: Observed state. Only the operator writes it.
               type: object
               default:
                 observedGeneration: -1
@@ -254,7 +254,7 @@ spec:
                           - 'False'
                           - Unknown
                       observedGeneration:
-                        description: Generation of the object this was decided for.
+                        description: Generation of the object that this condition is based on.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
@@ -263,12 +263,12 @@ spec:
                         type: string
                         maxLength: 64
                       reason:
-                        description: The reason for programs, in CamelCase.
+                        description: Machine-readable reason, in CamelCase.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       message:
-                        description: Why, for people, and what to do about it.
+                        description: Human-readable explanation, with advice on what to do.
                         type: string
                         maxLength: 32768
                   x-kubernetes-list-type: map
@@ -279,7 +279,7 @@ spec:
                   type: string
                   maxLength: 32
                 guaranteed:
-                  description: Kept for the role by quota.
+                  description: Resources guaranteed to the role by quota.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -287,7 +287,7 @@ spec:
                     type: string
                     maxLength: 32
                 limit:
-                  description: The role may hold at most this, by its own quota.
+                  description: Maximum resources that the role may hold under its own quota.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -295,7 +295,9 @@ spec:
                     type: string
                     maxLength: 32
                 consumed:
-                  description: 'Counted against its quota: what tasks hold, and what is reserved, used or not.'
+                  description: >-
+                    Resources counted against the quota: allocations of tasks, and reservations whether used
+                    or not.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -303,7 +305,7 @@ spec:
                     type: string
                     maxLength: 32
                 headroom:
-                  description: Left below its own limit.
+                  description: Resources remaining until the role reaches its own limit.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -327,7 +329,7 @@ spec:
                     type: string
                     maxLength: 32
                 offered:
-                  description: In offers that are not answered yet.
+                  description: Resources in outstanding offers.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -335,7 +337,7 @@ spec:
                     type: string
                     maxLength: 32
                 used:
-                  description: What those tasks use, as measured by the node agents.
+                  description: Usage of the tasks of the role and of the roles below, as measured by the node agents.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -343,7 +345,7 @@ spec:
                     type: string
                     maxLength: 32
                 revocable:
-                  description: Revocable part of what is allocated.
+                  description: Revocable part of the allocated resources.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -352,8 +354,8 @@ spec:
                     maxLength: 32
                 saves:
                   description: >-
-                    What those tasks would free if their jobs requested only what they need; see status.sizing
-                    of the jobs.
+                    Resources that would be freed if the jobs of the role and of the roles below requested
+                    only what they need; see status.sizing of the jobs.
                   type: object
                   maxProperties: 32
                   additionalProperties:

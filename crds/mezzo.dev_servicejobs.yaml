@@ -54,7 +54,7 @@ spec:
           jsonPath: .status.conditions[?(@.type=="Ready")].status
         - name: Reason
           type: string
-          description: Why the condition Ready is as it is.
+          description: Reason of the Ready condition.
           jsonPath: .status.conditions[?(@.type=="Ready")].reason
           priority: 1
         - name: Priority
@@ -139,7 +139,7 @@ spec:
                   maximum: 100000
                 strictNumbers:
                   description: >-
-                    True keeps the numbers of the instances (MEZZO_INSTANCE) at 0 to instances - 1, for
+                    If true, instance numbers (MEZZO_INSTANCE) always range from 0 to instances - 1, for
                     programs that divide work by number: scaling down then stops the highest numbers.
                     Otherwise it stops instances that do not work first, and numbers may have gaps.
                   type: boolean
@@ -154,7 +154,9 @@ spec:
                     - preemptible
                     - revocable
                 priority:
-                  description: 'Order within the role: higher goes first, and may preempt lower.'
+                  description: >-
+                    Priority within the role. Jobs with a higher priority are placed first and may preempt
+                    jobs with a lower priority.
                   type: integer
                   default: 0
                   minimum: 0
@@ -245,9 +247,7 @@ spec:
                                       - rule: self.matches('^[-._a-zA-Z0-9]+$')
                                         message: must be letters, digits, - _ and .
                                   optional:
-                                    description: >-
-                                      True starts the task without it when the secret or the key does not
-                                      exist.
+                                    description: If true, the task starts even if the secret or the key does not exist.
                                     type: boolean
                               configMapKeyRef:
                                 description: A key of a config map.
@@ -276,7 +276,7 @@ spec:
                                         message: must be letters, digits, - _ and .
                                   optional:
                                     description: >-
-                                      True starts the task without it when the config map or the key does not
+                                      If true, the task starts even if the config map or the key does not
                                       exist.
                                     type: boolean
                             x-kubernetes-validations:
@@ -293,8 +293,8 @@ spec:
                           message: names that start with MEZZO_ are set by Mezzo; choose another name
                     envFrom:
                       description: >-
-                        Secrets and config maps whose keys all become variables. env overrides them, and a
-                        later source an earlier one.
+                        Secrets and config maps whose keys all become variables. env takes precedence, and
+                        later sources override earlier sources.
                       type: array
                       maxItems: 64
                       items:
@@ -321,7 +321,7 @@ spec:
                                       must be the name of a Kubernetes object: lower-case letters, digits,
                                       dashes and dots
                               optional:
-                                description: True starts the task without it when the secret does not exist.
+                                description: If true, the task starts even if the secret does not exist.
                                 type: boolean
                           configMapRef:
                             description: All keys of a config map.
@@ -340,7 +340,7 @@ spec:
                                       must be the name of a Kubernetes object: lower-case letters, digits,
                                       dashes and dots
                               optional:
-                                description: True starts the task without it when the config map does not exist.
+                                description: If true, the task starts even if the config map does not exist.
                                 type: boolean
                         x-kubernetes-validations:
                           - rule: '[has(self.secretRef), has(self.configMapRef)].filter(x, x).size() == 1'
@@ -449,9 +449,9 @@ spec:
                           message: disk must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                     borrowsMemory:
                       description: >-
-                        True borrows the memory too: it counts in no quota but the limit of tier revocable,
-                        and the task has 2 seconds to end when its node runs short of memory. It starts only
-                        where agents lend memory.
+                        If true, memory is borrowed too. It counts only against the quota limit of the
+                        revocable tier, and the task has 2 seconds to end when its node runs short of memory.
+                        It starts only where agents lend memory.
                       type: boolean
                     labels:
                       description: Labels of the Pods of the job.
@@ -481,7 +481,7 @@ spec:
                             - port
                           properties:
                             path:
-                              description: Path to ask for.
+                              description: HTTP path to request.
                               type: string
                               minLength: 1
                               maxLength: 1024
@@ -578,7 +578,7 @@ spec:
                               - rule: '!self.matches(''^\\/|(^|\\/)[.][.](\\/|$)'')'
                                 message: 'must be a path inside the volume: not starting with /, without ..'
                           readOnly:
-                            description: True mounts it read-only.
+                            description: If true, the volume is mounted read-only.
                             type: boolean
                           secret:
                             description: The keys of a secret as files.
@@ -631,7 +631,7 @@ spec:
                                 minimum: 0
                                 maximum: 511
                               optional:
-                                description: True starts the task without it when the secret or a key does not exist.
+                                description: If true, the task starts even if the secret or a key does not exist.
                                 type: boolean
                           configMap:
                             description: The keys of a config map as files.
@@ -684,7 +684,7 @@ spec:
                                 minimum: 0
                                 maximum: 511
                               optional:
-                                description: True starts the task without it when the config map or a key does not exist.
+                                description: If true, the task starts even if the config map or a key does not exist.
                                 type: boolean
                           emptyDir:
                             description: A folder that is empty at the start and deleted with the task.
@@ -816,8 +816,8 @@ spec:
                       fieldPath: .labels
                 podTemplate:
                   description: >-
-                    What one task runs and needs, written like the template of a Deployment; for tasks that
-                    template cannot describe.
+                    Pod template of a task, as in a Deployment. Use it for tasks that the template field
+                    cannot describe.
                   type: object
                   required:
                     - spec
@@ -942,25 +942,25 @@ spec:
                                 nullable: true
                                 properties:
                                   requests:
-                                    description: What is set aside, by the names of Kubernetes.
+                                    description: Resource requests, by Kubernetes resource name.
                                     type: object
                                     nullable: true
                                     properties: {}
                                     x-kubernetes-preserve-unknown-fields: true
                                   limits:
-                                    description: The most it may use, by the names of Kubernetes.
+                                    description: Resource limits, by Kubernetes resource name.
                                     type: object
                                     nullable: true
                                     properties: {}
                                     x-kubernetes-preserve-unknown-fields: true
                                 x-kubernetes-preserve-unknown-fields: true
                               lifecycle:
-                                description: What is done after the start and before the end.
+                                description: Hooks that run after the container starts and before it stops.
                                 type: object
                                 nullable: true
                                 properties:
                                   preStop:
-                                    description: What is done before the signal to stop.
+                                    description: Hook that runs before the stop signal is sent.
                                     type: object
                                     nullable: true
                                     properties: {}
@@ -1041,25 +1041,25 @@ spec:
                                 nullable: true
                                 properties:
                                   requests:
-                                    description: What is set aside, by the names of Kubernetes.
+                                    description: Resource requests, by Kubernetes resource name.
                                     type: object
                                     nullable: true
                                     properties: {}
                                     x-kubernetes-preserve-unknown-fields: true
                                   limits:
-                                    description: The most it may use, by the names of Kubernetes.
+                                    description: Resource limits, by Kubernetes resource name.
                                     type: object
                                     nullable: true
                                     properties: {}
                                     x-kubernetes-preserve-unknown-fields: true
                                 x-kubernetes-preserve-unknown-fields: true
                               lifecycle:
-                                description: What is done after the start and before the end.
+                                description: Hooks that run after the container starts and before it stops.
                                 type: object
                                 nullable: true
                                 properties:
                                   preStop:
-                                    description: What is done before the signal to stop.
+                                    description: Hook that runs before the stop signal is sent.
                                     type: object
                                     nullable: true
                                     properties: {}
@@ -1107,20 +1107,20 @@ spec:
                           nullable: true
                           properties:
                             requests:
-                              description: What is set aside, by the names of Kubernetes.
+                              description: Resource requests, by Kubernetes resource name.
                               type: object
                               nullable: true
                               properties: {}
                               x-kubernetes-preserve-unknown-fields: true
                             limits:
-                              description: The most it may use, by the names of Kubernetes.
+                              description: Resource limits, by Kubernetes resource name.
                               type: object
                               nullable: true
                               properties: {}
                               x-kubernetes-preserve-unknown-fields: true
                           x-kubernetes-preserve-unknown-fields: true
                         overhead:
-                          description: What the runtime takes, by the names of Kubernetes.
+                          description: Overhead of the container runtime, by Kubernetes resource name.
                           type: object
                           nullable: true
                           properties: {}
@@ -1149,7 +1149,7 @@ spec:
                           nullable: true
                           maxLength: 253
                         ephemeralContainers:
-                          description: 'Must be left out: they are added to Pods that run.'
+                          description: 'Must be left out: ephemeral containers can only be added to running Pods.'
                           type: array
                           nullable: true
                           maxItems: 1024
@@ -1228,7 +1228,9 @@ spec:
                           maxLength: 253
                         x-kubernetes-list-type: set
                       limit:
-                        description: Most instances of the job on agents that share a value, for MaxPerValue.
+                        description: >-
+                          For MaxPerValue: maximum number of instances of the job on agents with the same
+                          attribute value.
                         type: integer
                         minimum: 1
                         maximum: 10000
@@ -1242,8 +1244,8 @@ spec:
                   x-kubernetes-list-type: atomic
                 spread:
                   description: >-
-                    Instances go to the agents, then the zones, that have fewest of them, where there is a
-                    choice. False fills one agent after the other, which leaves room for large tasks.
+                    Spreads instances where possible: first across agents, then across zones. False fills one
+                    agent after the other, which leaves room for large tasks.
                   type: boolean
                 update:
                   description: How a changed template is rolled out.
@@ -1258,15 +1260,16 @@ spec:
                       maximum: 1000
                     waitForBatch:
                       description: >-
-                        True replaces the next instances only once all of the last batch have been healthy for
-                        watchSeconds. Otherwise each healthy one lets the next begin.
+                        If true, the next batch starts only after all instances of the previous batch have
+                        been healthy for watchSeconds. Otherwise each healthy instance allows the next
+                        replacement to begin.
                       type: boolean
                     maxSurge:
                       description: >-
                         Extra instances during an update, so that new ones are ready before old ones stop; if
-                        no agent has room for them within 30 seconds, old ones stop first. Left out: 1 with a
-                        podTemplate, or if sla.minAvailable lets none stop; else 0. A drain starts them too if
-                        sla.minAvailable lets none stop.
+                        no agent has room for them within 30 seconds, old ones stop first. Defaults to 1 with
+                        a podTemplate or if sla.minAvailable allows no instance to stop, and to 0 otherwise. A
+                        drain also starts extra instances if sla.minAvailable allows no instance to stop.
                       type: integer
                       minimum: 0
                       maximum: 1000
@@ -1286,20 +1289,20 @@ spec:
                       maximum: 100
                     maxFailedInstances:
                       description: >-
-                        Failed instances that are tolerated; one more fails the update, and so does a failure
-                        of all.
+                        Number of failed instances to tolerate. The update fails if more instances fail, or if
+                        all of them fail.
                       type: integer
                       default: 0
                       minimum: 0
                       maximum: 10000
                     rollbackOnFailure:
                       description: >-
-                        True rolls a failed update back to the last template that all instances ran; false
-                        leaves every instance as it is.
+                        If true, a failed update rolls back to the last template that all instances ran. If
+                        false, instances are left as they are.
                       type: boolean
                       default: true
                     paused:
-                      description: True pauses the update.
+                      description: If true, the update is paused.
                       type: boolean
                       default: false
                     steps:
@@ -1324,7 +1327,7 @@ spec:
                               percentage such as 25%, rounded up.
                             x-kubernetes-int-or-string: true
                           approval:
-                            description: True waits after the step until update.approved names it.
+                            description: If true, the update waits after this step until update.approved includes it.
                             type: boolean
                           webhook:
                             description: >-
@@ -1364,8 +1367,8 @@ spec:
                           message: 'must name a revision and one of its steps, such as 3/1, or all of them: 3/all'
                     abort:
                       description: >-
-                        Ends the update to this revision: instances keep the template they have, and extra
-                        ones stop.
+                        Revision whose update is to be aborted: instances keep the template they have, and
+                        extra ones stop.
                       type: integer
                       minimum: 1
                       maximum: 9007199254740991
@@ -1392,7 +1395,9 @@ spec:
                       type: string
                       maxLength: 253
                     followConfig:
-                      description: True replaces all instances when a config map or secret of the template changes.
+                      description: >-
+                        If true, all instances are replaced when a config map or secret of the template
+                        changes.
                       type: boolean
                     progressDeadlineSeconds:
                       description: >-
@@ -1404,31 +1409,31 @@ spec:
                       maximum: 86400
                     maxWaitSeconds:
                       description: >-
-                        The update fails if it has stood still this long for lack of room. Left out: 3600.
-                        With 0 it waits without a limit.
+                        The update fails if it is stalled for this long by a lack of capacity. Defaults to
+                        3600. With 0 it waits without a limit.
                       type: integer
                       minimum: 0
                       maximum: 604800
                 sla:
-                  description: What updates and planned maintenance must respect.
+                  description: Availability that updates and planned maintenance must preserve.
                   type: object
                   required:
                     - minAvailable
                   properties:
                     minAvailable:
-                      description: Instances that a drain or an update leaves working.
+                      description: Minimum number of instances that stay available during a drain or an update.
                       type: integer
                       minimum: 0
                       maximum: 100000
                 discovery:
-                  description: How others find the instances.
+                  description: Service discovery for the instances.
                   type: object
                   properties:
                     enabled:
                       description: >-
-                        True keeps a Service for the healthy instances, named like the job, and a DNS name for
-                        each instance: web-0.web-instances. Instances that already run get theirs when they
-                        are replaced.
+                        If true, Mezzo maintains a Service for the healthy instances, named like the job, and
+                        a DNS name for each instance: web-0.web-instances. Instances that already run get
+                        theirs when they are replaced.
                       type: boolean
                     port:
                       description: Name of the port the Service offers; all ports of the template when left out.
@@ -1463,7 +1468,7 @@ spec:
                   message: must be the name of one of the ports of the template
                   fieldPath: .discovery.port
             status:
-              description: What the operator observed; written by the operator only.
+              description: Observed state. Only the operator writes it.
               type: object
               default:
                 observedGeneration: -1
@@ -1500,7 +1505,7 @@ spec:
                           - 'False'
                           - Unknown
                       observedGeneration:
-                        description: Generation of the object this was decided for.
+                        description: Generation of the object that this condition is based on.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
@@ -1509,12 +1514,12 @@ spec:
                         type: string
                         maxLength: 64
                       reason:
-                        description: The reason for programs, in CamelCase.
+                        description: Machine-readable reason, in CamelCase.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       message:
-                        description: Why, for people, and what to do about it.
+                        description: Human-readable explanation, with advice on what to do.
                         type: string
                         maxLength: 32768
                   x-kubernetes-list-type: map
@@ -1558,11 +1563,15 @@ spec:
                         type: string
                         maxLength: 512
                       cause:
-                        description: Annotation kubernetes.io/change-cause of the job then, or config that has changed.
+                        description: >-
+                          Cause of the change: the kubernetes.io/change-cause annotation of the job at the
+                          time, or the config that changed.
                         type: string
                         maxLength: 1024
                       good:
-                        description: 'True for the newest one that all instances ran: a failed update rolls back to it.'
+                        description: >-
+                          True for the newest revision that all instances ran: a failed update rolls back to
+                          it.
                         type: boolean
                       ran:
                         description: >-
@@ -1591,7 +1600,7 @@ spec:
                       - hash
                     properties:
                       kind:
-                        description: What it is.
+                        description: Kind of the object.
                         type: string
                         enum:
                           - ConfigMap
@@ -1609,7 +1618,7 @@ spec:
                         type: string
                         maxLength: 32
                       changedAt:
-                        description: When a change of it was last noticed.
+                        description: When a change to the object was last detected.
                         type: string
                         maxLength: 64
                   x-kubernetes-list-type: map
@@ -1661,7 +1670,7 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                     failed:
-                      description: Instances that failed for good.
+                      description: Instances that failed permanently.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
@@ -1706,7 +1715,9 @@ spec:
                       minimum: 1
                       maximum: 9007199254740991
                     cause:
-                      description: Annotation kubernetes.io/change-cause of the job then, or config that has changed.
+                      description: >-
+                        Cause of the change: the kubernetes.io/change-cause annotation of the job at the time,
+                        or the config that changed.
                       type: string
                       maxLength: 1024
                     targetHash:
@@ -1732,13 +1743,15 @@ spec:
                       type: string
                       maxLength: 1024
                     stalledAt:
-                      description: Since when it waits for room or a webhook, if maxWaitSeconds limits that.
+                      description: >-
+                        When the update began to wait for capacity or a webhook. Set only if maxWaitSeconds
+                        limits the wait.
                       type: string
                       maxLength: 64
                     held:
                       description: >-
-                        What its tasks held when it began; the limits of its role keep this much free for a
-                        rollback.
+                        Resources that the tasks held when the update began. This amount is kept free within
+                        the limits of the role for a rollback.
                       type: object
                       maxProperties: 32
                       additionalProperties:
@@ -1873,11 +1886,11 @@ spec:
                         minimum: 0
                         maximum: 2147483647
                       rule:
-                        description: Rule that allowed it.
+                        description: Rule that allowed the preemption.
                         type: string
                         maxLength: 128
                       agent:
-                        description: Agent it happens on.
+                        description: Agent on which the preemption takes place.
                         type: string
                         maxLength: 253
                       victims:
@@ -1930,15 +1943,15 @@ spec:
                         type: string
                         maxLength: 64
                       shareBefore:
-                        description: Dominant share of the preemptor's role before.
+                        description: Dominant share of the preemptor's role before the preemption.
                         type: string
                         maxLength: 32
                       shareAfter:
-                        description: Dominant share of the preemptor's role after.
+                        description: Dominant share of the preemptor's role after the preemption.
                         type: string
                         maxLength: 32
                       message:
-                        description: Details for people.
+                        description: Human-readable details.
                         type: string
                         maxLength: 1024
                   x-kubernetes-list-type: atomic
@@ -1964,11 +1977,11 @@ spec:
                         type: string
                         maxLength: 512
                       by:
-                        description: 'What it was evicted for: the kind/namespace/name of a job or a Pod, or Agent/name.'
+                        description: 'Cause of the eviction: the kind/namespace/name of a job or a Pod, or Agent/name.'
                         type: string
                         maxLength: 512
                       rule:
-                        description: Rule that allowed it.
+                        description: Rule that allowed the preemption.
                         type: string
                         maxLength: 128
                       at:
@@ -1976,12 +1989,12 @@ spec:
                         type: string
                         maxLength: 64
                       message:
-                        description: Details for people.
+                        description: Human-readable details.
                         type: string
                         maxLength: 1024
                   x-kubernetes-list-type: atomic
                 recentFailures:
-                  description: The tasks that failed last, the newest first.
+                  description: The most recently failed tasks, newest first.
                   type: array
                   maxItems: 5
                   items:
@@ -2010,7 +2023,7 @@ spec:
                         type: string
                         maxLength: 253
                       message:
-                        description: Why, in a sentence.
+                        description: Human-readable cause of the failure.
                         type: string
                         maxLength: 1024
                       lastWords:
@@ -2026,20 +2039,20 @@ spec:
                     - summary
                   properties:
                     instances:
-                      description: Instances that wait.
+                      description: Number of pending instances.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
                     since:
-                      description: Since when the first of them has waited.
+                      description: When the longest-pending instance began to wait.
                       type: string
                       maxLength: 64
                     summary:
-                      description: Why they wait, and what to do about it.
+                      description: Why the instances are pending, and what to do about it.
                       type: string
                       maxLength: 2048
                     heldBack:
-                      description: Agents that cannot take an instance, by the first check that failed.
+                      description: Agents that cannot run an instance, grouped by the first check that failed.
                       type: array
                       maxItems: 16
                       items:
@@ -2058,11 +2071,11 @@ spec:
                             minimum: 0
                             maximum: 2147483647
                           nearestAgent:
-                            description: Agent that lacks the least.
+                            description: Agent with the smallest shortfall.
                             type: string
                             maxLength: 253
                           shortfall:
-                            description: What that agent lacks.
+                            description: Resources that this agent lacks.
                             type: object
                             maxProperties: 32
                             additionalProperties:
@@ -2080,7 +2093,7 @@ spec:
                   properties:
                     measuredSeconds:
                       description: >-
-                        Time it was measured, up to a week and a day; time without measurements does not
+                        How long usage has been measured, up to eight days; time without measurements does not
                         count.
                       type: integer
                       minimum: 0
@@ -2126,7 +2139,7 @@ spec:
                               maxLength: 32
                       x-kubernetes-list-type: atomic
                     requested:
-                      description: What one instance requested at that time.
+                      description: Resources that one instance requested when usage was measured.
                       type: object
                       maxProperties: 32
                       additionalProperties:
@@ -2134,7 +2147,7 @@ spec:
                         type: string
                         maxLength: 32
                     usual:
-                      description: What an instance does not exceed 95 % of the time, without its first minutes.
+                      description: 95th percentile of the usage of an instance, excluding its first minutes.
                       type: object
                       maxProperties: 32
                       additionalProperties:
@@ -2143,8 +2156,9 @@ spec:
                         maxLength: 32
                     suggested:
                       description: >-
-                        What one instance should request: never less than it used in a whole week. Memory is
-                        lowered once the CPU fits. Known earlier if it ran out of memory.
+                        Suggested request for one instance, never below its usage over a whole week. Memory is
+                        lowered only once the CPU request fits. Available earlier if an instance ran out of
+                        memory.
                       type: object
                       maxProperties: 32
                       additionalProperties:
@@ -2152,7 +2166,7 @@ spec:
                         type: string
                         maxLength: 32
                     saves:
-                      description: What all instances together would free.
+                      description: Resources that the suggested request would free across all instances.
                       type: object
                       maxProperties: 32
                       additionalProperties:

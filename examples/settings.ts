@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import type { SchedulerClientOptions } from 'mezzo/client';
 
-/** What every example takes: where the API is, and who asks. */
+/** Settings common to all examples: the API address, role and credentials. */
 export interface Settings {
   readonly url: string;
   readonly role: string;

@@ -54,7 +54,10 @@ export async function buildMezzoImage(
   return { path: target, reference };
 }
 
-/** Writes what is Mezzo's own in the image, `/app` and `/licenses`; returns the npm packages in it. */
+/**
+ * Writes Mezzo's own files in the image (`/app` and `/licenses`), and returns the npm packages they
+ * contain.
+ */
 export async function writeProduct(
   rootfs: string,
   scratch: string,

@@ -14,7 +14,7 @@ export const PROGRAMS = {
   actuator: 'agent-daemonset/src/actuator/main.ts',
   fetcher: 'images/fetcher/main.ts',
   console: 'console/server/main.ts',
-  // A thread of the operator, which loads it from its own folder.
+  // A worker thread that the operator loads from its own folder.
   journal: 'operator/src/journal/store/thread.ts',
 } as const;
 
@@ -27,7 +27,7 @@ export interface Bundle {
   readonly program: Program;
   readonly path: string;
   readonly sizeBytes: number;
-  /** Files whose code it holds. */
+  /** Source files included in the bundle. */
   readonly sources: readonly string[];
 }
 
@@ -47,7 +47,10 @@ export async function bundle(
   );
 }
 
-/** Writes the pages into `app`, and into `licences` the texts for all code of others in pages and programs. */
+/**
+ * Writes the console pages into `app`, and the licences of all third-party code in the pages and
+ * programs into `licences`.
+ */
 export async function writePages(
   app: string,
   licences: string,
@@ -60,7 +63,10 @@ export async function writePages(
   return packages;
 }
 
-/** `node images/bundle.ts [outDir [program]]`: all that the image has in `/app`, or one program of it. */
+/**
+ * `node images/bundle.ts [outDir [program]]` builds everything in the image's `/app`, or a single
+ * program.
+ */
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const [outDir = join(ROOT, 'dist'), wanted] = process.argv.slice(2);
   const programs = Object.entries(PROGRAMS).filter(

@@ -17,15 +17,17 @@ const BANNER = [
 ].join('\n');
 
 /**
- * client-node's login by OIDC takes one small function from its `config.js`, which imports 18 MB that no program uses. Node would
- * hold their text, at two bytes a character, for as long as the program runs. So what that file imports stays out unless it is used.
+ * Drops the unused imports of client-node's `config.js`. OIDC login needs one small function from
+ * that file, but the file imports 18 MB of code that no program uses. Node would hold that source
+ * in memory, at two bytes per character, for the life of the process.
  */
-const ONLY_WHAT_IS_USED = {
+const DROP_UNUSED_IMPORTS = {
   name: 'only what is used of client-node',
   setup(bundler) {
     bundler.onResolve({ filter: /./ }, async ({ path, importer, kind, resolveDir }) => {
       if (!/client-node[/\\]dist[/\\]config\.js$/.test(importer)) return undefined;
-      // Not even read, which would take longer than all the rest.
+      // Skip the generated API files entirely: reading them would take longer than the rest of the
+      // build.
       if (/^\.\/(api\.js|gen\/)/.test(path)) return { external: true, sideEffects: false };
       return { ...(await bundler.resolve(path, { kind, resolveDir })), sideEffects: false };
     });
@@ -50,11 +52,12 @@ export async function writeBundles(outDir, programs) {
     mainFields: ['module', 'main'],
     banner: { js: BANNER },
     legalComments: 'linked',
-    // Keeps names in stack traces, although that adds about a third in size. `keepNames` would cost a call for each closure made.
+    // Not minifying preserves names in stack traces, at the cost of about a third more size.
+    // `keepNames` would add a call for each closure created.
     minify: false,
     logLevel: 'warning',
     metafile: true,
-    plugins: [ONLY_WHAT_IS_USED],
+    plugins: [DROP_UNUSED_IMPORTS],
   });
   const outputs = Object.entries(metafile.outputs).filter(([, { entryPoint }]) => entryPoint);
   return Object.fromEntries(

@@ -18,11 +18,14 @@ export function packagesOf(sources) {
     found.set(`${name}@${version}`, { name, version, license, folder });
   }
   return [...found]
-    .toSorted(([one], [other]) => (one < other ? -1 : 1))
+    .toSorted(([key], [other]) => (key < other ? -1 : 1))
     .map(([, described]) => described);
 }
 
-/** Each package.json of these packages and of all that they need, as Node finds them from `folder`. */
+/**
+ * Returns the package.json paths of these packages and all their dependencies, as Node resolves
+ * them from `folder`.
+ */
 export function manifestsOf(names, folder) {
   return names.flatMap((name) => {
     const file = manifestFrom(folder, name);
@@ -52,7 +55,7 @@ export function writeLicences(folder, packages) {
   }
 }
 
-/** Some packages have the text there only. */
+/** Reads the licence section of the README; some packages have their licence only there. */
 function licenceInReadme(folder) {
   const readme = readdirSync(folder).find((file) => /^readme/i.test(file));
   if (readme === undefined) return [];

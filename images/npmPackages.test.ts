@@ -26,7 +26,7 @@ async function inFolder(
 test.each<[string, { readonly [path: string]: string }]>([
   ['a file', { LICENSE: `${TEXT}\n`, 'README.md': '# pg\n\n## License\n\nMIT\n' }],
   ['the README', { 'README.md': `# pg\n\n## license\n\n${TEXT}\n\n## Links\n\n- none\n` }],
-])('the licence of a package is kept, also where %s has it', async (_where, files) => {
+])("writes a package's licence text when it is in %s", async (_where, files) => {
   await inFolder(files, async (folder) => {
     writeLicences(join(folder, 'out'), [{ name: 'pg', version: '1.0.0', license: 'MIT', folder }]);
     const written = await readFile(join(folder, 'out', 'pg@1.0.0.txt'), 'utf8');
@@ -34,7 +34,7 @@ test.each<[string, { readonly [path: string]: string }]>([
   });
 });
 
-test('what a package needs is found with it, in the version that it gets', async () => {
+test('finds the dependencies of a package, in the versions that Node resolves', async () => {
   const manifest = (name: string, version: string, dependencies: object = {}): string =>
     JSON.stringify({ name, version, license: 'MIT', dependencies });
   const files = {

@@ -48,7 +48,8 @@ async function featureFlags({ binary, etcdUrl }: ApiServerOptions): Promise<read
   ];
   return [
     ...(minor === 34 || minor === 35 ? mutatingPolicies : []),
-    // The API server would accept a watch that streams a list and then fail it, which stalls kwok.
+    // With an old etcd, the API server would accept a streaming list and then fail it, which stalls
+    // kwok.
     ...((await reportsWatchProgress(etcdUrl)) ? [] : ['--feature-gates=WatchList=false']),
   ];
 }

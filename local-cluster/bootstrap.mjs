@@ -36,7 +36,7 @@ const INSTALL_DEADLINE_MS = 20 * 60_000;
 const say = (line) => process.stderr.write(`[bootstrap] ${line}\n`);
 const sleep = (ms) => new Promise((done) => setTimeout(done, ms));
 
-/** Ends the process with a message that says what to do next. */
+/** Prints the message and exits with code 1. */
 function fail(message) {
   say(message);
   process.exit(1);
@@ -52,20 +52,20 @@ function lockHash() {
 function installed(hash) {
   const stamped = existsSync(STAMP) && readFileSync(STAMP, 'utf8').trim() === hash;
   if (!stamped && !matchesHiddenLock()) return false;
-  if (leftOut().length > 0) return false;
+  if (missingOptionalPackages().length > 0) return false;
   if (stamped) return true;
   writeFileSync(STAMP, `${hash}\n`); // a plain `npm install` did the work already
   return true;
 }
 
-/** Whether node_modules, by npm's own record of it, holds what package-lock.json asks for. */
+/** Whether node_modules matches package-lock.json, according to npm's hidden lockfile. */
 function matchesHiddenLock() {
   try {
     const read = (file) => JSON.parse(readFileSync(file, 'utf8')).packages;
     const wanted = Object.entries(read(join(ROOT, 'package-lock.json')));
     const have = read(join(MODULES, '.package-lock.json'));
     return wanted.every(([path, entry]) => {
-      if (!path.startsWith('node_modules/') || entry.link) return true; // ours, not downloaded
+      if (!path.startsWith('node_modules/') || entry.link) return true; // a local package, not downloaded
       const found = have[path];
       return found === undefined ? entry.optional === true : found.version === entry.version;
     });
@@ -75,20 +75,23 @@ function matchesHiddenLock() {
 }
 
 /**
- * The packages for this platform that are missing. npm silently leaves out an optional package whose download fails, and
- * its tool then does not start.
+ * Returns the missing optional packages for this platform. npm silently omits an optional package
+ * whose download fails, and the tool that needs it then cannot start.
  */
-function leftOut() {
-  // npm also leaves out packages that need a newer Node than this one; only checks of the sources need those.
+function missingOptionalPackages() {
+  // npm also omits packages that need a newer Node than the running one. Only the source checks
+  // need those packages.
   if (!atLeast(process.version, OPTIONAL_NEED)) return [];
   const { packages } = JSON.parse(readFileSync(join(ROOT, 'package-lock.json'), 'utf8'));
   const glibc = process.report.getReport().header.glibcVersionRuntime !== undefined;
-  const isMade = ({ os, cpu, libc }) =>
+  const matchesPlatform = ({ os, cpu, libc }) =>
     (os !== undefined || cpu !== undefined) &&
     (os ?? [process.platform]).includes(process.platform) &&
     (cpu ?? [process.arch]).includes(process.arch) &&
     (libc === undefined || libc.includes(glibc ? 'glibc' : 'musl'));
-  const wanted = Object.entries(packages).filter(([, entry]) => entry.optional && isMade(entry));
+  const wanted = Object.entries(packages).filter(
+    ([, entry]) => entry.optional && matchesPlatform(entry),
+  );
   return wanted
     .map(([path]) => path)
     .filter((path) => !existsSync(join(ROOT, path, 'package.json')));
@@ -97,7 +100,7 @@ function leftOut() {
 function isAlive(pid) {
   try {
     process.kill(pid, 0);
-    const stat = `/proc/${pid}/stat`; // a zombie still answers signals, but holds nothing
+    const stat = `/proc/${pid}/stat`; // a zombie still accepts signals, but holds no lock
     return !(existsSync(stat) && /\) Z /.test(readFileSync(stat, 'utf8')));
   } catch (error) {
     return error.code === 'EPERM';
@@ -119,7 +122,7 @@ function tryLock() {
     const young = Date.now() - statSync(LOCK).mtimeMs < 5_000; // its pid may not be written yet
     if (owner > 0 ? !isAlive(owner) : !young) unlinkSync(LOCK);
   } catch {
-    // The owner removed it in between; the next try takes the lock.
+    // The owner has just removed the lock file; the next attempt takes the lock.
   }
   return false;
 }
@@ -165,7 +168,7 @@ async function installDependencies() {
   say('installing dependencies (npm ci), about a minute the first time …');
   rmSync(NPM_LOG, { force: true });
   for (let attempt = 1; (await npmCi()) === 0; attempt++) {
-    const missing = leftOut().map((path) => path.replace('node_modules/', ''));
+    const missing = missingOptionalPackages().map((path) => path.replace('node_modules/', ''));
     if (missing.length === 0) return;
     if (attempt === INSTALL_TRIES)
       fail(
@@ -230,12 +233,12 @@ async function main() {
   const node = chooseNode();
   const bins = [dirname(node), join(MODULES, '.bin')];
   const env = {
-    // Every process reads the TypeScript sources anew otherwise, a second of work each.
+    // Without a compile cache, every process spends a second parsing the TypeScript sources again.
     NODE_COMPILE_CACHE: join(MODULES, '.cache', 'node-compile'),
     ...process.env,
     PATH: [...bins, process.env.PATH ?? ''].join(delimiter),
   };
-  const quiet = '--disable-warning=ExperimentalWarning'; // type stripping announces itself otherwise
+  const quiet = '--disable-warning=ExperimentalWarning'; // hides the warning about type stripping
   process.exitCode = await run(node, [quiet, path, ...args], { env });
 }
 

@@ -22,7 +22,9 @@ export interface ClusterPki {
   path(file: string): string;
 }
 
-/** The name by which API servers behind kube-apiserver, such as metrics-server, know it. */
+/**
+ * The client name that kube-apiserver presents to aggregated API servers, such as metrics-server.
+ */
 export const FRONT_PROXY = 'front-proxy-client';
 
 /** Creates an authority and the certificates of the control plane. */

@@ -17,9 +17,12 @@ export interface ControlPlaneOptions {
   readonly dir: string;
   /** Whether to run kube-controller-manager: service accounts, garbage collection, node health (default: yes). */
   readonly controllerManager?: boolean;
-  /** Whether to run kube-scheduler, which Pods need that are not Mezzo's (default: no). */
+  /**
+   * Whether to run kube-scheduler, which is needed for Pods that Mezzo does not schedule (default:
+   * no).
+   */
   readonly scheduler?: boolean;
-  /** `parent` (default): everything dies with this process. */
+  /** With `parent` (the default), all processes exit when this process does. */
   readonly lifetime?: Lifetime;
   /** Creates the network for real nodes (Linux, root), in which the API server then listens. */
   readonly network?: boolean;
@@ -112,7 +115,7 @@ async function startOn(
   const admin = kubeconfig({ ...access, user: 'admin', credentials: pki.admin });
   const kubeconfigPath = join(dir, 'kubeconfig');
   const stop = async () => {
-    await Promise.all(controllers.map((one) => one.stop(3_000)));
+    await Promise.all(controllers.map((controller) => controller.stop(3_000)));
     await running.api?.stop(3_000);
     await etcd.process.stop(3_000);
     await network?.stop();

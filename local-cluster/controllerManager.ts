@@ -7,7 +7,7 @@ import type { ClusterPki } from './clusterPki.ts';
 import { kubeconfig } from './kubeconfig.ts';
 import { type Lifetime, type ManagedProcess, startProcess } from './support/managedProcess.ts';
 
-/** A running API server, and where its clients keep their files. */
+/** A running API server, and the folder in which its clients store their files. */
 export interface ServedCluster {
   readonly dir: string;
   readonly url: string;
@@ -50,7 +50,8 @@ export async function startControllerManager(
 }
 
 /**
- * Creates what a Pod in namespace default needs, which the controller-manager would do some seconds later.
+ * Creates the objects that Pods in the default namespace need. The controller-manager would create
+ * them only some seconds later.
  */
 async function prepareNamespace(access: ApiAccess): Promise<void> {
   const objects = {

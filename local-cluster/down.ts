@@ -15,7 +15,7 @@ async function main(args: readonly string[]): Promise<void> {
   const name = parseNameFlag(args);
   if (name === undefined) {
     const usage = calling('down', { flags: '[--name NAME]' });
-    write(`${usage}   removes everything ${calling('up')} has made\n`);
+    write(`${usage}   removes everything that ${calling('up')} created\n`);
     return;
   }
   const dir = clusterDir(name);

@@ -54,7 +54,10 @@ export async function startEtcd(options: EtcdOptions): Promise<Etcd> {
   };
 }
 
-/** Whether Kubernetes trusts this etcd to report the progress of watches; that of Debian 12 is too old. */
+/**
+ * Whether this etcd is new enough for Kubernetes to rely on its watch progress notifications. The
+ * version in Debian 12 is too old.
+ */
 export async function reportsWatchProgress(url: string): Promise<boolean> {
   const { etcdserver } = (await (await fetch(`${url}/version`)).json()) as { etcdserver: string };
   const [, minor = 0, patch = 0] = etcdserver.split('.').map((part) => Number.parseInt(part, 10));
@@ -64,7 +67,10 @@ export async function reportsWatchProgress(url: string): Promise<boolean> {
 const dataOf = (dir: string): string => join(dir, 'etcd');
 const backupOf = (dir: string): string => join(dir, 'etcd-backup');
 
-/** The process is paused during the copy, so the files are as after a power cut, from which etcd can start. */
+/**
+ * Copies etcd's data while the process is paused. The copy is crash-consistent, so etcd can start
+ * from it.
+ */
 async function backUp({ pid }: ManagedProcess, dir: string): Promise<void> {
   await rm(backupOf(dir), { recursive: true, force: true });
   process.kill(pid, 'SIGSTOP');
@@ -75,7 +81,7 @@ async function backUp({ pid }: ManagedProcess, dir: string): Promise<void> {
   }
 }
 
-/** Replaces the data by the last backup. Assumes: etcd does not run. */
+/** Replaces the data with the last backup. etcd must not be running. */
 export async function restoreBackup(dir: string): Promise<void> {
   await rm(dataOf(dir), { recursive: true, force: true });
   await cp(backupOf(dir), dataOf(dir), { recursive: true });
@@ -91,7 +97,7 @@ async function compact(url: string): Promise<void> {
 async function deleteUnder(url: string, prefix: string): Promise<void> {
   const key = Buffer.from(prefix);
   const end = Buffer.from(prefix);
-  // The end of a range for a prefix in etcd: the first key after it.
+  // In etcd, the range of a prefix ends at the first key after the prefix.
   end[end.length - 1] = (end[end.length - 1] ?? 0) + 1;
   const range = { key: key.toString('base64'), range_end: end.toString('base64') };
   await post(url, '/v3/kv/deleterange', range);

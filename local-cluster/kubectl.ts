@@ -19,7 +19,10 @@ export async function kubectlFor(kubeconfigPath: string, assets?: AssetOptions):
     });
 }
 
-/** For `applyText`: without the check for unknown fields, for which kubectl reads the complete OpenAPI document. */
+/**
+ * Flags for `applyText` that skip the check for unknown fields, which makes kubectl read the whole
+ * OpenAPI document.
+ */
 export const UNCHECKED = ['--validate=ignore'];
 
 /** Applies YAML or JSON text by server-side apply. */

@@ -4,7 +4,7 @@ export const COMPILED = 'lib';
 /** Folder of the programs of a local cluster, each with its dependencies in one file. */
 export const PROGRAMS = 'local-cluster/programs';
 
-/** What these programs read; it keeps its place. */
+/** Data files of the local cluster's programs, copied to the same paths in the package. */
 export const CLUSTER_FILES = [
   'charts/mezzo',
   'crds',
@@ -14,8 +14,8 @@ export const CLUSTER_FILES = [
 ];
 
 /**
- * The package.json that people install, from that of the checkout: the same names lead to compiled files instead of
- * sources, since Node runs no TypeScript below node_modules.
+ * Derives the published package.json from the checkout's. Its exports point to compiled files
+ * instead of sources, because Node does not run TypeScript inside node_modules.
  */
 export function publishedManifest(checkout) {
   const { name, version, description, license, type, bin, dependencies } = checkout;
@@ -35,7 +35,8 @@ export function publishedManifest(checkout) {
     bin,
     files: [...new Set(Object.values(bin)), COMPILED, PROGRAMS, ...CLUSTER_FILES],
     engines: { node: '>=20.3' },
-    // Only the command's. The programs have workspaces, and their dependencies are bundled.
+    // Only the CLI's dependencies. The other programs are workspaces, and their dependencies are
+    // bundled.
     dependencies,
   };
 }

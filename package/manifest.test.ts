@@ -15,22 +15,22 @@ const checkout = {
   devDependencies: { jest: '30.5.2' },
 };
 
-describe('the package.json that people install', () => {
+describe('the published package.json', () => {
   const published = publishedManifest(checkout);
 
-  test('leads to compiled files', () => {
+  test('exports compiled files', () => {
     expect(published.exports['./client'].default).toMatch(/\.js$/);
     expect(published.exports['./client'].types).toMatch(/\.d\.ts$/);
   });
 
-  test('brings nothing that only a checkout needs', () => {
+  test('omits the fields and dependencies that only a checkout needs', () => {
     expect(published.dependencies).toEqual({ commander: '14.0.3', 'js-yaml': '5.5.0' });
     for (const field of ['devDependencies', 'private', 'scripts', 'workspaces'])
       expect(published).not.toHaveProperty(field);
   });
 });
 
-test('what a local cluster reads is there, and packed', () => {
+test('the files that a local cluster reads exist and are included in the package', () => {
   expect(CLUSTER_FILES.filter((path) => !existsSync(path))).toEqual([]);
   const { files } = publishedManifest(checkout);
   expect(files).toEqual(expect.arrayContaining([...CLUSTER_FILES, 'local-cluster/programs']));
@@ -45,13 +45,13 @@ interface Manifest {
 const manifestIn = (folder: string): Manifest =>
   JSON.parse(readFileSync(`${folder}/package.json`, 'utf8')) as Manifest;
 
-test('the root depends only on what the command needs: npm installs that for a git URL', () => {
+test("the root package has only the CLI's dependencies, because npm installs them for a git URL", () => {
   const root = manifestIn('.');
   expect(Object.keys(root.dependencies ?? {})).toEqual(['commander', 'js-yaml']);
   expect(root).not.toHaveProperty('optionalDependencies');
 });
 
-test('all workspaces name the same version of a package', () => {
+test('all workspaces use the same version of each dependency', () => {
   const manifests = ['.', ...(manifestIn('.').workspaces ?? [])].map(manifestIn);
   const named = manifests.flatMap(({ dependencies, devDependencies }) =>
     Object.entries({ ...dependencies, ...devDependencies }),

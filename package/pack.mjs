@@ -1,5 +1,5 @@
-// `npm run package` writes dist/mezzo-VERSION.tgz. Plain `npm pack` would pack the sources: .npmrc lets no scripts run,
-// those of dependencies above all.
+// `npm run package` writes dist/mezzo-VERSION.tgz. Plain `npm pack` would pack the sources, because
+// .npmrc disables all scripts, mainly to block the scripts of dependencies.
 import { spawnSync } from 'node:child_process';
 import { stage } from './stage.mjs';
 

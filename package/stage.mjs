@@ -6,7 +6,9 @@ import { writeBundles } from '../images/bundler.mjs';
 import { manifestsOf, packagesOf, writeLicences } from '../images/npmPackages.mjs';
 import { CLUSTER_FILES, COMPILED, PROGRAMS, publishedManifest } from './manifest.mjs';
 
-/** Programs of a local cluster: its commands, and what they start on this machine. */
+/**
+ * Entry points for a local cluster: its commands and the processes that they start on this machine.
+ */
 const SOURCES = {
   up: 'local-cluster/up.ts',
   status: 'local-cluster/status.ts',
@@ -19,7 +21,10 @@ const SOURCES = {
   fetcher: 'images/fetcher/main.ts',
 };
 
-/** Puts together what people install: nothing outside `folder` is written. Expects `tsc` on the PATH. */
+/**
+ * Assembles the installable package in `folder`, and writes nothing outside it. Expects `tsc` on
+ * the PATH.
+ */
 export async function stage(folder) {
   rmSync(folder, { recursive: true, force: true });
   const lib = join(folder, COMPILED);

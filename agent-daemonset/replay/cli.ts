@@ -29,14 +29,15 @@ function main(): number {
   }
   const cpus = Number(values.cpus);
   if (!(cpus > 0))
-    return refused(`--cpus is "${values.cpus ?? ''}"; it takes the CPUs of the node`);
-  if (values.trace === undefined) return refused('--trace is missing; it takes a CSV file');
+    return reportUsageError(`--cpus is "${values.cpus ?? ''}"; expected the node's number of CPUs`);
+  if (values.trace === undefined)
+    return reportUsageError('--trace is missing; it takes a CSV file');
   const policies = NAMES.filter((name) => values.policy === undefined || name === values.policy);
   if (policies.length === 0) {
-    return refused(`--policy is "${values.policy}"; it takes one of ${NAMES.join(', ')}`);
+    return reportUsageError(`--policy is "${values.policy}"; it takes one of ${NAMES.join(', ')}`);
   }
   const trace = readTrace(readFileSync(values.trace, 'utf8'), cpus);
-  if (!trace.ok) return refused(`${values.trace}: ${trace.refusal}`);
+  if (!trace.ok) return reportUsageError(`${values.trace}: ${trace.refusal}`);
 
   const options = { capacityMillis: cpus * 1000, stepMs: stepOf(trace.value) };
   const outcomes = policies.map((policy) => ({
@@ -49,7 +50,7 @@ function main(): number {
   }
   const { intervals, leftOut } = trace.value;
   console.log(`${intervals.length} intervals of ${options.stepMs / 1000} s on ${cpus} CPUs`);
-  if (leftOut > 0) console.log(`${leftOut} figures could not be read and are left out`);
+  if (leftOut > 0) console.log(`${leftOut} values could not be parsed and were skipped`);
   for (const { policy, reclaimedPercent, violationPercent, violations, worstMillis } of outcomes) {
     console.log(
       `${policy.padEnd(8)} reclaimed ${reclaimedPercent.toFixed(1)} % of the unused CPU, violations in ${violationPercent.toFixed(3)} % of the intervals (${violations}, at worst ${(worstMillis / 1000).toFixed(1)} CPUs)`,
@@ -58,7 +59,7 @@ function main(): number {
   return 0;
 }
 
-function refused(message: string): number {
+function reportUsageError(message: string): number {
   console.error(`${message}\n\n${USAGE}`);
   return 2;
 }
@@ -66,5 +67,5 @@ function refused(message: string): number {
 try {
   process.exitCode = main();
 } catch (error) {
-  process.exitCode = refused(errorMessage(error));
+  process.exitCode = reportUsageError(errorMessage(error));
 }

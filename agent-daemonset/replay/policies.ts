@@ -26,7 +26,10 @@ export type PolicyName = keyof typeof POLICIES;
 
 const useOf = ({ pods }: Interval): number => pods.reduce((sum, pod) => sum + pod.cpuMillis, 0);
 
-/** The estimator of the node agent. The node counts as fully allocated: CPU that no Pod requested may be lent too. */
+/**
+ * Runs the node agent's estimator. The node is treated as fully allocated, so CPU that no Pod
+ * requested may be lent too.
+ */
 function estimator(
   { capacityMillis, stepMs }: LenderOptions,
   changes: Partial<EstimatorConfig>,
@@ -78,13 +81,16 @@ function estimator(
 
 const WINDOW_MS = 600_000;
 
-/** A simple rule for comparison: owners keep their highest use of 10 minutes, a fifth more, and half a CPU. */
+/**
+ * A simple baseline for comparison: owners keep their peak usage of the last 10 minutes, plus 20 %,
+ * plus half a CPU.
+ */
 function windowRule({ capacityMillis }: LenderOptions): Lender {
   let window: readonly { readonly atMs: number; readonly use: number }[] = [];
   return (interval) => {
     const { atMs } = interval;
     window = [
-      ...window.filter((one) => atMs - one.atMs < WINDOW_MS),
+      ...window.filter((sample) => atMs - sample.atMs < WINDOW_MS),
       { atMs, use: useOf(interval) },
     ];
     const highest = Math.max(...window.map(({ use }) => use));

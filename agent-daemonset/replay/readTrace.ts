@@ -17,11 +17,14 @@ export interface Interval {
 export interface Trace {
   /** Sorted by time. */
   readonly intervals: readonly Interval[];
-  /** Number of rows without a usable time or figure. */
+  /** Number of rows skipped because their time or value is unusable. */
   readonly leftOut: number;
 }
 
-/** Names of columns in exports of kubectl, Prometheus, Grafana and cloud consoles; the first match counts. */
+/**
+ * Column name patterns for exports from kubectl, Prometheus, Grafana and cloud consoles. The first
+ * match wins.
+ */
 const COLUMNS = {
   time: [/^[_@]?(time|timestamp|date|datetime|ts|at)(?![a-z])/i, /(^|[^a-z])(date|time)/i],
   request: [/request|reserv|allocat/i],
@@ -31,7 +34,9 @@ const COLUMNS = {
   metric: [/^(__name__|_field|metric|metric_name)$/i],
 } as const;
 
-/** A counter of all CPU time so far, as cAdvisor exports it, instead of a rate. */
+/**
+ * Whether the metric is a cumulative CPU time counter, as cAdvisor exports it, rather than a rate.
+ */
 const isCounter = (metric: string): boolean =>
   /seconds_total/i.test(metric) &&
   !/(^|[^a-z])(i?rate|increase|i?delta|deriv)(?![a-z])/i.test(metric);
@@ -47,17 +52,17 @@ export function readTrace(text: string, cpus: number): Result<Trace, string> {
   const columns = header.map((name) => name.trim());
   const time = columnOf(columns, COLUMNS.time, []);
   if (time < 0) {
-    return refuse('the first line names no column with the time, such as time or timestamp');
+    return refuse('the header has no column with the time, such as time or timestamp');
   }
   const cells = longRows(columns, rows, time) ?? wideRows(columns, rows, time);
   if (cells.some(({ metric }) => /%|percent(age)?\s*$/i.test(metric)))
     return refuse(
-      'the use is in percent, but not said of what; export CPUs or thousandths, such as rate(container_cpu_usage_seconds_total[1m])',
+      'usage is in percent of an unknown total; export cores or millicores, such as rate(container_cpu_usage_seconds_total[1m])',
     );
   const isComma = separator !== ',';
   const { uses, leftOut } = usesIn(cells, cpus, isComma);
   const byTime = Map.groupBy(uses, ({ atMs }) => atMs);
-  if (byTime.size < 2) return refuse('there are no two times with a figure in it');
+  if (byTime.size < 2) return refuse('the trace needs values for at least two timestamps');
   const intervals = [...byTime]
     .sort(([left], [right]) => left - right)
     .map(([atMs, pods]) => ({ atMs, pods: pods.map(({ atMs: _atMs, ...use }) => use) }));
@@ -78,7 +83,7 @@ function usesIn(
     rates.length > 0 ? rates.map(({ use }) => use) : cells.map(({ request }) => request);
   const toMillis = scaleOf(amounts, cpus, isComma);
   const uses: TimedUse[] = [];
-  const counters = new Map<string, Counted[]>();
+  const counters = new Map<string, CounterSample[]>();
   let leftOut = 0;
   for (const { at, pod, series, use, request } of cells) {
     const atMs = traceTime(at);
@@ -98,26 +103,28 @@ function usesIn(
   return { uses: [...uses, ...[...counters.values()].flatMap(ratesOf)], leftOut };
 }
 
-interface Counted extends Omit<TimedUse, 'cpuMillis'> {
+interface CounterSample extends Omit<TimedUse, 'cpuMillis'> {
   readonly seconds: number;
 }
 
-/** A counter that went back started again at 0. */
-function ratesOf(counter: readonly Counted[]): readonly TimedUse[] {
+/**
+ * Converts counter samples to rates. A counter that decreased is assumed to have restarted from 0.
+ */
+function ratesOf(counter: readonly CounterSample[]): readonly TimedUse[] {
   const sorted = counter.toSorted((left, right) => left.atMs - right.atMs);
-  return sorted.slice(1).map(({ seconds, ...one }, index) => {
+  return sorted.slice(1).map(({ seconds, ...sample }, index) => {
     const before = sorted[index] ?? { seconds: 0, atMs: 0 };
     const used = seconds >= before.seconds ? seconds - before.seconds : seconds;
-    return { ...one, cpuMillis: (used * 1e6) / Math.max(1, one.atMs - before.atMs) };
+    return { ...sample, cpuMillis: (used * 1e6) / Math.max(1, sample.atMs - before.atMs) };
   });
 }
 
 interface Cell {
   readonly at: string;
   readonly pod: string;
-  /** What is measured. */
+  /** Name of the metric. */
   readonly metric: string;
-  /** Of a counter: what it has in common with its earlier values. */
+  /** Identifies the time series if the metric is a counter; otherwise undefined. */
   readonly series: string | undefined;
   readonly use: Amount;
   readonly request: Amount;
@@ -136,7 +143,10 @@ function columnOf(
   return found.find((column) => column >= 0) ?? -1;
 }
 
-/** Undefined when no column names the Pod. */
+/**
+ * Parses an export with one row per Pod and time. Returns undefined if no column holds the Pod
+ * name.
+ */
 function longRows(
   columns: readonly string[],
   rows: readonly (readonly string[])[],
@@ -146,12 +156,13 @@ function longRows(
   const use = columnOf(columns, COLUMNS.use, [time, request]);
   const pod = columnOf(columns, COLUMNS.pod, [time, request, use]);
   if (pod < 0 || use < 0) return undefined;
-  // In a wide export every column is named after a Pod, and a cell below such a name is a number.
+  // In a wide export every column is named after a Pod, so the supposed Pod column holds only
+  // numbers.
   if (rows.every((row) => row[pod] === undefined || isAmount(row[pod]))) return undefined;
   const amount = (row: readonly string[], column: number): Amount =>
     column < 0 ? NONE : { text: row[column] ?? '', column: columns[column] ?? '' };
   const name = columnOf(columns, COLUMNS.metric, [pod, use]);
-  // Labels are words, other figures of the Pod are not.
+  // A series is identified by its labels, which are the non-numeric cells.
   const seriesOf = (row: readonly string[]): string =>
     row.filter((cell, column) => column !== time && !isAmount(cell)).join('\n');
   return withoutSums(rows, pod, columnOf(columns, COLUMNS.container, [pod])).map((row) => {
@@ -167,7 +178,10 @@ function longRows(
   });
 }
 
-/** cAdvisor exports the sum of a Pod too, without a container, and that of the node, without a Pod. */
+/**
+ * Drops the totals that cAdvisor also exports: per Pod (rows without a container) and per node
+ * (rows without a Pod).
+ */
 function withoutSums(
   rows: readonly (readonly string[])[],
   pod: number,
@@ -188,7 +202,7 @@ function wideRows(
   const metrics = columns.map((name) => name.replace(/\{.*\}/, ''));
   return rows.flatMap((row) =>
     columns.flatMap((pod, column) =>
-      // An empty cell: the Pod did not exist.
+      // An empty cell means that the Pod did not exist at that time.
       column === time || (row[column] ?? '').trim() === ''
         ? []
         : [
@@ -207,10 +221,12 @@ function wideRows(
 
 function separatorOf(header: string): string {
   const count = (separator: string): number => header.split(separator).length;
-  return [',', ';', '\t'].reduce((best, one) => (count(one) > count(best) ? one : best));
+  return [',', ';', '\t'].reduce((best, candidate) =>
+    count(candidate) > count(best) ? candidate : best,
+  );
 }
 
-/** Cells of a line; quoted ones may hold the separator, and `""` for a quote. */
+/** Splits a line into cells. A quoted cell may contain the separator, and `""` for a quote. */
 function cellsOf(line: string, separator: string): readonly string[] {
   if (!line.includes('"')) return line.split(separator);
   const cells = [''];

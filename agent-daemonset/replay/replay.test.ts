@@ -12,7 +12,7 @@ function read(lines: readonly string[]): Trace {
   return trace.value;
 }
 
-/** What two Pods used at two times, in thousandths of a CPU. */
+/** CPU usage of two Pods at two points in time, in millicores. */
 const EXPECTED = [
   { a: 250, b: 1500 },
   { a: 300, b: 10 },
@@ -25,7 +25,7 @@ const usesOf = ({ intervals }: Trace): readonly object[] =>
 describe('readTrace reads', () => {
   test.each([
     {
-      name: 'one row per Pod and time, in thousandths',
+      name: 'one row per Pod and time, in millicores',
       lines: [
         'time,pod,request_millicores,usage_millicores',
         '2026-01-05T00:00:00.000Z,a,500,250',
@@ -35,7 +35,7 @@ describe('readTrace reads', () => {
       ],
     },
     {
-      name: 'whole CPUs, seconds since 1970, rows out of order, lines of Windows',
+      name: 'whole cores, Unix timestamps, unsorted rows and Windows line endings',
       lines: [
         '\uFEFFtimestamp,namespace,pod,cpu_usage_cores\r',
         '1767571210,shop,a,0.3\r',
@@ -60,7 +60,7 @@ describe('readTrace reads', () => {
       lines: ['time,name,cpu', '0,a,250m', '0,b,1500m', '10,a,300m', '10,b,10000u'],
     },
     {
-      name: 'dates and thousands as a spreadsheet writes them',
+      name: 'dates and thousands separators in spreadsheet format',
       lines: [
         'Time,Pod,CPU (m)',
         '1/5/2026 0:00:00,a,250',
@@ -70,7 +70,7 @@ describe('readTrace reads', () => {
       ],
     },
     {
-      name: 'days before months, and nanoseconds per second',
+      name: 'day-first dates, and usage in nanocores',
       lines: [
         'Datum/Zeit;timestamp;pod;usage',
         'x;5.1.2026 00:00:00;a;250000000',
@@ -80,7 +80,7 @@ describe('readTrace reads', () => {
       ],
     },
     {
-      name: 'the table of a time series database, with a zone',
+      name: 'a time series database export with a time zone',
       lines: [
         '#group,false,false,true',
         ',result,table,_time,_value,_field,pod',
@@ -91,7 +91,7 @@ describe('readTrace reads', () => {
       ],
     },
     {
-      name: 'rates of counters, whose name says so',
+      name: 'a column named rate(...) as a rate, not as a counter',
       lines: ['Time,"rate(container_cpu_usage_seconds_total{pod=""a""}[1m])"', '0,0.25', '10,0.3'],
       expected: [
         { 'rate(container_cpu_usage_seconds_total{pod="a"}[1m])': 250 },
@@ -109,7 +109,7 @@ describe('readTrace reads', () => {
     expect(trace.leftOut).toBe(0);
   });
 
-  test('counters of containers, one of which restarts, without the sums that are exported too', () => {
+  test('container counters, handling a counter reset and skipping the exported totals', () => {
     const trace = read([
       'time,__name__,namespace,pod,container,memory,value',
       ...[
@@ -130,7 +130,7 @@ describe('readTrace reads', () => {
     expect(trace.leftOut).toBe(0);
   });
 
-  test('a Pod that is not there yet, and figures that are none', () => {
+  test('an empty cell as an absent Pod, and skips values that are not numbers', () => {
     const trace = read(['Time,a,b', '0,0.25,', '10,0.3,NaN', '20,1,1']);
     expect(usesOf(trace)).toEqual([{ a: 250 }, { a: 300 }, { a: 1000, b: 1000 }]);
     expect(trace.leftOut).toBe(1);
@@ -139,9 +139,9 @@ describe('readTrace reads', () => {
   test.each([
     { text: '', refusal: /column with the time/ },
     { text: 'pod,usage\na,1\n', refusal: /column with the time/ },
-    { text: 'time,pod,usage\n1,a,1\n', refusal: /no two times/ },
+    { text: 'time,pod,usage\n1,a,1\n', refusal: /at least two timestamps/ },
     { text: 'time,pod,CPU %\n1,a,1\n2,a,1\n', refusal: /percent/ },
-  ])('nothing from $text', ({ text, refusal }) => {
+  ])('no trace from the invalid input $text, and reports why', ({ text, refusal }) => {
     expect(readTrace(text, CPUS)).toMatchObject({ refusal: expect.stringMatching(refusal) });
   });
 });
@@ -150,8 +150,9 @@ describe('replay', () => {
   const trace = read(['time,a,b', ...[1, 1, 3, 1].map((use, index) => `${index * 10},${use},0`)]);
   const options = { capacityMillis: 4000, stepMs: 10_000 };
 
-  test('compares what is lent with the use of the next interval', () => {
-    // Of 3 + 3 + 1 + 3 CPUs that lie idle 2 are lent from the second interval on, once too much.
+  test('compares the lent CPU with the usage in the next interval', () => {
+    // 3 + 3 + 1 + 3 CPUs are idle. From the second interval on 2 CPUs are lent, which is too much
+    // in one interval.
     expect(replay(trace, options, () => 2000)).toEqual({
       intervals: 4,
       reclaimedPercent: 50,
@@ -161,12 +162,12 @@ describe('replay', () => {
     });
   });
 
-  test('lends nothing over a gap', () => {
+  test('lends nothing across a gap in the trace', () => {
     const gap = read(['time,a,b', '0,1,0', '10,1,0', '20,1,0', '3600,4,0']);
     expect(replay(gap, options, () => 2000).violations).toBe(0);
   });
 
-  test('every policy lends something of an idle node, and never more than it has', () => {
+  test('every policy lends part of an idle node without causing a violation', () => {
     const lines = Array.from({ length: 100 }, (_, index) => `${index * 10},0.2,0.3`);
     for (const policy of Object.values(POLICIES)) {
       const outcome = replay(read(['time,a,b', ...lines]), options, policy(options));
@@ -176,7 +177,10 @@ describe('replay', () => {
   });
 });
 
-/** A day of a node: services with a daily cycle and sudden rises, and batch work that starts and ends. */
+/**
+ * Generates one day of usage for a node: services with a daily cycle and spikes, and batch work
+ * that starts and ends.
+ */
 function busyDay(seed: string): Trace {
   const rng = createSeededRng(seed);
   const pods = Array.from({ length: 16 }, (_, index) => ({
@@ -186,24 +190,24 @@ function busyDay(seed: string): Trace {
     factor: 1,
     untilMs: 0,
   }));
-  const useOf = (one: (typeof pods)[number], atMs: number): PodUse => {
-    if (atMs >= one.untilMs) {
-      one.untilMs = atMs + 60_000 + 600_000 * rng.next();
-      const isHigh = rng.next() < (one.isBatch ? 0.35 : 0.03);
-      one.factor = isHigh ? 3 : one.isBatch ? 0.05 : 1;
+  const useOf = (workload: (typeof pods)[number], atMs: number): PodUse => {
+    if (atMs >= workload.untilMs) {
+      workload.untilMs = atMs + 60_000 + 600_000 * rng.next();
+      const isHigh = rng.next() < (workload.isBatch ? 0.35 : 0.03);
+      workload.factor = isHigh ? 3 : workload.isBatch ? 0.05 : 1;
     }
-    const day = one.isBatch ? 1 : 0.6 + 0.4 * Math.sin((atMs / 86_400_000) * 2 * Math.PI);
-    const cpuMillis = one.level * one.factor * day * (0.9 + 0.2 * rng.next());
-    return { pod: one.pod, requestMillis: 1000, cpuMillis };
+    const day = workload.isBatch ? 1 : 0.6 + 0.4 * Math.sin((atMs / 86_400_000) * 2 * Math.PI);
+    const cpuMillis = workload.level * workload.factor * day * (0.9 + 0.2 * rng.next());
+    return { pod: workload.pod, requestMillis: 1000, cpuMillis };
   };
   const intervals = Array.from({ length: 8640 }, (_, index) => {
     const atMs = index * 10_000;
-    return { atMs, pods: pods.map((one) => useOf(one, atMs)) };
+    return { atMs, pods: pods.map((workload) => useOf(workload, atMs)) };
   });
   return { intervals, leftOut: 0 };
 }
 
-test('the default policy lends more than the simple rule, and is wrong less often', () => {
+test('the default policy lends more than the window policy, with fewer violations', () => {
   const options = { capacityMillis: 16_000, stepMs: 10_000 };
   const sums = {
     default: { reclaimed: 0, violations: 0 },

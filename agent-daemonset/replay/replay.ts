@@ -3,16 +3,19 @@ import type { Trace } from './readTrace.ts';
 
 export interface Outcome {
   readonly intervals: number;
-  /** Lent CPU that the owners did not use, in percent of all CPU that they did not use. */
+  /** Lent CPU that the owners did not use, as a percentage of all their unused CPU. */
   readonly reclaimedPercent: number;
   /** Intervals in which the owners needed CPU that was lent. */
   readonly violations: number;
   readonly violationPercent: number;
-  /** The most CPU that they lacked. */
+  /** Largest CPU shortfall of the owners in any interval. */
   readonly worstMillis: number;
 }
 
-/** After a gap of more steps the loan has expired: the agent did not run. */
+/**
+ * Maximum gap between intervals, in steps. A longer gap means that the agent was not running, so
+ * the loan has expired.
+ */
 const MAX_GAP = 3;
 
 /** The median time between two intervals. */
@@ -21,7 +24,10 @@ export function stepOf({ intervals }: Trace): number {
   return steps.toSorted((left, right) => left - right)[Math.floor(steps.length / 2)] ?? 0;
 }
 
-/** Calls `lend` with each interval, and compares the loan with the use of the owners in the next one. */
+/**
+ * Calls `lender` with each interval, and compares the loan with the owners' usage in the next
+ * interval.
+ */
 export function replay(
   { intervals }: Trace,
   { capacityMillis, stepMs }: LenderOptions,

@@ -1,10 +1,10 @@
 export interface Amount {
   readonly text: string;
-  /** The header above it; it may name the unit. */
+  /** The column header, which may name the unit. */
   readonly column: string;
 }
 
-/** Thousandths of a CPU; undefined for what is no amount. */
+/** Converts an amount to millicores. Returns undefined if the text is not a valid amount. */
 export type ToMillis = (amount: Amount) => number | undefined;
 
 const MILLIS: { readonly [unit: string]: number } = {
@@ -22,7 +22,10 @@ const AMOUNT = /^(-?[0-9.,]*[0-9](?:e[+-]?[0-9]+)?)\s*([a-z]*)$/i;
 
 export const isAmount = (text: string): boolean => text.trim() === '' || AMOUNT.test(text.trim());
 
-/** The number in a text, whichever mark it has for decimals; `isComma`: if there is only a comma, it is that mark. */
+/**
+ * Parses a number with a decimal point or a decimal comma. If the text has a comma but no point,
+ * `isComma` specifies that the comma is the decimal mark.
+ */
 export function numberIn(text: string, isComma: boolean): number {
   const [comma, point] = [text.lastIndexOf(','), text.lastIndexOf('.')];
   const isDecimalComma = comma > point && (isComma || point >= 0);
@@ -32,8 +35,9 @@ export function numberIn(text: string, isComma: boolean): number {
 }
 
 /**
- * Amounts without a unit have that of the header; without one there, the largest unit in which no Pod uses more than the node has:
- * whole CPUs, thousandths, and so on.
+ * Returns a converter to millicores. An amount without a unit uses the unit in the column header.
+ * If the header has none, the converter picks the largest unit (cores, millicores, and so on) in
+ * which no Pod uses more CPU than the node has.
  */
 export function scaleOf(amounts: readonly Amount[], cpus: number, isComma: boolean): ToMillis {
   const parse = ({
@@ -43,8 +47,8 @@ export function scaleOf(amounts: readonly Amount[], cpus: number, isComma: boole
     const value = digits === undefined ? Number.NaN : numberIn(digits, isComma);
     return value >= 0 ? { value, unit: unit.toLowerCase() } : undefined;
   };
-  const highest = amounts.reduce((most, one) => Math.max(most, parse(one)?.value ?? 0), 0);
-  // Measured rates may exceed the CPUs a little.
+  const highest = amounts.reduce((most, entry) => Math.max(most, parse(entry)?.value ?? 0), 0);
+  // Measured rates may slightly exceed the node's CPU count.
   const fitting = [1000, 1, 1e-3].find((millis) => highest * millis <= cpus * 1100) ?? 1e-6;
   const ofColumn = (column: string): number => {
     if (/milli|mcpu|mcores|\(m\)|_m$/i.test(column)) return 1;

@@ -1,13 +1,17 @@
 const NUMBER = /^[0-9]+(\.[0-9]+)?(e\+?[0-9]+)?$/i;
-/** 2026-01-05, 2026/1/5; and 5.1.2026, which is never the first of May. */
+/**
+ * Date formats: year first (2026-01-05, 2026/1/5) and year last (5.1.2026, always read as
+ * day.month.year).
+ */
 const YEAR_FIRST = /^([0-9]{4})[-/.]([0-9]{1,2})[-/.]([0-9]{1,2})(?![0-9])/;
 const YEAR_LAST = /^([0-9]{1,2})\.([0-9]{1,2})\.([0-9]{4})(?![0-9])/;
 const CLOCK =
   /^[T, ]*([0-9]{1,2}):([0-9]{2})(?::([0-9]{2})(?:[.,]([0-9]{1,9}))?)?(?: ?([+-])([0-9]{2}):?([0-9]{2}))?/;
 
 /**
- * Seconds, milliseconds, microseconds or nanoseconds since 1970, or a date as tables and databases write it; without a zone it is
- * UTC. Undefined for anything else.
+ * Parses a Unix timestamp in seconds, milliseconds, microseconds or nanoseconds, or a date as
+ * spreadsheets and databases write it. A date without a time zone is UTC. Returns undefined for
+ * anything else.
  */
 export function traceTime(text: string): number | undefined {
   const trimmed = text.trim();
@@ -20,8 +24,11 @@ export function traceTime(text: string): number | undefined {
   const last = YEAR_LAST.exec(trimmed);
   if (first !== null) return at(first.slice(1), trimmed.slice(first[0].length));
   if (last !== null) return at(last.slice(1).toReversed(), trimmed.slice(last[0].length));
-  // Such as "1/5/2026 0:00" and "Jan 5, 2026, 12:00:10 AM"; with a zone of its own a second one makes it invalid.
-  const ms = [`${trimmed} UTC`, trimmed].map(Date.parse).find((one) => !Number.isNaN(one));
+  // Handles dates such as "1/5/2026 0:00" and "Jan 5, 2026, 12:00:10 AM". Appending UTC fails if
+  // the text already has a time zone, so the plain text is tried second.
+  const ms = [`${trimmed} UTC`, trimmed]
+    .map(Date.parse)
+    .find((parsedMs) => !Number.isNaN(parsedMs));
   return trimmed === '' ? undefined : ms;
 }
 

@@ -7,7 +7,7 @@ const IN_POD = { KUBERNETES_SERVICE_HOST: '10.96.0.1' };
 const TOKEN = '/var/run/secrets/kubernetes.io/serviceaccount/token';
 
 describe('parseConfig', () => {
-  test('in a Pod the name of the node is enough', () => {
+  test('requires only the node name when running in a Pod', () => {
     expect(parseConfig(['--node', 'node-1'], IN_POD)).toEqual({
       ok: true,
       value: {
@@ -28,7 +28,7 @@ describe('parseConfig', () => {
     });
   });
 
-  test('everything from the environment, a flag beats it', () => {
+  test('reads every setting from the environment, and lets flags override it', () => {
     const result = parseConfig(['--interval-seconds', '2', '--sys=/host/sys/'], {
       ...IN_POD,
       MEZZO_NODE_NAME: 'node-1',
@@ -55,7 +55,7 @@ describe('parseConfig', () => {
     });
   });
 
-  test('with a kubeconfig there is no token unless a file is named', () => {
+  test('uses no token with a kubeconfig unless --token-file is set', () => {
     const flags = ['--node', 'node-1', '--kubeconfig', '/tmp/kubeconfig'];
     expect(parseConfig(flags, {})).toMatchObject({ ok: true, value: { tokenFile: undefined } });
     expect(parseConfig([...flags, '--token-file', '/t'], {})).toMatchObject({
@@ -63,13 +63,13 @@ describe('parseConfig', () => {
     });
   });
 
-  test('slow sampling is not mistaken for missing data', () => {
+  test('extends the staleness timeout for a long sampling interval', () => {
     expect(parseConfig(['--node', 'n', '--interval-seconds', '60'], IN_POD)).toMatchObject({
       value: { estimator: { staleAfterMs: 180_000 } },
     });
   });
 
-  test('memory is lent only with --lend-memory, which needs an actuator', () => {
+  test('lends memory only with --lend-memory, which requires an actuator', () => {
     const lends = ['--node', 'n', '--lend-memory', 'true', '--report-url', 'http://o:1'];
     expect(parseConfig(['--node', 'n'], IN_POD)).toMatchObject({ value: { memory: undefined } });
     expect(
@@ -80,7 +80,7 @@ describe('parseConfig', () => {
     });
   });
 
-  test('custom executors are served at the address that is advertised', () => {
+  test('sets the listen address and the advertised address for custom executors', () => {
     const args = ['--node', 'n', '--report-url', 'http://o:1', '--executor-port', '5061'];
     expect(parseConfig(['--node', 'n'], IN_POD)).toMatchObject({ value: { executors: undefined } });
     expect(parseConfig([...args, '--executor-host', '192.0.2.1'], IN_POD)).toMatchObject({
@@ -91,7 +91,7 @@ describe('parseConfig', () => {
     });
   });
 
-  test('nothing of a Mesos agent is served unless a port is given', () => {
+  test('enables the Mesos agent API only if --mesos-port is set', () => {
     expect(parseConfig(['--node', 'n'], IN_POD)).toMatchObject({ value: { mesos: undefined } });
     const args = ['--node', 'n', '--report-url', 'http://o:1', '--mesos-port', '5051'];
     expect(parseConfig(args, IN_POD)).toMatchObject({
@@ -149,14 +149,14 @@ describe('parseConfig', () => {
     { args: ['--node', 'n', '--bogus', '1'], says: "Unknown option '--bogus'" },
     { args: ['--node', 'n', 'stray'], says: "Unexpected argument 'stray'" },
     { args: ['--node'], says: '--node' },
-  ])('refuses $args and says why', ({ args, says }) => {
+  ])('rejects $args with a reason', ({ args, says }) => {
     expect(parseConfig(args, IN_POD)).toEqual({
       ok: false,
       refusal: expect.stringContaining(says),
     });
   });
 
-  test('outside of a Pod a kubeconfig is needed', () => {
+  test('requires a kubeconfig outside a Pod', () => {
     expect(parseConfig(['--node', 'n'], {})).toEqual({
       ok: false,
       refusal: '--kubeconfig is missing, and this is not a Pod of a cluster; give its path',
@@ -164,7 +164,7 @@ describe('parseConfig', () => {
   });
 });
 
-test('the help names every flag', () => {
+test('the help text lists the flags', () => {
   for (const flag of ['--node', '--report-url', '--max-revocable-percent', '--lend-guaranteed']) {
     expect(usageText()).toContain(flag);
   }

@@ -16,31 +16,31 @@ import { NODE_USAGE_SOURCES, type NodeUsageSource } from './usage/usageSampler.t
 
 export interface AgentConfig {
   readonly node: string;
-  /** Absent: the ServiceAccount of the Pod. */
+  /** Path of a kubeconfig. If undefined, the Pod's ServiceAccount is used. */
   readonly kubeconfig: string | undefined;
   readonly cgroupRoot: string;
   readonly nodeUsage: NodeUsageSource;
   readonly paths: HostPaths;
   readonly httpPort: number;
-  /** Absent: the API of a Mesos agent is not served. */
+  /** If undefined, the Mesos agent API is not served. */
   readonly mesos: MesosConfig | undefined;
-  /** Absent: no custom executors on this node. */
+  /** If undefined, custom executors are not supported on this node. */
   readonly executors: ExecutorConfig | undefined;
   readonly intervalMs: number;
-  /** File with the status of the actuator; absent: there is no actuator. */
+  /** File with the actuator's status. Undefined if there is no actuator. */
   readonly lendingFile: string | undefined;
   readonly reportUrl: string | undefined;
   readonly reportCaFile: string | undefined;
   readonly tokenFile: string | undefined;
   readonly logLevel: LogLevel;
   readonly estimator: EstimatorConfig;
-  /** Absent: no memory is lent, even if the Agent object allows it. */
+  /** If undefined, no memory is lent, even if the Agent object allows it. */
   readonly memory: MemoryConfig | undefined;
 }
 
 export interface MesosConfig {
   readonly host: string;
-  /** 0 lets the system choose. */
+  /** Port to listen on; 0 picks a free port. */
   readonly port: number;
   readonly podsDir: string;
   readonly logsDir: string;
@@ -48,9 +48,9 @@ export interface MesosConfig {
 
 export interface ExecutorConfig {
   readonly host: string;
-  /** 0 lets the system choose. */
+  /** Port to listen on; 0 picks a free port. */
   readonly port: number;
-  /** Host, or host and port, at which executors on this node reach it. */
+  /** Host, or host:port, at which executors on this node reach the agent. */
   readonly advertised: string;
 }
 
@@ -58,10 +58,13 @@ const SERVICE_ACCOUNT_TOKEN = '/var/run/secrets/kubernetes.io/serviceaccount/tok
 const ESTIMATOR = DEFAULT_ESTIMATOR_CONFIG;
 const MEMORY = DEFAULT_MEMORY_CONFIG;
 
-/** Every flag; `--report-url` is also MEZZO_REPORT_URL, `--node` is MEZZO_NODE_NAME. A flag beats the environment. */
+/**
+ * All flags. Each can also be set by an environment variable (`--report-url` by MEZZO_REPORT_URL,
+ * `--node` by MEZZO_NODE_NAME); the flag takes precedence.
+ */
 const FLAGS = {
   node: { help: 'name of the Kubernetes Node this runs on (required)' },
-  kubeconfig: { help: "path of a kubeconfig; the Pod's ServiceAccount without it" },
+  kubeconfig: { help: "path of a kubeconfig; if unset, the Pod's ServiceAccount is used" },
   'cgroup-root': { default: '/', help: "the kubelet's cgroupRoot; its cgroup driver is detected" },
   'node-usage': {
     default: 'machine',
@@ -69,17 +72,20 @@ const FLAGS = {
   },
   proc: { default: '/proc', help: "where the host's procfs is mounted" },
   sys: { default: '/sys', help: "where the host's sysfs is mounted" },
-  'http-port': { default: '9102', help: 'port of /healthz, /usage and /metrics; 0 chooses one' },
+  'http-port': {
+    default: '9102',
+    help: 'port of /healthz, /usage and /metrics; 0 picks a free port',
+  },
   'mesos-port': {
-    help: 'port of the Mesos agent API for old clients, usually 5051; disabled without it',
+    help: 'port of the Mesos agent API for old clients, usually 5051; disabled if unset',
   },
-  'mesos-host': { default: '127.0.0.1', help: 'address that port listens on' },
+  'mesos-host': { default: '127.0.0.1', help: 'listen address for --mesos-port' },
   'executor-port': {
-    help: 'port of the v1 executor API for custom executors; disabled without it',
+    help: 'port of the v1 executor API for custom executors; disabled if unset',
   },
-  'executor-host': { default: '0.0.0.0', help: 'address that port listens on' },
+  'executor-host': { default: '0.0.0.0', help: 'listen address for --executor-port' },
   'executor-advertise': {
-    help: "host, or host:port, at which Pods of this node reach that port; must stay valid without the agent's Pod",
+    help: "host, or host:port, at which Pods of this node reach --executor-port; must stay valid when the agent's Pod is replaced",
   },
   'pods-dir': {
     default: '/var/lib/kubelet/pods',
@@ -90,9 +96,11 @@ const FLAGS = {
   'lending-file': {
     help: 'file in which the actuator reports whether CPU may be lent; nothing is lent while it is missing or stale',
   },
-  'report-url': { help: 'address to which usage reports are posted; none without it' },
-  'report-ca-file': { help: 'CA certificate (PEM) of that address' },
-  'token-file': { help: `bearer token of the reports; in a Pod ${SERVICE_ACCOUNT_TOKEN}` },
+  'report-url': { help: 'address to which usage reports are posted; if unset, none are sent' },
+  'report-ca-file': { help: 'CA certificate (PEM) for --report-url' },
+  'token-file': {
+    help: `file with the bearer token for reports; in a Pod, defaults to ${SERVICE_ACCOUNT_TOKEN}`,
+  },
   'log-level': { default: 'info', help: LOG_LEVELS.join(', ') },
   'warmup-samples': {
     default: String(ESTIMATOR.warmupSamples),
@@ -100,15 +108,15 @@ const FLAGS = {
   },
   sigmas: {
     default: String(ESTIMATOR.sigmas),
-    help: 'room that owners keep for a rise of their use, in standard deviations of earlier rises, 0 to 10',
+    help: 'CPU headroom kept for usage spikes, in standard deviations of past increases, 0 to 10',
   },
   'room-percent': {
     default: String(ESTIMATOR.roomPercent),
-    help: 'least room that owners keep for a rise, in percent of the CPUs',
+    help: 'minimum CPU headroom kept for usage spikes, in percent of the CPUs',
   },
   'margin-percent': {
     default: String(ESTIMATOR.marginPercent),
-    help: 'margin added to that room, in percent of it',
+    help: 'safety margin added to the CPU headroom, in percent of the headroom',
   },
   'reserve-percent': {
     default: String(ESTIMATOR.reservePercent),
@@ -120,11 +128,11 @@ const FLAGS = {
   },
   'grow-percent': {
     default: String(ESTIMATOR.growPercent),
-    help: 'growth per step, in percent of the CPUs',
+    help: 'step by which lent CPU grows, in percent of the CPUs',
   },
   'calm-samples': {
     default: String(ESTIMATOR.calmSamples),
-    help: 'samples that must allow more before a step of growth',
+    help: 'consecutive samples with spare CPU required before lent CPU grows by a step',
   },
   'lend-guaranteed': {
     default: String(ESTIMATOR.lendGuaranteed),
@@ -132,11 +140,11 @@ const FLAGS = {
   },
   'lend-memory': {
     default: 'false',
-    help: 'true lends memory too, where the Agent object allows it (spec.overcommit.revocableMemory)',
+    help: 'if true, also lend memory where the Agent object allows it (spec.overcommit.revocableMemory)',
   },
   'memory-margin-percent': {
     default: String(MEMORY.marginPercent),
-    help: 'margin that owners keep above their highest memory use, in percent of it',
+    help: 'safety margin above the peak memory usage of owners, in percent of that peak',
   },
   'memory-reserve-percent': {
     default: String(MEMORY.reservePercent),

@@ -9,10 +9,13 @@ export interface Flag {
 
 export type Environment = { readonly [name: string]: string | undefined };
 
-/** What is wrong with a flag: names it, its value and what it takes. */
+/** Error for an invalid flag. The message names the flag, its value and the expected values. */
 export class BadFlag extends Error {}
 
-/** Reads a program's flags, each of which is also an environment variable. A flag beats the environment. */
+/**
+ * Reads a program's flags. Each flag can also be set by an environment variable; the flag takes
+ * precedence.
+ */
 export class FlagReader<Name extends string> {
   readonly #flags: Readonly<Record<Name, Flag>>;
   readonly #given: Environment;
@@ -38,7 +41,7 @@ export class FlagReader<Name extends string> {
     return parsed;
   }
 
-  /** An absolute path without a slash at its end. */
+  /** Reads an absolute path and strips trailing slashes. */
   path(name: Name): string {
     const value = this.text(name) ?? '';
     if (!value.startsWith('/')) {
@@ -49,7 +52,7 @@ export class FlagReader<Name extends string> {
 
   oneOf<Choice extends string>(name: Name, choices: readonly Choice[]): Choice {
     const value = this.text(name);
-    const choice = choices.find((one) => one === value);
+    const choice = choices.find((candidate) => candidate === value);
     if (choice === undefined) {
       throw new BadFlag(`--${name} is "${value ?? ''}"; it takes one of ${choices.join(', ')}`);
     }
@@ -83,7 +86,7 @@ export class FlagReader<Name extends string> {
   }
 }
 
-/** What `read` returns, or why a flag is refused. */
+/** Returns the result of `read`, or the error message if a flag is invalid. */
 export function readFlags<Value>(read: () => Value): Result<Value, string> {
   try {
     return { ok: true, value: read() };

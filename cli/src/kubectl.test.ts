@@ -11,14 +11,14 @@ test.each([
   [refusal('list', 'servicejobs', 'at the cluster scope'), 'ClusterRole view'],
   [refusal('patch', 'servicejobs'), 'ClusterRole edit'],
   ['error: You must be logged in to the server', 'log in to the cluster again'],
-])('%s: says who can grant the missing permission', (stderr, advice) => {
+])('%s: explains who can grant the missing permission', (stderr, advice) => {
   const [said, advised, ...more] = explain({ stderr }).split('\n');
   expect(stderr).toContain(said);
   expect(advised).toContain(advice);
   expect(more).toEqual([]);
 });
 
-test('kubectl that fails before it has read a large manifest says why', async () => {
+test('reports the error of a kubectl that exits before reading a large manifest', async () => {
   const input = 'a'.repeat(8 * 1024 * 1024);
   const args = ['job', 'diff', '-f', '-'];
   expect(await mezzoWith("echo 'error: no way' >&2; exit 1", { args, input })).toEqual({

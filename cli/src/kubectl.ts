@@ -7,11 +7,11 @@ const MAX_ANSWER_BYTES = 256 * 1024 * 1024;
 const ADVICE: readonly (readonly [error: RegExp, advice: string])[] = [
   [
     /doesn't have a resource type|no matches for kind/,
-    'Mezzo is not installed on this cluster; --context names another one',
+    'Mezzo is not installed on this cluster; use --context to select another one',
   ],
   [
     /was refused|no such host|i\/o timeout|Unable to connect|no configuration has been provided/,
-    '`kubectl config get-contexts` shows the cluster in use; --context or KUBECONFIG name another one',
+    '`kubectl config get-contexts` shows the cluster in use; use --context or KUBECONFIG to select another one',
   ],
   [/context was not found/, '`kubectl config get-contexts` lists all contexts'],
   [
@@ -38,8 +38,8 @@ const ADVICE: readonly (readonly [error: RegExp, advice: string])[] = [
 ];
 
 /**
- * Runs kubectl, which handles kubeconfigs, contexts and log-ins, and returns its output.
- * Errors: the message of kubectl, and what to do.
+ * Runs kubectl, which handles kubeconfigs, contexts and logins, and returns its output.
+ * Errors: kubectl's message, followed by advice.
  */
 export async function kubectl(args: readonly string[], input?: string): Promise<string> {
   try {
@@ -52,7 +52,7 @@ export async function kubectl(args: readonly string[], input?: string): Promise<
   }
 }
 
-/** The error message of kubectl, and what to do. */
+/** Returns kubectl's error message, followed by advice if there is any. */
 export function explain(error: unknown): string {
   const { code, stderr } = error as { readonly code?: unknown; readonly stderr?: string };
   if (code === 'ENOENT')

@@ -1,7 +1,7 @@
 import type { CommandEntry } from './command.ts';
 import { continueAs, tooOldFor } from './continueAs.ts';
 
-/** Why there can be no local cluster, and what to do; undefined when there can. */
+/** Returns why this machine cannot run a local cluster and what to do, or undefined if it can. */
 export const obstacleOf = (machine: {
   readonly platform: string;
   readonly version: string;
@@ -10,7 +10,7 @@ export const obstacleOf = (machine: {
     ? 'a local cluster needs Linux or macOS; on Windows, run mezzo in WSL'
     : tooOldFor('a local cluster', machine.version);
 
-/** Goes on as the program behind `npm run up`. */
+/** Creates a command that delegates to the local-cluster program, which `npm run up` also runs. */
 const entry = (command: string, does: string): CommandEntry => ({
   usage: `${command} [options...]`,
   does,
@@ -24,7 +24,10 @@ const entry = (command: string, does: string): CommandEntry => ({
 });
 
 export const LOCAL_CLUSTER_COMMANDS: readonly CommandEntry[] = [
-  entry('up', 'a Kubernetes on this machine with Mezzo and example jobs; --help shows its options'),
-  entry('status', 'what runs of the cluster that mezzo up created'),
+  entry(
+    'up',
+    'starts a local Kubernetes cluster with Mezzo and example jobs; --help shows its options',
+  ),
+  entry('status', 'shows the status of the cluster that mezzo up created'),
   entry('down', 'removes the cluster that mezzo up created'),
 ];

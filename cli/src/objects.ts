@@ -1,6 +1,6 @@
 import type { ContainerState } from '../../common/schema/kubeObjects.ts';
 
-/** Objects of the API server: the fields that the command reads. */
+/** Kubernetes object types, limited to the fields that the CLI reads. */
 
 export interface Condition {
   readonly type: string;
@@ -70,7 +70,7 @@ export interface JobObject extends KubeObject {
   };
 }
 
-/** One of `status.revisions`, the newest first. */
+/** An entry of `status.revisions`, which is sorted newest first. */
 interface Revision {
   readonly revision: number;
   readonly hash: string;
@@ -128,7 +128,7 @@ export interface WindowObject extends KubeObject {
   readonly spec: { readonly agents?: readonly string[]; readonly mode?: string };
   readonly status?: {
     readonly phase?: string;
-    /** The agents that it names, and those that match its selector. */
+    /** Agents listed by name or matched by the window's selector. */
     readonly agents?: readonly { readonly name: string }[];
   };
 }
@@ -137,13 +137,13 @@ export interface FrameworkObject extends KubeObject {
   readonly spec: {
     readonly roles?: readonly string[];
     readonly frameworkId?: string;
-    /** The name it gave itself. */
+    /** Name that the framework reported for itself. */
     readonly frameworkName?: string;
   };
   readonly status?: {
     readonly conditions?: readonly Condition[];
     readonly connected?: boolean;
-    /** It was torn down and cannot come back. */
+    /** The framework was torn down and cannot subscribe again. */
     readonly completed?: boolean;
     readonly offers?: { readonly outstanding: number };
     readonly tasks?: { readonly [state: string]: number };

@@ -50,10 +50,10 @@ const collected = (value: string, before: readonly string[] = []): readonly stri
 ];
 
 const groupOf = (mezzo: Command, name: string): Command =>
-  mezzo.commands.find((one) => one.name() === name) ??
+  mezzo.commands.find((command) => command.name() === name) ??
   mezzo.command(name).description(GROUPS[name] ?? '');
 
 function outputOf({ output }: Options): Format {
   if (output === undefined || output === 'json' || output === 'yaml') return output;
-  throw new UsageError(`--output ${String(output)} is unknown; json and yaml are possible`);
+  throw new UsageError(`--output ${String(output)} is unknown; use json or yaml`);
 }

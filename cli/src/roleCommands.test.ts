@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { mezzoWith } from '../../test/support/fakeKubectl.ts';
 import { roleTree } from './roleCommands.ts';
 
-test('children stand below their parent, deeper, before its next sibling', () => {
+test('lists child roles indented under their parent, before its next sibling', () => {
   const roles = ['eng-ops', 'eng/web', 'ads', 'eng', 'eng/web/shop', 'eng/api'].map((path) => ({
     kind: 'Role',
     metadata: { name: path.replaceAll('/', '.') },
@@ -22,7 +22,7 @@ test('children stand below their parent, deeper, before its next sibling', () =>
 test.each([
   ['role', 'no roles but *\n'],
   ['quota', 'no quotas\n'],
-])('mezzo %s alone shows all', async (word, stdout) => {
+])('mezzo %s without a subcommand lists all objects', async (word, stdout) => {
   const answer = await mezzoWith(`echo '{"items":[]}'`, { args: [word] });
   expect(answer).toEqual({ code: 0, stdout, stderr: '' });
 });

@@ -45,7 +45,7 @@ export const roleTree = (roles: readonly RoleObject[]): string =>
 export const ROLE_COMMANDS: readonly CommandEntry[] = [
   {
     usage: 'role tree',
-    does: 'roles, what they hold, use and may hold at most',
+    does: 'roles with their allocation, usage and limits',
     isDefault: true,
     run: async ({ cluster }) => {
       const roles = await cluster.list<RoleObject>('roles.mezzo.dev');
@@ -57,7 +57,7 @@ export const ROLE_COMMANDS: readonly CommandEntry[] = [
   },
   {
     usage: 'quota list',
-    does: 'limits and guarantees of roles, and what counts against them',
+    does: 'limits and guarantees of roles, and their current consumption',
     isDefault: true,
     run: async ({ cluster }) => {
       const quotas = await cluster.list<QuotaObject>('quotas.mezzo.dev');

@@ -8,6 +8,6 @@ export const ALL_NAMESPACES = ['-A, --all-namespaces', 'objects of all namespace
 export const inScope = ({ allNamespaces }: Options): readonly string[] =>
   allNamespaces === true ? ['--all-namespaces'] : [];
 
-/** The column of the namespace, with `--all-namespaces`. */
+/** The namespace column, shown only with `--all-namespaces`. */
 export const placeColumns = ({ allNamespaces }: Options): readonly Column<KubeObject>[] =>
   allNamespaces === true ? [['NAMESPACE', ({ metadata }) => metadata.namespace]] : [];

@@ -1,7 +1,10 @@
 /** A column: its title, and its cell for one object. */
 export type Column<T> = readonly [title: string, cell: (object: T) => string | number | undefined];
 
-/** Columns as wide as their longest cell, two spaces between them, as kubectl prints them. An empty cell is shown as `-`. */
+/**
+ * Formats a table as kubectl does: each column is as wide as its longest cell, with two spaces
+ * between columns. An empty cell is shown as `-`.
+ */
 export function formatTable<T>(columns: readonly Column<T>[], objects: readonly T[]): string {
   const rows = objects.map((object) =>
     columns.map(([, cell]) => String(cell(object) ?? '').replace(/[\r\n\t]+/g, ' ') || '-'),

@@ -69,7 +69,7 @@ test.each<[string, WhatIfAnswer, readonly string[]]>([
   expect(describeAnswer('web', given)).toBe(lines.join('\n  '));
 });
 
-test('a manifest is asked about job by job, and a CronJob by the run that would begin now', () => {
+test('asks one question per job in a manifest, and evaluates a CronJob as a run that starts immediately', () => {
   const metadata = { name: 'nightly', namespace: 'shop' };
   const of = (kind: string, more: object = {}): KubeObject => ({
     apiVersion: 'mezzo.dev/v1alpha1',

@@ -5,7 +5,7 @@ import { FILE_OPTION, manifestOf } from './job/manifest.ts';
 import type { CronObject, KubeObject } from './objects.ts';
 import { type Ask, OLD_OPERATOR, OPERATOR_OPTIONS, withOperator } from './operator/askOperator.ts';
 
-/** What the operator answers; see `WhatIf` there. */
+/** Response of the operator; see its `WhatIf` type. */
 export interface WhatIfAnswer {
   readonly running: number;
   readonly wanted: number;
@@ -25,7 +25,7 @@ export interface WhatIfAnswer {
 
 const MAX_AGENTS = 10;
 
-/** The answer about one job in sentences, the most important first. */
+/** Describes the result for one job in sentences, most important first. */
 export function describeAnswer(name: string, answer: WhatIfAnswer): string {
   const { running, wanted, asked, starts, why, preempts } = answer;
   const started = starts.reduce((sum, { instances }) => sum + instances, 0);
@@ -72,7 +72,10 @@ interface Question {
 const isCron = (object: KubeObject): object is CronObject =>
   object.kind === 'CronJob' && object.apiVersion?.startsWith('mezzo.dev/') === true;
 
-/** The questions about the objects of a manifest: its jobs, and for each CronJob a run that begins now. Exposed for tests. */
+/**
+ * Returns the jobs to evaluate for a manifest: each job, and for each CronJob a run that starts at
+ * `now`. Exposed for tests.
+ */
 export const questionsOf = (objects: readonly KubeObject[], now: Date): readonly Question[] =>
   objects.flatMap((object): readonly Question[] => {
     const { name } = object.metadata;
@@ -82,12 +85,12 @@ export const questionsOf = (objects: readonly KubeObject[], now: Date): readonly
   });
 
 async function whatIf({ cluster, options, now }: Call) {
-  // The API server fills in what is left out, and refuses who may not create the job.
+  // The dry run fills in defaults, and fails if the user may not create the job.
   const questions = questionsOf(await cluster.tryOut(await manifestOf(options)), now);
   if (questions.length === 0)
     throw new Error('the manifest has no ServiceJob, no AdhocJob and no CronJob of Mezzo');
   const answers: (WhatIfAnswer & { readonly job: string })[] = [];
-  // An account may ask about the namespace it is in, and no other.
+  // A service account may ask only about its own namespace.
   for (const namespace of new Set(questions.map(({ job }) => job.metadata.namespace))) {
     const work = async (ask: Ask): Promise<void> => {
       for (const { name, job } of questions)
@@ -105,7 +108,7 @@ async function whatIf({ cluster, options, now }: Call) {
 export const WHAT_IF_COMMANDS: readonly CommandEntry[] = [
   {
     usage: 'what-if',
-    does: 'whether a job would run now, where, whom it would preempt, and what is short',
+    does: 'whether a job would run now, where, which tasks it would preempt, and which resources are lacking',
     options: [FILE_OPTION, ...OPERATOR_OPTIONS],
     run: whatIf,
   },

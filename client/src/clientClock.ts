@@ -12,7 +12,7 @@ export const machineClock: ClientClock = {
   },
 };
 
-/** Resolves after `delayMs`, or at once when the signal aborts. */
+/** Resolves after `delayMs`, or immediately when the signal aborts. */
 export function pause(clock: ClientClock, delayMs: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) {
@@ -29,7 +29,10 @@ export function pause(clock: ClientClock, delayMs: number, signal: AbortSignal):
   });
 }
 
-/** Doubling delays, each with jitter between one half and the whole, so that many clients do not reconnect together. */
+/**
+ * Exponential back-off with jitter (50 to 100 % of each delay), so that clients do not all
+ * reconnect at the same time.
+ */
 export class Backoff {
   readonly #rule: BackOff;
   readonly #random: () => number;

@@ -5,7 +5,7 @@ import type { SchedulerEvent } from './wire.ts';
 export interface Codec {
   readonly contentType: string;
   encodeCall(call: object): string | Uint8Array<ArrayBuffer>;
-  /** One record of the stream. Errors: `protocol`. */
+  /** Decodes one record of the stream. Errors: `protocol`. */
   decodeEvent(record: Uint8Array): SchedulerEvent;
 }
 

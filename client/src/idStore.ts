@@ -1,6 +1,6 @@
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 
-/** Stores the framework id, so that the next process keeps the tasks of this one. */
+/** Stores the framework id, so that a restarted scheduler keeps its tasks. */
 export interface FrameworkIdStore {
   load(): Promise<string | undefined>;
   save(id: string): Promise<void>;
@@ -29,7 +29,7 @@ export function createFileIdStore(path: string): FrameworkIdStore {
   };
 }
 
-/** Stores the id in memory: it survives reconnects, but not a new process. */
+/** Stores the id in memory: it survives reconnects, but not a process restart. */
 export function createMemoryIdStore(id?: string): FrameworkIdStore {
   let kept = id;
   return {

@@ -29,7 +29,7 @@ describe('resources', () => {
     },
   ];
 
-  test('sums are exact in thousandths and leave out revocable ones and volumes', () => {
+  test('sums scalars exactly to three decimals, excluding revocable resources and volumes', () => {
     expect(scalarOf(offered, 'cpus')).toBe(0.3);
     expect(scalarOf(offered, 'mem')).toBe(100);
     expect(fits({ cpus: 0.3, mem: 100 }, { resources: offered })).toBe(true);
@@ -40,7 +40,7 @@ describe('resources', () => {
     ]);
   });
 
-  test('takes reserved resources first and keeps their form', () => {
+  test('takes reserved resources first and preserves their reservation fields', () => {
     const part = take({ cpus: 0.25 }, offered);
     expect(part?.taken).toEqual([
       { ...offered[1], scalar: { value: 0.2 } },
@@ -69,21 +69,24 @@ describe('errors', () => {
     [501, 'never', false, 'badCall', false],
     [503, 'later', true, 'unreachable', true],
     [204, 'nothing', true, 'protocol', false],
-  ] as const)('%i "%s" (subscribing: %s) is %s', (status, said, subscribing, code, retryable) => {
-    expect(errorOfStatus(status, said, subscribing)).toMatchObject({ code, retryable, status });
-  });
+  ] as const)(
+    'status %i with body "%s" (subscribing: %s) maps to %s',
+    (status, said, subscribing, code, retryable) => {
+      expect(errorOfStatus(status, said, subscribing)).toMatchObject({ code, retryable, status });
+    },
+  );
   test.each([
     ['Framework failed over', 'failedOver'],
     ['Framework has been removed', 'removed'],
     ['Role x is not valid', 'refused'],
-  ] as const)('the event "%s" is %s', (message, code) => {
+  ] as const)('the ERROR event "%s" maps to %s', (message, code) => {
     const error = errorOfEvent(message);
     expect(error).toMatchObject({ code, retryable: false });
     expect(error.message.startsWith(message)).toBe(true);
   });
 });
 
-test('delays double up to the longest, with jitter of a half', () => {
+test('back-off doubles up to the maximum, with jitter of up to 50 percent', () => {
   const draws = [0, 0.999, 0.5, 0, 0];
   const backoff = new Backoff(100, 400, () => draws.shift() ?? 0);
   expect([1, 2, 3, 4].map(() => Math.round(backoff.nextMs()))).toEqual([50, 200, 300, 200]);
@@ -91,7 +94,7 @@ test('delays double up to the longest, with jitter of a half', () => {
   expect(backoff.nextMs()).toBe(50);
 });
 
-test('a file keeps the framework id', async () => {
+test('the file store saves, loads and clears the framework id', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'mezzo-client-'));
   try {
     const store = createFileIdStore(join(dir, 'id'));
@@ -106,7 +109,7 @@ test('a file keeps the framework id', async () => {
   }
 });
 
-test('times are numbers in both encodings, though nanoseconds of today are no exact integers', () => {
+test('decodes nanosecond timestamps as numbers in both encodings, even above the safe integer range', () => {
   const id = { value: 'x' };
   const unavailability = { start: { nanoseconds: 1.8e18 }, duration: { nanoseconds: 3.6e12 } };
   const events = [

@@ -22,7 +22,8 @@ export const protobufCodec: Codec = {
 };
 
 /**
- * The current time in nanoseconds exceeds the largest exact integer, so the codec returns text; in JSON it is a number.
+ * Converts timestamps to numbers, as in JSON. The codec returns them as strings because current
+ * times in nanoseconds exceed the safe integer range.
  */
 function withNumbers(event: SchedulerEvent): SchedulerEvent {
   switch (event.type) {
@@ -42,7 +43,7 @@ function withNumbers(event: SchedulerEvent): SchedulerEvent {
   }
 }
 
-/** The codec's form of the message. */
+/** A time as the protobuf codec returns it. */
 interface ReadTime {
   readonly nanoseconds: number | string;
 }

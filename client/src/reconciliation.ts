@@ -2,7 +2,10 @@ import { Backoff, type ClientClock, pause } from './clientClock.ts';
 import { SchedulerError } from './schedulerError.ts';
 import type { TaskRef, TaskStatus } from './wire.ts';
 
-/** First and longest delay between two RECONCILE calls for the same tasks. Source: Mesos `docs/reconciliation.md`. */
+/**
+ * Initial and maximum delay between RECONCILE calls for the same tasks.
+ * Source: Mesos `docs/reconciliation.md`.
+ */
 const FIRST_MS = 1_000;
 const MAX_MS = 60_000;
 
@@ -41,7 +44,9 @@ export class Reconciliation {
     }
   }
 
-  /** Resolves with the answers, by task id; without the missing ones once `signal` aborts. */
+  /**
+   * Resolves with the statuses by task id. If `signal` aborts, resolves with those received so far.
+   */
   async untilAnswered(
     tasks: Iterable<TaskRef>,
     signal: AbortSignal,

@@ -10,29 +10,31 @@ export function reserved(resource: Resource, reservation: ReservationInfo): Reso
   return { ...resource, reservations: [...(resource.reservations ?? []), reservation] };
 }
 
-const isReserved = (one: Resource): boolean =>
-  (one.reservations?.length ?? 0) > 0 || (one.role !== undefined && one.role !== '*');
+const isReserved = (resource: Resource): boolean =>
+  (resource.reservations?.length ?? 0) > 0 ||
+  (resource.role !== undefined && resource.role !== '*');
 
 /** Sum of a scalar over resources that a task may use: by default neither revocable ones nor volumes. */
 export function scalarOf(
   of: readonly Resource[] | undefined,
   name: string,
-  which: (one: Resource) => boolean = isPlain,
+  which: (resource: Resource) => boolean = isPlain,
 ): number {
   let thousandths = 0;
   // Sums thousandths, as Mesos does, so that 0.1 + 0.2 is 0.3.
-  for (const one of of ?? [])
-    if (one.name === name && which(one)) thousandths += Math.round((one.scalar?.value ?? 0) * 1000);
+  for (const resource of of ?? [])
+    if (resource.name === name && which(resource))
+      thousandths += Math.round((resource.scalar?.value ?? 0) * 1000);
   return thousandths / 1000;
 }
 
-const isPlain = (one: Resource): boolean =>
-  one.revocable === undefined && one.disk?.persistence === undefined;
+const isPlain = (resource: Resource): boolean =>
+  resource.revocable === undefined && resource.disk?.persistence === undefined;
 
 /** The ranges of a resource such as `ports`, ascending. */
 export function rangesOf(of: readonly Resource[] | undefined, name: string): readonly Range[] {
   return (of ?? [])
-    .flatMap((one) => (one.name === name ? (one.ranges?.range ?? []) : []))
+    .flatMap((resource) => (resource.name === name ? (resource.ranges?.range ?? []) : []))
     .toSorted((left, right) => left.begin - right.begin);
 }
 
@@ -46,8 +48,9 @@ export function fits(wanted: Wanted, offer: Pick<Offer, 'resources'>): boolean {
 }
 
 /**
- * Takes resources for a task from the rest of an offer, reserved ones first, in the form in which they were offered.
- * Returns the taken resources and the rest; undefined when they do not suffice.
+ * Takes a task's resources from the remainder of an offer, reserved ones first, preserving the
+ * fields they were offered with. Returns the taken and the remaining resources, or undefined if
+ * there are not enough.
  */
 export function take(
   wanted: Wanted,
@@ -58,16 +61,19 @@ export function take(
   for (const [name, value] of Object.entries(wanted)) {
     let missing = Math.round(value * 1000);
     const order = rest
-      .map((one, index) => ({ one, index }))
-      .filter(({ one }) => one.name === name && one.type === 'SCALAR' && isPlain(one))
+      .map((resource, index) => ({ one: resource, index }))
+      .filter(
+        ({ one: resource }) =>
+          resource.name === name && resource.type === 'SCALAR' && isPlain(resource),
+      )
       .toSorted((a, b) => Number(isReserved(b.one)) - Number(isReserved(a.one)));
-    for (const { one, index } of order) {
-      const has = Math.round((one.scalar?.value ?? 0) * 1000);
+    for (const { one: resource, index } of order) {
+      const has = Math.round((resource.scalar?.value ?? 0) * 1000);
       const part = Math.min(has, missing);
       if (part <= 0) continue;
       missing -= part;
-      taken.push({ ...one, scalar: { value: part / 1000 } });
-      rest[index] = { ...one, scalar: { value: (has - part) / 1000 } };
+      taken.push({ ...resource, scalar: { value: part / 1000 } });
+      rest[index] = { ...resource, scalar: { value: (has - part) / 1000 } };
     }
     if (missing > 0) return undefined;
   }

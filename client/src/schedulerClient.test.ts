@@ -12,7 +12,8 @@ import type { SchedulerError } from './schedulerError.ts';
 import { shellTask } from './tasks.ts';
 import type { Offer, TaskStatus } from './wire.ts';
 
-// The client against the real app over the framework harness: real HTTP, a person for an allocator.
+// Tests the client against the real app over real HTTP, using the framework harness and its stub
+// allocator.
 
 const ends: (() => Promise<unknown> | void)[] = [];
 afterEach(async () => {
@@ -51,7 +52,7 @@ class Probe {
         onOffers: (offers) => this.offers.push(...offers),
         onRescind: (id) =>
           this.offers.splice(
-            this.offers.findIndex((one) => one.id.value === id),
+            this.offers.findIndex((pending) => pending.id.value === id),
             1,
           ),
         onUpdate: (status) => {
@@ -69,7 +70,9 @@ class Probe {
   }
 
   states(task: string): string[] {
-    return this.statuses.filter((one) => one.task_id.value === task).map((one) => one.state);
+    return this.statuses
+      .filter((status) => status.task_id.value === task)
+      .map((status) => status.state);
   }
 
   async launch(id: string): Promise<void> {
@@ -111,7 +114,7 @@ describe('a framework on the real API', () => {
     ['JSON', jsonCodec],
     ['protobuf', protobufCodec],
   ])(
-    'launches a task, hears of it in order and acknowledges each update, in %s',
+    'launches a task, receives its updates in order and acknowledges each, in %s',
     async (_name, codec) => {
       const api = await harness();
       const probe = new Probe(api.url, { codec });
@@ -140,12 +143,12 @@ describe('a framework on the real API', () => {
     await until('the fault', () => probe.faults.length > 0);
     expect(probe.faults[0]).toMatchObject({ message: 'the disk is full' });
     api.world.run('t1');
-    // In order per task: nothing follows an update that is not acknowledged.
+    // Updates are ordered per task: no update is sent while an earlier one is unacknowledged.
     await new Promise((resolve) => setTimeout(resolve, 100));
     expect(probe.states('t1')).toEqual(['TASK_STARTING']);
   });
 
-  test('comes back under its id when the connection breaks, and asks about its tasks', async () => {
+  test('resubscribes with the same id after a broken connection and reconciles its tasks', async () => {
     const api = await harness();
     const probe = new Probe(api.url, {
       knownTasks: () => [{ task_id: { value: 't1' } }, { task_id: { value: 'never-was' } }],
@@ -157,8 +160,8 @@ describe('a framework on the real API', () => {
     expect(new Set(probe.subscribedAs).size).toBe(1);
     expect(probe.disconnects[0]).toMatchObject({ retryable: true });
     await until('both answers', () => {
-      const answers = probe.statuses.filter((one) => one.reason === 'REASON_RECONCILIATION');
-      return new Set(answers.map((one) => one.task_id.value)).size === 2;
+      const answers = probe.statuses.filter((status) => status.reason === 'REASON_RECONCILIATION');
+      return new Set(answers.map((status) => status.task_id.value)).size === 2;
     });
     expect(probe.states('never-was')).toContain('TASK_LOST');
   });
@@ -175,7 +178,7 @@ describe('a framework on the real API', () => {
     expect([...answers.keys()].toSorted()).toEqual(['gone', 't1']);
   });
 
-  test('ends when another instance takes over, and says so', async () => {
+  test('ends with failedOver when another instance subscribes with its id', async () => {
     const api = await harness();
     const ids = createMemoryIdStore();
     const first = new Probe(api.url, { idStore: ids });
@@ -187,7 +190,7 @@ describe('a framework on the real API', () => {
     await expect(first.client.revive()).rejects.toMatchObject({ code: 'notSubscribed' });
   });
 
-  test('a framework that tears itself down in a handler ends without a fault', async () => {
+  test('a framework that calls teardown in a handler stops without an error', async () => {
     const api = await harness();
     const probe = new Probe(api.url);
     probe.onUpdate = () => probe.client.teardown();
@@ -196,7 +199,7 @@ describe('a framework on the real API', () => {
     expect([probe.end, probe.faults]).toEqual(['stopped', []]);
   });
 
-  test('tears down and forgets its id; the id is refused afterwards', async () => {
+  test('teardown clears the stored id, and the master rejects that id afterwards', async () => {
     const api = await harness();
     const ids: FrameworkIdStore = createMemoryIdStore();
     const probe = new Probe(api.url, { idStore: ids });
@@ -213,14 +216,14 @@ describe('a framework on the real API', () => {
   test.each([
     ['a bad token', { credentials: { kind: 'bearer', token: 'bad' } }, 'unauthenticated'],
     ['a bad role', { framework: { user: 'u', name: 'n', role: '/x' } }, 'refused'],
-  ] as const)('gives up on %s, with the reason', async (_name, options, code) => {
+  ] as const)('stops with the matching error code on %s', async (_name, options, code) => {
     const api = await harness();
     const probe = new Probe(api.url, options);
     await until('its end', () => probe.end !== undefined);
     expect(codeOf(probe.end)).toBe(code);
   });
 
-  test('asks a token function before each call', async () => {
+  test('calls the token function before each request', async () => {
     const api = await harness();
     let asked = 0;
     const token = () => {
@@ -232,7 +235,7 @@ describe('a framework on the real API', () => {
     await probe.client.suppress();
     await probe.client.revive();
     expect(asked).toBe(3);
-    expect(api.world.scheduling.log.filter((one) => /^(suppress|revive)/.test(one))).toHaveLength(
+    expect(api.world.scheduling.log.filter((line) => /^(suppress|revive)/.test(line))).toHaveLength(
       2,
     );
   });
@@ -255,8 +258,8 @@ describe('a framework on the real API', () => {
   });
 });
 
-describe('a framework on a difficult network', () => {
-  test('follows 307 to the leader with its credentials, and goes back when the leader is gone', async () => {
+describe('a framework on an unreliable network', () => {
+  test('follows a 307 to the leader with its credentials, and returns to the configured URL when the leader is gone', async () => {
     const api = await harness();
     let asked = 0;
     const standby = await serverOf((request, response) => {
@@ -270,7 +273,7 @@ describe('a framework on a difficult network', () => {
     expect(asked).toBe(1);
   });
 
-  test('tries again after 503, and gives up on what is no Mesos master', async () => {
+  test('retries after a 503, and gives up on a server that is not a Mesos master', async () => {
     let count = 0;
     const { url } = await serverOf((request, response) => {
       request.resume();
@@ -280,10 +283,10 @@ describe('a framework on a difficult network', () => {
     });
     const probe = new Probe(url);
     await until('its end', () => probe.end !== undefined);
-    expect(probe.disconnects.map((one) => one.code)).toEqual(['unreachable', 'protocol']);
+    expect(probe.disconnects.map((error) => error.code)).toEqual(['unreachable', 'protocol']);
   });
 
-  test('takes five missed heartbeats for a dead master', async () => {
+  test('reconnects after five missed heartbeats', async () => {
     let streams = 0;
     const { url } = await serverOf((request, response) => {
       request.resume();
@@ -295,10 +298,10 @@ describe('a framework on a difficult network', () => {
     const probe = new Probe(url);
     await until('a second connection', () => streams === 2);
     expect(performance.now() - startedMs).toBeGreaterThan(95);
-    expect(probe.disconnects[0]?.message).toContain('nothing came on the stream for 100 ms');
+    expect(probe.disconnects[0]?.message).toContain('no data received on the stream for 100 ms');
   });
 
-  test('a slow handler is not taken for silence', async () => {
+  test('time spent in a slow handler does not count as missed heartbeats', async () => {
     let streams = 0;
     const { url } = await serverOf((request, response) => {
       request.resume();
@@ -329,7 +332,7 @@ describe('a framework on a difficult network', () => {
     expect(streams).toBe(1);
   });
 
-  test('an unanswered question is asked again, only about what is missing', async () => {
+  test('repeats RECONCILE only for the tasks that got no answer', async () => {
     const asked: string[][] = [];
     let stream: { write(text: string): void } | undefined;
     const { url } = await serverOf((request, response) => {
@@ -347,10 +350,10 @@ describe('a framework on a difficult network', () => {
           stream = response;
           return;
         }
-        const ids = call.reconcile?.tasks.map((one) => one.task_id.value) ?? [];
+        const ids = call.reconcile?.tasks.map((task) => task.task_id.value) ?? [];
         asked.push(ids);
         response.writeHead(202).end();
-        // Does not answer for `b` the first time, as a master whose agents reregister.
+        // Ignores `b` the first time, like a master whose agents are still reregistering.
         for (const value of ids.filter((id) => id === 'a' || asked.length > 1))
           stream?.write(
             record({
@@ -366,6 +369,6 @@ describe('a framework on a difficult network', () => {
       ['a', 'b'].map((value) => ({ task_id: { value } })),
     );
     expect(asked).toEqual([['a', 'b'], ['b']]);
-    expect([...answers.values()].map((one) => one.state)).toEqual(['TASK_LOST', 'TASK_LOST']);
+    expect([...answers.values()].map((status) => status.state)).toEqual(['TASK_LOST', 'TASK_LOST']);
   });
 });

@@ -36,7 +36,7 @@ export interface SchedulerClientOptions {
   /** Default: `jsonCodec`. */
   readonly codec?: Codec;
   readonly clock?: ClientClock;
-  /** In [0, 1); for jitter. */
+  /** Returns a random number in [0, 1), used for jitter. */
   readonly random?: () => number;
 }
 
@@ -49,7 +49,10 @@ interface Session {
   readonly broken: AbortController;
 }
 
-/** A Mesos v1 scheduler: subscribes, reconnects, acknowledges and reconciles, as long as `run` runs. */
+/**
+ * A Mesos v1 scheduler client. While `run` is active it subscribes, reconnects, acknowledges
+ * updates and reconciles tasks.
+ */
 export class SchedulerClient {
   readonly #options: SchedulerClientOptions;
   readonly #clock: ClientClock;
@@ -166,7 +169,7 @@ export class SchedulerClient {
     );
   }
 
-  /** Kills a task. Updates report its end. May be repeated. */
+  /** Kills a task. The result arrives as a status update. Safe to repeat. */
   async kill(
     taskId: string,
     more: { readonly agentId?: string; readonly policy?: KillPolicy } = {},
@@ -317,7 +320,7 @@ export class SchedulerClient {
             await this.#onSubscribed(event, stream.streamId, life.broken);
           } else await this.#events.handle(event);
         }
-        // Counts only silence, not the time of handlers.
+        // Restart the watchdog only here, so that time spent in handlers does not count as silence.
         watchdog.watch();
       }
     } catch (error) {
@@ -344,7 +347,7 @@ export class SchedulerClient {
 }
 
 function idsOf(of: readonly (Id | { readonly id: Id })[]): readonly Id[] {
-  return of.map((one) => ('id' in one ? one.id : one));
+  return of.map((item) => ('id' in item ? item.id : item));
 }
 
 const withFilters = (filters: Filters | undefined): { readonly filters?: Filters } =>

@@ -2,7 +2,7 @@
 export type SchedulerErrorCode =
   /** No response: network, time-out, 5xx. Retried automatically while subscribing. */
   | 'unreachable'
-  /** 429 or a full master: slow down. */
+  /** Status 429, or the master is at capacity: the client should slow down. */
   | 'overloaded'
   /** 401. */
   | 'unauthenticated'
@@ -24,11 +24,12 @@ const ADVICE = {
   overloaded: 'send fewer calls per second, or ask the operator to raise its limits',
   unauthenticated: 'pass a token that is valid for the audience of the operator',
   badCall: 'correct the call; the message names the field',
-  notSubscribed: 'wait until the client is subscribed again, then decide anew: old offers are void',
+  notSubscribed:
+    'wait until the client is subscribed again, then use new offers: earlier offers are invalid',
   failedOver: 'another instance of this framework runs now; end this one',
   removed: 'delete the stored framework id and start as a new framework',
   refused: 'correct the FrameworkInfo or have the named permission granted',
-  protocol: 'check that the URL is that of a Mesos v1 master or a Mezzo operator',
+  protocol: 'check that the URL points to a Mesos v1 master or a Mezzo operator',
 } as const satisfies Record<SchedulerErrorCode, string>;
 
 const RETRYABLE: ReadonlySet<SchedulerErrorCode> = new Set([
@@ -37,7 +38,10 @@ const RETRYABLE: ReadonlySet<SchedulerErrorCode> = new Set([
   'notSubscribed',
 ]);
 
-/** The only error type of the client. The message says what failed, what the master answered, and what to do. */
+/**
+ * The client's only error type. The message states what failed, the master's response, and what to
+ * do.
+ */
 export class SchedulerError extends Error {
   override readonly name = 'SchedulerError';
   readonly code: SchedulerErrorCode;

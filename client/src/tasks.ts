@@ -1,7 +1,10 @@
 import type { MesosTaskState } from '../../common/schema/mesos/words.ts';
 import type { Offer, Resource, TaskInfo } from './wire.ts';
 
-/** Whether a state is terminal. The table is total: a new state does not compile without an entry. */
+/**
+ * Whether each state is terminal. The table is exhaustive: a new state without an entry is a
+ * compile error.
+ */
 const IS_TERMINAL = {
   TASK_STAGING: false,
   TASK_STARTING: false,

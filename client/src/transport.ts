@@ -4,7 +4,10 @@ import type { Codec } from './codec.ts';
 import { errorOfStatus, SchedulerError } from './schedulerError.ts';
 
 export type Credentials =
-  /** A function is called before each request, since mounted service account tokens change every hour. */
+  /**
+   * If `token` is a function, it is called before each request, because mounted service account
+   * tokens rotate every hour.
+   */
   | { readonly kind: 'bearer'; readonly token: string | (() => string | Promise<string>) }
   | { readonly kind: 'basic'; readonly user: string; readonly password: string };
 
@@ -17,11 +20,13 @@ export interface TransportOptions {
 }
 
 const PATH = '/api/v1/scheduler';
-/** The most redirects; a longer chain means that replicas redirect to each other. */
+/**
+ * Maximum number of redirects. A longer chain means that replicas are redirecting to each other.
+ */
 const MAX_REDIRECTS = 9;
 const CALL_TIMEOUT_MS = 30_000;
 
-/** Sends calls to the leader. Caches its address until it does not answer. */
+/** Sends calls to the leader, and caches its address until it stops responding. */
 export class Transport {
   readonly #options: TransportOptions;
   readonly #home: URL;
@@ -131,7 +136,7 @@ export class Transport {
   }
 }
 
-/** The longest part of an error body in a message. */
+/** Maximum number of characters of an error body to include in a message. */
 const SAID_CHARS = 500;
 
 async function failureOf(response: Response, subscribing: boolean): Promise<SchedulerError> {

@@ -3,7 +3,10 @@ import { SchedulerError } from './schedulerError.ts';
 
 /** Missed heartbeats after which the connection counts as dead. Source: Mesos `docs/scheduler-http-api.md`. */
 const MISSED_HEARTBEATS = 5;
-/** Until SUBSCRIBED says otherwise. Source: Mesos `src/master/constants.hpp`, 15 s. */
+/**
+ * Heartbeat interval used until SUBSCRIBED specifies one.
+ * Source: Mesos `src/master/constants.hpp`, 15 s.
+ */
 const DEFAULT_HEARTBEAT_MS = 15_000;
 
 /** Closes a connection after five missed heartbeats. */
@@ -26,7 +29,7 @@ export class Watchdog {
     const silenceMs = heartbeatMs * MISSED_HEARTBEATS;
     this.#cancel = this.#clock.setTimer(silenceMs, () =>
       this.#broken.abort(
-        new SchedulerError('unreachable', `nothing came on the stream for ${silenceMs} ms`),
+        new SchedulerError('unreachable', `no data received on the stream for ${silenceMs} ms`),
       ),
     );
   }

@@ -12,12 +12,15 @@ export interface Id {
 export interface FrameworkInfo {
   readonly user: string;
   readonly name: string;
-  /** Seconds a disconnected framework keeps its tasks; 0 (the default) ends them at once. */
+  /**
+   * Seconds for which a disconnected framework keeps its tasks. With 0 (the default) they are
+   * killed immediately.
+   */
   readonly failover_timeout?: number;
   readonly checkpoint?: boolean;
-  /** Without MULTI_ROLE. */
+  /** The framework's role, if it lacks the MULTI_ROLE capability. */
   readonly role?: string;
-  /** With MULTI_ROLE. */
+  /** The framework's roles, if it has the MULTI_ROLE capability. */
   readonly roles?: readonly string[];
   readonly capabilities?: readonly { readonly type: MesosCapability }[];
   readonly hostname?: string;

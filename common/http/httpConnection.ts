@@ -3,7 +3,7 @@ import { type AgentOptions, Agent as HttpsAgent, request as requestHttps } from 
 
 export interface HttpConnectionOptions {
   readonly connections: number;
-  /** Time in which a connection must be made. */
+  /** Timeout for establishing a connection. */
   readonly connectMs: number;
   readonly tls?: Pick<
     AgentOptions,
@@ -16,13 +16,16 @@ export interface HttpCall {
   readonly method: 'GET' | 'POST' | 'PATCH';
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: string;
-  /** Ends the call at any point, its reply included. */
+  /** Aborts the call at any point, even while the response is being read. */
   readonly signal: AbortSignal;
-  /** Longest time without data from the other side. */
+  /** Idle timeout: the maximum time without data from the server. */
   readonly silenceMs?: number;
 }
 
-/** Persistent connections by Node's own client, which needs a third of the memory of others. */
+/**
+ * Persistent connections using Node's built-in HTTP client, which needs a third of the memory of
+ * other clients.
+ */
 export class HttpConnection {
   readonly #options: HttpConnectionOptions;
   readonly #plain: HttpAgent;
@@ -35,7 +38,7 @@ export class HttpConnection {
     this.#secure = new HttpsAgent({ ...pool, ...options.tls });
   }
 
-  /** Resolves with the head of the reply; its body must be read. */
+  /** Resolves when the response headers arrive. The caller must read the body. */
   send({ url, method, headers, body = '', signal, silenceMs }: HttpCall): Promise<IncomingMessage> {
     return new Promise((resolve, reject) => {
       const common = {
@@ -48,7 +51,7 @@ export class HttpConnection {
           ? requestHttps(url, { ...common, agent: this.#secure })
           : requestHttp(url, { ...common, agent: this.#plain });
       request.once('response', resolve);
-      // The error of Node says only that the call was aborted; the signal has the reason.
+      // Node's error only reports that the call was aborted; the signal has the reason.
       request.on('error', (error) => reject(signal.aborted ? signal.reason : error));
       request.once('socket', (socket) => {
         if (!socket.connecting) return;
@@ -69,14 +72,14 @@ export class HttpConnection {
     });
   }
 
-  /** Calls in progress fail. */
+  /** Closes all connections. Calls in progress fail. */
   close(): void {
     this.#plain.destroy();
     this.#secure.destroy();
   }
 }
 
-/** The whole body as text. Errors: when it has more than `maxBytes`. */
+/** Reads the whole body as text. Throws if it exceeds `maxBytes`. */
 export async function textOf(reply: IncomingMessage, maxBytes: number): Promise<string> {
   const parts: Buffer[] = [];
   let size = 0;

@@ -8,7 +8,7 @@ import { createAuthority, issue } from '../../local-cluster/pki/certificate.ts';
 import { textOf } from './httpConnection.ts';
 import { OperatorConnection } from './operatorConnection.ts';
 
-// `localhost` stands for the Service of the operator, 127.0.0.1 for the Pod a standby redirects to.
+// `localhost` represents the operator's Service, and 127.0.0.1 the Pod that a standby redirects to.
 
 const authority = createAuthority('operators');
 const servers: Server[] = [];
@@ -54,15 +54,15 @@ async function ask(port: number, ca = authority.certificate): Promise<string> {
   }
 }
 
-test('a redirect to an address is followed when the certificate there is for the configured name', async () => {
+test('follows a redirect to an IP address if its certificate is valid for the configured host name', async () => {
   expect(await ask(await serve(['localhost']))).toBe('here');
 });
 
-test('a certificate for the address alone is not enough: it could be anybody of that authority', async () => {
+test('rejects a certificate that is valid only for the IP address, even from the trusted CA', async () => {
   await expect(ask(await serve(['127.0.0.1']))).rejects.toThrow(/localhost/);
 });
 
-test('a certificate of another authority is refused', async () => {
+test('rejects a certificate from another CA', async () => {
   const other = createAuthority('others').certificate;
   await expect(ask(await serve(['localhost']), other)).rejects.toThrow(/certificate/);
 });

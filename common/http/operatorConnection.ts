@@ -6,9 +6,12 @@ import { HttpConnection } from './httpConnection.ts';
 export interface OperatorConnectionOptions {
   /** The configured address of the operator: its certificate must be valid for this host. */
   readonly url: string;
-  /** CA certificate (PEM) of the operator; the system's CAs without it. */
+  /** File with the operator's CA certificate (PEM). If undefined, the system CAs are used. */
   readonly caFile: string | undefined;
-  /** The ServiceAccount token; read for every call, since the kubelet rotates it. No file, no header. */
+  /**
+   * File with the ServiceAccount token, read for every call because the kubelet rotates it. If
+   * undefined, no Authorization header is sent.
+   */
   readonly tokenFile: string | undefined;
   readonly connections: number;
   readonly connectMs: number;
@@ -28,13 +31,16 @@ export class OperatorConnection {
     this.#host = new URL(options.url).hostname.replace(/^\[(.*)\]$/, '$1');
   }
 
-  /** Resolves with the head of the reply; its body must be read, until the signal aborts at the latest. */
+  /**
+   * Resolves when the response headers arrive. The caller must read the body before the signal
+   * aborts.
+   */
   async get(url: URL, signal: AbortSignal): Promise<IncomingMessage> {
     const http = await this.#http();
     return await http.send({ url, method: 'GET', signal, headers: await this.#authorization() });
   }
 
-  /** Posts JSON. Resolves with the head of the reply; its body must be read. */
+  /** Posts JSON, and resolves when the response headers arrive. The caller must read the body. */
   async post(
     url: URL,
     body: string,
@@ -62,7 +68,7 @@ export class OperatorConnection {
     return token === undefined ? {} : { authorization: `Bearer ${token}` };
   }
 
-  /** A new CA certificate needs a new connection. */
+  /** Returns the connection, replacing it if the CA certificate has changed. */
   async #http(): Promise<HttpConnection> {
     const ca = await readTrimmed(this.#options.caFile);
     if (this.#current === undefined || this.#current.ca !== ca) {
@@ -72,7 +78,7 @@ export class OperatorConnection {
           checkServerIdentity(this.#host, certificate),
         ...(ca !== undefined && { ca }),
       };
-      // Calls over the former connection end first; it then closes by itself.
+      // The old connection is left open so that its calls can finish. It then closes by itself.
       this.#current = { ca, http: new HttpConnection({ connections, connectMs, tls }) };
     }
     return this.#current.http;
@@ -80,8 +86,8 @@ export class OperatorConnection {
 }
 
 /**
- * The target of a redirect; undefined for other replies.
- * Errors: for an invalid address, and from https to http, since calls contain the agent's token.
+ * Returns the target of a redirect, or undefined for any other response. Throws for an invalid URL,
+ * and for a redirect from https to http, because calls contain the agent's token.
  */
 export function redirectOf(reply: IncomingMessage, from: URL): URL | undefined {
   const { location } = reply.headers;

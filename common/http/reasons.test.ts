@@ -11,7 +11,7 @@ test.each([
     refused.message,
   ],
   ['what is no error', 'gone', 'gone'],
-])('the reason is %s', (_what, error, reason) => {
+])('reasonOf returns %s', (_what, error, reason) => {
   expect(reasonOf(error)).toBe(reason);
 });
 
@@ -19,6 +19,6 @@ test.each([
   ['{"error":{"message":"no such role"}}', 'no such'],
   ['<html>a proxy', '<html>a'],
   ['{"error":"odd"}', '{"error"'],
-])('%s is described in few words', (text, said) => {
+])('extracts a truncated message from the response body %s', (text, said) => {
   expect(messageIn(text, said.length)).toBe(said);
 });

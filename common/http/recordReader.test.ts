@@ -6,7 +6,7 @@ const encode = (record: Uint8Array): Uint8Array =>
   Buffer.concat([Buffer.from(`${record.length}\n`), record]);
 
 describe('RecordReader', () => {
-  test('gives the same records however the bytes are cut', () => {
+  test('returns the same records however the bytes are split into chunks', () => {
     fc.assert(
       fc.property(
         fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 8 }),
@@ -20,7 +20,7 @@ describe('RecordReader', () => {
             read.push(...reader.push(bytes.subarray(at, at + size)));
             at += size;
           }
-          expect(read.map((one) => [...one])).toEqual(records.map((one) => [...one]));
+          expect(read.map((record) => [...record])).toEqual(records.map((record) => [...record]));
         },
       ),
     );
@@ -32,7 +32,7 @@ describe('RecordReader', () => {
     ['a signed length', '-5\nabcde'],
     ['a length of nine digits', '123456789\n'],
     ['a length beyond the bound', '99999999\n'],
-  ])('refuses %s', (_name, text) => {
+  ])('rejects %s', (_name, text) => {
     expect(() => new RecordReader().push(Buffer.from(text))).toThrow(RecordIoError);
   });
 });

@@ -1,6 +1,6 @@
-/** The longest accepted record; the largest legal one is an OFFERS event for a whole cluster. */
+/** Maximum record size. The largest valid record is an OFFERS event for a whole cluster. */
 const MAX_RECORD_BYTES = 64 * 1024 * 1024;
-/** The number of its digits. */
+/** Number of decimal digits in `MAX_RECORD_BYTES`. */
 const MAX_LENGTH_DIGITS = 8;
 
 const LINE_FEED = 0x0a;

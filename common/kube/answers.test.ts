@@ -1,14 +1,14 @@
 import { expect, test } from '@jest/globals';
 import type { KubeErrorCode } from '../ports/kubeApi.ts';
-import { type Asked, meaningOf } from './answers.ts';
+import { meaningOf, type RequestKind } from './answers.ts';
 
 const pods = 'pods "shop-0-0" is forbidden: ';
 const internal = 'Internal error occurred: ';
 const etcd = 'etcdserver: ';
 const CPU = 'requested: cpu=1, used: cpu=2, limited: cpu=2';
 
-/** Words of Kubernetes 1.36. */
-test.each<[string, Asked, number, string, KubeErrorCode]>([
+/** The messages are those of Kubernetes 1.36. */
+test.each<[string, RequestKind, number, string, KubeErrorCode]>([
   [
     'a webhook that is down',
     'write',
@@ -23,7 +23,7 @@ test.each<[string, Asked, number, string, KubeErrorCode]>([
     `${internal}admission webhook "a.b.c" denied the request: no`,
     'forbidden',
   ],
-  ...[400, 404, 409, 429].map((status): [string, Asked, number, string, KubeErrorCode] => [
+  ...[400, 404, 409, 429].map((status): [string, RequestKind, number, string, KubeErrorCode] => [
     'a webhook that refuses as it likes',
     'write',
     status,
@@ -110,6 +110,6 @@ test.each<[string, Asked, number, string, KubeErrorCode]>([
     'poddisruptionbudgets.policy "a" already exists',
     'conflict',
   ],
-])('%s (%s, %i) is known by its words', (_what, asked, status, message, code) => {
+])('%s (%s, %i) is classified by its message', (_what, asked, status, message, code) => {
   expect(meaningOf(asked, { status, message })).toBe(code);
 });

@@ -1,7 +1,7 @@
 import type { KubeErrorCode } from '../ports/kubeApi.ts';
 
 /** The kind of request. An eviction is a write that PodDisruptionBudgets may refuse. */
-export type Asked = 'read' | 'write' | 'eviction';
+export type RequestKind = 'read' | 'write' | 'eviction';
 
 export interface Answer {
   readonly status: number;
@@ -10,7 +10,7 @@ export interface Answer {
 }
 
 interface AnswerRule {
-  /** Absent: every write. */
+  /** Restricts the rule to evictions. If absent, it applies to every write. */
   readonly to?: 'eviction';
   readonly status?: number;
   readonly says: RegExp;
@@ -18,17 +18,20 @@ interface AnswerRule {
 }
 
 /**
- * Responses to writes whose status code is misleading; the first match counts. The server sends all of them before it
- * stores anything. Source: the named files of Kubernetes.
+ * Responses to writes whose status code is misleading. The first match applies. The server sends
+ * all of them before it stores anything.
+ * Source: the Kubernetes files named below.
  */
 const ANSWERS: readonly AnswerRule[] = [
-  // pkg/registry/core/pod/storage/eviction.go: 429 for one budget, 500 for two, 403 for one that is out of order.
+  // pkg/registry/core/pod/storage/eviction.go: 429 for one budget, 500 for two budgets, 403 for a
+  // budget in an invalid state.
   { to: 'eviction', says: /disruption ?budget|disrupted ?pods/i, means: 'disruptionForbidden' },
   // apiserver/pkg/util/webhook/error.go, admission/plugin/webhook/validating/dispatcher.go
   { status: 500, says: /failed calling webhook|Webhook\/\S* has panicked/, means: 'undecided' },
   // apiserver/pkg/admission/plugin/webhook/errors/statuserror.go
   { status: 400, says: /admission webhook ".*" does not support dry run/, means: 'undecided' },
-  // The same file; a webhook chooses the status of its refusal: 404 says nothing of the object, and 429 nothing of the server.
+  // Also from statuserror.go. A webhook chooses the status code of its denial, so 404 does not mean
+  // that the object is missing, and 429 does not mean that the server is overloaded.
   { says: /admission webhook ".*" denied the request/, means: 'forbidden' },
   // apiserver/pkg/admission/plugin/resourcequota/controller.go
   { status: 500, says: /resource quota evaluation timed out/, means: 'undecided' },
@@ -64,16 +67,19 @@ const BY_STATUS: { readonly [status: number]: KubeErrorCode } = {
   429: 'tooManyRequests',
 };
 
-/** Returns the meaning of a response other than 2xx. Only this code interprets messages of the API server. */
-export function meaningOf(asked: Asked, answer: Answer): KubeErrorCode {
+/**
+ * Maps a non-2xx response to an error code. This is the only code that interprets the API server's
+ * messages.
+ */
+export function meaningOf(asked: RequestKind, answer: Answer): KubeErrorCode {
   const { status, reason = '', message = '' } = answer;
   const isWrite = asked !== 'read';
   const rule = ANSWERS.find(
-    (one) =>
+    (candidate) =>
       isWrite &&
-      (one.to === undefined || one.to === asked) &&
-      (one.status === undefined || one.status === status) &&
-      one.says.test(message),
+      (candidate.to === undefined || candidate.to === asked) &&
+      (candidate.status === undefined || candidate.status === status) &&
+      candidate.says.test(message),
   );
   if (rule !== undefined) return rule.means;
   // After a server error the outcome of a write is unknown, except for 503, which is sent before the request is handled.

@@ -2,7 +2,7 @@ import { errorMessage } from '../model/errorMessage.ts';
 import type { CancelTimer, Clock } from '../ports/clock.ts';
 import { KubeApiError } from '../ports/kubeApi.ts';
 import { Semaphore } from '../system/semaphore.ts';
-import type { Asked } from './answers.ts';
+import type { RequestKind } from './answers.ts';
 import type { Connections, Purpose } from './connections.ts';
 import type { Credentials } from './credentials.ts';
 import { ExchangeError, exchange, type ReplyReader } from './exchange.ts';
@@ -49,19 +49,22 @@ export interface CallerOptions {
   readonly maxReplyBytes: number;
 }
 
-/** The most retries of a read after a 429, within the call's deadline. */
+/** Maximum number of retries of a read after a 429, within the call's deadline. */
 const READ_RETRIES = 3;
 
 /** Sends one call with queueing, credentials, deadline and typed errors. */
 export class Caller {
   readonly #options: CallerOptions;
-  /** One limit per verb: a runaway loop repeats one call, while a task needs one call to start and two to delete. */
-  readonly #turns = new Map<Verb, TokenBucket>();
-  readonly #writePlaces: Semaphore;
+  /**
+   * One rate limiter per verb. A runaway loop repeats a single verb, whereas a task normally needs
+   * one call to start and two to delete.
+   */
+  readonly #rateLimiters = new Map<Verb, TokenBucket>();
+  readonly #writePermits: Semaphore;
 
   constructor(options: CallerOptions) {
     this.#options = options;
-    this.#writePlaces = new Semaphore(options.concurrentWrites, MAX_WAITING);
+    this.#writePermits = new Semaphore(options.concurrentWrites, MAX_WAITING);
   }
 
   /** Resolves with the parsed JSON of a 2xx response. Errors: `KubeApiError` only. */
@@ -108,9 +111,9 @@ export class Caller {
   }
 
   async #write(call: Call, signal: AbortSignal): Promise<unknown> {
-    // Lease renewals skip the queue: a burst of writes must not cost the leadership.
+    // Lease renewals skip the queue, so that a burst of writes cannot cause a loss of leadership.
     if (call.plural === 'leases') return this.#exchangeJson(call, 'write', signal);
-    const release = await this.#writePlaces.acquire(signal).catch(notSent(call));
+    const release = await this.#writePermits.acquire(signal).catch(notSent(call));
     try {
       await this.#turn(call, signal);
       return await this.#exchangeJson(call, 'write', signal);
@@ -122,9 +125,9 @@ export class Caller {
   async #turn(call: Call, signal: AbortSignal): Promise<void> {
     if (call.plural === 'leases') return;
     const { clock, qps, burst } = this.#options;
-    const turns = this.#turns.get(call.verb) ?? new TokenBucket(clock, qps, burst);
-    this.#turns.set(call.verb, turns);
-    await turns.take(signal).catch(notSent(call));
+    const rateLimiters = this.#rateLimiters.get(call.verb) ?? new TokenBucket(clock, qps, burst);
+    this.#rateLimiters.set(call.verb, rateLimiters);
+    await rateLimiters.take(signal).catch(notSent(call));
   }
 
   async #exchangeJson(call: Call, purpose: Purpose, signal: AbortSignal): Promise<unknown> {
@@ -135,7 +138,7 @@ export class Caller {
     } catch (error) {
       throw new KubeApiError(
         isWrite(call) ? 'unknownOutcome' : 'unavailable',
-        `${describe(call)}: the reply is no JSON: ${body.text().slice(0, 200)}`,
+        `${describe(call)}: the reply is not JSON: ${body.text().slice(0, 200)}`,
         { cause: error },
       );
     }
@@ -183,7 +186,7 @@ export class Caller {
         httpStatus: reader.httpStatus,
         bodyText: reader.refusal(),
         retryAfter: reader.retryAfter,
-        asked: askedBy(call),
+        asked: requestKindOf(call),
         what: describe(call),
       });
   }
@@ -217,7 +220,7 @@ export class Caller {
 }
 
 const isWrite = (call: Call): boolean => call.method !== 'GET';
-const askedBy = (call: Call): Asked => {
+const requestKindOf = (call: Call): RequestKind => {
   if (!isWrite(call)) return 'read';
   return call.path.split('?')[0]?.endsWith('/eviction') === true ? 'eviction' : 'write';
 };
@@ -284,7 +287,7 @@ class Deadline {
     return this.#controller.signal;
   }
 
-  /** Removes the deadline: from now on only the caller's signal aborts. */
+  /** Cancels the deadline timer. After this, only the caller's signal can abort. */
   passed(): void {
     this.#cancelTimer();
   }
@@ -318,7 +321,10 @@ class BoundedBody {
   }
 }
 
-/** Passes on the body of a 2xx response, and buffers that of an error, which is a small Status. */
+/**
+ * Forwards the body of a 2xx response. Buffers the body of an error response, which is a small
+ * Status object.
+ */
 class StatusReader implements ReplyReader {
   readonly #onData: (chunk: Buffer) => void;
   readonly #onAccepted: (() => void) | undefined;

@@ -23,7 +23,10 @@ import { KubeConfig } from './kubeConfig.ts';
 const folder = mkdtempSync(join(tmpdir(), 'mezzo-kube-api-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** A scripted server, since these tests are about failures. The real API server has its own suite. */
+/**
+ * These tests use a scripted server, because they cover failures. A separate suite runs against a
+ * real API server.
+ */
 interface Seen {
   readonly method: string;
   readonly url: string;
@@ -122,7 +125,7 @@ const pod = (name: string): KubeObject => ({
 });
 const newPod = (name: string): KubeObject => ({ metadata: { name, namespace: 'team' } });
 
-/** Lets real sockets work while the simulated time does not advance. */
+/** Waits for real socket I/O without advancing the simulated time. */
 async function settleUntil(clock: FakeClock, holds: () => boolean): Promise<void> {
   while (!holds()) await clock.settle();
 }
@@ -137,7 +140,7 @@ async function failure(call: Promise<unknown>): Promise<KubeApiError> {
 }
 
 describe('requests', () => {
-  test('address, credential and content types are what the API server expects', async () => {
+  test('sends the URL, credentials and content types that the API server expects', async () => {
     const { api, server } = await setUp((_request, response) => json(response, 200, pod('a')));
     const key = { name: 'a', namespace: 'team' };
     await api.get(PODS, key);
@@ -172,7 +175,7 @@ describe('requests', () => {
     });
   });
 
-  test('many are deleted by their labels, and never without any', async () => {
+  test('deleteAll deletes by label selector and rejects an empty selector', async () => {
     const list = { kind: 'PartialObjectMetadataList', metadata: {}, items: [] };
     const { api, server } = await setUp((_request, response) => json(response, 200, list));
     const which = { namespace: 'team', labelSelector: 'job=a,instance in (1,2)' };
@@ -190,7 +193,7 @@ describe('requests', () => {
     expect(server.seen).toHaveLength(2);
   });
 
-  test('each impersonated group is a header of its own', async () => {
+  test('sends each impersonated group in a separate header', async () => {
     const { api, server } = await setUp((_request, response) => json(response, 201, pod('a')));
     await api.create(PODS, newPod('a'), { impersonate: { user: 'ann', groups: ['dev', 'ops'] } });
     const raw = server.seen[0]?.rawHeaders ?? [];
@@ -205,15 +208,18 @@ describe('requests', () => {
     ['ann', ['system:authenticated'], []],
     [OPS, ['system:serviceaccounts', 'system:serviceaccounts:team', 'system:authenticated'], []],
     [OPS, ['system:serviceaccounts', 'dev'], ['system:serviceaccounts', 'dev']],
-  ])('acting as %s of %j asks for the groups %j only', async (user, groups, asked) => {
-    const { api, server } = await setUp((_request, response) => json(response, 201, pod('a')));
-    await api.create(PODS, newPod('a'), { impersonate: { user, groups } });
-    const raw = server.seen[0]?.rawHeaders ?? [];
-    const sent = raw.filter((_, index) => raw[index - 1]?.toLowerCase() === 'impersonate-group');
-    expect(sent).toEqual(asked);
-  });
+  ])(
+    'impersonating %s with the groups %j sends only the groups %j',
+    async (user, groups, asked) => {
+      const { api, server } = await setUp((_request, response) => json(response, 201, pod('a')));
+      await api.create(PODS, newPod('a'), { impersonate: { user, groups } });
+      const raw = server.seen[0]?.rawHeaders ?? [];
+      const sent = raw.filter((_, index) => raw[index - 1]?.toLowerCase() === 'impersonate-group');
+      expect(sent).toEqual(asked);
+    },
+  );
 
-  test('lists are asked for page by page, and items are completed and relieved of managedFields', async () => {
+  test('lists page by page, adds apiVersion and kind to items, and removes their managedFields', async () => {
     const { api, server } = await setUp((_request, response) =>
       json(response, 200, {
         metadata: { resourceVersion: '9', continue: 'next' },
@@ -233,7 +239,7 @@ describe('requests', () => {
     ]);
   });
 
-  test('of managedFields only who wrote the spec last is left, where it is no part of the object', async () => {
+  test('reduces managedFields to the last writer of the spec, stored as a non-enumerable property', async () => {
     const by = (manager: string, time: string, fields: string) => ({
       manager,
       time,
@@ -262,7 +268,7 @@ describe('requests', () => {
     expect(server.connections).toBeLessThanOrEqual(8);
   });
 
-  test('a deletion leaves its connection to the next call', async () => {
+  test('reuses the connection after a delete', async () => {
     const { api, server } = await setUp((_request, response) => json(response, 200, pod('a')));
     for (let call = 0; call < 10; call += 1)
       await api.delete(PODS, { name: 'a', namespace: 'team' }, { uid: 'u' });
@@ -270,7 +276,7 @@ describe('requests', () => {
     expect(server.connections).toBeLessThanOrEqual(2);
   });
 
-  test('a token file is read again at once after a 401, and by itself within 30 s', async () => {
+  test('rereads a token file immediately after a 401, and otherwise within 30 s', async () => {
     const path = join(folder, 'pod-token');
     writeFileSync(path, 'first\n');
     const clock = new FakeClock();
@@ -301,7 +307,10 @@ describe('requests', () => {
 });
 
 describe('a kubeconfig', () => {
-  /** A client for a kubeconfig file, and the credentials that it sends. The server refuses `revoked`. */
+  /**
+   * Returns a client for a kubeconfig file, and the credentials that it has sent. The server
+   * rejects the token `revoked`.
+   */
   const clientOf = async (user: object) => {
     const server = new HandServer((request, response) =>
       request.headers.authorization === 'Bearer revoked'
@@ -333,14 +342,14 @@ describe('a kubeconfig', () => {
     return { api, sent: () => server.seen.map(({ headers }) => headers.authorization) };
   };
 
-  test('whose user has a tokenFile beside it: that is read, and goes before a token', async () => {
+  test('with a relative tokenFile uses that file in preference to an inline token', async () => {
     writeFileSync(join(folder, 'token'), 'of-the-file\n');
     const { api, sent } = await clientOf({ tokenFile: 'token', token: 'old' });
     await api.get(NODES, { name: 'n' });
     expect(sent()).toEqual(['Bearer of-the-file']);
   });
 
-  test('with an exec plug-in: it is asked again after a 401, and not before', async () => {
+  test('with an exec plug-in runs the plug-in again only after a 401', async () => {
     const token = join(folder, 'plugin-token');
     writeFileSync(token, 'revoked');
     const script = `printf '{"status":{"token":"%s"}}' "$(cat ${token})"; printf fresh > ${token}`;
@@ -428,8 +437,8 @@ const REFUSALS: readonly RefusalRow[] = [
   },
 ];
 
-describe('refusals', () => {
-  test.each(REFUSALS)('$name ($status) is recognized by its code', async (row) => {
+describe('error responses', () => {
+  test.each(REFUSALS)('$name ($status) is mapped to the right error code', async (row) => {
     const { api } = await setUp((_request, response) =>
       json(response, row.status, { kind: 'Status', message: 'why', reason: row.reason }),
     );
@@ -439,7 +448,7 @@ describe('refusals', () => {
     expect((await failure(api.create(PODS, newPod('a')))).code).toBe(row.onWrite);
   });
 
-  test('Retry-After is given in milliseconds; a 429 of a write is not retried', async () => {
+  test('reports Retry-After in milliseconds, and does not retry a write after a 429', async () => {
     const { api, server } = await setUp((_request, response) =>
       json(response, 429, { reason: 'TooManyRequests' }, { 'retry-after': '3' }),
     );
@@ -450,7 +459,7 @@ describe('refusals', () => {
     expect(server.seen).toHaveLength(1);
   });
 
-  test('a read that must wait is sent again after that time, three times at most', async () => {
+  test('retries a throttled read after Retry-After, at most three times', async () => {
     let refusals = 2;
     const { api, server, clock } = await setUp((_request, response) => {
       refusals -= 1;
@@ -463,7 +472,7 @@ describe('refusals', () => {
     expect(server.seen).toHaveLength(3);
   });
 
-  test('a page of HTML from a proxy is quoted, not crashed on', async () => {
+  test('quotes an HTML error page from a proxy in the error message', async () => {
     const { api } = await setUp((_request, response) => {
       response.writeHead(502, { 'content-type': 'text/html' });
       response.end('<h1>Bad\nGateway</h1>');
@@ -473,7 +482,7 @@ describe('refusals', () => {
     expect(error.message).toContain('<h1>Bad Gateway</h1>');
   });
 
-  test('what cannot be addressed is refused before anything is sent', async () => {
+  test('rejects an object with a missing namespace or a missing or unexpected resourceVersion without sending a request', async () => {
     const { api, server } = await setUp((_request, response) => json(response, 200, pod('a')));
     expect((await failure(api.create(PODS, { metadata: { name: 'a' } }))).message).toContain(
       'metadata.namespace',
@@ -486,20 +495,20 @@ describe('refusals', () => {
 });
 
 describe('lost replies', () => {
-  test('a connection refused is unavailable for a write too: nothing was sent', async () => {
+  test('reports a refused connection as unavailable even for a write, because nothing was sent', async () => {
     const { api, server } = await setUp(() => undefined);
     server.stop();
     expect((await failure(api.create(PODS, newPod('a')))).code).toBe('unavailable');
     expect((await failure(api.get(NODES, { name: 'n' }))).code).toBe('unavailable');
   });
 
-  test('a connection broken after the request leaves a write unknown and a read unavailable', async () => {
+  test('a connection that breaks after the request gives unknownOutcome for a write and unavailable for a read', async () => {
     const { api } = await setUp((_request, response) => response.socket?.destroy());
     expect((await failure(api.create(PODS, newPod('a')))).code).toBe('unknownOutcome');
     expect((await failure(api.get(NODES, { name: 'n' }))).code).toBe('unavailable');
   });
 
-  test('a reply cut off in its middle leaves a write unknown', async () => {
+  test('a truncated response gives unknownOutcome for a write', async () => {
     const { api } = await setUp((_request, response) => {
       response.writeHead(201, { 'content-length': '100' });
       response.write('{"metadata":');
@@ -508,8 +517,9 @@ describe('lost replies', () => {
     expect((await failure(api.create(PODS, newPod('a')))).code).toBe('unknownOutcome');
   });
 
-  test('no reply by the deadline ends the call and its connection', async () => {
-    // Long enough for a busy machine to connect: before that nothing was sent, and the outcome is known.
+  test('aborts the call and its connection if no response arrives before the deadline', async () => {
+    // The deadline must let a busy machine connect. If it expired earlier, nothing would be sent
+    // and the outcome would be known.
     const { api } = await setUp(() => undefined, { deadlineMs: 1_000 });
     const error = await failure(api.create(PODS, newPod('a')));
     expect(error.code).toBe('unknownOutcome');
@@ -517,7 +527,7 @@ describe('lost replies', () => {
     expect((await failure(api.get(NODES, { name: 'n' }))).code).toBe('unavailable');
   });
 
-  test("the caller's abort ends a write under way, and one that waits for its place is not sent", async () => {
+  test('aborting cancels a write in progress, and a queued write is never sent', async () => {
     const { api, server } = await setUp(() => undefined, { concurrentWrites: 1 });
     const abort = new AbortController();
     const underWay = failure(api.create(PODS, newPod('a'), { signal: abort.signal }));
@@ -532,7 +542,7 @@ describe('lost replies', () => {
 });
 
 describe('stillWanted', () => {
-  test('is asked when a write leaves, not when it was called', async () => {
+  test('is checked when a write is sent, not when it is queued', async () => {
     const release: PromiseWithResolvers<void> = Promise.withResolvers();
     const { api, server } = await setUp(
       (_request, response) => void release.promise.then(() => json(response, 201, pod('a'))),
@@ -552,7 +562,7 @@ describe('stillWanted', () => {
 });
 
 describe('bounds', () => {
-  test('no more writes run at once than allowed, and a lease overtakes them', async () => {
+  test('limits concurrent writes, and lease writes bypass the limit', async () => {
     let running = 0;
     let most = 0;
     const leased = Promise.withResolvers<void>();
@@ -585,7 +595,7 @@ describe('bounds', () => {
     expect(server.seen).toHaveLength(10);
   });
 
-  test('calls beyond the burst wait for their turn', async () => {
+  test('rate-limits calls that exceed the burst', async () => {
     const clock = new FakeClock();
     const { api, server } = await setUp((_request, response) => json(response, 200, pod('a')), {
       clock,
@@ -609,7 +619,7 @@ describe('bounds', () => {
     await Promise.all(calls);
   });
 
-  test('calls of one verb do not wait for those of another', async () => {
+  test('rate-limits each verb separately', async () => {
     const { api, server } = await setUp((_request, response) => json(response, 200, pod('a')), {
       qps: 0.5,
       burst: 2,
@@ -623,7 +633,7 @@ describe('bounds', () => {
     expect(server.seen).toHaveLength(4);
   });
 
-  test('a reply beyond the limit is refused instead of held', async () => {
+  test('rejects a response that exceeds the size limit', async () => {
     const { api } = await setUp(
       (_request, response) => json(response, 200, { ...pod('a'), fill: 'x'.repeat(5_000) }),
       { maxReplyBytes: 4_000 },
@@ -667,7 +677,7 @@ describe('watch', () => {
       signal ?? new AbortController().signal,
     );
 
-  test('events arrive in order wherever the bytes were split, and an orderly end resolves', async () => {
+  test('delivers events in order however the bytes are split, and resolves when the watch closes normally', async () => {
     const text = [
       line('ADDED', { ...pod('é-1'), spec: { a: 'x\\ny' } }),
       line('MODIFIED', pod('b')),
@@ -715,7 +725,7 @@ describe('watch', () => {
       code: 'gone',
     },
     {
-      name: 'a 410 as the whole answer',
+      name: 'an HTTP 410 response',
       answer: (_request, response) => json(response, 410, { reason: 'Expired' }),
       code: 'gone',
     },
@@ -728,7 +738,7 @@ describe('watch', () => {
       code: 'unavailable',
     },
     {
-      name: 'a line that is no JSON',
+      name: 'a line that is not JSON',
       answer: (_request, response) => {
         response.writeHead(200);
         response.end('{"type":\n');
@@ -736,7 +746,7 @@ describe('watch', () => {
       code: 'unavailable',
     },
     {
-      name: 'an end inside an event',
+      name: 'a stream that ends inside an event',
       answer: (_request, response) => {
         response.writeHead(200);
         response.end('{"type":"ADDED","object":');
@@ -764,7 +774,7 @@ describe('watch', () => {
     expect(await failure(open(api, () => undefined))).toMatchObject({ name: 'KubeApiError', code });
   });
 
-  test('an abort ends the watch, its connection, and all further events', async () => {
+  test('aborting ends the watch, closes its connection, and stops further events', async () => {
     const { api, server } = await setUp((_request, response) => {
       response.writeHead(200);
       setInterval(() => response.write(line('ADDED', pod('a'))), 5).unref();
@@ -784,11 +794,12 @@ describe('watch', () => {
     expect((await ended).code).toBe('unavailable');
     await new Promise((resolve) => setTimeout(resolve, 50));
     expect(events).toBe(3);
-    // A busy machine may be slow; a socket that stays open fails by the test's own time-out.
+    // Poll, because a busy machine may be slow. If a socket stays open, the test's own timeout
+    // fails it.
     while (server.sockets.size > 0) await new Promise((resolve) => setTimeout(resolve, 5));
   });
 
-  test('a watch outlives the deadline of calls, but not its own time-out by more than the grace', async () => {
+  test('a watch is exempt from the call deadline, but is aborted after its own timeout plus the grace period', async () => {
     const clock = new FakeClock();
     let opened = false;
     const { api } = await setUp(
@@ -813,7 +824,7 @@ describe('watch', () => {
     expect(ended?.code).toBe('unavailable');
   });
 
-  test('a handler that throws ends the watch instead of the process', async () => {
+  test('an exception in the event handler ends the watch without crashing the process', async () => {
     const { api } = await setUp((_request, response) => {
       response.writeHead(200);
       response.write(line('ADDED', pod('a')));
@@ -829,7 +840,7 @@ describe('watch', () => {
 });
 
 describe('kubeconfig', () => {
-  test('a context without a cluster is refused with what to do', () => {
+  test('rejects a context without a cluster and explains how to fix it', () => {
     const config = new KubeConfig();
     config.loadFromOptions({ clusters: [], users: [], contexts: [], currentContext: 'nowhere' });
     expect(() =>

@@ -32,14 +32,14 @@ export interface KubeApiOptions {
   readonly userAgent?: string;
   /** The deadline of each call except watches, including the time in the queue. */
   readonly deadlineMs?: number;
-  /** Calls of each verb per second on average, watches and leases not counted. */
+  /** Average number of calls per second for each verb, excluding watches and leases. */
   readonly qps?: number;
   readonly burst?: number;
   readonly concurrentWrites?: number;
   readonly maxReplyBytes?: number;
 }
 
-/** The port, with methods for the process that created it. */
+/** The `KubeApi` interface, plus members for the process that created the client. */
 export interface KubeApiClient extends KubeApi {
   /** Address of the API server, for logs. */
   readonly server: string;
@@ -48,12 +48,18 @@ export interface KubeApiClient extends KubeApi {
 }
 
 const DEADLINE_MS = 30_000;
-/** Far more than an API server with two cores can handle: it only stops a runaway loop. Fairness is the server's part. */
+/**
+ * The rate limit only stops runaway loops: it is far above the capacity of a two-core API server.
+ * Fairness is left to the server.
+ */
 const QPS = 400;
 const BURST = 800;
 const CONCURRENT_WRITES = 32;
 const MAX_REPLY_BYTES = 64 * 1024 * 1024;
-/** Lease writes do not count among the concurrent writes, but always have a free connection. */
+/**
+ * Extra connections for lease writes, which are exempt from the concurrency limit and must always
+ * find a free connection.
+ */
 const LEASE_CONNECTIONS = 2;
 /** A watch that exceeds its own time-out by this much is stuck. */
 const WATCH_GRACE_MS = 30_000;
@@ -65,11 +71,11 @@ const PATCH_CONTENT_TYPES = {
 } as const satisfies Record<PatchType, string>;
 
 /**
- * The Kubernetes API over HTTP.
+ * Creates an HTTP client for the Kubernetes API.
  *
- * Guarantees: few long-lived connections; a deadline on every call; `managedFields` never reaches the caller;
- * `apiVersion` and `kind` are filled in on list items.
- * Errors: `KubeApiError` from every call; throws at once when the kubeconfig cannot be used.
+ * Guarantees: it uses few, long-lived connections. Every call has a deadline. `managedFields` never
+ * reaches the caller. `apiVersion` and `kind` are filled in on list items.
+ * Errors: calls reject with `KubeApiError`. This function throws if the kubeconfig cannot be used.
  */
 export function createKubeApi(options: KubeApiOptions): KubeApiClient {
   const { clock, log } = options;
@@ -118,7 +124,8 @@ function reads(caller: Caller): Pick<KubeApi, 'get' | 'list'> {
       const path = withQuery(collectionPath(ref, options.namespace), {
         limit: options.limit,
         continue: options.continueToken,
-        // The token of a continued list includes the version, and the server refuses both.
+        // A continue token already includes the resource version, and the server rejects a request
+        // that has both.
         resourceVersion: options.continueToken === undefined ? options.resourceVersion : undefined,
         labelSelector: options.labelSelector,
         fieldSelector: options.fieldSelector,
@@ -192,7 +199,10 @@ function podActions(caller: Caller): Pick<KubeApi, 'evict' | 'bind'> {
   };
 }
 
-/** The server answers with every object that it deletes: their metadata is the least it can be asked for. */
+/**
+ * Accept header that minimises the response. The server returns every object that it deletes, and
+ * metadata only is the smallest available form.
+ */
 const METADATA_ONLY =
   'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json';
 
@@ -244,9 +254,12 @@ function writes(
       await caller.json({ ...call, body: deleteBody(options) });
     },
     async deleteAll(ref, { namespace, labelSelector, resourceVersion }, options = {}) {
-      // The server would take it for all objects of the namespace.
+      // With an empty selector, the server would delete all objects in the namespace.
       if (labelSelector.trim() === '')
-        throw new KubeApiError('badRequest', `many ${ref.plural} are deleted by labels only`);
+        throw new KubeApiError(
+          'badRequest',
+          `deleting a collection of ${ref.plural} requires a label selector`,
+        );
       const query = {
         labelSelector,
         resourceVersion,

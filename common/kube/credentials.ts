@@ -11,7 +11,7 @@ export type KubeConfigSource =
   | { readonly kind: 'file'; readonly path: string }
   /** The ServiceAccount files of the Pod this process runs in. */
   | { readonly kind: 'inCluster' }
-  /** `KUBECONFIG`, `~/.kube/config`, then the Pod's files. */
+  /** Tries `KUBECONFIG`, `~/.kube/config`, and then the Pod's ServiceAccount files. */
   | { readonly kind: 'default' };
 
 export interface TlsMaterial {
@@ -50,8 +50,9 @@ export function loadKubeConfig(source: KubeConfigSource): KubeConfig {
 }
 
 /**
- * The current credential of a kubeconfig user: client certificate, static token, token file, exec plug-in.
- * Files are read again at least every 30 s, and at once after `invalidate` (a 401).
+ * Provides the current credential of a kubeconfig user: client certificate, static token, token
+ * file or exec plug-in. Files are reread at least every 30 s, and immediately after `invalidate` (a
+ * 401).
  */
 export class Credentials {
   readonly server: string;
@@ -88,7 +89,7 @@ export class Credentials {
 
   invalidate(): void {
     this.#held = undefined;
-    // Otherwise it would use the cached credential of an exec plug-in until that expires.
+    // Without a fresh copy, an exec plug-in's cached credential would be used until it expires.
     this.#kubeConfig = copyOf(this.#kubeConfig);
   }
 
@@ -135,7 +136,10 @@ function pick(
   return typeof value === 'string' || Buffer.isBuffer(value) ? { [name]: value } : {};
 }
 
-/** Read with every credential: it changes while the process runs. */
+/**
+ * Reads the token file on every credential refresh, because the token changes while the process
+ * runs.
+ */
 function tokenOfFile(kubeConfig: KubeConfig): string | undefined {
   const provider = kubeConfig.getCurrentUser()?.authProvider as
     | { config?: { tokenFile?: string } }

@@ -23,8 +23,8 @@ export interface ReplyReader {
 }
 
 /**
- * The connection failed. `sent` false: no byte of the request can have reached the server, so it was certainly not
- * carried out; true: it may have been.
+ * The connection failed. If `sent` is false, no byte can have reached the server, so the request
+ * was certainly not executed. If it is true, the request may have been executed.
  */
 export class ExchangeError extends Error {
   readonly sent: boolean;
@@ -53,7 +53,8 @@ export function exchange(
     if (handler.abortedEarly()) return;
     const { origin, method, path, headers, body } = request;
     try {
-      // By default undici closes the connection after a DELETE with a body: a TLS handshake for every Pod.
+      // By default undici closes the connection after a DELETE with a body, which would cost a TLS
+      // handshake for every Pod.
       pool.dispatch({ origin, method, path, headers, body: body ?? null, reset: false }, handler);
     } catch (error) {
       handler.fail(error);

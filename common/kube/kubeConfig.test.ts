@@ -25,7 +25,7 @@ const configOf = (name: string, cluster: object, user: object): string =>
   });
 
 describe('a kubeconfig', () => {
-  test('names files beside it, which go before what is written in it', async () => {
+  test('resolves file paths relative to itself, and prefers files over inline data', async () => {
     for (const name of ['ca.crt', 'tls.crt', 'tls.key']) write(name, `of ${name}`);
     const cluster = {
       'certificate-authority': 'ca.crt',
@@ -44,13 +44,13 @@ describe('a kubeconfig', () => {
     ['./bin/login', join(folder, 'bin/login')],
     ['/bin/login', '/bin/login'],
     ['login', 'login'],
-  ])('finds the program %s that logs in where kubectl does', (command, path) => {
+  ])('resolves the exec plug-in %s to the same path as kubectl', (command, path) => {
     const config = new KubeConfig();
     config.loadFromFile(write('plugin', configOf('plugin', {}, { exec: { command } })));
     expect(config.getCurrentUser()?.exec).toEqual({ command: path });
   });
 
-  test('is one of several in KUBECONFIG: the first that says something counts, as for kubectl', () => {
+  test('is merged with the other files in KUBECONFIG, and the first definition wins, as in kubectl', () => {
     const former = process.env['KUBECONFIG'];
     const paths = [
       join(folder, 'missing'),
@@ -72,7 +72,7 @@ describe('a kubeconfig', () => {
     }
   });
 
-  test('may hold contexts that name no cluster, as long as they are not in use', () => {
+  test('may contain contexts without a cluster if they are not in use', () => {
     const whole = JSON.parse(configOf('whole', {}, {})) as { contexts: object[] };
     const contexts = [{ name: 'torso', context: { namespace: 'apps' } }, ...whole.contexts];
     const config = new KubeConfig();
@@ -80,7 +80,7 @@ describe('a kubeconfig', () => {
     expect(config.getCurrentCluster()?.name).toBe('whole');
   });
 
-  test('may name no user: its cluster is known by its certificate all the same', async () => {
+  test('without a user still uses the CA certificate of the cluster', async () => {
     const cluster = { server: 'https://api.test', 'certificate-authority-data': 'b3du' };
     const config = new KubeConfig();
     config.loadFromString(
@@ -93,7 +93,7 @@ describe('a kubeconfig', () => {
     expect(String((await config.requestOptions()).ca)).toBe('own');
   });
 
-  test('gives no credentials for plain HTTP', async () => {
+  test('does not send credentials over plain HTTP', async () => {
     const config = new KubeConfig();
     config.loadFromString(configOf('plain', { server: 'http://api.test' }, { token: 'secret' }));
     await expect(config.requestOptions()).rejects.toThrow(
@@ -101,7 +101,7 @@ describe('a kubeconfig', () => {
     );
   });
 
-  test('may log in by an OpenID provider', async () => {
+  test('supports the OpenID Connect auth provider', async () => {
     const part = (content: object): string =>
       Buffer.from(JSON.stringify(content)).toString('base64url');
     const token = `${part({ alg: 'none' })}.${part({ exp: 99_999_999_999 })}.x`;

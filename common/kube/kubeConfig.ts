@@ -29,14 +29,16 @@ interface WrittenConfig {
   readonly 'current-context'?: string;
 }
 
-/** Of `users[].user.exec`. */
+/** The `users[].user.exec` section of a kubeconfig. */
 interface LoginProgram {
   command?: string;
 }
 
 const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
-/** Login methods that most clients no longer support, loaded by those who use them. */
-const FORMER_PROVIDERS = new Map<unknown, () => Promise<Authenticator>>([
+/**
+ * Legacy auth providers that most clients no longer support. Each is loaded only when it is used.
+ */
+const LEGACY_PROVIDERS = new Map<unknown, () => Promise<Authenticator>>([
   [
     'azure',
     async () => new (await import('@kubernetes/client-node/dist/azure_auth.js')).AzureAuth(),
@@ -51,10 +53,16 @@ const FORMER_PROVIDERS = new Map<unknown, () => Promise<Authenticator>>([
     async () => new (await import('@kubernetes/client-node/dist/oidc_auth.js')).OpenIDConnectAuth(),
   ],
 ]);
-/** Of the contexts only the one in use must name a cluster: `kubectl config set-context` makes others. */
+/**
+ * Ignores invalid contexts. Only the current context needs a cluster, and
+ * `kubectl config set-context` can create contexts without one.
+ */
 const LENIENT = { onInvalidEntry: 'filter' } as const;
 
-/** The kubeconfig files that are read by default. Some of those that `KUBECONFIG` names may be missing. */
+/**
+ * Returns the kubeconfig files to read by default. Some of the files listed in `KUBECONFIG` may be
+ * missing.
+ */
 export function defaultFiles(): readonly string[] {
   const named = (process.env['KUBECONFIG'] ?? '').split(delimiter).filter((path) => path !== '');
   const found = named.filter((path) => existsSync(path));
@@ -64,12 +72,12 @@ export function defaultFiles(): readonly string[] {
 }
 
 /**
- * Clusters, users and contexts, read with the functions of client-node. Its own class of this name brings ten megabytes of
- * generated code along, which every process would load first.
+ * Clusters, users and contexts, parsed with functions from client-node. Its own `KubeConfig` class
+ * is avoided because it would make every process load ten megabytes of generated code at start-up.
  */
 export class KubeConfig {
   #contents: Contents = { clusters: [], users: [], contexts: [], currentContext: '' };
-  /** Keeps credentials until they expire. */
+  /** Runs exec plug-ins and caches their credentials until they expire. */
   readonly #plugins = new ExecAuth();
 
   getClusters(): Cluster[] {
@@ -89,11 +97,11 @@ export class KubeConfig {
   }
 
   getCurrentCluster(): Cluster | null {
-    return called(this.getClusters(), this.#context()?.cluster);
+    return findByName(this.getClusters(), this.#context()?.cluster);
   }
 
   getCurrentUser(): User | null {
-    return called(this.getUsers(), this.#context()?.user);
+    return findByName(this.getUsers(), this.#context()?.user);
   }
 
   loadFromOptions(contents: Contents): void {
@@ -124,7 +132,7 @@ export class KubeConfig {
     for (const user of this.getUsers()) {
       if (user.certFile) user.certFile = resolve(folder, user.certFile);
       if (user.keyFile) user.keyFile = resolve(folder, user.keyFile);
-      // A name without a path is searched in PATH.
+      // A command without a slash is looked up in PATH.
       const login = user.exec as LoginProgram | null | undefined;
       if (login?.command?.includes('/') === true) login.command = resolve(folder, login.command);
     }
@@ -142,7 +150,7 @@ export class KubeConfig {
     );
   }
 
-  /** `KUBECONFIG`, `~/.kube/config`, then the Pod's files. */
+  /** Tries `KUBECONFIG`, `~/.kube/config`, and then the Pod's ServiceAccount files. */
   loadFromDefault(): void {
     const [first, ...others] = defaultFiles();
     if (first !== undefined) {
@@ -156,7 +164,10 @@ export class KubeConfig {
       );
   }
 
-  /** What a request to the current cluster needs to come from the current user. Reads files and asks plug-ins. */
+  /**
+   * Returns the options that authenticate a request to the current cluster as the current user.
+   * Reads files and runs plug-ins.
+   */
   async requestOptions(): Promise<RequestOptions> {
     const cluster = this.getCurrentCluster();
     // Without a user in the context, the certificate of the cluster still applies.
@@ -176,7 +187,7 @@ export class KubeConfig {
       ...(cluster?.tlsServerName && { servername: cluster.tlsServerName }),
       ...(user.username && { auth: `${user.username}:${user.password}` }),
     };
-    const former = await FORMER_PROVIDERS.get(user.authProvider?.name)?.();
+    const former = await LEGACY_PROVIDERS.get(user.authProvider?.name)?.();
     if (former !== undefined) await former.applyAuthentication(user, options);
     else if (this.#plugins.isAuthProvider(user))
       await this.#plugins.applyAuthentication(user, options);
@@ -185,7 +196,7 @@ export class KubeConfig {
   }
 
   #context(): Context | null {
-    return called(this.getContexts(), this.getCurrentContext());
+    return findByName(this.getContexts(), this.getCurrentContext());
   }
 
   #addFile(path: string): void {
@@ -204,13 +215,13 @@ interface Named {
   readonly name: string;
 }
 
-const called = <T extends Named>(all: readonly T[], name: string | undefined): T | null =>
-  all.find((one) => one.name === name) ?? null;
+const findByName = <T extends Named>(all: readonly T[], name: string | undefined): T | null =>
+  all.find((entry) => entry.name === name) ?? null;
 
-/** Of several files the first that has a name counts, as for kubectl. */
+/** Merges the entries of two files. The first definition of a name wins, as in kubectl. */
 const joined = <T extends Named>(all: readonly T[], more: readonly T[]): T[] => [
   ...all,
-  ...more.filter(({ name }) => called(all, name) === null),
+  ...more.filter(({ name }) => findByName(all, name) === null),
 ];
 
 /** A file takes precedence over data in the kubeconfig itself. */

@@ -1,11 +1,15 @@
 import type { CancelTimer, Clock } from '../ports/clock.ts';
 import { Turns } from '../system/semaphore.ts';
 
-/** The most waiting callers. More means that a caller sends without waiting for responses. */
+/**
+ * Maximum number of queued callers. Exceeding it means that a caller sends requests without waiting
+ * for responses.
+ */
 export const MAX_WAITING = 10_000;
 
 /**
- * Token bucket: on average `ratePerSecond` calls, at most `burst` at once, in order of arrival.
+ * A token bucket that admits calls in FIFO order, at an average of `ratePerSecond` and in bursts of
+ * up to `burst`.
  * Source: client-go `flowcontrol.NewTokenBucketRateLimiter` (QPS and Burst of rest.Config).
  */
 export class TokenBucket {

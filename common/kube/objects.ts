@@ -14,9 +14,10 @@ export const apiVersionOf = (ref: ResourceRef): string =>
   ref.group === '' ? ref.version : `${ref.group}/${ref.version}`;
 
 /**
- * Prepares a parsed object for the cache: removes `managedFields` (two thirds of a Pod's heap), of which only `WRITTEN_BY` is
- * left, and adds `apiVersion` and `kind`, which list items lack. Changes the object in place.
- * Errors: `unavailable` when it is no object with metadata.
+ * Prepares a parsed object for the cache, in place. It removes `managedFields` (two thirds of a
+ * Pod's memory), keeping only the spec's last writer as `WRITTEN_BY`. It adds `apiVersion` and
+ * `kind`, which list items lack.
+ * Errors: `unavailable` if the value is not an object with metadata.
  */
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the caller names what it asked the server for
 export function prepare<T extends KubeObject>(ref: ResourceRef, parsed: unknown): T {
@@ -54,13 +55,14 @@ function specWriterOf(managedFields: unknown): SpecWriter | undefined {
 const TRIMMED = new Set(['pods', 'nodes']);
 const FIELDS_BEGIN = ',"managedFields":[';
 const FIELDS_END = '}]},"spec":';
-/** The part of the end mark that belongs to the fields. */
+/** The part of `FIELDS_END` that closes the `managedFields` list. */
 const FIELDS_CLOSE = '}]';
 
 /**
- * Parses one object, or a watch event of one. Skips the `managedFields` of kinds where they are half of the text. There
- * they are the last metadata field, and quotes inside strings are escaped, so neither mark can be part of a value.
- * Parses everything when a mark is missing.
+ * Parses an object or a watch event. For Pods and Nodes, where `managedFields` is half of the text,
+ * it cuts that field out before parsing. This is safe because it is the last metadata field, and
+ * quotes inside strings are escaped, so neither marker can occur in a value. If a marker is
+ * missing, the whole text is parsed.
  */
 export function parseObject(ref: Pick<ResourceRef, 'group' | 'plural'>, text: string): unknown {
   if (ref.group !== '' || !TRIMMED.has(ref.plural)) return JSON.parse(text);
@@ -70,14 +72,17 @@ export function parseObject(ref: Pick<ResourceRef, 'group' | 'plural'>, text: st
   return JSON.parse(text.slice(0, begin) + text.slice(end + FIELDS_CLOSE.length));
 }
 
-/** Errors: `unavailable` when the response is no list. */
+/**
+ * Converts a list response to a page.
+ * Errors: `unavailable` if the response is not a list.
+ */
 export function pageOf<T extends KubeObject>(ref: ResourceRef, parsed: unknown): ListPage<T> {
   const { metadata, items } = (parsed ?? {}) as {
     metadata?: { resourceVersion?: string; continue?: string };
     items?: unknown;
   };
   if (metadata?.resourceVersion === undefined || !(Array.isArray(items) || items === null))
-    throw new KubeApiError('unavailable', `the reply for ${ref.plural} is no list`);
+    throw new KubeApiError('unavailable', `the reply for ${ref.plural} is not a list`);
   return {
     items: ((items ?? []) as unknown[]).map((item) => prepare<T>(ref, item)),
     resourceVersion: metadata.resourceVersion,
@@ -103,7 +108,8 @@ export function deleteBody(options: DeleteOptions): unknown {
     apiVersion: 'v1',
     ...(gracePeriodSeconds !== undefined && { gracePeriodSeconds }),
     ...(propagationPolicy !== undefined && { propagationPolicy }),
-    // A server that gets a body ignores the query, so a dry run in the query would delete the object.
+    // The server ignores query parameters when there is a body, so a dry run given only in the
+    // query would really delete the object.
     ...(dryRun === true && { dryRun: ['All'] }),
     ...((uid !== undefined || resourceVersion !== undefined) && {
       preconditions: {

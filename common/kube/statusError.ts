@@ -1,7 +1,7 @@
 import { KubeApiError } from '../ports/kubeApi.ts';
-import { type Asked, meaningOf } from './answers.ts';
+import { meaningOf, type RequestKind } from './answers.ts';
 
-/** The parts of a `metav1.Status` that decide what went wrong. */
+/** The fields of a `metav1.Status` that identify the error. */
 interface StatusBody {
   readonly reason?: string;
   readonly message?: string;
@@ -28,22 +28,24 @@ function headerSeconds(retryAfter: string | undefined): number | undefined {
 }
 
 /**
- * The typed error for a response of the API server other than 2xx.
- * Errors: `bodyText` that is no Status (a proxy's HTML) is quoted, cut to 200 characters.
+ * Returns the typed error for a non-2xx response of the API server. If `bodyText` is not a Status
+ * (such as a proxy's HTML), the message quotes its first 200 characters.
  */
 export function errorOfReply(reply: {
   readonly httpStatus: number;
   readonly bodyText: string;
   readonly retryAfter: string | undefined;
-  readonly asked: Asked;
+  readonly asked: RequestKind;
   readonly what: string;
 }): KubeApiError {
   const status = readStatus(parseOrUndefined(reply.bodyText));
   const seconds = headerSeconds(reply.retryAfter) ?? status.retryAfterSeconds;
-  const said = status.message ?? reply.bodyText.slice(0, 200);
+  const detail = status.message ?? reply.bodyText.slice(0, 200);
   return new KubeApiError(
     meaningOf(reply.asked, { ...status, status: reply.httpStatus }),
-    `${reply.what}: ${reply.httpStatus} ${status.reason ?? ''} ${said}`.replace(/\s+/g, ' ').trim(),
+    `${reply.what}: ${reply.httpStatus} ${status.reason ?? ''} ${detail}`
+      .replace(/\s+/g, ' ')
+      .trim(),
     {
       status: reply.httpStatus,
       ...(seconds !== undefined && { retryAfterMs: seconds * 1000 }),

@@ -8,7 +8,10 @@ interface WrittenUser {
   readonly user?: { readonly tokenFile?: string };
 }
 
-/** The same kubeconfig with the `tokenFile` of its users, which client-node does not know. It overrides a `token`. */
+/**
+ * Returns a copy of the kubeconfig with each user's `tokenFile`, which client-node does not
+ * support. A token file overrides a `token`.
+ */
 export function withTokenFiles(kubeConfig: KubeConfig, paths: readonly string[]): KubeConfig {
   const files = new Map<string, string | undefined>();
   for (const path of paths) {

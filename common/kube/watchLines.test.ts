@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { LineSplitter } from './watchLines.ts';
 
-test('lines come out whole wherever the bytes are split, also inside a character', () => {
+test('emits complete lines wherever the bytes are split, even inside a character', () => {
   const bytes = Buffer.from('{"a":"é🚢"}\n\n{"b":1}\nrest');
   for (let size = 1; size <= bytes.length; size += 1) {
     const lines: string[] = [];
@@ -12,7 +12,7 @@ test('lines come out whole wherever the bytes are split, also inside a character
   }
 });
 
-test('a line longer than the limit is refused before it is held', () => {
+test('rejects a line longer than the limit before buffering it', () => {
   const splitter = new LineSplitter(10, () => undefined);
   splitter.push(Buffer.from('12345'));
   splitter.push(Buffer.from('67890'));

@@ -4,7 +4,10 @@ import { CONFIG_MAPS, PODS } from '../schema/kubeKinds.ts';
 import { parseObject } from './objects.ts';
 import { WatchStream } from './watchStream.ts';
 
-/** As kube-apiserver writes them: Go structs in their order, maps sorted. */
+/**
+ * Formats metadata as kube-apiserver does: struct fields in Go declaration order, and map keys
+ * sorted.
+ */
 const metadata = (fields: string, more = ''): string =>
   `{"name":"p","namespace":"a","uid":"u-1","resourceVersion":"7","annotations":{"k":"v"}${more},"managedFields":[${fields}]}`;
 const pod = (fields: string, more = ''): string =>
@@ -20,32 +23,32 @@ const withoutFields = (text: string): unknown => {
 
 describe('parseObject', () => {
   test.each<[string, string]>([
-    ['plain ones', pod(plainFields)],
+    ['ordinary fields', pod(plainFields)],
     [
-      'names that look like the end of them',
+      'manager names that resemble the end marker',
       pod('{"manager":"}]},\\"spec\\":"},{"manager":"}]},"}'),
     ],
     [
-      'an annotation that looks like them',
+      'a label that resembles the start marker',
       pod(plainFields, ',"labels":{"l":",\\"managedFields\\":["}'),
     ],
     [
       'an annotation of spec and all',
       pod('{"manager":"m"}', ',"labels":{"l":"}]},\\"spec\\":{}"}'),
     ],
-  ])('leaves the managedFields of a Pod unread: %s', (_what, text) => {
+  ])('skips the managedFields of a Pod: %s', (_what, text) => {
     expect(parseObject(PODS, text)).toEqual(withoutFields(text));
   });
 
   test.each<[string, string]>([
-    ['without any', '{"metadata":{"name":"p"},"spec":{}}'],
+    ['without managedFields', '{"metadata":{"name":"p"},"spec":{}}'],
     ['whose metadata come last', `{"metadata":${metadata(plainFields)}}`],
     ['with an empty list', pod('')],
-  ])('reads all of a Pod %s', (_what, text) => {
+  ])('parses the whole text of a Pod %s', (_what, text) => {
     expect(parseObject(PODS, text)).toEqual(JSON.parse(text));
   });
 
-  test('reads all of other kinds, whose keys may come in any order', () => {
+  test('parses the whole text of other kinds, whose keys may be in any order', () => {
     const text = `{"metadata":{"managedFields":[${plainFields}],"name":"c"},"data":[{"a":[{}]}],"spec":{}}`;
     expect(parseObject(CONFIG_MAPS, text)).toEqual(JSON.parse(text));
   });
@@ -72,19 +75,19 @@ describe('WatchStream', () => {
   const event = (type: string, object = pod(plainFields)): string =>
     `{"type":"${type}","object":${object}}`;
 
-  test('reports a version that is held as a bookmark, and any other with its object', () => {
+  test('reports an already cached version as a bookmark, and any other version with its object', () => {
     expect(read([event('ADDED'), event('MODIFIED')], true)).toEqual(['bookmark 7', 'bookmark 7']);
     expect(asked).toEqual(['a p u-1 7', 'a p u-1 7']);
     expect(read([event('ADDED'), event('MODIFIED')], false)).toEqual(['added 7', 'modified 7']);
     expect(read([event('ADDED')])).toEqual(['added 7']);
   });
 
-  test('never leaves out a deletion', () => {
+  test('never skips a deletion, even if its version is cached', () => {
     expect(read([event('DELETED')], true)).toEqual(['deleted 7']);
     expect(asked).toEqual([]);
   });
 
-  test('asks only where the version stands where the server writes it', () => {
+  test('checks the cache only if the metadata fields are in Go struct order', () => {
     const sorted =
       '{"apiVersion":"mezzo.dev/v1alpha1","kind":"Role","metadata":{"name":"p","resourceVersion":"7","uid":"u-1"}}';
     expect(read([event('ADDED', sorted)], true)).toEqual(['added 7']);

@@ -9,7 +9,10 @@ import { parseObject, prepare } from './objects.ts';
 import { errorOfWatchStatus } from './statusError.ts';
 import { LineSplitter } from './watchLines.ts';
 
-/** The longest line of a watch: etcd refuses objects over 1.5 MB, and JSON is a little longer. */
+/**
+ * Maximum length of a watch line. etcd rejects objects over 1.5 MB, and their JSON is somewhat
+ * longer.
+ */
 const MAX_LINE_CHARS = 16 * 1024 * 1024;
 
 /** The start of an event for an object that the server writes as a Go struct: event type, name and version. */
@@ -17,11 +20,11 @@ const HEAD =
   /^\{"type":"(?:ADDED|MODIFIED)","object":\{"kind":"\w+","apiVersion":"[^"\\]+","metadata":\{"name":"([^"\\]+)",(?:"generateName":"[^"\\]*",)?(?:"namespace":"([^"\\]+)",)?"uid":"([^"\\]+)","resourceVersion":"(\d+)"/;
 
 /**
- * Converts the bytes of a watch to events. An event whose version the caller already has (`isHeld`) is not parsed and
- * becomes a bookmark.
+ * Converts the bytes of a watch to events. An event whose version the caller already has (`isHeld`)
+ * is not parsed and becomes a bookmark.
  *
- * Errors, thrown from `push` so that they end the exchange: `gone` and the other codes of an ERROR event;
- * `unavailable` for a line that is no watch event.
+ * Errors: `gone` and the other codes of an ERROR event, and `unavailable` for a line that is not a
+ * watch event. They are thrown from `push` so that they end the exchange.
  */
 export class WatchStream<T extends KubeObject> {
   readonly #lines: LineSplitter;
@@ -105,11 +108,11 @@ export class WatchStream<T extends KubeObject> {
       if (typeof type === 'string' && typeof object === 'object' && object !== null)
         return { type, object };
     } catch {
-      // Reported below, like a line that is JSON but no event.
+      // Reported below, in the same way as valid JSON that is not an event.
     }
     throw new KubeApiError(
       'unavailable',
-      `${this.#what}: a line of the watch is no event: ${line.slice(0, 200)}`,
+      `${this.#what}: a line of the watch is not an event: ${line.slice(0, 200)}`,
     );
   }
 }

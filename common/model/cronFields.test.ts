@@ -8,7 +8,7 @@ test.each([
   ['SUN-SUN', [0]],
   ['0-SUN', [0]],
   ['SUN-TUE', [0, 1, 2]],
-])('the days of the week %s are %j', (range, weekdays) => {
+])('parses the days of the week %s as %j', (range, weekdays) => {
   const fields = readCronFields(`0 9 * * ${range}`);
   expect(fields.ok && fields.value.weekdays).toEqual(new Set(weekdays));
 });

@@ -3,15 +3,15 @@ import { ok, type Result, refuse } from './result.ts';
 
 /** The values of a schedule's five fields. */
 export interface CronFields {
-  /** Each ascending. */
+  /** Minutes and hours are sorted in ascending order. */
   readonly minutes: readonly number[];
   readonly hours: readonly number[];
   readonly months: ReadonlySet<number>;
-  /** Days of the month; undefined: any. */
+  /** Days of the month. Undefined means any day. */
   readonly days: ReadonlySet<number> | undefined;
   /** `L`: the last day of the month, whichever that is. */
   readonly lastDay: boolean;
-  /** Days of the week from 0, Sunday; undefined: any. */
+  /** Days of the week, where 0 is Sunday. Undefined means any day. */
   readonly weekdays: ReadonlySet<number> | undefined;
 }
 
@@ -108,7 +108,7 @@ function describeMistake(item: string, field: Field): string {
     : `must be *, a value from ${values}, a range such as 1-5 or a step such as */5`;
 }
 
-/** `SUN` at the end of a range from another day, where it means 7. */
+/** Matches `SUN` at the end of a range that starts on another day, where it means 7. */
 const SUNDAY_AT_END = /(?<=^(?!sun|0+-)\w+-)sun/i;
 
 /** The values of one item; undefined when cron-parser refuses it. */
@@ -123,7 +123,7 @@ function readItem(item: string, field: Field): readonly number[] | undefined {
   }
 }
 
-/** The days of each month in a leap year. */
+/** Number of days in each month of a leap year. */
 const DAYS_IN_MONTH = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
 function hasAnyDay({ days, lastDay, weekdays, months }: CronFields): boolean {

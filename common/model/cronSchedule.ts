@@ -5,21 +5,25 @@ export interface ClockStretch {
   readonly startMin: number;
   /** Exclusive. */
   readonly endMin: number;
-  /** Local time minus UTC, in this period and in the one before it. */
+  /**
+   * Local time minus UTC in this period (`offsetMin`) and in the previous period
+   * (`formerOffsetMin`).
+   */
   readonly offsetMin: number;
   readonly formerOffsetMin: number;
 }
 
-/** 29 February may be eight years away. */
+/** How far ahead to search, in minutes. The next 29 February may be eight years away. */
 const HORIZON_MIN = 9 * 366 * 24 * 60;
 
 /**
- * The first minute after `afterMin` at which a schedule fires in a time zone; undefined when there is none in nine
- * years. Both in minutes since 1970 in UTC.
+ * Returns the first minute after `afterMin` at which a schedule fires in a time zone, or undefined
+ * if there is none within nine years. Both are minutes since 1970 in UTC.
  *
- * When clocks go forward, a skipped time fires later by the length of the jump. When they go back, a repeated time fires
- * once, unless the schedule names every hour: then it means an interval.
- * Assumes: periods have no gaps between them.
+ * When clocks go forward, a skipped time fires later by the length of the jump. When they go back,
+ * a repeated time fires once, unless the schedule includes every hour, in which case it is treated
+ * as an interval.
+ * Assumes: there are no gaps between periods.
  */
 export function nextFire(
   fields: CronFields,
@@ -46,7 +50,8 @@ function fireWithin(
     const local = nextMatch(fields, from + offset, to + offset);
     return local === undefined ? undefined : local - offset;
   };
-  // Clocks went forward: the skipped times are those of the former offset, for the length of the jump.
+  // If clocks went forward, match the skipped times using the previous offset, for the length of
+  // the jump.
   const skipped = find(fromMin, Math.min(startMin + jumpMin, endMin), formerOffsetMin);
   // Clocks went back: times repeat for the length of the jump.
   const isInterval = fields.hours.length === 24;
@@ -57,7 +62,7 @@ function fireWithin(
 
 const DAY_MIN = 24 * 60;
 
-/** The first matching local minute, from `from` on and before `to`. */
+/** Returns the first matching local minute in the range [`from`, `to`). */
 function nextMatch(fields: CronFields, from: number, to: number): number | undefined {
   for (let day = Math.floor(from / DAY_MIN); day * DAY_MIN < to; day += 1) {
     if (!isDay(fields, day)) continue;
@@ -69,11 +74,11 @@ function nextMatch(fields: CronFields, from: number, to: number): number | undef
   return undefined;
 }
 
-/** The first matching minute of the day from `fromMinute` on, which may lie before the day. */
+/** Returns the first matching minute of the day at or after `fromMinute`, which may be negative. */
 function nextInDay({ hours, minutes }: CronFields, fromMinute: number): number | undefined {
   for (const hour of hours) {
     if (hour * 60 + 59 < fromMinute) continue;
-    const minute = minutes.find((one) => hour * 60 + one >= fromMinute);
+    const minute = minutes.find((candidate) => hour * 60 + candidate >= fromMinute);
     if (minute !== undefined) return hour * 60 + minute;
   }
   return undefined;

@@ -1,6 +1,6 @@
 import { invariant } from './result.ts';
 
-/** The most ranges of an index set: more would not fit in an object's status. */
+/** Maximum number of ranges in an index set. More would not fit in an object's status. */
 export const MAX_RANGES = 50_000;
 /** Largest index that can be written. */
 export const MAX_INDEX = 1_000_000;
@@ -26,8 +26,9 @@ export function encodeIndexRanges(indices: Iterable<number>): string {
 }
 
 /**
- * Parses `0-3,5` to a set. Ranges may overlap or be out of order. Skips invalid parts: others can write the status that
- * the text comes from, and that must not stop the job.
+ * Parses `0-3,5` to a set. Ranges may overlap or be out of order. Invalid parts are skipped,
+ * because other clients can write to the status that holds the text, and that must not stop the
+ * job.
  */
 export function decodeIndexRanges(text: string): ReadonlySet<number> {
   const indices = new Set<number>();

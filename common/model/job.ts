@@ -74,9 +74,9 @@ export interface JobFault {
 export interface PendingSlot {
   readonly instance: number;
   readonly generation: number;
-  /** The task is THROTTLED until then; absent: PENDING now. */
+  /** The task is THROTTLED until this time. If absent, it is PENDING immediately. */
   readonly notBeforeMs?: number;
-  /** To be written to the new Pod's annotations. */
+  /** `flaps` and `failures` are written to the new Pod's annotations. */
   readonly flaps: number;
   readonly failures: number;
 }

@@ -1,7 +1,10 @@
 import { BoundedMap } from './boundedMap.ts';
 import type { ClockStretch } from './cronSchedule.ts';
 
-/** The period without a clock change that contains a minute, counted from 1970 in UTC. */
+/**
+ * Returns the period of constant UTC offset that contains the given minute, counted from 1970 in
+ * UTC.
+ */
 export type ZoneClock = (atMin: number) => ClockStretch;
 
 /** The clock changes of a time zone, from the database of the runtime; undefined for an unknown zone. */
@@ -15,7 +18,10 @@ export function zoneClockOf(timeZone: string): ZoneClock | undefined {
   return clock;
 }
 
-/** More than there are zones; names in other letter cases count extra. */
+/**
+ * Size limit of the cache. It exceeds the number of time zones, but names that differ only in case
+ * get separate entries.
+ */
 const MAX_CLOCKS = 1_000;
 const clocks = new BoundedMap<string, ZoneClock>(MAX_CLOCKS);
 
@@ -49,7 +55,10 @@ function createClock(offsetAtMin: (atMin: number) => number): ZoneClock {
   };
 }
 
-/** Starts two days early, since a change shortly before still has effects. */
+/**
+ * Returns the periods of one year. It starts two days early, because a clock change shortly before
+ * the year still affects it.
+ */
 function stretchesOf(
   offsetAtMin: (atMin: number) => number,
   yearMin: number,
@@ -71,7 +80,7 @@ function stretchesOf(
   return [...stretches, { startMin, endMin, offsetMin, formerOffsetMin }];
 }
 
-/** The minute of a change that lies after `before` and not after `after`. */
+/** Finds the minute of a clock change in the range (`before`, `after`] by binary search. */
 function firstWith(
   offsetAtMin: (atMin: number) => number,
   offsetMin: number,

@@ -16,7 +16,10 @@ interface Cron<Spec> {
   };
 }
 
-/** The AdhocJob of a run. It belongs to the CronJob, whose collisionPolicy and history count it. */
+/**
+ * Builds the AdhocJob for a run. The CronJob owns it, and counts it for its collisionPolicy and
+ * history.
+ */
 function runOf<Spec>({ metadata, spec: { jobTemplate } }: Cron<Spec>, stamp: number) {
   const { name, namespace, uid = '' } = metadata;
   const owner = { apiVersion: API_VERSION, kind: 'CronJob', name, uid };
@@ -33,16 +36,19 @@ function runOf<Spec>({ metadata, spec: { jobTemplate } }: Cron<Spec>, stamp: num
   };
 }
 
-/** Its name ends in the minute it is due, so the API server refuses a second one. */
+/**
+ * Builds a scheduled run. Its name ends in the minute at which it is due, so the API server rejects
+ * a duplicate.
+ */
 export const scheduledRunOf = <Spec>(cron: Cron<Spec>, dueMs: number) =>
   runOf(cron, Math.floor(dueMs / 60_000));
 
-/** A run started by a person: its name ends in the time in seconds. */
+/** Builds a manually started run. Its name ends in the current time in seconds. */
 export const runByHandOf = <Spec>(cron: Cron<Spec>, nowMs: number) =>
   runOf(cron, Math.floor(nowMs / 1_000));
 
-/** What the event of a CronJob and the journal say when a run starts. */
+/** Returns the message used in the CronJob's event and in the journal when a run starts. */
 export const startedNote = (run: string, due: string): string => `started ${run} for ${due}`;
 
-/** The run that such a note is about. */
+/** Extracts the name of the run from a `startedNote` message. */
 export const runIn = (note: string): string | undefined => /^started (\S+) for /.exec(note)?.[1];

@@ -30,7 +30,7 @@ export interface PrinterColumn {
   readonly wide?: true;
 }
 
-/** Everything about a kind that is not a field of its objects. */
+/** The definition of a kind: its names, schema, printer columns and subresources. */
 export interface KindEntry {
   readonly ref: ResourceRef;
   /** Explicit, so that `kubectl get role`, `quota` and `cronjob` keep meaning the built-in kinds. */
@@ -93,18 +93,21 @@ const reason = (type: string): PrinterColumn =>
     text(
       'Reason',
       `.status.conditions[?(@.type=="${type}")].reason`,
-      `Why the condition ${type} is as it is.`,
+      `Reason of the ${type} condition.`,
     ),
   );
 const AGE = date('Age', '.metadata.creationTimestamp', 'Time since the object was created.');
 
-/** Amounts of one ledger figure, CPU and memory side by side. */
+/** Returns a CPU column and a memory column for one map of amounts. */
 const amounts = (title: string, path: string, what: string): readonly PrinterColumn[] => [
   text(`${title} CPU`, `${path}.cpus`, `CPUs ${what}.`),
   text(`${title} Mem`, `${path}.mem`, `Memory ${what}.`),
 ];
 
-/** The kinds of Mezzo, in the order documents list them. CRDs, references and tests are made from this table. */
+/**
+ * Mezzo's kinds, in the order that the documentation lists them. CRDs, reference pages and tests
+ * are generated from this table.
+ */
 export const KIND_TABLE = [
   {
     ref: ROLES,
@@ -117,8 +120,8 @@ export const KIND_TABLE = [
       decimal('Weight', '.spec.weight', 'Weight among the siblings of the role.'),
       text('Share', '.status.dominantShare', 'Dominant share of the cluster the role holds.'),
       ...amounts('Allocated', '.status.allocated', 'allocated to tasks of the role and below'),
-      ...amounts('Used', '.status.used', 'those tasks really use'),
-      ...amounts('Offered', '.status.offered', 'in offers that are not answered yet').map(wide),
+      ...amounts('Used', '.status.used', 'actually used by tasks of the role and below'),
+      ...amounts('Offered', '.status.offered', 'in outstanding offers').map(wide),
       ...amounts('Reserved', '.status.reserved', 'reserved to the role and below').map(wide),
       ...amounts('Guaranteed', '.status.guaranteed', 'kept for the role').map(wide),
       ...amounts('Limit', '.status.limit', 'the role may hold at most').map(wide),
@@ -134,7 +137,7 @@ export const KIND_TABLE = [
     schema: Quota,
     selectableFields: ['.spec.role'],
     columns: [
-      text('Role', '.spec.role', 'Path of the role the quota binds.'),
+      text('Role', '.spec.role', 'Path of the role that the quota applies to.'),
       ...amounts('Limit', '.spec.limits', 'the role may hold at most'),
       ...amounts('Consumed', '.status.consumed', 'counted against the quota'),
       ...amounts('Guarantee', '.spec.guarantees', 'kept for the role').map(wide),
@@ -143,7 +146,7 @@ export const KIND_TABLE = [
       text(
         'OverCommitted',
         '.status.conditions[?(@.type=="OverCommitted")].status',
-        'True while more is consumed than the limit, or guaranteed than the agents can hold.',
+        'True while consumption exceeds the limit, or guarantees exceed the capacity of the agents.',
       ),
       reason('Ready'),
       AGE,
@@ -161,9 +164,13 @@ export const KIND_TABLE = [
       text('Mem', '.spec.resources.mem', 'Memory reserved on each agent.'),
       count('Agents', '.status.wanted', 'Requested agents.'),
       count('Bound', '.status.boundCount', 'Agents the reservation is bound on.'),
-      ...amounts('Allocated', '.status.allocated', 'of it that tasks hold, on all agents'),
+      ...amounts(
+        'Allocated',
+        '.status.allocated',
+        'allocated to tasks from the reservation, on all agents',
+      ),
       wide(text('Agent', '.spec.agent', 'The one agent the reservation names.')),
-      wide(text('Principal', '.spec.principal', 'Who made the reservation.')),
+      wide(text('Principal', '.spec.principal', 'Principal that created the reservation.')),
       wide(text('Expires', '.status.expiresAt', 'When the reservation expires.')),
       condition('Ready'),
       reason('Ready'),
@@ -267,7 +274,7 @@ export const KIND_TABLE = [
     columns: [
       text('Mode', '.spec.mode', 'Shared with other Pods, or dedicated to Mezzo.'),
       flag('Frozen', '.spec.freeze', 'True while nothing new is placed here.'),
-      ...amounts('Capacity', '.status.capacity', 'Mezzo may give out here'),
+      ...amounts('Capacity', '.status.capacity', 'that Mezzo may offer on this agent'),
       ...amounts('Allocated', '.status.allocated', 'allocated to tasks here'),
       count('Tasks', '.status.tasks', 'Live tasks here.'),
       wide(count('Revocable mCPU', '.status.revocable.cpuMillis', 'Milli-CPUs that may be lent.')),
@@ -275,7 +282,7 @@ export const KIND_TABLE = [
         text(
           'Lending',
           '.status.conditions[?(@.type=="Lending")].reason',
-          'IdleCpu while CPU is lent, or why not.',
+          'IdleCpu while CPU is lent; otherwise the reason why it is not.',
         ),
       ),
       wide(text('CPU model', '.status.hardware.cpu.model', 'Model of the CPU.')),

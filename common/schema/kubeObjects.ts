@@ -25,7 +25,10 @@ export interface Probe {
   readonly successThreshold?: number;
 }
 
-/** Devices that a Pod gets by a ResourceClaim, or by one of its own that is made from a template. */
+/**
+ * A Pod's reference to devices, either through an existing ResourceClaim or through a claim created
+ * from a template.
+ */
 export interface PodResourceClaim {
   readonly name: string;
   readonly resourceClaimName?: string;
@@ -79,7 +82,7 @@ export interface PodVolume {
     }[];
   };
   readonly ephemeral?: {
-    /** As people wrote it: the API server validates it only with the Pod. */
+    /** Unvalidated user input: the API server validates it only when the Pod is created. */
     readonly volumeClaimTemplate?: { readonly spec?: { readonly storageClassName?: string } };
   };
 }
@@ -138,13 +141,16 @@ export interface ContainerStatus {
   readonly restartCount?: number;
   readonly state?: ContainerState;
   readonly lastState?: ContainerState;
-  /** What the kubelet has reserved for it. */
+  /** Resources that the kubelet has reserved for the container. */
   readonly allocatedResources?: { readonly [name: string]: string };
-  /** What it has now, which differs from its spec while it is resized. */
+  /** The container's current resources, which differ from its spec during a resize. */
   readonly resources?: ResourceRequirements;
   /** `containerd://…`. */
   readonly containerID?: string;
-  /** With its repository and digest, if it was fetched: `docker.io/library/busybox@sha256:…`. */
+  /**
+   * Includes the repository and digest if the image was pulled:
+   * `docker.io/library/busybox@sha256:…`.
+   */
   readonly imageID?: string;
 }
 
@@ -154,7 +160,7 @@ export interface Pod extends KubeObject {
     readonly containers: readonly Container[];
     readonly initContainers?: readonly Container[];
     readonly overhead?: { readonly [name: string]: string };
-    /** Of the Pod as a whole. */
+    /** Pod-level resources. */
     readonly resources?: ResourceRequirements;
     readonly restartPolicy?: string;
     readonly terminationGracePeriodSeconds?: number;
@@ -170,7 +176,7 @@ export interface Pod extends KubeObject {
     readonly subdomain?: string;
     readonly resourceClaims?: readonly PodResourceClaim[];
     readonly hostUsers?: boolean;
-    /** Set only where the API server knows groups of Pods that are scheduled together. */
+    /** Set only if the API server supports groups of Pods that are scheduled together. */
     readonly schedulingGroup?: object;
     readonly dnsConfig?: {
       readonly nameservers?: readonly string[];
@@ -198,7 +204,7 @@ export interface Pod extends KubeObject {
     /** Generation of the spec that the kubelet has observed. */
     readonly observedGeneration?: number;
     readonly startTime?: string;
-    /** Of the Pod as a whole, as of a container. */
+    /** Pod-level equivalents of the same fields in `ContainerStatus`. */
     readonly allocatedResources?: { readonly [name: string]: string };
     readonly resources?: ResourceRequirements;
     readonly conditions?: readonly {
@@ -213,7 +219,10 @@ export interface Pod extends KubeObject {
   };
 }
 
-/** The fields of a Kubernetes PodTemplateSpec that Mezzo reads; an object has the others too. */
+/**
+ * The fields of a Kubernetes PodTemplateSpec that Mezzo reads. Real objects also have the other
+ * fields.
+ */
 export interface PodTemplateSpec {
   readonly metadata?: {
     readonly labels?: { readonly [label: string]: string };
@@ -232,7 +241,7 @@ export interface Service extends KubeObject {
       readonly targetPort?: number | string;
       readonly protocol?: string;
     }[];
-    /** `None`: it has no address of its own, and its name resolves to each Pod. */
+    /** `None` means a headless Service: it has no address, and its name resolves to each Pod. */
     readonly clusterIP?: string;
   };
 }
@@ -270,7 +279,7 @@ export interface PersistentVolume extends KubeObject {
   };
 }
 
-/** What storage drivers can do on a node. */
+/** The capabilities of the storage drivers on a node. */
 export interface CsiNode extends KubeObject {
   readonly spec: {
     readonly drivers?: readonly {
@@ -339,7 +348,7 @@ export interface DeviceClass extends KubeObject {
   };
 }
 
-/** Where a device can be used; without any of these fields: nowhere. */
+/** The nodes on which a device can be used. If none of these fields is set, no node can use it. */
 export interface DevicePlace {
   readonly nodeName?: string;
   readonly nodeSelector?: NodeSelector;

@@ -1,6 +1,9 @@
-/** What limits the CPU that a node lends, or why it lends none, in the words of its agent and its actuator. */
+/**
+ * Reason codes, reported by the node agent and its actuator, for why a node's CPU lending is
+ * limited or off.
+ */
 const LENDING_LIMITS = [
-  // The estimator of the node agent.
+  // Reported by the node agent's estimator.
   'noData',
   'staleData',
   'missedSample',
@@ -11,7 +14,7 @@ const LENDING_LIMITS = [
   'growth',
   'pressure',
   'actuator',
-  // The actuator, where there is one.
+  // Reported by the actuator, if the node has one.
   'noActuator',
   'noCgroups',
   'notBestEffort',
@@ -22,7 +25,7 @@ const LENDING_LIMITS = [
   'memoryShort',
   'ownersNeedCpu',
   'stopped',
-  // A node whose actuator was removed.
+  // Reported for a node whose actuator was removed.
   'limitsLeft',
 ] as const;
 
@@ -30,5 +33,5 @@ export type LendingLimit = (typeof LENDING_LIMITS)[number];
 
 const KNOWN: ReadonlySet<string> = new Set(LENDING_LIMITS);
 
-/** False for a word of a newer version. */
+/** Returns false for a reason code that only a newer version knows. */
 export const isLendingLimit = (text: string): text is LendingLimit => KNOWN.has(text);

@@ -38,7 +38,10 @@ export function parseQuantity(name: string, text: string | number): number | und
   return known.get(text);
 }
 
-/** A cluster has few distinct quantities, and every cycle reads them all again. */
+/**
+ * Size limit of the parse cache. A cluster has few distinct quantities, and every cycle parses them
+ * all again.
+ */
 const MAX_PARSED = 10_000;
 const parsedBytes = new Map<string | number, number | undefined>();
 const parsedThousandths = new Map<string | number, number | undefined>();
@@ -53,7 +56,10 @@ function parse(name: string, text: string | number): number | undefined {
   return Number.isSafeInteger(rounded) ? rounded : undefined;
 }
 
-/** A plain count, such as Pods or units of an extended resource: the API server writes 1000 as `1k`. */
+/**
+ * Parses a plain count, such as a number of Pods or units of an extended resource. The API server
+ * writes 1000 as `1k`.
+ */
 export function parseCount(text: string | undefined): number | undefined {
   const thousandths = text === undefined ? undefined : parseQuantity('', text);
   return thousandths === undefined ? undefined : thousandths / 1000;
@@ -69,7 +75,10 @@ export function formatQuantity(name: string, amount: number): string {
   return String(amount);
 }
 
-/** Amounts of a Mezzo object (`cpus`, `mem`, …); malformed ones, which the API server refuses, count as zero. */
+/**
+ * Parses the amounts of a Mezzo object (`cpus`, `mem`, …). Malformed amounts, which the API server
+ * rejects, count as zero.
+ */
 export function parseResources(
   amounts: { readonly [name: string]: string | number } | undefined,
 ): Resources {
@@ -86,7 +95,7 @@ export function formatResources(of: Resources): { [name: string]: string } {
   return formatted;
 }
 
-/** Kubernetes writes `cpu`, `memory`, `ephemeral-storage`, `nvidia.com/gpu`; Mesos, and so Mezzo, `cpus`, `mem`, `disk`, `gpus`. */
+/** Maps Kubernetes resource names to the names that Mesos and Mezzo use. */
 const FROM_KUBE: { readonly [name: string]: string } = {
   cpu: 'cpus',
   memory: 'mem',
@@ -97,7 +106,7 @@ const TO_KUBE: { readonly [name: string]: string } = Object.fromEntries(
   Object.entries(FROM_KUBE).map(([kube, mezzo]) => [mezzo, kube]),
 );
 
-/** Amounts are parts of immutable objects, which every cycle reads again. */
+/** Cache of parsed amounts. They belong to immutable objects, which every cycle reads again. */
 const readFromKube = new WeakMap<object, Resources>();
 
 export function resourcesFromKube(

@@ -2,19 +2,25 @@ import type { z } from 'zod';
 import type { KubeObject, ResourceRef } from '../ports/kubeApi.ts';
 import { KIND_TABLE, type KindEntry } from './kindTable.ts';
 
-/** Parts of objects that were found valid: most writes change status or metadata and keep the spec. */
+/**
+ * Cache of specs and statuses that passed validation. Most writes change only the status or
+ * metadata and reuse the spec.
+ */
 const accepted = new WeakSet<object>();
 
-/** Which half of an object is wrong, and how; `message` begins with the path of the field. */
+/**
+ * A validation error in an object's `spec` or `status`. `message` begins with the path of the
+ * field.
+ */
 export interface SchemaFault {
   readonly part: 'spec' | 'status';
   readonly message: string;
 }
 
 /**
- * The first fault in `spec` or `status` against this version's schema of the kind; undefined without one. An unknown field
- * is no fault: a newer version may have added it.
- * Does not: check the rules that only the API server evaluates (CEL).
+ * Validates `spec` and `status` against this version's schema, and returns the first error or
+ * undefined. Unknown fields are allowed, because a newer version may have added them.
+ * Does not: check the CEL rules, which only the API server evaluates.
  */
 export function schemaFaultOf(entry: KindEntry, object: KubeObject): SchemaFault | undefined {
   const { spec, status } = object as { spec?: object; status?: object };
@@ -36,8 +42,8 @@ function faultOfPart(
   return undefined;
 }
 
-/** The table's row of a kind; undefined for kinds that are not Mezzo's. */
+/** Returns the `KIND_TABLE` entry of a kind, or undefined if it is not a Mezzo kind. */
 export function kindEntryOf(ref: ResourceRef): KindEntry | undefined {
   const entries: readonly KindEntry[] = KIND_TABLE;
-  return entries.find((one) => one.ref.group === ref.group && one.ref.plural === ref.plural);
+  return entries.find((entry) => entry.ref.group === ref.group && entry.ref.plural === ref.plural);
 }

@@ -29,20 +29,20 @@ afterAll(() => {
 const post = (path: string, signal = AbortSignal.timeout(10_000)) =>
   createHttpWebhook().post(`${root}${path}`, { job: 'shop' }, signal);
 
-test('a question is sent as JSON, and its answer comes back', async () => {
+test('posts the request as JSON and returns the response', async () => {
   expect(await post('/gate')).toEqual({ status: 200, body: '{"allowed":true}' });
   expect(asked.at(-1)).toBe('POST /gate {"job":"shop"}');
 });
 
-test('a redirect is an answer, and is not followed', async () => {
+test('returns a redirect as the response without following it', async () => {
   expect(await post('/moved')).toMatchObject({ status: 302 });
   expect(asked.at(-1)).toMatch(/^POST \/moved/);
 });
 
-test('no more than the start of a long answer is read', async () => {
+test('truncates a long response', async () => {
   expect((await post('/long')).body).toHaveLength(65_536);
 });
 
-test('an aborted question fails', async () => {
+test('rejects when the request is aborted', async () => {
   await expect(post('/silent', AbortSignal.timeout(50))).rejects.toThrow();
 });

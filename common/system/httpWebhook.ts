@@ -1,6 +1,6 @@
 import type { Webhook } from '../ports/webhook.ts';
 
-/** Longer answers are cut off. */
+/** Maximum length of a response. Longer responses are truncated. */
 const MAX_CHARS = 65_536;
 
 export function createHttpWebhook(): Webhook {
@@ -8,7 +8,8 @@ export function createHttpWebhook(): Webhook {
     async post(url, body, signal) {
       const response = await fetch(url, {
         method: 'POST',
-        // An allowed address may redirect to one that is not allowed.
+        // Do not follow redirects, because an allowed address could redirect to a forbidden
+        // address.
         redirect: 'manual',
         credentials: 'omit',
         headers: { 'content-type': 'application/json' },

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 
 /**
- * The version of this release: that of the nearest package.json with a version. The image and the
- * npm package have one too; the workspaces of a checkout have no version.
+ * Returns the version of this release from the nearest package.json that has one. The image and the
+ * npm package contain such a file. The workspaces of a checkout have no version.
  */
 export function programVersion(): string {
   for (let manifest = new URL('package.json', import.meta.url); ; ) {

@@ -3,17 +3,20 @@ export class Semaphore {
   readonly #queue: Turns;
   #free: number;
 
-  /** `mostWaiting`: further callers are refused; default: no limit. */
-  constructor(limit: number, mostWaiting = Number.POSITIVE_INFINITY) {
+  /** Callers beyond `maxWaiting` are rejected. By default the queue is unlimited. */
+  constructor(limit: number, maxWaiting = Number.POSITIVE_INFINITY) {
     this.#free = limit;
-    this.#queue = new Turns(mostWaiting);
+    this.#queue = new Turns(maxWaiting);
   }
 
   get waiting(): number {
     return this.#queue.length;
   }
 
-  /** Resolves with the function that releases the place; rejects with the reason of the signal if aborted first. */
+  /**
+   * Resolves with a function that releases the permit. Rejects with the signal's reason if it is
+   * aborted first.
+   */
   async acquire(signal?: AbortSignal): Promise<() => void> {
     if (this.#free > 0) this.#free -= 1;
     else await this.#queue.wait(signal);
@@ -29,10 +32,10 @@ export class Semaphore {
 /** A FIFO queue of waiting callers. */
 export class Turns {
   readonly #waiting: (() => void)[] = [];
-  readonly #most: number;
+  readonly #maxLength: number;
 
-  constructor(most: number) {
-    this.#most = most;
+  constructor(maxLength: number) {
+    this.#maxLength = maxLength;
   }
 
   get length(): number {
@@ -42,8 +45,8 @@ export class Turns {
   /** Resolves when it is the caller's turn; rejects with the reason of the signal if aborted first. */
   wait(signal?: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
-      if (this.#waiting.length >= this.#most) {
-        reject(new Error(`${this.#most} callers wait for their turn already`));
+      if (this.#waiting.length >= this.#maxLength) {
+        reject(new Error(`${this.#maxLength} callers are already waiting`));
         return;
       }
       if (signal?.aborted === true) {

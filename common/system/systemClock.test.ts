@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { createSystemClock, type TimerFunctions } from './systemClock.ts';
 
-/** Holds timers until `fireNext`, and refuses delays Node would cut to 1 ms. */
+/** Fake timers that fire only on `fireNext`, and reject delays that Node would truncate to 1 ms. */
 class HandTimers implements TimerFunctions {
   readonly pending: { fire: () => void; delayMs: number }[] = [];
   atMs = 0.7;
@@ -26,7 +26,7 @@ class HandTimers implements TimerFunctions {
 const YEAR_MS = 365 * 86_400_000;
 
 describe('createSystemClock', () => {
-  test('a delay of a year is waited in pieces Node can hold and fires once', () => {
+  test('splits a one-year delay into timers that Node supports, and fires once', () => {
     const timers = new HandTimers();
     let fired = 0;
     createSystemClock(timers).setTimer(YEAR_MS, () => {
@@ -43,7 +43,7 @@ describe('createSystemClock', () => {
     expect(waitedMs).toBe(YEAR_MS);
   });
 
-  test('cancelling between two pieces stops the rest', () => {
+  test('cancelling a long delay between two of its timers prevents it from firing', () => {
     const timers = new HandTimers();
     let fired = 0;
     const cancel = createSystemClock(timers).setTimer(YEAR_MS, () => {
@@ -55,7 +55,7 @@ describe('createSystemClock', () => {
     expect(fired).toBe(0);
   });
 
-  test('a timer that Node fires early waits for the rest', () => {
+  test('waits for the remaining time when Node fires a timer early', () => {
     const timers = new HandTimers();
     let firedAtMs = 0;
     const clock = createSystemClock(timers);

@@ -1,6 +1,9 @@
 import type { CancelTimer, Clock } from '../ports/clock.ts';
 
-/** The longest delay Node's timers hold; a longer one fires after 1 ms. Source: Node.js `timers` documentation. */
+/**
+ * Maximum delay that Node's timers support. A longer delay fires after 1 ms.
+ * Source: Node.js `timers` documentation.
+ */
 const MAX_DELAY_MS = 2 ** 31 - 1;
 
 /** The part of Node's timers that the clock uses; tests pass their own. */
@@ -18,8 +21,9 @@ const nodeTimers: TimerFunctions = {
 };
 
 /**
- * The machine's clock and Node's timers. Splits delays that are too long for Node. Also waits for the rest when a timer
- * fires early, since Node counts from its last whole millisecond.
+ * Creates a clock from the system time and Node's timers. It splits delays that are too long for
+ * Node. It also waits for the remaining time if a timer fires early, which happens because Node
+ * counts from the last whole millisecond.
  */
 export function createSystemClock(timers: TimerFunctions = nodeTimers): Clock {
   const setTimer = (delayMs: number, fire: () => void): CancelTimer => {

@@ -6,15 +6,15 @@ import { until } from '../../test/support/apiHarness.ts';
 import { ConsoleHarness, type Person } from '../../test/support/consoleHarness.ts';
 import type { OfferReasons, Overview, Snapshot, TaskDetails, TasksPage, Waste } from '../wire.ts';
 
-// Pages, the console, an operator and an API server, over real sockets.
+// Tests the console with an operator and an API server, over real sockets.
 
 let all: ConsoleHarness;
 let admin: Person;
 /** `shop/web-HASH-0-0`. */
 let shopTask: string;
-/** Whose tokens have expired. */
+/** Users whose tokens have expired. */
 const expired = new Set<string>();
-/** What everybody but `admin` and `owner` may do. */
+/** Permissions of all users other than `admin` and `owner`. */
 const MAY = new Set(['list pods in shop', 'list servicejobs in shop', 'get servicejobs in shop']);
 
 const job = (namespace: string, name: string): void => {
@@ -50,23 +50,23 @@ afterAll(() => all.stop());
 const keysOf = ({ tables }: Snapshot) =>
   Object.values(tables).flatMap(({ rows }) => rows.map(([key]) => key));
 
-test('a person is who the API server says', async () => {
+test('authenticates users with the API server and rejects invalid tokens', async () => {
   expect(admin.session).toMatchObject({ user: 'admin', groups: ['people'], cluster: 'hand' });
   await expect(all.login({ token: 'bad' })).rejects.toThrow(/does not accept this token/);
-  await expect(all.login({ token: 'two words' })).rejects.toThrow(/no token/);
+  await expect(all.login({ token: 'two words' })).rejects.toThrow(/not a token/);
   expect((await all.fetch('session')).status).toBe(401);
   const byProxy = await all.fetch('session', { headers: { authorization: 'Bearer ana' } });
   expect(await byProxy.json()).toMatchObject({ user: 'ana' });
 });
 
-test('a login link counts once, and acts as the user of the kubeconfig', async () => {
+test('a login link works only once, and logs in as the kubeconfig user', async () => {
   const { code } = all;
   expect((await all.login({ code })).session.user).toBe('owner');
   await expect(all.login({ code })).rejects.toThrow(/each link logs in once/);
   expect(all.code).not.toBe(code);
 });
 
-test('who logs out is out, with all that runs for them', async () => {
+test('logging out ends the session and closes its streams', async () => {
   const ana = await all.login({ token: 'ana' });
   const { position } = await ana.get<Snapshot>('snapshot?of=jobs');
   const stream = ana.follow(`live?of=jobs&since=${position}`);
@@ -76,7 +76,7 @@ test('who logs out is out, with all that runs for them', async () => {
   expect((await ana.fetch('session')).status).toBe(401);
 });
 
-test('when a token expires, its session ends with all that runs for it', async () => {
+test('an expired token ends the session and closes its streams', async () => {
   const ben = await all.login({ token: 'ben' });
   const { position } = await ben.get<Snapshot>('snapshot?of=jobs');
   const stream = ben.follow(`live?of=jobs&since=${position}`);
@@ -99,7 +99,7 @@ test('every reply, errors included, forbids scripts and frames of other sites', 
   }
 });
 
-test('writes come from the own pages only', async () => {
+test("rejects writes that do not come from the console's own pages", async () => {
   for (const site of ['cross-site', 'same-site', 'none']) {
     const headers = { 'sec-fetch-site': site };
     expect((await admin.fetch('session', { method: 'DELETE', headers })).status).toBe(403);
@@ -107,7 +107,7 @@ test('writes come from the own pages only', async () => {
   expect((await admin.fetch('session')).status).toBe(200);
 });
 
-test('each sees what they may list, and which right is missing', async () => {
+test('users see only the rows they may list, and are told which permissions they lack', async () => {
   const whole = await admin.get<Snapshot>('snapshot?of=roles,jobs,agents');
   expect(keysOf(whole)).toEqual(
     expect.arrayContaining(['eng', 'ServiceJob/ml/train', 'ServiceJob/shop/web', 'node-1']),
@@ -126,7 +126,7 @@ test('each sees what they may list, and which right is missing', async () => {
   expect((await ana.fetch('history?of=cluster')).status).toBe(403);
 });
 
-test('a page gets its changes, and resumes after a break', async () => {
+test('a page receives the changes its user may see, and resumes after a disconnect', async () => {
   const ana = await all.login({ token: 'ana' });
   const { position } = await ana.get<Snapshot>('snapshot?of=jobs');
   const first = ana.follow(`live?of=jobs&since=${position}`);
@@ -144,18 +144,18 @@ test('a page gets its changes, and resumes after a break', async () => {
   expect(second.of('reset')).toEqual([]);
 });
 
-test('a page that was away for too long, or is of another time, begins anew', async () => {
+test('sends a reset to a page whose position comes from another console process', async () => {
   const stream = admin.follow('live?of=jobs&since=other-1-abc');
   await until('the end of the stream', () => stream.ended);
   expect(stream.of('reset')).toHaveLength(1);
 });
 
-test('what nobody has measured is not called waste', async () => {
+test('unmeasured usage is not reported as waste', async () => {
   const waste = await admin.get<Waste>('waste?days=7');
   expect(waste).toEqual({ jobs: { rows: [], unused: 0 }, roles: { rows: [], unused: 0 } });
 });
 
-test('the overview has sums and is short', async () => {
+test('the overview contains totals and stays under 20 KiB', async () => {
   const overview = await admin.get<Overview>('overview');
   expect(overview).toMatchObject({ state: { operator: 'live' }, isWhole: true, events: null });
   expect(overview.capacity[0]).toMatchObject({ resource: 'cpus', total: 8_000 });
@@ -163,7 +163,7 @@ test('the overview has sums and is short', async () => {
   expect(JSON.stringify(overview).length).toBeLessThan(20_480);
 });
 
-test('a task has its row, and a sentence where there is none', async () => {
+test('returns the row and attempts of a task, or an error for an unknown task', async () => {
   const task = await admin.get<TaskDetails>(`task/${shopTask}`);
   expect(task).toMatchObject({ row: { state: 'RUNNING', agent: expect.any(String) } });
   expect(task.attempts).toMatchObject([{ task: shopTask, generation: 0 }]);
@@ -171,7 +171,7 @@ test('a task has its row, and a sentence where there is none', async () => {
   expect(await unknown.json()).toEqual({ error: expect.stringMatching(/^there is no task/) });
 });
 
-test('who may read a framework can read why it gets no offers', async () => {
+test('only users who may read a framework can see why it gets no offers', async () => {
   const path = 'why-no-offers?framework=mezzo-jobs';
   const { connected, roles } = await admin.get<OfferReasons>(path);
   expect({ connected, roles: roles.map(({ role }) => role) }).toEqual({
@@ -197,13 +197,13 @@ test('shows the use of a task by the uid of its Pod', async () => {
   expect((await admin.fetch('usage?pod=..')).status).toBe(400);
 });
 
-test('without a journal the activity says how to get one', async () => {
+test('without a journal, the activity route explains how to enable one', async () => {
   const response = await admin.fetch('activity?limit=5');
   expect(response.status).toBe(404);
   expect(await response.json()).toEqual({ error: expect.stringMatching(/journal\.store/) });
 });
 
-test('objects are read and written with the rights of the person', async () => {
+test("reads and writes objects with the user's permissions", async () => {
   const path = 'kube/apis/mezzo.dev/v1alpha1/namespaces/shop/servicejobs/web';
   const ana = await all.login({ token: 'ana' });
   expect(await ana.get(path)).toMatchObject({ metadata: { name: 'web' } });
@@ -223,10 +223,10 @@ test('objects are read and written with the rights of the person', async () => {
   expect(all.front.seen).toContain(
     `ana: PATCH /apis/mezzo.dev/v1alpha1/namespaces/shop/servicejobs/web`,
   );
-  expect(all.front.seen.filter((one) => one.includes('secrets'))).toEqual([]);
+  expect(all.front.seen.filter((line) => line.includes('secrets'))).toEqual([]);
 });
 
-test('logs of several Pods come in one stream', async () => {
+test('merges the logs of several Pods into one stream', async () => {
   const stream = admin.follow('logs?pod=shop/web-0-0&pod=shop/none&tail=5');
   await stream.until('pod', ({ pod, state }) => pod === 'shop/web-0-0' && state === 'ended');
   await stream.until('pod', ({ pod, state }) => pod === 'shop/none' && state === 'refused');
@@ -248,7 +248,7 @@ test.each([
   ['waste?days=3', /days must be one of 1, 7/],
   ['logs', /choose 1 to 20 Pods/],
   ['logs?pod=..%2Fnodes', /must be NAMESPACE\/NAME/],
-])('%s is refused with what is allowed', async (path, said) => {
+])('rejects %s with 400 and lists the allowed values', async (path, said) => {
   const response = await admin.fetch(path);
   expect(response.status).toBe(400);
   expect(await response.json()).toEqual({ error: expect.stringMatching(said) });

@@ -40,13 +40,13 @@ export interface ConsoleOptions {
   readonly ids: IdSource;
   readonly cluster: Cluster & Upgrades;
   readonly operator: OperatorClientOptions;
-  /** Absent: charts have only what the console measures itself. */
+  /** If absent, charts show only the console's own measurements. */
   readonly prometheus?: Prometheus | undefined;
   readonly version?: string | undefined;
   readonly assets: ReturnType<typeof readAssets>;
   readonly clusterName: string;
   readonly allowsActions: boolean;
-  /** Publishes the code for a login without a token; absent: a token is needed. */
+  /** Publishes the one-time login code. If absent, users must log in with a token. */
   readonly publishCode?: ((code: string) => void) | undefined;
 }
 
@@ -55,7 +55,7 @@ export interface Console {
   readonly stop: () => void;
 }
 
-/** The console's server without its sockets: its data and its routes. */
+/** Creates the console's state and routes, without listening on a socket. */
 export function createConsole(options: ConsoleOptions): Console {
   const { clock, log, ids, cluster, publishCode } = options;
   const operator = new OperatorClient(options.operator);

@@ -3,7 +3,7 @@ import { parseFlags, USAGE } from './flags.ts';
 
 const URL_FLAG = ['--operator-url', 'http://127.0.0.1:8080'];
 
-test('an address of the operator is enough', () => {
+test('only --operator-url is required', () => {
   expect(parseFlags(URL_FLAG, {})).toMatchObject({
     ok: true,
     value: { httpHost: '127.0.0.1', httpPort: 8090, readOnly: false, logLevel: 'info' },
@@ -24,10 +24,10 @@ test.each<[string, readonly string[], RegExp]>([
     [...URL_FLAG, '--http-host', '0.0.0.0', '--login-code-file', '/tmp/x'],
     /use 127\.0\.0\.1/,
   ],
-])('%s is refused with what is allowed', (_what, argv, said) => {
+])('rejects %s and states the allowed values', (_what, argv, said) => {
   expect(parseFlags(argv, {})).toEqual({ ok: false, refusal: expect.stringMatching(said) });
 });
 
-test('the help names every flag', () => {
+test('--help returns the usage text', () => {
   expect(parseFlags(['--help'], {})).toEqual({ ok: false, refusal: USAGE });
 });

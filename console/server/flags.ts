@@ -34,13 +34,13 @@ export const USAGE = `usage: console --operator-url URL [flags]     serve Mezzo'
   --prometheus-url URL          Prometheus with the metrics of Mezzo, such as http://prometheus.monitoring:9090: charts then reach back
                                 for a month (default: what the console has measured since its start)
   --kubeconfig PATH             cluster whose API server people log in to (default: the Pod's own, then ~/.kube/config);
-                                the rights of its user are used only with --login-code-file
+                                the credentials of its user are used only with --login-code-file
   --http-port N                 port of the pages, /livez and /readyz (default 8090)
   --http-host ADDRESS           address to listen on (default 127.0.0.1; in a Pod all)
   --tls-dir PATH                serve TLS; tls.crt and tls.key there are reloaded when they change
   --pages PATH                  folder of the built pages (default: beside this program)
   --cluster-name NAME           name of the cluster on the pages (default: its name in the kubeconfig)
-  --read-only                   disable all changes in the console, whatever people may do with kubectl
+  --read-only                   disable all changes in the console, regardless of user permissions
   --login-code-file PATH        write a one-time login code to this file, for a login as the user of the kubeconfig; for local
                                 clusters, on a loopback address only
   --log-level LEVEL             trace, debug, info, warn, error (default $LOG_LEVEL or info)

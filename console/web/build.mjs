@@ -4,12 +4,13 @@ import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
 
-// JavaScript: the Node that installs Mezzo from a git URL may be too old for TypeScript.
+// Written in JavaScript, because the Node that installs Mezzo from a git URL may be too old for
+// TypeScript.
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
 const PAGES_DIR = join(HERE, 'dist');
 
-/** Limits of the compressed size: of the files that a first visit loads, and of all. */
+/** Compressed size budgets: for the files loaded on a first visit, and for all files. */
 const FIRST_LOAD_BYTES = 90 * 1024;
 const TOTAL_BYTES = 200 * 1024;
 

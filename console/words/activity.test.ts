@@ -29,13 +29,13 @@ test.each([
   expect(activityShown({ kind, status })).toEqual({ mark, label });
 });
 
-test('what a person wrote says with what', () => {
+test('the message of a manual change names the tool that made it', () => {
   expect(activityWhy(ENTRY)).toBe('');
   const written = { message: 'changed template: fix for #4411', details: { by: 'kubectl-edit' } };
   expect(activityWhy(written)).toBe('changed template: fix for #4411 (by kubectl-edit)');
 });
 
-test('an entry leads to what it is about', () => {
+test('an activity entry links to its job, task or role', () => {
   expect(activityAbout(ENTRY).path).toBe('jobs/ServiceJob/shop/checkout');
   const task = { ...ENTRY, kind: 'task', details: { pod: 'checkout-1f3a-1-2' } };
   expect(activityAbout(task).path).toBe('tasks/shop/checkout-1f3a-1-2');

@@ -3,7 +3,7 @@ import { capital } from './capital.ts';
 import { jobName } from './jobKey.ts';
 import { type Shown, taskShown } from './states.ts';
 
-/** Marks for reasons of events; the first match counts. */
+/** Maps event reasons to marks; the first match wins. */
 const MARKS: readonly (readonly [RegExp, Mark])[] = [
   [/lost|away|unreachable|silent/i, 'lost'],
   [/preempt|revok|kill|drain|abort|pause/i, 'stopping'],
@@ -31,8 +31,8 @@ export function activityShown({ kind, status }: Pick<ActivityEntry, 'kind' | 'st
 }
 
 /**
- * Message of an entry; for a change by a person, also the name under which it was written: that of the person for changes in
- * the console, else that of a program such as kubectl.
+ * Returns the message of an entry. For a manual change it appends the author: the user's name for
+ * changes made in the console, otherwise the name of the program, such as kubectl.
  */
 export function activityWhy({
   message,
@@ -47,7 +47,10 @@ interface About {
   readonly path: string | undefined;
 }
 
-/** Labels and links for roles and quotas: their entries have only the name of the object, not the path. */
+/**
+ * Link paths by object kind. Roles and quotas link to the list, because their entries have only the
+ * object's name, not the role path.
+ */
 const OBJECTS: { readonly [object: string]: (entry: ActivityEntry) => string } = {
   Role: () => 'roles',
   Quota: () => 'roles',

@@ -23,7 +23,7 @@ function unitFor(resource: string, largest: number): Unit {
 
 const inUnit = (amount: number, unit: Unit): string => numberText(amount / unit.size);
 
-/** `0.5`, `610 GiB`. */
+/** Formats an amount: `0.5`, `610 GiB`. */
 export function amountText(resource: string, amount: number): string {
   const unit = unitFor(resource, amount);
   return unit.name === '' || amount === 0
@@ -31,7 +31,7 @@ export function amountText(resource: string, amount: number): string {
     : `${inUnit(amount, unit)} ${unit.name}`;
 }
 
-/** `148 of 480`, `610 of 960 GiB`, `not measured, of 480`. */
+/** Formats an amount and its total: `148 of 480`, `610 of 960 GiB`, `not measured, of 480`. */
 export function partText(resource: string, part: number | undefined, whole: number): string {
   const unit = unitFor(resource, whole);
   const total = unit.name === '' ? inUnit(whole, unit) : `${inUnit(whole, unit)} ${unit.name}`;
@@ -50,12 +50,15 @@ export const resourceName = (resource: string): string => NAMES[resource] ?? res
 const RESOURCE_ORDER = ['cpus', 'mem', 'gpus', 'disk'] as const;
 
 export function orderedResources(...all: readonly (Resources | undefined)[]): readonly string[] {
-  const names = new Set(all.flatMap((one) => Object.keys(one ?? {})));
+  const names = new Set(all.flatMap((resources) => Object.keys(resources ?? {})));
   const usual = RESOURCE_ORDER.filter((name) => names.has(name));
-  return [...usual, ...[...names].filter((name) => !usual.some((one) => one === name)).toSorted()];
+  return [
+    ...usual,
+    ...[...names].filter((name) => !usual.some((usualName) => usualName === name)).toSorted(),
+  ];
 }
 
-/** `2 CPU, 4 GiB memory`. */
+/** Formats resources: `2 CPU, 4 GiB memory`. */
 export const resourcesText = (of: Resources): string =>
   orderedResources(of)
     .map((name) => {

@@ -11,7 +11,7 @@ const job = (more: Partial<FeedRows['jobs']>): FeedRows['jobs'] =>
     ...more,
   }) as FeedRows['jobs'];
 
-test('every state of a task has a label and a place', () => {
+test('every task state has a label and a distinct sort rank', () => {
   expect(new Set(TASK_STATES.map(taskRank)).size).toBe(TASK_STATES.length);
   expect(taskShown('FAILED')).toEqual({ mark: 'failed', label: 'Failed' });
   expect(taskShown('SOMETHING')).toEqual({ mark: 'lost', label: 'SOMETHING' });
@@ -32,6 +32,6 @@ test.each([
   expect(jobShown(job(more)).label).toBe(label);
 });
 
-test('what needs somebody comes first', () => {
+test('a job with a failed update sorts before a healthy job', () => {
   expect(jobRank(job({ update: 'FAILED' }))).toBeLessThan(jobRank(job({})));
 });

@@ -57,7 +57,7 @@ interface JobCase {
 const count = (job: JobRow, state: string): number => job.counts?.[state] ?? 0;
 const shown = (mark: Mark, label: string) => (): Shown => ({ mark, label });
 
-/** The first matching case is the state that a row shows; ordered by urgency. */
+/** Job states, ordered by urgency. A row shows the first case that matches. */
 const JOB_CASES: readonly JobCase[] = [
   {
     holds: ({ update }) => update === 'FAILED' || update === 'ERROR',

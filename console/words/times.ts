@@ -24,7 +24,7 @@ export function durationText(ms: number): string {
 
 /** A duration in one unit, for columns: `6 min`, `3 d`. */
 export function ageText(ms: number): string {
-  const [size, name] = UNITS.find(([one]) => ms >= one) ?? [SECOND, 's'];
+  const [size, name] = UNITS.find(([unitMs]) => ms >= unitMs) ?? [SECOND, 's'];
   return `${Math.max(0, Math.floor(ms / size))} ${name}`;
 }
 
@@ -35,7 +35,10 @@ const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', '
 const dayOf = (at: Date): string =>
   `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())}`;
 
-/** Local time: `03:11:02`, with the date if it is not today, and the year if it is another. */
+/**
+ * Formats a local time as `03:11:02`. Adds the date if it is not today, and the year if it is not
+ * the current year.
+ */
 export function clockText(ms: number, nowMs: number, withSeconds = true): string {
   const at = new Date(ms);
   const now = new Date(nowMs);
@@ -47,11 +50,11 @@ export function clockText(ms: number, nowMs: number, withSeconds = true): string
     : `${day} ${at.getFullYear()} ${clock}`;
 }
 
-/** For tooltips and links: `2026-12-24 03:11:02 UTC`. */
+/** Formats a UTC time for tooltips and links: `2026-12-24 03:11:02 UTC`. */
 export const utcText = (ms: number): string =>
   `${new Date(ms).toISOString().slice(0, 19).replace('T', ' ')} UTC`;
 
-/** Reads a time of Kubernetes; undefined without a readable one. */
+/** Parses a Kubernetes timestamp; returns undefined if it is absent or invalid. */
 export function timeOf(text: string | undefined): number | undefined {
   const ms = text === undefined ? Number.NaN : Date.parse(text);
   return Number.isNaN(ms) ? undefined : ms;

@@ -12,7 +12,7 @@ test.each([
   [0.414, '0.41'],
   [2, '2'],
   [0, '0'],
-])('%d is written %s', (value, text) => {
+])('formats %d as %s', (value, text) => {
   expect(numberText(value)).toBe(text);
 });
 
@@ -21,7 +21,7 @@ test.each([
   [0.004, '0.4 %'],
   [0.0001, '< 0.1 %'],
   [0, '0 %'],
-])('a part of %d is %s', (part, text) => {
+])('formats the fraction %d as %s', (part, text) => {
   expect(percentText(part)).toBe(text);
 });
 
@@ -37,12 +37,12 @@ test.each([
   expect(amountText(resource, amount)).toBe(text);
 });
 
-test('a part and its whole share a unit; what is not measured is never 0', () => {
+test('an amount and its total use the same unit, and an unmeasured amount is not shown as 0', () => {
   expect(partText('mem', 0.6 * GIB, 4 * GIB)).toBe('0.6 of 4 GiB');
   expect(partText('cpus', undefined, 2_000)).toBe('not measured, of 2');
 });
 
-test('resources stand in one order', () => {
+test('resources are listed in a fixed order', () => {
   const amounts = { 'example.com/fpga': 1_000, mem: GIB, cpus: 2_000 };
   expect(orderedResources(amounts)).toEqual(['cpus', 'mem', 'example.com/fpga']);
   expect(resourcesText({ mem: GIB, cpus: 2_000 })).toBe('2 CPU, 1 GiB memory');
@@ -56,11 +56,11 @@ test.each([
   [273_600_000, '3 d 4 h', '3 d'],
   [86_460_000, '1 d', '1 d'],
   [-5, '0 s', '0 s'],
-])('%d ms are %s, in short %s', (ms, duration, age) => {
+])('formats %d ms as %s, or %s in short form', (ms, duration, age) => {
   expect([durationText(ms), ageText(ms)]).toEqual([duration, age]);
 });
 
-test('a clock has the date if that is not today', () => {
+test('a formatted time includes the date unless it is today', () => {
   const at = new Date(2026, 11, 24, 3, 11, 2).getTime();
   const later = (days: number): number => at + days * 86_400_000;
   expect(clockText(at, at)).toBe('03:11:02');
@@ -69,7 +69,7 @@ test('a clock has the date if that is not today', () => {
   expect(clockText(at, later(30))).toBe('24 Dec 2026 03:11:02');
 });
 
-test('counts and times that are not there', () => {
+test('counts use singular or plural nouns, and an invalid timestamp parses as undefined', () => {
   expect(countText(1, 'task')).toBe('1 task');
   expect(countText(2_000, 'entry', 'entries')).toBe('2,000 entries');
   expect(timeOf('soon')).toBeUndefined();

@@ -12,13 +12,18 @@ const offer = (id: string, cpus: number): Offer => ({
 
 describe('placesFor', () => {
   test.each([
-    ['nothing when one member is left over', 4, [offer('a', 1), offer('b', 0.9)], undefined],
-    ['evenly over the offers', 3, [offer('b', 1), offer('a', 1)], ['a', 'b', 'a']],
-    ['past offers that are too small', 2, [offer('a', 0.4), offer('b', 1)], ['b', 'b']],
-    ['nothing out of nothing', 1, [], undefined],
-    ['exactly what there is', 4, [offer('a', 1), offer('b', 1)], ['a', 'b', 'a', 'b']],
-  ] as const)('gives %s', (_name, members, offers, expected) => {
+    ['places no member if one does not fit', 4, [offer('a', 1), offer('b', 0.9)], undefined],
+    ['spreads members evenly over the offers', 3, [offer('b', 1), offer('a', 1)], ['a', 'b', 'a']],
+    ['skips offers that are too small', 2, [offer('a', 0.4), offer('b', 1)], ['b', 'b']],
+    ['places no member when there are no offers', 1, [], undefined],
+    [
+      'places a gang that fills the offers exactly',
+      4,
+      [offer('a', 1), offer('b', 1)],
+      ['a', 'b', 'a', 'b'],
+    ],
+  ] as const)('%s', (_name, members, offers, expected) => {
     const places = placesFor(members, { cpus: 0.5, mem: 10 }, offers);
-    expect(places?.map((one) => one.offer.hostname)).toEqual(expected);
+    expect(places?.map((place) => place.offer.hostname)).toEqual(expected);
   });
 });

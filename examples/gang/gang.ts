@@ -1,15 +1,16 @@
 import type { Offer, Resource } from 'mezzo/client';
 import { take } from 'mezzo/client';
 
-/** Resources for one member, of one offer. */
+/** Resources for one gang member, taken from a single offer. */
 export interface Place {
   readonly offer: Offer;
   readonly resources: readonly Resource[];
 }
 
 /**
- * Places for all members of a gang in the offers at hand, or undefined: a gang runs whole or not at all.
- * Guarantees: spread over the agents as evenly as the offers allow; ties by offer id, so the answer is reproducible.
+ * Places all members of a gang on the given offers. Returns undefined unless all of them fit.
+ * Guarantees: members are spread over the agents as evenly as the offers allow; ties are broken by
+ * offer id, so the result is reproducible.
  */
 export function placesFor(
   members: number,

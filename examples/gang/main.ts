@@ -18,12 +18,15 @@ const needs = { cpus: Number(settings.values['cpus']), mem: Number(settings.valu
 const patienceMs = Number(settings.values['patience']) * 1_000;
 const command = settings.values['command'] ?? '';
 
-/** Offers held until all fit. Held offers are withheld from everybody else, so not for long. */
+/**
+ * Offers held until the whole gang fits. Other frameworks cannot use them meanwhile, so they are
+ * held only briefly.
+ */
 const held = new Map<string, Offer>();
 const states = new Map<string, string>();
 let isLaunched = false;
 let round = 0;
-let impatient: NodeJS.Timeout | undefined;
+let releaseTimer: NodeJS.Timeout | undefined;
 
 const client = new SchedulerClient({
   url: settings.url,
@@ -45,7 +48,7 @@ const client = new SchedulerClient({
       if (!states.has(status.task_id.value)) return;
       states.set(status.task_id.value, status.state);
       say(`${status.task_id.value} is ${status.state} ${status.message ?? ''}`);
-      await judge(status.task_id.value, status.state === 'TASK_FINISHED');
+      await handleUpdate(status.task_id.value, status.state === 'TASK_FINISHED');
     },
     onFault: (error) => say(`fault: ${error instanceof Error ? error.message : String(error)}`),
   },
@@ -54,12 +57,12 @@ const client = new SchedulerClient({
 async function tryLaunch(): Promise<void> {
   const places = placesFor(size, needs, [...held.values()]);
   if (places === undefined) {
-    say(`room for the whole gang is not in the ${held.size} offers held; waiting for more`);
-    impatient ??= setTimeout(() => void letGo(), patienceMs);
+    say(`the gang does not fit in the ${held.size} offers held; waiting for more`);
+    releaseTimer ??= setTimeout(() => void releaseOffers(), patienceMs);
     return;
   }
-  clearTimeout(impatient);
-  impatient = undefined;
+  clearTimeout(releaseTimer);
+  releaseTimer = undefined;
   isLaunched = true;
   round += 1;
   const used = new Map<string, typeof places>();
@@ -91,9 +94,12 @@ async function tryLaunch(): Promise<void> {
   say(`launched on ${used.size} agents`);
 }
 
-/** Two half gangs that hold offers and wait for each other would wait for ever: each lets go after a while, for a random one. */
-async function letGo(): Promise<void> {
-  impatient = undefined;
+/**
+ * Declines all held offers for a random time. This prevents a deadlock between two gangs that each
+ * hold half of the resources they need.
+ */
+async function releaseOffers(): Promise<void> {
+  releaseTimer = undefined;
   const offers = [...held.values()];
   held.clear();
   const refuse_seconds = 1 + Math.random() * 5;
@@ -101,17 +107,20 @@ async function letGo(): Promise<void> {
   await client.decline(offers, { refuse_seconds }).catch(() => undefined);
 }
 
-/** One that fails takes the others with it, and all start anew; when all have finished, so has the framework. */
-async function judge(task: string, isFinished: boolean): Promise<void> {
+/**
+ * If one member fails, kills the others and restarts the gang. When all members have finished,
+ * tears down the framework.
+ */
+async function handleUpdate(task: string, isFinished: boolean): Promise<void> {
   const all = [...states.values()] as Parameters<typeof isTerminal>[0][];
   const state = states.get(task) as (typeof all)[number];
   if (isTerminal(state) && !isFinished && isLaunched) {
     say(`${task} ended as ${state}: the gang starts anew`);
     isLaunched = false;
-    for (const [other, one] of states)
-      if (!isTerminal(one as typeof state)) await client.kill(other);
+    for (const [other, otherState] of states)
+      if (!isTerminal(otherState as typeof state)) await client.kill(other);
   }
-  if (!all.every((one) => isTerminal(one))) return;
+  if (!all.every((memberState) => isTerminal(memberState))) return;
   if (isLaunched) {
     say('every member has finished');
     await client.teardown();
@@ -129,4 +138,4 @@ try {
   say(error.message);
   process.exitCode = 1;
 }
-clearTimeout(impatient);
+clearTimeout(releaseTimer);

@@ -11,7 +11,8 @@ import {
 import { readSettings, say } from '../settings.ts';
 import { type Estate, nextStep, reservationFor, taskResources, volumeFor } from './volume.ts';
 
-// A counter whose number outlives its tasks: it is in a persistent volume, on resources nobody else gets.
+// A counter that outlives its tasks: the value is stored in a persistent volume on reserved
+// resources.
 
 const USAGE =
   'node examples/persistent/main.ts --url URL --role ROLE [--state FOLDER] [--runs N] [--release yes]';
@@ -30,13 +31,19 @@ const COMMAND =
 
 await mkdir(folder, { recursive: true });
 const agentFile = join(folder, 'agent');
-/** Where the estate is; written before it is made, so that a second one is never made elsewhere. */
+/**
+ * The agent with the reservation. It is saved before reserving, so that a second reservation is
+ * never made on another agent.
+ */
 let agent = await readFile(agentFile, 'utf8').catch(() => undefined);
 const madeFile = join(folder, 'made');
-/** The volume was seen in an offer once; from then on an offer without it is one while a task holds it. */
+/**
+ * True once the volume has appeared in an offer. After that, an offer without the volume means that
+ * a task is using it.
+ */
 let isMade = (await readFile(madeFile, 'utf8').catch(() => undefined)) !== undefined;
 let running: string | undefined;
-/** A reservation or a volume is on its way: a second one must not follow it. */
+/** True while a reservation or volume is being created, to prevent a duplicate. */
 let isMaking = false;
 let finished = 0;
 
@@ -54,7 +61,8 @@ const client = new SchedulerClient({
   knownTasks: () => (running === undefined ? [] : [{ task_id: { value: running } }]),
   handlers: {
     onSubscribed(id) {
-      // Whatever was under way on the former connection shows in the offers of this one.
+      // The result of any operation from the previous connection appears in the offers of this
+      // connection.
       isMaking = false;
       say(`subscribed as ${id}${agent === undefined ? '' : `; the volume is on ${agent}`}`);
     },
@@ -65,7 +73,7 @@ const client = new SchedulerClient({
       say(`${status.operation_id?.value} is ${status.state} ${status.message ?? ''}`);
       isMaking = false;
       if (status.state !== 'OPERATION_ERROR') return;
-      say('the operation is refused for good: nothing is left to do');
+      say('the operation was rejected permanently; exiting');
       process.exitCode = 1;
       client.stop();
     },
@@ -118,7 +126,10 @@ async function use(offer: Offer): Promise<void> {
   }
 }
 
-/** All runs are over: the estate stays for the next start, or goes with `--release yes`. */
+/**
+ * Called after the last run. Keeps the reservation and volume for the next start, or releases them
+ * with `--release yes`.
+ */
 async function finish(offer: Offer): Promise<void> {
   if (settings.values['release'] === 'yes') {
     say('giving the volume and the reservation back');

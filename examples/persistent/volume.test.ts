@@ -42,7 +42,7 @@ test.each([
   expect(nextStep(estate, offer(resources), { agent })).toBe(expected);
 });
 
-test('a volume that was seen is not made again while a task holds it', () => {
+test('does not create the volume again while a task is using it', () => {
   const known = { agent: 'here', isMade: true };
   expect(nextStep(estate, offer(roomy), known)).toBe('decline');
   expect(nextStep(estate, offer([...roomy, ...reservationFor(estate)]), known)).toBe('decline');

@@ -1,7 +1,10 @@
 import type { Offer, Resource } from 'mezzo/client';
 import { reserved, scalar, scalarOf } from 'mezzo/client';
 
-/** What the framework keeps on one agent between its tasks: its own CPUs and memory, and a volume with its data. */
+/**
+ * Resources that the framework retains on one agent between tasks: reserved CPUs and memory, and a
+ * data volume.
+ */
 export interface Estate {
   readonly role: string;
   readonly principal?: string;
@@ -11,7 +14,10 @@ export interface Estate {
   readonly volumeId: string;
 }
 
-/** How far an offer has got: each step is one ACCEPT, and what it made comes back as the next offer. */
+/**
+ * The action to take on an offer. Each step is one ACCEPT call, whose result comes back in the next
+ * offer.
+ */
 export type Step = 'reserve' | 'createVolume' | 'launch' | 'decline';
 
 const reservationOf = ({ role, principal }: Estate) => ({
@@ -26,7 +32,7 @@ const part = (estate: Estate, name: string, value: number): Resource =>
     reservationOf(estate),
   );
 
-/** What is reserved first; the disk of it becomes the volume. */
+/** The resources to reserve. The reserved disk later becomes the volume. */
 export const reservationFor = (estate: Estate): readonly Resource[] => [
   part(estate, 'cpus', estate.cpus),
   part(estate, 'mem', estate.memMb),
@@ -44,7 +50,7 @@ export const volumeFor = (estate: Estate): Resource => ({
   },
 });
 
-/** What a task of the framework runs on. */
+/** The resources that a task of this framework uses. */
 export const taskResources = (estate: Estate): readonly Resource[] => [
   part(estate, 'cpus', estate.cpus),
   part(estate, 'mem', estate.memMb),
@@ -53,33 +59,39 @@ export const taskResources = (estate: Estate): readonly Resource[] => [
 
 const isMine =
   (estate: Estate) =>
-  (one: Resource): boolean =>
-    (one.reservations ?? []).at(-1)?.role === estate.role;
+  (resource: Resource): boolean =>
+    (resource.reservations ?? []).at(-1)?.role === estate.role;
 
 const isVolume =
   (estate: Estate) =>
-  (one: Resource): boolean =>
-    one.disk?.persistence?.id === estate.volumeId;
+  (resource: Resource): boolean =>
+    resource.disk?.persistence?.id === estate.volumeId;
 
-/** What is known of the estate beside what an offer shows. */
-export interface Known {
-  /** Where it is, or was about to be made when the framework died. */
+/** Saved state of the volume that an offer does not show. */
+export interface VolumeState {
+  /**
+   * The agent that has the volume, or on which it was about to be created when the framework died.
+   */
   readonly agent?: string | undefined;
-  /** The volume has been seen: an offer without it means that a task holds it, not that there is none. */
+  /**
+   * True if the volume has appeared in an offer. An offer without it then means that a task is
+   * using it.
+   */
   readonly isMade?: boolean;
 }
 
 /** The next step for an offer. */
-export function nextStep(estate: Estate, offer: Offer, { agent, isMade }: Known = {}): Step {
+export function nextStep(estate: Estate, offer: Offer, { agent, isMade }: VolumeState = {}): Step {
   const all = offer.resources ?? [];
   const mine = isMine(estate);
   if (all.some(isVolume(estate)))
     return scalarOf(all, 'cpus', mine) >= estate.cpus ? 'launch' : 'decline';
   if (isMade === true || (agent !== undefined && agent !== offer.agent_id.value)) return 'decline';
-  const plainDisk = (one: Resource): boolean => mine(one) && one.disk?.persistence === undefined;
+  const plainDisk = (resource: Resource): boolean =>
+    mine(resource) && resource.disk?.persistence === undefined;
   if (scalarOf(all, 'disk', plainDisk) >= estate.diskMb) return 'createVolume';
-  const free = (one: Resource): boolean =>
-    (one.reservations ?? []).length === 0 && one.revocable === undefined;
+  const free = (resource: Resource): boolean =>
+    (resource.reservations ?? []).length === 0 && resource.revocable === undefined;
   const hasRoom =
     scalarOf(all, 'cpus', free) >= estate.cpus &&
     scalarOf(all, 'mem', free) >= estate.memMb &&

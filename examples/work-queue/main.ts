@@ -11,7 +11,7 @@ import {
 import { readSettings, say } from '../settings.ts';
 import { WorkQueue } from './workQueue.ts';
 
-// As many workers as there is work: each waiting item becomes a task on the next offer that has room.
+// A work queue: each waiting item becomes a task on the next offer that has room for it.
 
 const USAGE =
   'node examples/work-queue/main.ts --url URL --queue FOLDER [--role R] [--token-file F]';
@@ -28,7 +28,7 @@ let isSuppressed = false;
 const client = new SchedulerClient({
   url: settings.url,
   ...settings.credentials,
-  // A week to come back: the tasks of a framework that failed run on meanwhile.
+  // The framework has a week to reconnect after a failure; its tasks continue to run meanwhile.
   framework: {
     user: 'nobody',
     name: 'work-queue',
@@ -36,7 +36,7 @@ const client = new SchedulerClient({
     failover_timeout: 7 * 86_400,
   },
   idStore: createFileIdStore(join(folder, 'framework-id')),
-  // After every subscription: which of the tasks I started still run?
+  // The client reconciles these tasks after every subscription, to learn which still run.
   knownTasks: () => queue.running,
   handlers: {
     async onSubscribed(id) {
@@ -61,7 +61,7 @@ const client = new SchedulerClient({
   },
 });
 
-/** Fills an offer with waiting items; what nobody needs goes back for ten seconds. */
+/** Fills an offer with waiting items, and declines the unused resources for ten seconds. */
 async function use(offer: Offer): Promise<void> {
   const tasks: TaskInfo[] = [];
   let left = offer.resources ?? [];
@@ -79,7 +79,7 @@ async function use(offer: Offer): Promise<void> {
   }
 }
 
-/** Asks for offers while there is work, and for none while there is not. */
+/** Revives offers when items are waiting, and suppresses them otherwise. */
 async function adjust(): Promise<void> {
   if (!client.isSubscribed) return;
   const isIdle = queue.waiting.length === 0;

@@ -17,7 +17,7 @@ const status = (id: string, state: TaskStatus['state']): TaskStatus => ({
   state,
 });
 
-test('an item runs, fails, is tried again, and ends; a new process knows all of it', async () => {
+test('an item is retried after its task is lost, and its state survives reopening the queue', async () => {
   const queue = await WorkQueue.open(folder);
   expect(await queue.begin(queue.waiting[0] as Item, 'node-1')).toBe('a.1');
   const reopened = await WorkQueue.open(folder);
@@ -25,13 +25,13 @@ test('an item runs, fails, is tried again, and ends; a new process knows all of 
   expect(await reopened.record(status('a.1', 'TASK_RUNNING'))).toBeUndefined();
   expect(await reopened.record(status('a.1', 'TASK_LOST'))).toMatchObject({ state: 'waiting' });
   expect(await reopened.begin(reopened.waiting[0] as Item, 'node-2')).toBe('a.2');
-  // The update of the try before comes late, and twice.
+  // The update of the previous attempt arrives late, as a duplicate.
   expect(await reopened.record(status('a.1', 'TASK_FINISHED'))).toBeUndefined();
   expect(await reopened.record(status('a.2', 'TASK_FINISHED'))).toMatchObject({ state: 'done' });
   expect((await WorkQueue.open(folder)).isEmpty).toBe(true);
 });
 
-test('after three tries an item is given up', async () => {
+test('an item fails permanently after three attempts', async () => {
   const queue = await WorkQueue.open(folder);
   for (const turn of [1, 2, 3]) {
     await queue.begin(queue.waiting[0] as Item, 'node-1');
@@ -40,7 +40,7 @@ test('after three tries an item is given up', async () => {
   expect([queue.count('failed'), queue.isEmpty]).toEqual([1, true]);
 });
 
-test('items that are added later are found', async () => {
+test('refresh finds items that were added after the queue was opened', async () => {
   const queue = await WorkQueue.open(folder);
   await writeFile(join(folder, 'b.json'), '{"command":"false"}');
   await queue.refresh();

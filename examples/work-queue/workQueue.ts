@@ -7,18 +7,19 @@ import { isTerminal } from 'mezzo/client';
 export interface Item {
   readonly id: string;
   readonly command: string;
-  /** Count of tries so far; the task of a try is `item.try`. */
+  /** Number of attempts so far. The task id of an attempt is `<item id>.<attempt>`. */
   readonly tries: number;
   readonly state: 'waiting' | 'running' | 'done' | 'failed';
-  /** Agent of the running try. */
+  /** Agent of the running attempt. */
   readonly agent?: string;
 }
 
 const MAX_TRIES = 3;
 
 /**
- * The queue as files in a folder, one per item, each replaced whole: whatever dies, the next process reads what was
- * decided. An item is written as running before its task is launched, so a task without an item never exists.
+ * A queue stored as one file per item. Files are replaced atomically, so the next process can
+ * resume after any crash. An item is saved as running before its task is launched, so every task
+ * has an item.
  */
 export class WorkQueue {
   readonly #folder: string;
@@ -35,7 +36,7 @@ export class WorkQueue {
     return queue;
   }
 
-  /** Takes in items that were added as files since. What is known already stays as it is here. */
+  /** Loads newly added item files. Items that are already loaded are not read again. */
   async refresh(): Promise<void> {
     for (const name of await readdir(this.#folder)) {
       if (!name.endsWith('.json')) continue;
@@ -72,17 +73,19 @@ export class WorkQueue {
     return this.#in(state).length;
   }
 
-  /** Writes down that a task is about to be launched for the item; returns its id. */
+  /** Records that a task is about to be launched for the item, and returns the task id. */
   async begin(item: Item, agent: string): Promise<string> {
     const next: Item = { ...item, tries: item.tries + 1, state: 'running', agent };
     await this.#put(next);
     return taskOf(next);
   }
 
-  /** Applies an update to its item. Updates of former tries are ignored, and an update may come twice. */
+  /** Applies a status update to its item. Ignores duplicates and updates of earlier attempts. */
   async record(status: TaskStatus): Promise<Item | undefined> {
-    const item = this.#in('running').find((one) => taskOf(one) === status.task_id.value);
-    // LOST also answers the reconciliation of a task that was never launched.
+    const item = this.#in('running').find(
+      (candidate) => taskOf(candidate) === status.task_id.value,
+    );
+    // Reconciliation also reports LOST for a task that was never launched.
     if (item === undefined || !isTerminal(status.state)) return undefined;
     const { agent: _agent, ...rest } = item;
     const state =

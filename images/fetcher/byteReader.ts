@@ -7,7 +7,7 @@ export class ByteReader {
     this.#source = source[Symbol.asyncIterator]();
   }
 
-  /** Reads exactly `length` bytes; undefined when the stream ends before the first of them. */
+  /** Reads exactly `length` bytes. Returns undefined if the stream has already ended. */
   async take(length: number): Promise<Buffer | undefined> {
     const pieces: Uint8Array[] = [];
     for await (const piece of this.pieces(length, true)) pieces.push(piece);
@@ -18,7 +18,7 @@ export class ByteReader {
     for await (const piece of this.pieces(length)) void piece;
   }
 
-  /** Streams the next `length` bytes. Errors: when the stream ends before the last of them. */
+  /** Streams the next `length` bytes. Throws if the stream ends early. */
   async *pieces(length: number, mayEnd = false): AsyncGenerator<Uint8Array> {
     let left = length;
     while (left > 0) {

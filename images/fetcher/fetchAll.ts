@@ -7,10 +7,12 @@ import { untar } from './untar.ts';
 import { unzip } from './unzip.ts';
 
 const MAX_REDIRECTIONS = 5;
-/** The deadline of one download. */
+/** Timeout of a single download. */
 const TIMEOUT_MS = 30 * 60_000;
 
-/** Fetches every item into the sandbox. Errors: the first failure, with its URL. */
+/**
+ * Fetches every item into the sandbox. Throws on the first failure, with the URL in the message.
+ */
 export async function fetchAll(spec: FetchSpec, log: (line: string) => void): Promise<void> {
   const sandbox = new Sandbox(spec.sandbox, spec.maxBytes);
   for (const item of spec.items) {
@@ -25,7 +27,10 @@ export async function fetchAll(spec: FetchSpec, log: (line: string) => void): Pr
   }
 }
 
-/** The message is only `fetch failed`; the cause has the reason. */
+/**
+ * Appends the causes of an error to its message, because `fetch` itself reports only
+ * `fetch failed`.
+ */
 function messageOf(error: unknown): string {
   if (typeof error !== 'object' || error === null || !('message' in error)) return String(error);
   const cause = 'cause' in error ? error.cause : undefined;
@@ -63,7 +68,7 @@ function checkUrl({ protocol, hostname }: URL, allowed: readonly string[] | unde
     throw new Error(`files are not fetched from the host '${hostname}'`);
 }
 
-/** Source of the names: Mesos `docs/fetcher.md`. Other files are not unpacked. */
+/** Unpacks a file if its extension is one of those in Mesos `docs/fetcher.md`. */
 async function extract({ output }: FetchItem, sandbox: Sandbox): Promise<void> {
   const path = join(sandbox.root, output);
   const name = output.toLowerCase();

@@ -3,9 +3,9 @@ import { z } from 'zod';
 /** The fetcher's input, as JSON in `MEZZO_FETCH`. The operator writes it, see `uris.ts` there. */
 const FetchSpec = z.object({
   sandbox: z.string().startsWith('/'),
-  /** The most bytes to write: downloads and unpacked files together. */
+  /** Maximum number of bytes to write, counting both downloads and unpacked files. */
   maxBytes: z.int().positive(),
-  /** Allowed hosts, also for redirects; absent: any. */
+  /** Allowed hosts, also for redirects. If absent, any host is allowed. */
   allowedHosts: z.array(z.string()).optional(),
   items: z.array(
     z.object({

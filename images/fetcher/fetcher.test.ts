@@ -59,7 +59,7 @@ const textOf = (name: string): Promise<string> => readFile(join(sandbox, name), 
 const modeOf = async (name: string): Promise<number> =>
   (await stat(join(sandbox, name))).mode & 0o777;
 
-/** One tar entry by hand: what no honest tar would write. */
+/** Builds a tar entry by hand, so that tests can create entries that a real tar would not write. */
 function tarEntry(name: string, type: string, content = '', link = ''): Buffer {
   const header = Buffer.alloc(512);
   header.write(name, 0);
@@ -105,7 +105,7 @@ function zip(
     directory.push(entry);
     offset += local.length + data.length;
   }
-  const bytes = directory.reduce((sum, one) => sum + one.length, 0);
+  const bytes = directory.reduce((sum, record) => sum + record.length, 0);
   const end = Buffer.alloc(22);
   end.writeUInt32LE(0x06054b50, 0);
   end.writeUInt16LE(entries.length, 10);
@@ -114,8 +114,8 @@ function zip(
   return Buffer.concat([...parts, ...directory, end]);
 }
 
-describe('files', () => {
-  test('are stored under their names, executable only when asked for', async () => {
+describe('fetching files', () => {
+  test('stores files under their names, and makes them executable only on request', async () => {
     files = { '/a/plain': Buffer.from('one'), '/tool': Buffer.from('two') };
     await fetchItems([item('/a/plain'), item('/tool', { output: 'bin/run', executable: true })]);
     expect(await textOf('plain')).toBe('one');
@@ -123,7 +123,7 @@ describe('files', () => {
     expect(await modeOf('bin/run')).toBe(0o755);
   });
 
-  test('come through redirections, but not from other hosts nor without end', async () => {
+  test('follows redirects, but rejects other hosts and redirect loops', async () => {
     files = {
       '/moved': { redirect: '/here' },
       '/here': Buffer.from('x'),
@@ -139,13 +139,13 @@ describe('files', () => {
     await expect(fetchItems([item('/file')])).rejects.toThrow("redirected to 'file:'");
   });
 
-  test('that are not there, or nobody serves, fail with their address', async () => {
+  test('reports the URL of a missing file or an unreachable server', async () => {
     await expect(fetchItems([item('/none')])).rejects.toThrow(`${urlOf('/none')}: answered 404`);
     const dead = { ...item('/x'), url: 'http://127.0.0.1:1/x' };
     await expect(fetchItems([dead])).rejects.toThrow(/127\.0\.0\.1:1\/x: fetch failed: .+/);
   });
 
-  test('that are too large stop the fetch, all of them counted together', async () => {
+  test('fails when the total size of the files exceeds the limit', async () => {
     files = { '/a': Buffer.alloc(600), '/b': Buffer.alloc(600) };
     await fetchItems([item('/a')], { maxBytes: 600 });
     await expect(fetchItems([item('/a'), item('/b')], { maxBytes: 1000 })).rejects.toThrow(
@@ -154,10 +154,11 @@ describe('files', () => {
   });
 });
 
-describe('archives', () => {
-  test('of the real tar are unpacked into the sandbox, long names and links included', async () => {
+describe('unpacking archives', () => {
+  test('unpacks archives made by the real tar, including long names and links', async () => {
     const source = join(dir, 'source');
-    // Too long for one field of a header; ustar splits it in two, the others have records of their own.
+    // Too long for one header field: ustar splits the name in two, and the other formats use an
+    // extra record.
     const long = `${'m'.repeat(80)}/${'n'.repeat(60)}`;
     await mkdir(join(source, 'sub', long), { recursive: true });
     await writeFile(join(source, 'sub', long, 'deep'), 'deep');
@@ -176,7 +177,7 @@ describe('archives', () => {
     }
   });
 
-  test('zip and gz', async () => {
+  test('unpacks zip and gz files', async () => {
     files = {
       '/a.zip': zip([
         { name: 'z/one', content: 'one'.repeat(10_000), mode: 0o100755 },
@@ -191,7 +192,7 @@ describe('archives', () => {
     expect(await textOf('b.txt')).toBe('packed');
   });
 
-  test('are read up to their end, whatever follows it', async () => {
+  test('ignores data after the end of an archive', async () => {
     const rest = Buffer.from('rest');
     files = {
       '/a.tar': Buffer.concat([tar(tarEntry('a', '0', 'a')), rest]),
@@ -201,7 +202,7 @@ describe('archives', () => {
     expect([await textOf('a'), await textOf('b')]).toEqual(['a', 'b']);
   });
 
-  test('a large file of a zip is unpacked by the program, which says no more than that', async () => {
+  test('the fetcher program unpacks a large zip entry and prints only its success line', async () => {
     const content = randomBytes(3_000_000).toString('latin1');
     files = { '/a.zip': zip([{ name: 'large', content }]) };
     const spec = { sandbox, maxBytes: 20_000_000, items: [item('/a.zip')] };
@@ -214,7 +215,7 @@ describe('archives', () => {
     expect((await textOf('large')) === content).toBe(true);
   });
 
-  test.each(['gnu', 'pax'])('with sparse files (%s) are refused', async (format) => {
+  test.each(['gnu', 'pax'])('rejects sparse files in %s format', async (format) => {
     await writeFile(join(dir, 'holes'), '');
     await truncate(join(dir, 'holes'), 1_000_000);
     await exec('tar', ['--format', format, '-Scf', join(dir, 's.tar'), '-C', dir, 'holes']);
@@ -222,16 +223,16 @@ describe('archives', () => {
     await expect(fetchItems([item('/s.tar')])).rejects.toThrow(/sparse|neither file/);
   });
 
-  test('stay packed when it is not asked for', async () => {
+  test('leaves an archive packed when `extract` is false', async () => {
     files = { '/a.tar': tar(tarEntry('x', '0', 'x')) };
     await fetchItems([item('/a.tar', { extract: false })]);
     await expect(textOf('x')).rejects.toThrow('ENOENT');
   });
 
   test.each([
-    ['a name that leads upwards', tar(tarEntry('../evil', '0', 'x')), 'leads out'],
+    ['a name that points to a parent folder', tar(tarEntry('../evil', '0', 'x')), 'leads out'],
     ['an absolute name', tar(tarEntry('/tmp/evil', '0', 'x')), 'leads out'],
-    ['a link upwards', tar(tarEntry('l', '2', '', '../..')), 'leads out'],
+    ['a link to a parent folder', tar(tarEntry('l', '2', '', '../..')), 'leads out'],
     ['an absolute link', tar(tarEntry('l', '2', '', '/etc')), 'leads out'],
     [
       'a file through a link',
@@ -246,19 +247,23 @@ describe('archives', () => {
     ],
     ['a device', tar(tarEntry('dev', '3')), 'neither file'],
     ['an end that is missing', tarEntry('x', '0', 'y'.repeat(600)).subarray(0, 600), 'cut off'],
-    ['something else', Buffer.alloc(2048, 'x'), 'the archive is damaged'],
+    ['a file in another format', Buffer.alloc(2048, 'x'), 'the archive is damaged'],
     ['one flipped bit', tar(tarEntry('y', '0', 'x')).fill('z', 0, 1), 'no tar archive'],
-  ])('tar: %s is refused', async (_name, content, message) => {
+  ])('tar: rejects %s', async (_name, content, message) => {
     files = { '/a.tar': content };
     await expect(fetchItems([item('/a.tar')])).rejects.toThrow(message);
   });
 
   test.each([
-    ['a name that leads upwards', zip([{ name: '../evil', content: 'x' }]), 'leads out'],
+    [
+      'a name that points to a parent folder',
+      zip([{ name: '../evil', content: 'x' }]),
+      'leads out',
+    ],
     ['a link', zip([{ name: 'l', content: '/etc', mode: 0o120777 }]), 'links are not unpacked'],
-    ['a cut', zip([{ name: 'a', content: 'x' }]).subarray(20), 'zip archive is'],
-    ['something else', Buffer.alloc(2048, 'x'), 'no zip archive'],
-  ])('zip: %s is refused', async (_name, content, message) => {
+    ['a truncated archive', zip([{ name: 'a', content: 'x' }]).subarray(20), 'zip archive is'],
+    ['a file in another format', Buffer.alloc(2048, 'x'), 'no zip archive'],
+  ])('zip: rejects %s', async (_name, content, message) => {
     files = { '/a.zip': content };
     await expect(fetchItems([item('/a.zip')])).rejects.toThrow(message);
   });
@@ -267,7 +272,7 @@ describe('archives', () => {
     ['/bomb.tar.gz', gzipSync(tar(tarEntry('x', '0', '0'.repeat(500_000))))],
     ['/bomb.zip', zip([{ name: 'x', content: '0'.repeat(500_000) }])],
     ['/bomb.gz', gzipSync('0'.repeat(500_000))],
-  ])('%s that grows beyond the limit is stopped', async (path, content) => {
+  ])('stops unpacking %s when it exceeds the size limit', async (path, content) => {
     files = { [path]: content };
     await expect(fetchItems([item(path)], { maxBytes: 100_000 })).rejects.toThrow('more than');
   });

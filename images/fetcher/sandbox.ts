@@ -5,9 +5,9 @@ import { Readable, Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 
 /**
- * The folder for all files, with a limit on its size.
- * Guarantees: writes nothing outside of the folder, neither by a name with `..` nor through a link; writes no more bytes
- * than allowed, whatever size an archive declares.
+ * The folder that receives all fetched files, with a size limit.
+ * Guarantees: never writes outside the folder, whether through `..` or a link; never writes more
+ * bytes than allowed, whatever size an archive declares.
  */
 export class Sandbox {
   readonly root: string;
@@ -63,12 +63,15 @@ export class Sandbox {
     await chmod(await this.#place(name), 0o755);
   }
 
-  /** Returns the path of a name and creates its folders; no part of it is a link. */
+  /**
+   * Returns the path for a name and creates its parent folders. Throws if a parent is a link or a
+   * file.
+   */
   async #place(name: string): Promise<string> {
     const relative = clean(name);
     const folders = posix.dirname(relative).split('/');
     let path = this.root;
-    for (const folder of folders.filter((one) => one !== '.')) {
+    for (const folder of folders.filter((segment) => segment !== '.')) {
       path = join(path, folder);
       const found = await lstat(path).catch(() => undefined);
       if (found === undefined) await mkdir(path);
@@ -78,9 +81,9 @@ export class Sandbox {
   }
 }
 
-/** Removes `.` parts from a name. Errors: when it is absolute, contains `..` or is empty. */
+/** Removes `.` segments from a name. Throws if the name is absolute, contains `..` or is empty. */
 function clean(name: string): string {
-  const parts = name.split('/').filter((one) => one !== '' && one !== '.');
+  const parts = name.split('/').filter((segment) => segment !== '' && segment !== '.');
   if (name.startsWith('/') || parts.includes('..') || name.includes('\u0000'))
     throw new Error(`'${name}' leads out of the sandbox`);
   if (parts.length === 0) throw new Error(`'${name}' names no file`);

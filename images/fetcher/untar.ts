@@ -2,13 +2,14 @@ import { ByteReader } from './byteReader.ts';
 import type { Sandbox } from './sandbox.ts';
 
 /**
- * Unpacks tar archives: ustar, with the long names of GNU tar and of pax. Source: POSIX `pax`, GNU tar manual.
- * Why not `tar-stream`: it accepts archives with damaged headers, then with missing or misnamed files, and refuses those
- * with data after their end. It is no faster, and has 85 kB.
+ * Unpacks tar archives: ustar, with the long names of GNU tar and of pax.
+ * Source: POSIX `pax`, GNU tar manual.
+ * Why not `tar-stream`: it accepts archives with damaged headers, which yields missing or misnamed
+ * files, and it rejects archives with trailing data. It is no faster, and adds 85 kB.
  */
 
 const BLOCK = 512;
-/** The longest header for long names; a longer one is an attack. */
+/** Maximum size of a long-name header. A larger header is treated as an attack. */
 const MAX_HEADER = 1_048_576;
 
 interface Entry {
@@ -113,8 +114,10 @@ function octal(header: Buffer, start: number, length: number): number {
   return value;
 }
 
-/** Parses the relevant records of a pax header, which have the form `length key=value
-`. */
+/**
+ * Parses the relevant records of a pax header. Each record is `length key=value` followed by a
+ * newline.
+ */
 function paxOf(bytes: Buffer): { name?: string; link?: string; size?: number } {
   const names: { name?: string; link?: string; size?: number } = {};
   for (let at = 0; at < bytes.length; ) {

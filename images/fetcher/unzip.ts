@@ -52,7 +52,7 @@ async function entriesOf(file: FileHandle): Promise<readonly Entry[]> {
   const directoryBytes = tail.readUInt32LE(end + 12);
   const start = tail.readUInt32LE(end + 16);
   if (start === ZIP64 || directoryBytes > MAX_DIRECTORY)
-    throw new Error('zip archives of more than 4 GiB are not unpacked');
+    throw new Error('zip archives of more than 4 GiB are not supported');
   const directory = await read(file, start, directoryBytes);
   const entries: Entry[] = [];
   for (let at = 0; at < directory.length; ) {
@@ -84,7 +84,7 @@ async function* contentOf(file: FileHandle, entry: Entry): AsyncGenerator<Uint8A
   const { name, flags, method, storedBytes, offset } = entry;
   if ((flags & 1) === 1) throw new Error(`'${name}' is encrypted`);
   if (method !== 0 && method !== 8)
-    throw new Error(`'${name}' is packed by a method (${method}) that is not unpacked`);
+    throw new Error(`'${name}' uses an unsupported compression method (${method})`);
   const local = await read(file, offset, 30);
   if (local.readUInt32LE(0) !== LOCAL_SIGNATURE) throw new Error('the zip archive is damaged');
   const start = offset + 30 + local.readUInt16LE(26) + local.readUInt16LE(28);

@@ -27,7 +27,7 @@ export interface SystemPart {
   readonly version: string;
   /** An SPDX expression. */
   readonly license: string;
-  /** Only of Debian packages. */
+  /** Set only for Debian packages. */
   readonly arch?: Arch;
 }
 
@@ -41,7 +41,9 @@ const DEBIAN: Readonly<Record<string, string>> = {
   'libgcc-s1': GCC,
 };
 
-/** What Node is linked to, and what the C library loads by name to resolve hosts. */
+/**
+ * Libraries that Node links to, and libraries that libc loads at run time to resolve host names.
+ */
 const LIBRARIES = [
   'libc.so.6',
   'libdl.so.2',
@@ -54,12 +56,16 @@ const LIBRARIES = [
   'libstdc++.so.6',
 ];
 
-/** Texts that the copyright files of those packages only name; the package `base-files` has them. */
+/**
+ * Licences that the copyright files of the Debian packages only refer to. Their texts are in the
+ * package `base-files`.
+ */
 const COMMON_LICENCES = ['GPL-2', 'GPL-3', 'LGPL-2.1', 'LGPL-3', 'GFDL-1.3'];
 
 /**
- * Writes Node for a processor, with the libraries it needs and the licences of both, whatever this machine is: Node in the
- * version and with the checksum of package-lock.json, libraries as Debian has them today.
+ * Writes Node for the given architecture, with the libraries it needs and the licences of both.
+ * Works on a machine of any architecture. Node's version and checksum come from package-lock.json;
+ * the libraries are Debian's current versions.
  */
 export async function writePlatformRootfs(
   rootfs: string,
@@ -98,7 +104,7 @@ async function addNode(rootfs: string, arch: Arch, scratch: string): Promise<str
     .update(await readFile(archive))
     .digest('base64');
   if (`sha512-${sum}` !== locked.integrity)
-    throw new Error(`${id} is not what package-lock.json names: its checksum differs`);
+    throw new Error(`${id} does not match package-lock.json: its checksum differs`);
   await exec('tar', ['-xzf', archive, '-C', scratch, 'package/bin/node', 'package/LICENSE']);
   await place(join(scratch, 'package', 'bin', 'node'), join(rootfs, 'usr', 'local', 'bin', 'node'));
   await place(join(scratch, 'package', 'LICENSE'), join(rootfs, 'licenses', 'node.txt'), 0o644);

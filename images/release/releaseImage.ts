@@ -7,7 +7,7 @@ import { type Arch, PLATFORMS, type SystemPart, writePlatformRootfs } from './pl
 
 export interface Release {
   readonly version: string;
-  /** The commit it is made of, and when that was made. */
+  /** The commit that the release is built from; `created` is the time of that commit. */
   readonly revision: string;
   readonly created: Date;
 }
@@ -17,7 +17,7 @@ export interface ImageParts {
   readonly system: readonly SystemPart[];
 }
 
-/** Writes the image of a release for all platforms into one archive; returns what is in it. */
+/** Writes the release image for all platforms into one archive, and returns its components. */
 export async function buildReleaseImage(release: Release, target: string): Promise<ImageParts> {
   const { version, revision, created } = release;
   await mkdir(dirname(target), { recursive: true });

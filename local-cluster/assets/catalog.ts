@@ -116,7 +116,7 @@ const containerd: Unit = {
   ),
 };
 
-/** The package of conda-forge needs a newer libseccomp than many machines have. */
+/** Not taken from conda-forge, whose package needs a newer libseccomp than many machines have. */
 const runc: Unit = {
   name: 'runc',
   version: RUNC,
@@ -137,7 +137,10 @@ const runc: Unit = {
 };
 
 const cniUrl = `${GITHUB}/containernetworking/plugins/releases/download/v{version}/cni-plugins-{os}-{arch}-v{version}.tgz`;
-/** No package is used: those of conda-forge and Debian 12 cannot forward host ports by nftables. */
+/**
+ * The conda-forge and Debian 12 packages are not used, because they cannot forward host ports with
+ * nftables.
+ */
 const cni: Unit = {
   name: 'cni',
   version: CNI,
@@ -175,7 +178,7 @@ const coredns: Unit = {
   build: go('coredns', { coredns: '.' }),
 };
 
-/** For tests of autoscaling; its releases are images only. */
+/** Used by the autoscaling tests. It is always built, because it is released only as an image. */
 const metricsServer: Unit = {
   name: 'metrics-server',
   version: METRICS_SERVER,
@@ -282,14 +285,14 @@ const nft: Unit = {
   },
 };
 
-/** What PostgreSQL needs beside the C library. */
+/** Libraries that PostgreSQL needs in addition to libc. */
 const POSTGRESQL_LIBRARIES = `
   libpq5 libxml2 libicu72 libssl3 libpam0g liblz4-1 libzstd1 liblzma5 zlib1g libstdc++6 libgcc-s1
   libgssapi-krb5-2 libkrb5-3 libk5crypto3 libkrb5support0 libkeyutils1 libcom-err2
   libldap-2.5-0 libsasl2-2 libgnutls30 libp11-kit0 libnettle8 libhogweed6 libidn2-0 libunistring2 libtasn1-6 libffi8 libgmp10
   libsystemd0 libgcrypt20 libgpg-error0 libcap2 libaudit1 libcap-ng0`;
 
-/** For tests of the journal. */
+/** Used by the journal tests. */
 const postgresql: Unit = {
   name: 'postgresql',
   version: '15',
@@ -330,7 +333,7 @@ const mesosGo: Unit = {
   },
 };
 
-/** All units but those of Kubernetes, which depend on the chosen version. */
+/** All units except the Kubernetes programs, which depend on the chosen version. */
 const UNITS = [
   etcd,
   containerd,

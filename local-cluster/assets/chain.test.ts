@@ -70,7 +70,9 @@ const buildable = (): Unit => ({
 
 const packaged = (): Unit => ({ ...tool(), conda: { name: 'tool-package', version: '1.2.0' } });
 
-/** Puts an installer on PATH whose package has a program that prints which package was asked for. */
+/**
+ * Puts a fake installer on PATH. The program that it installs prints the requested package name.
+ */
 async function withInstaller(name: string): Promise<NodeJS.ProcessEnv> {
   const bin = join(cache, 'bin');
   await mkdir(bin);
@@ -86,8 +88,8 @@ function options(env: NodeJS.ProcessEnv = {}, from?: AssetOptions['from']): Asse
   return { from, log: (line) => lines.push(line), env: { MEZZO_CACHE: cache, ...env } };
 }
 
-describe('the chain: folder, cache, download, package, build', () => {
-  test('a release whose checksum is right is downloaded once and runs', async () => {
+describe('asset lookup order: folder, cache, download, package, build', () => {
+  test('downloads a release with a correct checksum only once, and the program runs', async () => {
     pages.set('/v1.2.3/tool', PROGRAM).set('/v1.2.3/tool.sha256', sum(PROGRAM));
     const dir = await ensureUnit(tool(), options());
     expect(await exec(join(dir, 'tool'), [])).toBe('tool 1.2.3\n');
@@ -95,7 +97,7 @@ describe('the chain: folder, cache, download, package, build', () => {
     expect(asked).toEqual(['/v1.2.3/tool.sha256', '/v1.2.3/tool']);
   });
 
-  test('an archive is unpacked to the files the table names', async () => {
+  test('extracts the files that the catalog lists from an archive', async () => {
     await mkdir(join(cache, 'src', 'bin'), { recursive: true });
     await writeFile(join(cache, 'src', 'bin', 'program'), PROGRAM);
     await exec('tar', ['-czf', join(cache, 'a.tgz'), '-C', join(cache, 'src'), 'bin']);
@@ -106,7 +108,7 @@ describe('the chain: folder, cache, download, package, build', () => {
     expect(await exec(join(dir, 'tool'), [])).toBe('tool 1.2.3\n');
   });
 
-  test('a wrong checksum is refused, and the message names both sums', async () => {
+  test('rejects a wrong checksum, with both sums in the message', async () => {
     pages.set('/v1.2.3/tool', PROGRAM).set('/v1.2.3/tool.sha256', sum('something else'));
     const attempt = ensureUnit(tool(), options({}, ['download']));
     await expect(attempt).rejects.toThrow(
@@ -114,7 +116,7 @@ describe('the chain: folder, cache, download, package, build', () => {
     );
   });
 
-  test('the build follows a release that is missing, and one line reports it', async () => {
+  test('falls back to a build when the release is missing, and logs one line', async () => {
     const dir = await ensureUnit(buildable(), options());
     expect(dir).toContain(join(cache, 'assets'));
     expect(lines.filter((line) => !line.endsWith('…'))).toEqual([
@@ -123,7 +125,7 @@ describe('the chain: folder, cache, download, package, build', () => {
   });
 
   test.each(['micromamba', 'mamba', 'conda'])(
-    'a package by %s comes before the build, and is cached under its own version',
+    "prefers a package installed by %s to a build, and caches it under the package's version",
     async (installer) => {
       const env = await withInstaller(installer);
       const dir = await ensureUnit(packaged(), options(env));
@@ -134,7 +136,7 @@ describe('the chain: folder, cache, download, package, build', () => {
     },
   );
 
-  test('the official release comes before a package', async () => {
+  test('prefers the official release to a package', async () => {
     pages.set('/v1.2.3/tool', PROGRAM).set('/v1.2.3/tool.sha256', sum(PROGRAM));
     const dir = await ensureUnit(packaged(), options(await withInstaller('conda')));
     expect(await exec(join(dir, 'tool'), [])).toBe('tool 1.2.3\n');
@@ -146,7 +148,7 @@ describe('the chain: folder, cache, download, package, build', () => {
     expect(lines).toEqual([expect.stringContaining('SHA-256'), expect.stringContaining('ready')]);
   });
 
-  test('with --assets-from build no release host is asked', async () => {
+  test('does not contact the release host with --assets-from build', async () => {
     pages.set('/v1.2.3/tool', PROGRAM).set('/v1.2.3/tool.sha256', sum(PROGRAM));
     await ensureUnit(buildable(), options({}, ['build']));
     await rm(join(cache, 'assets'), { recursive: true });
@@ -154,7 +156,7 @@ describe('the chain: folder, cache, download, package, build', () => {
     expect(asked).toEqual([]);
   });
 
-  test('a full disk is an error at once: a build would take more room', async () => {
+  test('fails immediately on a full disk instead of trying a build', async () => {
     const bin = join(cache, 'bin');
     await mkdir(bin);
     const tar = '#!/bin/sh\necho "tar: write error: No space left on device" >&2\nexit 2\n';
@@ -167,7 +169,7 @@ describe('the chain: folder, cache, download, package, build', () => {
     process.env['PATH'] = path;
   });
 
-  test('when nothing works, the error has every step and the remedy', async () => {
+  test('when every source fails, the error lists each failure and the remedy', async () => {
     const env = { MEZZO_ASSETS: join(cache, 'empty') };
     await expect(ensureUnit(packaged(), options({ ...env, PATH: cache }))).rejects.toThrow(
       /MEZZO_ASSETS .*not in it\s+official release: .*HTTP 404\s+conda-forge package: none of micromamba, mamba, conda is on PATH\s+Go build: [\s\S]*Remedy: .*MEZZO_ASSETS/,
@@ -181,7 +183,7 @@ describe('the chain: folder, cache, download, package, build', () => {
     expect(await ensureUnit(tool(), options({ MEZZO_ASSETS: folder }))).toBe(folder);
   });
 
-  test('two callers at once download once', async () => {
+  test('two concurrent callers share one download', async () => {
     pages.set('/v1.2.3/tool', PROGRAM).set('/v1.2.3/tool.sha256', sum(PROGRAM));
     await Promise.all([ensureUnit(tool(), options()), ensureUnit(tool(), options())]);
     expect(asked.filter((path) => path === '/v1.2.3/tool')).toHaveLength(1);
@@ -191,14 +193,14 @@ describe('the chain: folder, cache, download, package, build', () => {
 describe('the catalog', () => {
   const sources = (unit: Unit) => waysTo(unit, {}).map(({ source }) => source);
 
-  test('the default Kubernetes is the newest that all three sources have', () => {
+  test('the default Kubernetes version is the newest one available from all three sources', () => {
     const everywhere = KUBERNETES_VERSIONS.filter(
       ({ version }) => sources(unitOf('kubelet', version)).length === 3,
     );
     expect(everywhere.at(-1)?.version).toBe(DEFAULT_KUBERNETES);
   });
 
-  test('every build has its pinned module', () => {
+  test('every Go build has a pinned module', () => {
     const units = KUBERNETES_VERSIONS.flatMap(({ version }) =>
       ASSET_NAMES.map((name) => unitOf(name, version)),
     );
@@ -211,17 +213,17 @@ describe('the catalog', () => {
   test.each([
     ['busybox', 'Debian package'],
     ['etcd', 'Go build'],
-  ] as const)('--assets-from build gets %s by its %s', (name, title) => {
+  ] as const)('--assets-from build obtains %s from its %s', (name, title) => {
     expect(allowedWays(waysTo(unitOf(name), {}), ['build'])).toMatchObject([{ title }]);
   });
 });
 
-describe('input', () => {
-  test('a checksum file without the file is refused', () => {
+describe('input validation', () => {
+  test('rejects a checksum file that does not list the requested file', () => {
     expect(() => pickSum(`${sum('a')}  a\n${sum('b')}  b\n`, 'c')).toThrow(/no SHA-256 sum for c/);
   });
 
-  test('an unknown source is refused with the permitted ones', () => {
+  test('rejects an unknown source and lists the valid ones', () => {
     expect(() => parseSources('build,web')).toThrow('"build,web"; use download, package or build');
     expect(parseSources('build, package')).toEqual(['package', 'build']);
   });

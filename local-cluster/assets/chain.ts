@@ -55,11 +55,15 @@ interface Fetch {
   readonly log: (line: string) => void;
 }
 
-/** Tries the ways in order. One that fails is reported only if all fail, or if it is suspicious. */
+/**
+ * Tries each way in order. A failure is reported only if all ways fail, or if it is a checksum
+ * mismatch.
+ */
 async function fetchUnit(unit: Unit, { ways, cache, provided, log }: Fetch): Promise<string> {
   const startedAt = Date.now();
   const failures = provided === undefined ? [] : [`MEZZO_ASSETS (${provided}): not in it`];
-  if (ways.length === 0) failures.push('no source that --assets-from allows has this version');
+  if (ways.length === 0)
+    failures.push('this version is not available from the sources allowed by --assets-from');
   for (const way of ways) {
     const target = join(cache, way.folder);
     try {
@@ -73,11 +77,11 @@ async function fetchUnit(unit: Unit, { ways, cache, provided, log }: Fetch): Pro
       const why = errorMessage(error);
       failures.push(`${way.title}: ${why}`);
       if (error instanceof ChecksumError) log(`${unit.name} ${unit.version}: ${why}`);
-      // The later ways take more room.
+      // The remaining ways need even more disk space.
       if (/no space left/i.test(why)) break;
     }
   }
-  const remedy = `Remedy: mend one of these, or put ${unit.files.join(', ')} into a folder and set MEZZO_ASSETS to it.`;
+  const remedy = `Remedy: fix one of these errors, or put ${unit.files.join(', ')} into a folder and set MEZZO_ASSETS to it.`;
   const lines = [`${unit.name} ${unit.version} is not available.`, ...failures, remedy];
   throw new Error(lines.join('\n  '));
 }

@@ -33,7 +33,7 @@ export async function copyFromConda(recipe: CondaRecipe, target: CondaTarget): P
   // The programs need only the system's C library.
   const flags = ['--yes', '--quiet', '--no-deps', '--override-channels', '--channel=conda-forge'];
   const create = ['create', `${recipe.name}==${recipe.version}`, '--prefix', prefix, ...flags];
-  // Installers that share a package cache must take turns.
+  // Installers that share a package cache must not run concurrently.
   await withFileLock(join(stateDir, 'lock'), { timeoutMs: 3 * TIMEOUT_MS }, async () => {
     await rm(prefix, { recursive: true, force: true });
     await exec(installer, create, { env, timeoutMs: TIMEOUT_MS });

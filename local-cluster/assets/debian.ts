@@ -11,17 +11,17 @@ export interface UnpackedPackage {
   readonly version: string;
 }
 
-/** Where packages come from when they are not for this machine. */
+/** The Debian release and architecture to download from, when packages are not for this machine. */
 export interface DebianRelease {
-  /** Such as `bookworm`. */
+  /** Release name, such as `bookworm`. */
   readonly suite: string;
-  /** As Debian names processors: `amd64`, `arm64`. */
+  /** Debian architecture name: `amd64`, `arm64`. */
   readonly arch: string;
 }
 
 /**
- * Downloads Debian packages and unpacks them into `dir`, without installing them: this machine's, or the newest of
- * another release.
+ * Downloads Debian packages and unpacks them into `dir` without installing them. Uses this
+ * machine's release, or the newest packages of `release` if it is given.
  */
 export async function unpackDebian(
   packages: readonly string[],
@@ -36,7 +36,7 @@ export async function unpackDebian(
   for (const deb of files) await exec('dpkg', ['-x', join(debs, deb), dir]);
   await rm(debs, { recursive: true });
   return files.map((file) => {
-    const [name = file, version = ''] = file.split('_'); // of libc6_2.36-9_arm64.deb
+    const [name = file, version = ''] = file.split('_'); // e.g. libc6_2.36-9_arm64.deb
     return { name, version: decodeURIComponent(version) };
   });
 }

@@ -13,7 +13,7 @@ const CONNECT_TIMEOUT_MS = 15_000;
 const STALL_TIMEOUT_MS = 30_000;
 const BEAT_MS = 30_000;
 
-/** A download differs from what its release announces. */
+/** The checksum of a download differs from the published checksum. */
 export class ChecksumError extends Error {}
 
 /** Fetches a unit's release into `dir` and checks its SHA-256 sum; throws with the reason. */
@@ -24,7 +24,7 @@ export async function downloadUnit(
   onProgress: (text: string) => void,
 ): Promise<void> {
   const url = fill(recipe.url, unit);
-  // The checksum first: without it the download would be useless.
+  // Fetch the checksum first: without it the download would be useless.
   const wanted = pickSum(await fetchText(fill(recipe.checksumUrl, unit)), basename(url));
   const archive = join(dir, 'download');
   const actual = await fetchFile(url, archive, onProgress);

@@ -4,7 +4,7 @@ import { ensureUnit } from './chain.ts';
 import { chooseKubernetes } from './kubernetesVersions.ts';
 import type { AssetOptions } from './types.ts';
 
-/** Returns the absolute paths of binaries; fetches the missing ones side by side. */
+/** Returns the absolute paths of binaries; fetches the missing ones concurrently. */
 export async function ensureAssets<const Name extends AssetName>(
   names: readonly Name[],
   options: AssetOptions = {},
@@ -17,7 +17,8 @@ export async function ensureAssets<const Name extends AssetName>(
     folders.set(unit.name, folder);
     return [name, join(await folder, ASSETS[name][1])] as const;
   });
-  // A failure is reported when nothing runs any more; the other binaries are then in the cache.
+  // Wait for all fetches before reporting a failure, so that the other binaries still reach the
+  // cache.
   await Promise.allSettled(paths);
   return Object.fromEntries(await Promise.all(paths)) as Record<Name, string>;
 }

@@ -7,9 +7,12 @@ import type { GoRecipe } from './types.ts';
 
 const MODULES = join(REPOSITORY, 'local-cluster', 'assets', 'go');
 const BUILD_TIMEOUT_MS = 40 * 60_000;
-/** The compiler collects garbage less often: a fifth less work of the processor, for some more memory. */
+/**
+ * Makes the compiler collect garbage less often, which saves a fifth of the CPU time for some more
+ * memory.
+ */
 const GOGC = '400';
-/** The linker strips what debuggers read, so the compiler need not write it: a tenth less work. */
+/** The linker strips debug information anyway. Not generating it saves a tenth of the work. */
 const WITHOUT_DEBUG = '-gcflags=all=-dwarf=false';
 
 const PROGRESS_MS = 30_000;
@@ -17,8 +20,8 @@ const PROGRESS_MS = 30_000;
 let lastBuild: Promise<unknown> = Promise.resolve();
 
 /**
- * Builds a unit's files from its pinned Go module into `dir`. Builds take turns: each uses every
- * core, and finds in Go's cache the packages that earlier ones compiled.
+ * Builds a unit's files from its pinned Go module into `dir`. Builds run one at a time, because
+ * each uses every core and can reuse the packages that earlier builds left in Go's cache.
  */
 export function buildWithGo(
   recipe: GoRecipe,

@@ -1,6 +1,6 @@
 /**
- * The versions of Kubernetes that can be had without the official release, oldest first: from a
- * package of conda-forge, or by a build of the module `go/kubernetes-<version>`.
+ * Kubernetes versions that are available without the official release, oldest first: from a
+ * conda-forge package, or by building the module `go/kubernetes-<version>`.
  */
 export const KUBERNETES_VERSIONS = [
   { version: '1.31.4', hasPackage: true, hasBuild: true },
@@ -10,7 +10,7 @@ export const KUBERNETES_VERSIONS = [
   { version: '1.36.3', hasPackage: false, hasBuild: true },
 ] as const;
 
-/** The newest version that every source has, so that all machines test the same. */
+/** The newest version available from every source, so that all machines test the same version. */
 export const DEFAULT_KUBERNETES = '1.34.3';
 
 /** The oldest version that the chart allows. */
@@ -22,8 +22,8 @@ export const NEWEST_KUBERNETES = KUBERNETES_VERSIONS.at(-1)?.version ?? DEFAULT_
 export const minorVersion = (text: string): number => Number(/\d+\.(\d+)/.exec(text)?.[1]);
 
 /**
- * Reads a version as people write it: `1.33.4`, `v1.33.4`, or `1.33` for the one in the table.
- * Returns undefined when there is no text.
+ * Parses a version: `1.33.4`, `v1.33.4`, or `1.33` for the patch version in the table. Returns
+ * undefined for empty input.
  */
 export function parseKubernetes(text: string | undefined): string | undefined {
   if (text === undefined || text === '') return undefined;
@@ -40,6 +40,8 @@ export function parseKubernetes(text: string | undefined): string | undefined {
   return match;
 }
 
-/** The version that a cluster gets: the one given, else `MEZZO_KUBERNETES`, else the default. */
+/**
+ * Returns the Kubernetes version for a cluster: `given`, else `MEZZO_KUBERNETES`, else the default.
+ */
 export const chooseKubernetes = (given?: string, env: NodeJS.ProcessEnv = process.env): string =>
   given ?? parseKubernetes(env['MEZZO_KUBERNETES']) ?? DEFAULT_KUBERNETES;

@@ -16,7 +16,7 @@ export interface CondaRecipe {
 
 /** How to extract a unit from Debian packages, in the version that the machine's release has. */
 export interface DebianRecipe {
-  /** The package with the programs, then those with their libraries. */
+  /** The package with the programs, followed by the packages with their libraries. */
   readonly packages: readonly [string, ...string[]];
   /** File name → path inside the unpacked packages. */
   readonly files: Readonly<Record<string, string>>;

@@ -9,9 +9,9 @@ import { SOURCES, type Source, type Unit } from './types.ts';
 /** One way to get the files of a unit. */
 export interface Way {
   readonly source: Source;
-  /** Its name in progress lines and errors. */
+  /** Name shown in progress lines and errors. */
   readonly title: string;
-  /** Its folder in the cache. Ways that give the same version share one. */
+  /** Folder name in the cache. Ways that provide the same version share a folder. */
   readonly folder: string;
   /** Puts the files into `dir`, and resolves with their version. */
   fetch(dir: string, onProgress: (text: string) => void): Promise<string>;
@@ -53,9 +53,10 @@ export function waysTo(unit: Unit, env: NodeJS.ProcessEnv): readonly Way[] {
 
 /** The ways that `from` allows. For a unit that has no build, `build` allows its packages. */
 export function allowedWays(ways: readonly Way[], from: readonly Source[]): readonly Way[] {
-  const packageStandsIn = from.includes('build') && !ways.some(({ source }) => source === 'build');
+  const packageReplacesBuild =
+    from.includes('build') && !ways.some(({ source }) => source === 'build');
   return ways.filter(
-    ({ source }) => from.includes(source) || (source === 'package' && packageStandsIn),
+    ({ source }) => from.includes(source) || (source === 'package' && packageReplacesBuild),
   );
 }
 
@@ -66,6 +67,6 @@ export function parseSources(text: string | undefined): readonly Source[] | unde
   const sources = SOURCES.filter((source) => words.includes(source));
   if (sources.length === new Set(words).size) return sources;
   throw new Error(
-    `--assets-from (or MEZZO_ASSETS_FROM) is "${text}"; use download, package or build, or several with commas between`,
+    `--assets-from (or MEZZO_ASSETS_FROM) is "${text}"; use download, package or build, or a comma-separated list of them`,
   );
 }

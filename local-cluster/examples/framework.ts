@@ -14,7 +14,7 @@ let task: string | undefined;
 
 const client = new SchedulerClient({
   url: values.url,
-  // The seconds that its task survives without it.
+  // failover_timeout is how many seconds the task survives while the framework is disconnected.
   framework: { user: 'nobody', name: 'tick-tock', role: '*', failover_timeout: 60 },
   knownTasks: () => (task === undefined ? [] : [{ task_id: { value: task } }]),
   handlers: {

@@ -11,7 +11,7 @@ import { buildImage, writeRootfs } from './buildImage.ts';
 
 export const PAUSE_IMAGE = 'mezzo.local/pause:1';
 export const BUSYBOX_IMAGE = 'mezzo.local/busybox:1';
-/** Also known by the name that examples on the web use. */
+/** A second tag for the busybox image: the name that examples on the web use. */
 const BUSYBOX_ALIAS = 'docker.io/library/busybox:1.36';
 
 const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';

@@ -26,7 +26,7 @@ async function rootfs(name: string, mtime: Date): Promise<string> {
 }
 
 describe('an image built from a folder', () => {
-  test('has the same bytes whenever its files were written', async () => {
+  test('is byte-identical regardless of file modification times', async () => {
     const spec = { tags: ['mezzo.local/tool:1'], entrypoint: ['/bin/tool'], env: { A: 'b' } };
     const build = async (name: string, mtime: Date) =>
       readFile(
@@ -37,7 +37,7 @@ describe('an image built from a folder', () => {
     expect(first.equals(second)).toBe(true);
   });
 
-  test('is an OCI layout whose blobs have the digests it names', async () => {
+  test('is an OCI layout whose blobs match their digests', async () => {
     const tags = ['mezzo.local/tool:1', 'docker.io/library/tool:latest'];
     const spec = { rootfs: await rootfs('one', new Date()), tags, cmd: ['tool'], user: '1000' };
     const tar = await buildImage(spec, join(dir, 'image.tar'));
@@ -51,7 +51,7 @@ describe('an image built from a folder', () => {
       return bytes;
     };
     const index = JSON.parse(await readFile(join(out, 'index.json'), 'utf8'));
-    expect(index.manifests.map((one: { annotations: object }) => one.annotations)).toEqual([
+    expect(index.manifests.map((entry: { annotations: object }) => entry.annotations)).toEqual([
       { 'io.containerd.image.name': tags[0], 'org.opencontainers.image.ref.name': '1' },
       { 'io.containerd.image.name': tags[1], 'org.opencontainers.image.ref.name': 'latest' },
     ]);
@@ -68,7 +68,7 @@ describe('an image built from a folder', () => {
   });
 });
 
-test('images of several platforms lie in one archive, each with its labels, compressed', async () => {
+test('one archive holds compressed images for several platforms, each with its labels', async () => {
   const spec = {
     rootfs: await rootfs('one', new Date()),
     labels: { 'org.opencontainers.image.version': '1.2.3' },
@@ -89,7 +89,7 @@ test('images of several platforms lie in one archive, each with its labels, comp
   expect(manifests).toHaveLength(1);
   expect(manifests[0].annotations).toEqual({ 'org.opencontainers.image.ref.name': '1.2.3' });
   const inner = await read(blob(manifests[0].digest));
-  const named = inner.manifests.map((one: { platform: object }) => one.platform);
+  const named = inner.manifests.map((entry: { platform: object }) => entry.platform);
   expect(named).toEqual(platforms.map((architecture) => ({ architecture, os: 'linux' })));
   for (const [at, { digest }] of inner.manifests.entries()) {
     const { config, layers } = await read(blob(digest));

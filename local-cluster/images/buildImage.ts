@@ -30,9 +30,9 @@ export interface ImageSpec {
   readonly workingDir?: string;
   readonly labels?: Readonly<Record<string, string>>;
   readonly created?: Date;
-  /** As Go names it; that of this machine by default. */
+  /** Architecture name as in Go; defaults to this machine's architecture. */
   readonly arch?: string;
-  /** By default layers are not compressed: a local cluster unpacks them at once. */
+  /** Layers are uncompressed by default, because a local cluster unpacks them immediately. */
   readonly compressed?: boolean;
   /** Keeps the owners of files (a debootstrap tree); by default they belong to root. */
   readonly keepOwners?: boolean;
@@ -81,8 +81,8 @@ export async function buildImage(spec: ImageSpec, target: string): Promise<strin
 }
 
 /**
- * Writes the images of several platforms under one tag, as an archive in OCI layout. Registries take it with one
- * command, and each node pulls its own.
+ * Writes the images of several platforms under one tag, as an archive in OCI layout. The archive
+ * can be pushed to a registry with one command, and each node pulls the image for its platform.
  */
 export async function buildIndex(
   specs: readonly Omit<ImageSpec, 'tags'>[],
@@ -112,7 +112,7 @@ export async function buildIndex(
 }
 
 interface Layer extends Blob {
-  /** Digest of its files, before they were compressed. */
+  /** Digest of the uncompressed layer. */
   readonly diffId: string;
   readonly path: string;
 }

@@ -14,7 +14,7 @@ import { writeNodeRootfs } from './nodeRootfs.ts';
  */
 export const FETCHER_IMAGE = 'mezzo.local/fetcher:1';
 
-/** For one step on a slow machine. */
+/** Timeout of one build step, long enough for a slow machine. */
 const TIMEOUT_MS = 15 * 60_000;
 const PATH = '/usr/local/bin:/usr/bin:/bin';
 
@@ -51,7 +51,10 @@ export async function fetcherImage(): Promise<string> {
   }
 }
 
-/** The fetcher as one file. A checkout bundles its sources, by a program of its own: the package has no bundler. */
+/**
+ * Returns the path of the bundled fetcher. A checkout runs the bundler as a separate process,
+ * because the npm package does not include the bundler.
+ */
 async function fetcherBundle(folder: string): Promise<string> {
   if (IS_INSTALLED) return programPath('fetcher');
   const bundler = join(REPOSITORY, 'images', 'bundle.ts');

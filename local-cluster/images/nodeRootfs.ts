@@ -8,13 +8,14 @@ import { writeRootfs } from './buildImage.ts';
 export async function writeNodeRootfs(rootfs: string): Promise<void> {
   await writeUserFiles(rootfs);
   const node = await realpath(process.execPath);
-  // The latter are loaded by name at run time, so no binary lists them; /etc/hosts and DNS need them.
+  // The name service libraries, which /etc/hosts and DNS need, are loaded at run time, so `ldd`
+  // does not list them.
   const libraries = [...(await sharedLibraries(node)), ...(await nameServiceLibraries(node))];
   for (const library of libraries) await place(library, join(rootfs, library));
   await place(node, join(rootfs, 'usr', 'local', 'bin', 'node'));
 }
 
-/** Users, certificates and folders: the same on every processor. */
+/** Writes the files that are the same on every architecture: users, certificates and folders. */
 export async function writeUserFiles(rootfs: string): Promise<void> {
   await writeRootfs(rootfs, {
     'etc/passwd':
@@ -29,7 +30,7 @@ export async function writeUserFiles(rootfs: string): Promise<void> {
   await chmod(join(rootfs, 'tmp'), 0o1777);
 }
 
-/** Copies a file, or the one that a link leads to. */
+/** Copies a file, following symbolic links. */
 export async function place(from: string, to: string, mode = 0o755): Promise<void> {
   await mkdir(dirname(to), { recursive: true });
   await copyFile(await realpath(from), to);

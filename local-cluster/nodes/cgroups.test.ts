@@ -13,11 +13,14 @@ afterEach(() => rm(dir, { recursive: true }));
 test.each([
   { has: 'cpuset cpu io memory hugetlb pids rdma misc\n', passesOn: /cpuset.*hugetlb/ },
   { has: 'cpu io memory pids\n', passesOn: /^\+cpu \+io \+memory \+pids$/ },
-])('a cgroup passes on the controllers it has, no other: $has', async ({ has, passesOn }) => {
-  await writeFile(join(dir, 'cgroup.controllers'), has);
-  await passOnControllers(dir);
-  expect(await readFile(join(dir, 'cgroup.subtree_control'), 'utf8')).toMatch(passesOn);
-});
+])(
+  'a cgroup enables exactly its own controllers for its children: $has',
+  async ({ has, passesOn }) => {
+    await writeFile(join(dir, 'cgroup.controllers'), has);
+    await passOnControllers(dir);
+    expect(await readFile(join(dir, 'cgroup.subtree_control'), 'utf8')).toMatch(passesOn);
+  },
+);
 
 test('a cgroup without controllers is left as it is', async () => {
   await writeFile(join(dir, 'cgroup.controllers'), '\n');

@@ -23,7 +23,10 @@ async function hierarchies(): Promise<readonly string[]> {
   return names.filter((entry) => entry.isDirectory()).map((entry) => join(ROOT, entry.name));
 }
 
-/** The driver for nodes on this machine: systemd's where systemd manages a v2 hierarchy. */
+/**
+ * Returns the cgroup driver for nodes on this machine: systemd if it manages a v2 hierarchy,
+ * otherwise cgroupfs.
+ */
 export const usualCgroupDriver = (): CgroupDriver =>
   isUnified() && runsSystemd() ? 'systemd' : 'cgroupfs';
 
@@ -62,8 +65,8 @@ export async function createCgroup(path: string): Promise<void> {
 }
 
 /**
- * On v2, enables all controllers of a cgroup for its children. They differ between kernels, and a kubelet refuses a root
- * without a controller that the machine has.
+ * On cgroup v2, enables all controllers of a cgroup for its children. The set differs between
+ * kernels, and a kubelet rejects a root cgroup that lacks any controller of the machine.
  */
 export async function passOnControllers(dir: string): Promise<void> {
   const controllers = (await readFile(join(dir, 'cgroup.controllers'), 'utf8')).match(/\S+/g) ?? [];
@@ -145,7 +148,7 @@ function killQuietly(pid: number): void {
   try {
     process.kill(pid, 'SIGKILL');
   } catch {
-    // It has already ended.
+    // The process has already exited.
   }
 }
 

@@ -27,9 +27,9 @@ export interface Containerd {
   importImage(tarPath: string): Promise<void>;
 }
 
-/** The deadline of an import; a slow disk may take minutes. */
+/** Timeout of an image import, which can take minutes on a slow disk. */
 const IMPORT_TIMEOUT_MS = 15 * 60_000;
-/** The longest path of a Unix socket. */
+/** Maximum length of a Unix socket path. */
 const MAX_SOCKET_PATH = 103;
 
 /** Starts a node's containerd with its own root, network plugins and a pinned pause image. */
@@ -69,7 +69,7 @@ export async function startContainerd(options: ContainerdOptions): Promise<Conta
   return { process: child, socket, importImage };
 }
 
-/** What differs between the configurations of containerd 1.x, which Debian has, and 2.x. */
+/** Configuration differences between containerd 1.x, which Debian ships, and 2.x. */
 const CONFIG_FORMATS = {
   1: {
     version: 2,

@@ -36,7 +36,10 @@ export async function awaitDns(child: ManagedProcess, { dnsAddress }: NodeNetwor
 
 const API_SERVER = 'kubernetes.default.svc.cluster.local';
 
-/** Pods reach nothing outside the cluster, so no other name exists; without that answer some programs wait for seconds. */
+/**
+ * Returns NXDOMAIN for all names outside the cluster, which Pods cannot reach anyway. Without that
+ * response some programs wait for seconds.
+ */
 const corefile = (address: string, kubeconfigPath: string): string => `cluster.local in-addr.arpa {
   bind ${address}
   errors

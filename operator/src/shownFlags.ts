@@ -1,7 +1,10 @@
 import type { Flags } from './flags.ts';
 import { shownPlace } from './journal/store/journalPlace.ts';
 
-/** The flags as Mesos reports them: text by name. Those that name secrets are paths; the journal's password is left out. */
+/**
+ * Returns the flags as Mesos reports them, as strings keyed by name. Flags for secrets hold only
+ * file paths, and the journal's password is removed.
+ */
 export function shownFlags({ limits, journal, ...flags }: Flags): {
   readonly [name: string]: string;
 } {
@@ -12,7 +15,7 @@ export function shownFlags({ limits, journal, ...flags }: Flags): {
         ? []
         : [
             [
-              name.replaceAll(/[A-Z]/g, (one) => `_${one.toLowerCase()}`),
+              name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`),
               typeof value === 'object' ? JSON.stringify(value) : String(value),
             ],
           ],

@@ -15,7 +15,7 @@ import { billOfMaterials } from './sbom.ts';
 
 const USAGE = `usage: npm run release -- VERSION [--out DIR]
 
-Writes all that a release consists of into DIR (dist/release/VERSION), and says how to publish it. Publishes nothing.
+Writes the release artifacts to DIR (default dist/release/VERSION) and prints how to publish them. Publishes nothing.
 `;
 
 /** Exit codes: 0 written, 1 refused or failed, 2 wrong arguments. */
@@ -54,7 +54,7 @@ async function writeRelease(release: Release, folder: string): Promise<void> {
   for (const file of [...Object.values(files), 'CHANGES.md', 'SHA256SUMS'])
     await rm(join(folder, file), { force: true });
 
-  // Inside the checkout: source maps name their sources from there.
+  // Stage inside the checkout, because source maps refer to their sources by relative path.
   const inPackage = await stage(STAGED);
   await exec('npm', ['pack', STAGED, '--pack-destination', folder, '--silent']);
   await packChart(release, join(folder, files.chart));
@@ -69,7 +69,10 @@ async function writeRelease(release: Release, folder: string): Promise<void> {
   await writeSums(folder, [...Object.values(files), 'CHANGES.md']);
 }
 
-/** What the commit has of the chart, with its time: `helm package` would write the time of the day into it. */
+/**
+ * Archives the chart from the commit, with the commit's timestamp. `helm package` would embed the
+ * current time.
+ */
 async function packChart({ revision }: Release, target: string): Promise<void> {
   const without = [':!mezzo/tests', ':!mezzo/tests-prometheus'];
   const git = ['archive', '--format=tgz', '-o', target, revision, 'mezzo', ...without];

@@ -2,7 +2,7 @@ export interface Checkout {
   /** Lines of `git status --porcelain`. */
   readonly changed: readonly string[];
   readonly tags: readonly string[];
-  /** File → the version it names. */
+  /** Maps each file to the version that it declares. */
   readonly versions: Readonly<Record<string, string>>;
 }
 
@@ -10,10 +10,13 @@ const VERSION = /^(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)(-[0-9A-Za-z-]+(\.[0-9
 
 export const tagOf = (version: string): string => `v${version}`;
 
-/** Why no release can be made of this checkout, and what to do about it; undefined when one can. */
+/**
+ * Returns why this checkout cannot be released and how to fix that, or undefined if it can be
+ * released.
+ */
 export function refuseRelease(version: string, checkout: Checkout): string | undefined {
   if (!VERSION.test(version))
-    return `${JSON.stringify(version)} is no version: write it like 1.2.3 or 1.2.3-rc.1`;
+    return `${JSON.stringify(version)} is not a valid version: write it like 1.2.3 or 1.2.3-rc.1`;
   if (checkout.tags.includes(tagOf(version)))
     return `${version} is released, the tag ${tagOf(version)} exists: choose a higher version`;
   const others = Object.entries(checkout.versions).filter(([, named]) => named !== version);

@@ -11,15 +11,25 @@ const clean: Checkout = {
 };
 
 describe('a release is', () => {
-  test('made of a clean checkout of that version', () => {
+  test('allowed from a clean checkout that declares that version', () => {
     expect(refuseRelease('1.2.0', clean)).toBeUndefined();
   });
 
   test.each<[string, string, Partial<Checkout>, RegExp]>([
-    ['words that are no version', 'v1.2', {}, /"v1.2" is no version: write it like 1\.2\.3/],
-    ['a version that is out', '1.1.0', {}, /the tag v1\.1\.0 exists: choose a higher version/],
     [
-      'a version the files do not name',
+      'an invalid version string',
+      'v1.2',
+      {},
+      /"v1.2" is not a valid version: write it like 1\.2\.3/,
+    ],
+    [
+      'a version that is already released',
+      '1.1.0',
+      {},
+      /the tag v1\.1\.0 exists: choose a higher version/,
+    ],
+    [
+      'a version that differs from the version in the files',
       '1.3.0',
       {},
       /package\.json says 1\.2\.0.*\n +npm version 1\.3\.0/,
@@ -69,7 +79,7 @@ test('the bill of materials names each part by a package URL, with version and l
 
 const read = (file: string) => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
 
-test('the Dockerfile builds on the Node that package-lock.json names', () => {
+test('the Dockerfile uses the Node version from package-lock.json', () => {
   const lock = JSON.parse(read('package-lock.json')) as {
     packages: Record<string, { version: string }>;
   };
@@ -78,7 +88,7 @@ test('the Dockerfile builds on the Node that package-lock.json names', () => {
   expect(bases).toEqual([`node:${node}-bookworm-slim`, `node:${node}-bookworm-slim`]);
 });
 
-test('an image of the Dockerfile says its version', () => {
+test('the Dockerfile labels the image with the version from package.json', () => {
   const { version } = JSON.parse(read('package.json')) as { version: string };
   expect(/^ARG VERSION=(.*)$/m.exec(read('Dockerfile'))?.[1]).toBe(version);
   expect(read('Dockerfile')).toContain('org.opencontainers.image.version="$VERSION"');

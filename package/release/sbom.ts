@@ -4,14 +4,14 @@ interface Part {
   readonly name: string;
   readonly version: string;
   readonly license: string | undefined;
-  /** Package URL, by which scanners find it. */
+  /** Package URL, which vulnerability scanners use to identify the package. */
   readonly purl: string;
 }
 
 const UNKNOWN = 'NOASSERTION';
 const ROOT = 'SPDXRef-mezzo';
 
-/** All that a release contains, as SPDX 2.3. */
+/** Returns the bill of materials of a release in SPDX 2.3 format. */
 export function billOfMaterials(release: Release, { npm, system }: ImageParts): object {
   const parts: readonly Part[] = [
     ...system.map((part) => ({ ...part, purl: systemPurl(part) })),

@@ -3,7 +3,7 @@ import { ALL_RULES } from './allRules.ts';
 import { type Rule, sectionOf } from './rule.ts';
 import { missingRoom, type Outcome, runSuite } from './runSuite.ts';
 
-const HELP = `npm run conformance -- --url URL [flags]     does this endpoint keep the rules of the Mesos v1 scheduler API?
+const HELP = `npm run conformance -- --url URL [flags]     checks that an endpoint conforms to the Mesos v1 scheduler API
 
   --url URL          of the operator or master: http://127.0.0.1:5050
   --token TOKEN      bearer token: $(kubectl create token ACCOUNT --audience mezzo); --basic USER:PASSWORD for HTTP Basic
@@ -38,20 +38,21 @@ function parse(argv: readonly string[]) {
   }).values;
 }
 
-/** A section is meant whole: 1.1 does not mean 1.10. */
-const isAsked = (rule: Rule, asked: string): boolean =>
+/** Sections must match exactly: 1.1 does not select 1.10. */
+const isSelected = (rule: Rule, asked: string): boolean =>
   asked.includes('/') ? rule.id.startsWith(asked) : sectionOf(rule) === asked;
 
 const say = (line: string): void => {
   process.stdout.write(`${line}\n`);
 };
 
-function lineOf(one: Outcome): string {
-  const name = `${one.rule} [${one.wire}]`;
-  if (one.kind === 'failed')
-    return `FAILED ${name} ${one.section} ${one.title}: expected ${one.expected}; got ${one.got}`;
-  if (one.kind === 'skipped') return `skipped ${name} ${one.section} ${one.title}: ${one.reason}`;
-  return `passed ${name} ${one.section} ${one.title} (${one.tookMs} ms)`;
+function lineOf(outcome: Outcome): string {
+  const name = `${outcome.rule} [${outcome.wire}]`;
+  if (outcome.kind === 'failed')
+    return `FAILED ${name} ${outcome.section} ${outcome.title}: expected ${outcome.expected}; got ${outcome.got}`;
+  if (outcome.kind === 'skipped')
+    return `skipped ${name} ${outcome.section} ${outcome.title}: ${outcome.reason}`;
+  return `passed ${name} ${outcome.section} ${outcome.title} (${outcome.tookMs} ms)`;
 }
 
 async function main(argv: readonly string[]): Promise<number> {
@@ -64,7 +65,7 @@ async function main(argv: readonly string[]): Promise<number> {
   }
   const only = flags.only;
   const rules = ALL_RULES.filter(
-    (rule) => only === undefined || only.some((asked) => isAsked(rule, asked)),
+    (rule) => only === undefined || only.some((asked) => isSelected(rule, asked)),
   );
   if (flags.list) {
     for (const rule of rules) say(`${rule.id}: ${rule.title}`);
@@ -97,9 +98,9 @@ async function main(argv: readonly string[]): Promise<number> {
     ...settings,
     rules,
     agentsPretend: flags['agents-pretend'],
-    onOutcome(one) {
-      if (flags.json) say(JSON.stringify(one));
-      else if (one.kind !== 'passed' || flags.verbose) say(lineOf(one));
+    onOutcome(outcome) {
+      if (flags.json) say(JSON.stringify(outcome));
+      else if (outcome.kind !== 'passed' || flags.verbose) say(lineOf(outcome));
     },
   });
   return report(outcomes, flags.json);
@@ -113,7 +114,7 @@ function authorizationOf(flags: ReturnType<typeof parse>): string | undefined {
 
 function report(outcomes: readonly Outcome[], asJson: boolean): number {
   const count = (kind: Outcome['kind']): number =>
-    outcomes.filter((one) => one.kind === kind).length;
+    outcomes.filter((outcome) => outcome.kind === kind).length;
   const summary = { passed: count('passed'), failed: count('failed'), skipped: count('skipped') };
   if (asJson) say(JSON.stringify(summary));
   else {

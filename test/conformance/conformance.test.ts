@@ -9,7 +9,8 @@ import type { Rule } from './rule.ts';
 import { type Outcome, runSuite } from './runSuite.ts';
 import { decode, encode, misfitOf } from './wire/protobuf.ts';
 
-// The suite itself: it must fail on servers that are wrong, and not on the real app.
+// Tests of the conformance suite itself. It must fail on faulty servers and pass on the real
+// operator.
 
 const ends: (() => Promise<unknown> | void)[] = [];
 afterEach(async () => {
@@ -40,25 +41,26 @@ const run = (
 
 const quick = ALL_RULES.filter((rule) => rule.offers === undefined);
 
-describe('the suite fails on a wrong server', () => {
-  test('no rule passes where everything is answered with 200', async () => {
+describe('the conformance suite fails on a faulty server', () => {
+  test('rules fail against a server that answers every request with 200', async () => {
     const server = createServer((incoming, outgoing) => {
       incoming.resume();
       outgoing.writeHead(200, { 'content-type': 'text/plain' }).end('fine');
     });
     const outcomes = await run(await listen(server), quick, 'Bearer x');
-    const wrong = outcomes.filter((one) => one.kind === 'failed');
-    const others = outcomes.filter((one) => one.kind !== 'failed');
-    // A master promises nothing but 200 of its health, and who serves unknown callers is not asked to refuse them.
-    expect(others.map((one) => `${one.kind} ${one.rule}`)).toEqual([
+    const wrong = outcomes.filter((outcome) => outcome.kind === 'failed');
+    const others = outcomes.filter((outcome) => outcome.kind !== 'failed');
+    // The health rule requires only a 200, and a server that serves anonymous callers is not
+    // required to reject them.
+    expect(others.map((outcome) => `${outcome.kind} ${outcome.rule}`)).toEqual([
       'passed 1.1/health',
       'skipped 1.3/no-credentials',
       'skipped 1.3/no-credentials',
     ]);
     expect(wrong.length).toBeGreaterThan(200);
-    for (const one of wrong) {
-      expect(one.expected).not.toBe('');
-      expect(one.got).not.toBe('');
+    for (const outcome of wrong) {
+      expect(outcome.expected).not.toBe('');
+      expect(outcome.got).not.toBe('');
     }
   }, 180_000);
 
@@ -88,15 +90,15 @@ describe('the suite fails on a wrong server', () => {
   });
 });
 
-test('the whole operator over an API server in memory keeps every rule', async () => {
+test('the full operator on an in-memory API server passes every rule', async () => {
   const right = await startRightServer();
   ends.push(() => right.stop());
   const outcomes = await runSuite({ ...right.suite, rules: ALL_RULES });
   const others = outcomes
-    .filter((one) => one.kind !== 'passed')
+    .filter((outcome) => outcome.kind !== 'passed')
     .map(
-      (one) =>
-        `${one.rule} [${one.wire}] ${one.reason ?? `expected ${one.expected}; got ${one.got}`}`,
+      (outcome) =>
+        `${outcome.rule} [${outcome.wire}] ${outcome.reason ?? `expected ${outcome.expected}; got ${outcome.got}`}`,
     );
   expect(others).toEqual([
     expect.stringContaining('the endpoint does not serve it: SET_LOGGING_LEVEL'),
@@ -104,7 +106,7 @@ test('the whole operator over an API server in memory keeps every rule', async (
 }, 400_000);
 
 describe("the suite's own codec", () => {
-  test('reads what it wrote', () => {
+  test('round-trips a call', () => {
     const call = {
       framework_id: { value: 'f' },
       type: 'ACCEPT',
@@ -146,7 +148,7 @@ describe("the suite's own codec", () => {
       { type: 'ERROR', error: { message: 3 } },
       'scheduler.Event.error.message is 3, which is no string',
     ],
-  ])('judges %j', (event, misfit) => {
+  ])('validates the event %j against its proto', (event, misfit) => {
     expect(misfitOf('scheduler.Event', event)).toBe(misfit);
   });
 });

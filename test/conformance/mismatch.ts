@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 
-/** A rule that does not hold: what it says, and what the server did instead. */
+/** A rule violation, with the expected and the actual behaviour of the server. */
 export class Mismatch extends Error {
   readonly expected: string;
   readonly got: string;
@@ -12,10 +12,13 @@ export class Mismatch extends Error {
   }
 }
 
-/** A rule that cannot be asked here, and why: the server is not wrong, it does not do this for this caller. */
+/**
+ * Thrown when a rule cannot be checked. The server is not faulty; it just does not offer the
+ * feature to this caller.
+ */
 export class Unsuited extends Error {}
 
-/** Longest piece of what was got that a line shows. */
+/** Maximum number of characters of an actual value in a report line. */
 const SHOWN_CHARS = 300;
 
 export const shown = (value: unknown): string => {

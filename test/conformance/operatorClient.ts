@@ -4,18 +4,18 @@ import { headersOf } from './session.ts';
 import { open, type WireResponse } from './wire/exchange.ts';
 import type { Json } from './wire/protobuf.ts';
 
-/** The operator API as its callers use it, in JSON. */
+/** A JSON client for the operator API. */
 
 export const OPERATOR_PATH = '/api/v1';
 export const JSON_HEADERS = { 'Content-Type': 'application/json', Accept: 'application/json' };
 
-/** What a server says that keeps the contract and will not do this for this caller. */
+/** Status codes with which a conforming server declines to serve this caller. */
 const UNSUITED: { readonly [status: number]: string } = {
   403: 'the caller lacks a right',
   501: 'the endpoint does not serve it',
 };
 
-/** Puts a call to the operator API; the answer's body, or {} when it is empty. */
+/** Sends a call to the operator API. Returns the response body, or {} if it is empty. */
 export async function ask(c: Context, type: string, body?: Json, expected = 200): Promise<Json> {
   const call = { type, ...(body === undefined ? {} : { [type.toLowerCase()]: body }) };
   const response = await c.post({
@@ -70,14 +70,14 @@ export class Watch {
     }
   }
 
-  /** The first event of this type whose text has all these words. */
+  /** Returns the first event of this type whose text contains all of `words`. */
   async next(type: string, ...words: readonly string[]): Promise<Json> {
     let found: Json | undefined;
     const find = (): boolean => {
       this.#read();
-      found = this.events.find((one) => {
-        const text = JSON.stringify(one);
-        return one['type'] === type && words.every((word) => text.includes(word));
+      found = this.events.find((candidate) => {
+        const text = JSON.stringify(candidate);
+        return candidate['type'] === type && words.every((word) => text.includes(word));
       });
       return found !== undefined;
     };
@@ -85,7 +85,7 @@ export class Watch {
     if (found === undefined)
       throw new Mismatch(
         `${type} with ${words.join(', ') || 'anything'}`,
-        this.events.map((one) => String(one['type'])).join(' '),
+        this.events.map((received) => String(received['type'])).join(' '),
       );
     return found;
   }

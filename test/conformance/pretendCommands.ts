@@ -1,7 +1,10 @@
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import type { PodStep } from '../support/pretendKubelet.ts';
 
-/** The steps of the suite's own commands, for nodes that run none; a part of each command identifies it. */
+/**
+ * Simulated steps of the suite's commands, for nodes that run no processes. Each command is
+ * identified by a substring.
+ */
 const STEPS: readonly (readonly [piece: string, steps: readonly PodStep[]])[] = [
   ['exit 0', [{ afterMs: 100, exitCode: 0 }]],
   ['exit 3', [{ afterMs: 100, exitCode: 3 }]],
@@ -9,7 +12,7 @@ const STEPS: readonly (readonly [piece: string, steps: readonly PodStep[]])[] = 
   ['x=$x$x', [{ afterMs: 100, exitCode: 137, reason: 'OOMKilled' }]],
   [
     'rm well',
-    // Kubernetes counts in whole seconds, and a busy machine must see each step.
+    // Kubernetes timestamps have one-second resolution, and a busy machine must observe each step.
     [
       { afterMs: 1_200, ready: true },
       { afterMs: 9_000, ready: false },
@@ -23,6 +26,9 @@ export function pretendedSteps({ spec }: Pod): readonly PodStep[] {
     const afterMs = spec.activeDeadlineSeconds * 1_000;
     return [{ afterMs, exitCode: 143, podReason: 'DeadlineExceeded' }];
   }
-  const text = spec.containers.flatMap((one) => [...(one.command ?? []), ...(one.args ?? [])]);
+  const text = spec.containers.flatMap((container) => [
+    ...(container.command ?? []),
+    ...(container.args ?? []),
+  ]);
   return STEPS.find(([piece]) => text.some((part) => part.includes(piece)))?.[1] ?? [];
 }

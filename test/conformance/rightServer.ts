@@ -5,7 +5,7 @@ import type { SuiteOptions } from './runSuite.ts';
 
 const NODES = 16;
 
-/** A server that keeps the rules, for what is tested of the suite itself. */
+/** Starts a conforming server for the tests of the suite itself. */
 export async function startRightServer(): Promise<{
   readonly suite: Omit<SuiteOptions, 'rules'>;
   readonly hosts: readonly string[];

@@ -15,24 +15,36 @@ import type { Json } from './wire/protobuf.ts';
 export interface Rule {
   /** `section/name`. */
   readonly id: string;
-  /** What holds, as a sentence. */
+  /** A sentence that states the required behaviour. */
   readonly title: string;
-  /** Encodings it is about; both when absent. */
+  /** Encodings in which the rule runs. Defaults to both. */
   readonly wires?: readonly Wire[];
-  /** It is about a framework that has completed: a master remembers the last few only, so only its like may run meanwhile. */
+  /**
+   * Set if the rule checks a completed framework. A master remembers only the last few, so only
+   * similar rules may run concurrently.
+   */
   readonly completes?: true;
-  /** It takes offers, so it has an agent for itself. */
+  /** Set if the rule uses offers. It then gets its own agent. */
   readonly offers?: true;
-  /** It changes what all agents or roles have in common (a schedule, weights, quota), so nothing else may run meanwhile. */
+  /**
+   * Set if the rule changes cluster-wide state (a schedule, weights or quota), so no other rule may
+   * run concurrently.
+   */
   readonly everywhere?: true;
-  /** What the endpoint must have for it: processes, a caller it knows, or no service for those it does not know. */
+  /**
+   * Prerequisite of the rule: agents that run processes, an authenticated caller, or an endpoint
+   * that rejects anonymous callers.
+   */
   readonly needs?: 'execution' | 'token' | 'refusesUnknown';
   readonly run: (context: Context) => Promise<void>;
 }
 
 export const sectionOf = (rule: Pick<Rule, 'id'>): string => rule.id.split('/')[0] ?? '';
 
-/** A master that came up a moment ago may stay silent about what it does not know yet: the question is put four times. */
+/**
+ * Tries a query up to four times, because a master that has just started may not answer about
+ * things it does not know yet.
+ */
 export async function askAgain<T>(question: () => Promise<T>): Promise<T> {
   for (let turn = 0; ; turn += 1) {
     try {
@@ -45,7 +57,7 @@ export async function askAgain<T>(question: () => Promise<T>): Promise<T> {
 
 export interface Settings {
   readonly target: Target;
-  /** The role of plain frameworks, and two more for those with several. */
+  /** The role for single-role frameworks, and two more for multi-role frameworks. */
   readonly roles: readonly [string, string, string];
 }
 
@@ -60,20 +72,20 @@ interface OfferConstraints {
 const rolesOf = (info: Json): readonly string[] =>
   (info['roles'] as readonly string[] | undefined) ?? [info['role'] as string];
 
-/** What a rule has for itself. */
+/** The part of the cluster that is assigned to a rule. */
 export interface Place {
-  /** Its frameworks are offered resources; otherwise they leave them to others. */
+  /** True if the rule's frameworks receive offers. Otherwise they suppress offers. */
   readonly takesOffers: boolean;
-  /** Host of the only agent whose offers they see; undefined: of all. */
+  /** Host of the only agent whose offers the frameworks receive. Undefined means all agents. */
   readonly host?: string | undefined;
 }
 
-/** What a rule works with; everything it opens is ended after it. */
+/** The context in which a rule runs. Everything opened through it is closed after the rule. */
 export class Context {
   readonly wire: Wire;
   readonly settings: Settings;
   readonly sessions: Session[] = [];
-  /** Distinguishes what this run of this rule reserved from what others left. */
+  /** Distinguishes the reservations of this run from those left by other runs. */
   readonly mark = randomUUID().slice(0, 8);
   readonly #place: Place;
 
@@ -95,12 +107,12 @@ export class Context {
     return [this.settings.roles[1], this.settings.roles[2]];
   }
 
-  /** A FrameworkInfo that every server takes. */
+  /** Returns a FrameworkInfo that every server accepts. */
   info(more: Json = {}): Json {
     return { user: 'root', name: 'conformance', role: this.role, ...more };
   }
 
-  /** One of a framework with several roles and the newer form of reservations. */
+  /** Returns the FrameworkInfo of a multi-role framework that uses the newer reservation format. */
   multiRole(more: Json = {}): Json {
     const capabilities = ['MULTI_ROLE', 'RESERVATION_REFINEMENT', 'PARTITION_AWARE'];
     return {
@@ -126,19 +138,19 @@ export class Context {
     };
   }
 
-  /** Sends UPDATE_FRAMEWORK; the framework keeps to the agent of this rule. */
+  /** Sends UPDATE_FRAMEWORK, keeping the framework restricted to this rule's agent. */
   async update(session: Session, info: Json, more: Json = {}): Promise<number> {
     const framework_info = { ...info, id: { value: session.frameworkId } };
     const body = { framework_info, ...more, ...this.#onOneHost(info, more) };
     return (await session.send('UPDATE_FRAMEWORK', body)).status;
   }
 
-  /** Rules without offers leave them to others. */
+  /** Suppresses all roles if the rule needs no offers, so that other rules get them. */
   #quiet(info: Json): Json {
     return this.#place.takesOffers ? {} : { suppressed_roles: rolesOf(info) };
   }
 
-  /** Offer constraints that let only offers of this rule's agent pass, beside those it is about. */
+  /** Adds an offer constraint for this rule's agent to the constraints that the rule is testing. */
   #onOneHost(info: Json, more: Json): Json {
     const { host } = this.#place;
     if (host === undefined) return {};
@@ -161,14 +173,17 @@ export class Context {
     return session;
   }
 
-  /** Subscribes; anything but SUBSCRIBED breaks the rule. */
+  /** Subscribes. Any event other than SUBSCRIBED fails the rule. */
   async subscribe(info: Json = this.info(), more: Json = {}): Promise<Session> {
     const session = await this.open(this.subscribeCall(info, more));
     await session.next('SUBSCRIBED', (event) => event.type === 'SUBSCRIBED');
     return session;
   }
 
-  /** A subscription that must be refused: 200, one ERROR that matches, end. */
+  /**
+   * Expects a subscription to be rejected: status 200, one matching ERROR event, and then the end
+   * of the stream.
+   */
   async refused(info: Json, more: Json = {}): Promise<string> {
     const session = await this.open(this.subscribeCall(info, more));
     if (session.response.status !== 200)
@@ -182,7 +197,7 @@ export class Context {
     return first.error?.message ?? '';
   }
 
-  /** Any request to the scheduler's path. */
+  /** Sends an arbitrary request to the scheduler endpoint. */
   async post(request: {
     readonly method?: string;
     readonly path?: string;
@@ -202,7 +217,7 @@ export class Context {
     });
   }
 
-  /** Sends a request whose only interesting answer is its status. */
+  /** Sends a request and checks only its status code. */
   async expectStatus(expected: number, request: Parameters<Context['post']>[0]): Promise<void> {
     const response = await this.post(request);
     if (response.status !== expected)
@@ -212,7 +227,7 @@ export class Context {
       );
   }
 
-  /** A SUBSCRIBE that must not get a stream. */
+  /** Sends a SUBSCRIBE that must fail with the expected status instead of opening a stream. */
   async expectSubscribeStatus(
     expected: number,
     call: Json,
@@ -228,6 +243,6 @@ export class Context {
   }
 
   async end(): Promise<void> {
-    await Promise.all(this.sessions.map((one) => one.end().catch(() => undefined)));
+    await Promise.all(this.sessions.map((openSession) => openSession.end().catch(() => undefined)));
   }
 }

@@ -11,23 +11,23 @@ export interface Outcome {
   readonly kind: 'passed' | 'failed' | 'skipped';
   readonly expected?: string;
   readonly got?: string;
-  /** Why it was skipped. */
+  /** Why the rule was skipped. */
   readonly reason?: string;
   readonly tookMs: number;
 }
 
 export interface SuiteOptions extends Settings {
   readonly rules: readonly Rule[];
-  /** Agents start no processes: rules that need a command to end are skipped. */
+  /** True if agents start no processes. Rules that need a command to finish are then skipped. */
   readonly agentsPretend: boolean;
-  /** Gives back what broken rules left reserved. Default: true. */
+  /** Whether to release the reservations that failed rules left behind. Defaults to true. */
   readonly cleansUp?: boolean;
   readonly onOutcome?: (outcome: Outcome) => void;
 }
 
-/** Rules that take no offers run this many at a time. */
+/** Number of rules without offers that run concurrently. */
 const SIDE_BY_SIDE = 8;
-/** A rule that takes longer hangs. */
+/** A rule that takes longer than this is considered hung. */
 const RULE_MS = 180_000;
 const PATIENCE_MS = 20_000;
 const WIRES: readonly Wire[] = ['json', 'protobuf'];
@@ -39,7 +39,9 @@ interface Job {
   readonly wire: Wire;
 }
 
-/** Which rules may run at the same time; kinds run one after the other. */
+/**
+ * Concurrency classes. Rules of one class may run concurrently, and the classes run sequentially.
+ */
 const KINDS = ['sideBySide', 'completes', 'oneAgent', 'everywhere'] as const;
 type Kind = (typeof KINDS)[number];
 
@@ -49,7 +51,7 @@ function kindOf({ rule }: Job): Kind {
   return rule.completes === true ? 'completes' : 'sideBySide';
 }
 
-/** Runs the rules in each encoding. The order of the outcomes is that in which they ended. */
+/** Runs the rules in each encoding. Returns the outcomes in order of completion. */
 export async function runSuite(options: SuiteOptions): Promise<readonly Outcome[]> {
   const outcomes: Outcome[] = [];
   const jobs = WIRES.flatMap((wire) =>
@@ -74,7 +76,9 @@ export async function runSuite(options: SuiteOptions): Promise<readonly Outcome[
   return outcomes;
 }
 
-/** Where rules of a kind run at the same time: a host each has for itself, or any. */
+/**
+ * Returns one entry per concurrent rule of this kind: a dedicated host, or undefined for any host.
+ */
 async function placesFor(kind: Kind, settings: Settings): Promise<readonly (string | undefined)[]> {
   if (kind === 'everywhere') return [undefined];
   if (kind !== 'oneAgent') return Array.from({ length: SIDE_BY_SIDE }, () => undefined);
@@ -83,8 +87,9 @@ async function placesFor(kind: Kind, settings: Settings): Promise<readonly (stri
 }
 
 /**
- * Hosts of agents that each have room for any rule. Only one of them where the endpoint does not keep a framework to the
- * host it asks for: then rules must have all offers for themselves.
+ * Returns the hosts of agents that have enough capacity for any rule. If the endpoint does not
+ * restrict a framework to the requested host, it returns only one host, because each rule then
+ * needs all offers to itself.
  */
 async function hostsWithRoom(settings: Settings): Promise<readonly string[]> {
   const hostsAt = async (host?: string): Promise<readonly string[]> => {
@@ -93,15 +98,15 @@ async function hostsWithRoom(settings: Settings): Promise<readonly string[]> {
       const session = await context.subscribe();
       const first = await session.offer({}, PATIENCE_MS, hasRoom);
       await session.collect(1_500);
-      return [first, ...session.offers.filter(hasRoom)].map((one) => one.hostname);
+      return [first, ...session.offers.filter(hasRoom)].map((candidate) => candidate.hostname);
     } finally {
       await context.end();
     }
   };
   const hosts = [...new Set(await hostsAt())];
-  const [one] = hosts;
-  const kept = hosts.length > 1 ? await hostsAt(one) : [];
-  return kept.every((host) => host === one) ? hosts : hosts.slice(0, 1);
+  const [firstHost] = hosts;
+  const kept = hosts.length > 1 ? await hostsAt(firstHost) : [];
+  return kept.every((host) => host === firstHost) ? hosts : hosts.slice(0, 1);
 }
 
 /** Whether the endpoint serves callers without credentials, as a local cluster does on loopback. */
@@ -114,7 +119,7 @@ async function servesUnknown({ target, roles }: Settings): Promise<boolean> {
   return response.status === 200;
 }
 
-/** Why a rule cannot be asked of this endpoint; undefined when it can. */
+/** Returns why a rule cannot run against this endpoint, or undefined if it can. */
 async function outOfReach(options: SuiteOptions, { needs }: Rule): Promise<string | undefined> {
   const isKnown = options.target.authorization !== undefined;
   switch (needs) {
@@ -146,8 +151,8 @@ export async function runRule(
     (error: unknown) => error,
   );
   await context.end();
-  // Whatever a rule is about, everything it was sent must be whole records that fit their protos.
-  const misfit = context.sessions.flatMap((one) => one.faults)[0];
+  // In every rule, all received data must be complete records that match their protos.
+  const misfit = context.sessions.flatMap((openSession) => openSession.faults)[0];
   const tookMs = Math.round(performance.now() - startedMs);
   if (fault === undefined && misfit !== undefined)
     return {
@@ -181,7 +186,7 @@ async function withDeadline(run: Promise<void>): Promise<void> {
   }
 }
 
-/** Why no rule about offers can pass here; undefined when an agent has room. */
+/** Returns why no rule that needs offers can pass, or undefined if an agent has enough capacity. */
 export async function missingRoom(settings: Settings): Promise<string | undefined> {
   const context = new Context(settings, 'json', { takesOffers: true });
   try {
@@ -200,7 +205,7 @@ async function cleanUp(settings: Settings): Promise<void> {
   try {
     await releaseMarked(context);
   } catch {
-    // Nothing could be read, so nothing was reserved through here either.
+    // If nothing could be read from the endpoint, nothing was reserved through it either.
   } finally {
     await context.end();
   }

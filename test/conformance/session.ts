@@ -13,7 +13,7 @@ export const PATH = '/api/v1/scheduler';
 export interface Target {
   readonly url: URL;
   readonly authorization: string | undefined;
-  /** How many times the usual rules wait for what must come; 1 when absent. */
+  /** Factor applied to the timeouts for expected events. Defaults to 1. */
   readonly patience?: number | undefined;
 }
 
@@ -111,14 +111,14 @@ export function headersOf(
 
 const PATIENCE_MS = 20_000;
 
-/** One subscription: what was sent to it, in order, and calls on its stream. */
+/** One subscription: the events it has received, in order, and the calls on its stream. */
 export class Session {
   readonly target: Target;
   readonly wire: Wire;
   readonly response: WireResponse;
-  /** Everything that came. */
+  /** All events received so far. */
   readonly events: Event[] = [];
-  /** What did not fit RecordIO or the protos. */
+  /** Violations of the RecordIO format or of the protos. */
   readonly faults: string[] = [];
   readonly offers: Offer[] = [];
   isTornDown = false;
@@ -133,7 +133,7 @@ export class Session {
     this.response = response;
   }
 
-  /** Sends SUBSCRIBE and waits for the head of the answer. */
+  /** Sends SUBSCRIBE and waits for the response headers. */
   static async open(
     target: Target,
     wire: Wire,
@@ -141,7 +141,7 @@ export class Session {
     more: {
       readonly path?: string;
       readonly headers?: { readonly [name: string]: string | undefined };
-      /** What the stream is read as. */
+      /** The encoding in which to parse the stream. */
       readonly readAs?: Wire;
     } = {},
   ): Promise<Session> {
@@ -168,7 +168,7 @@ export class Session {
     return this.events[0]?.subscribed?.framework_id.value ?? '';
   }
 
-  /** Takes in what has come so far. */
+  /** Parses the data received so far. */
   #read(): void {
     const { chunks } = this.response;
     while (this.#chunksRead < chunks.length) {
@@ -212,12 +212,14 @@ export class Session {
     this.#unread.push(event);
     if (event.type === 'OFFERS') this.offers.push(...(event.offers?.offers ?? []));
     if (event.type === 'RESCIND') {
-      const index = this.offers.findIndex((one) => one.id.value === event.rescind?.offer_id.value);
+      const index = this.offers.findIndex(
+        (candidate) => candidate.id.value === event.rescind?.offer_id.value,
+      );
       if (index >= 0) this.offers.splice(index, 1);
     }
   }
 
-  /** The next event of this kind that nobody has taken yet. */
+  /** Returns the next matching event that has not been consumed yet. */
   async next(
     what: string,
     matches: (event: Event) => boolean,
@@ -237,7 +239,9 @@ export class Session {
     return found as unknown as Event;
   }
 
-  /** Makes sure that nothing of this kind comes for a while, counting what came already and was not taken. */
+  /**
+   * Asserts that no matching event arrives within `forMs`. Unconsumed earlier events also count.
+   */
   async none(what: string, matches: (event: Event) => boolean, forMs: number): Promise<void> {
     const seen = (): Event | undefined => {
       this.#read();
@@ -259,15 +263,15 @@ export class Session {
     return `${status}${events.slice(-8).join(' ') || 'no event'}${end}`;
   }
 
-  /** An offer with at least these scalars that was not taken yet. */
+  /** Returns an unconsumed offer with at least these scalar amounts. */
   async offer(
-    least: { readonly [name: string]: number } = { cpus: 0.1, mem: 32 },
+    minimum: { readonly [name: string]: number } = { cpus: 0.1, mem: 32 },
     limitMs = PATIENCE_MS,
     matches: (offer: Offer) => boolean = () => true,
   ): Promise<Offer> {
     const isEnough = (offer: Offer): boolean =>
       matches(offer) &&
-      Object.entries(least).every(([name, value]) => amountOf(offer, name) >= value);
+      Object.entries(minimum).every(([name, value]) => amountOf(offer, name) >= value);
     const find = (): number => {
       this.#read();
       return this.offers.findIndex(isEnough);
@@ -285,7 +289,7 @@ export class Session {
     this.#read();
   }
 
-  /** Makes sure that no new offer comes for a while. */
+  /** Asserts that no new matching offer arrives within `forMs`. */
   async noOffer(forMs: number, matches: (offer: Offer) => boolean = () => true): Promise<void> {
     const seen = (): Offer | undefined => {
       this.#read();
@@ -297,7 +301,10 @@ export class Session {
       throw new Mismatch(`no offer for ${forMs / 1000} s`, `an offer of ${offer.hostname}`);
   }
 
-  /** The next update of a task, of any state or of one. One that was repeated before its acknowledgement arrived counts once. */
+  /**
+   * Returns a task's next update, optionally in a given state. An update that was resent before its
+   * acknowledgement arrived counts once.
+   */
   async update(task: string, state?: string, limitMs = PATIENCE_MS): Promise<Status> {
     const event = await this.next(
       `UPDATE ${state ?? ''} of ${task}`,
@@ -313,13 +320,15 @@ export class Session {
   async operation(id: string, limitMs = PATIENCE_MS): Promise<OperationStatus> {
     const event = await this.next(
       `UPDATE_OPERATION_STATUS of ${id}`,
-      (one) => one.update_operation_status?.status.operation_id?.value === id,
+      (received) => received.update_operation_status?.status.operation_id?.value === id,
       limitMs,
     );
     return event.update_operation_status?.status as OperationStatus;
   }
 
-  /** Acknowledges the updates of a task until it is in a state; returns all of them. */
+  /**
+   * Acknowledges a task's updates until it reaches the state `until`. Returns all those updates.
+   */
   async follow(task: string, until: string, limitMs = 60_000): Promise<readonly Status[]> {
     const { patience = 1 } = this.target;
     const deadline = Date.now() + limitMs * patience;
@@ -327,7 +336,9 @@ export class Session {
     for (;;) {
       const leftMs = Math.max(1, deadline - Date.now()) / patience;
       const status = await this.update(task, undefined, leftMs).catch((error: unknown) => {
-        const seen = all.map((one) => `${one.state} ${one.message ?? ''}`).join(', ');
+        const seen = all
+          .map((taskStatus) => `${taskStatus.state} ${taskStatus.message ?? ''}`)
+          .join(', ');
         throw new Mismatch(
           `${task} to become ${until}`,
           seen === '' && error instanceof Mismatch ? error.got : seen,
@@ -366,7 +377,7 @@ export class Session {
     });
   }
 
-  /** Sends a call that must be taken with 202. */
+  /** Sends a call and expects status 202. */
   async ok(type: string, body?: Json): Promise<void> {
     const { status, body: text } = await this.send(type, body);
     if (type === 'TEARDOWN') this.isTornDown = true;
@@ -380,7 +391,7 @@ export class Session {
     refuseSeconds?: number,
   ): Promise<void> {
     await this.ok('ACCEPT', {
-      offer_ids: offers.map((one) => one.id),
+      offer_ids: offers.map((acceptedOffer) => acceptedOffer.id),
       operations,
       ...(refuseSeconds === undefined ? {} : { filters: { refuse_seconds: refuseSeconds } }),
     });
@@ -399,14 +410,14 @@ export class Session {
     return { id, offer };
   }
 
-  /** Makes sure that the server ends the stream. */
+  /** Asserts that the server closes the stream. */
   async expectEnd(after: string): Promise<void> {
     const limitMs = 10_000 * (this.target.patience ?? 1);
     const ended = await this.response.until(() => this.response.isOver, limitMs);
     if (!ended) throw new Mismatch(`the stream to end after ${after}`, 'an open stream');
   }
 
-  /** Removes the framework with all it runs. */
+  /** Tears down the framework and all its tasks. */
   async end(): Promise<void> {
     if (!this.isTornDown && this.streamId !== '' && this.frameworkId !== '')
       await this.send('TEARDOWN').catch(() => undefined);
@@ -423,7 +434,7 @@ export const scalar = (name: string, value: number, more: Json = {}): Json => ({
   ...more,
 });
 
-/** A task that runs for an hour on little. */
+/** Returns a task that runs for an hour with minimal resources. */
 export const task = (id: string, offer: Pick<Offer, 'agent_id'>, more: Json = {}): Json => ({
   name: id,
   task_id: { value: id },
@@ -435,14 +446,20 @@ export const task = (id: string, offer: Pick<Offer, 'agent_id'>, more: Json = {}
 
 export function amountOf(offer: Offer, name: string): number {
   return (offer.resources ?? [])
-    .filter((one) => one.name === name && one.revocable === undefined)
-    .reduce((sum, one) => sum + (one.scalar?.value ?? 0), 0);
+    .filter((resource) => resource.name === name && resource.revocable === undefined)
+    .reduce((sum, resource) => sum + (resource.scalar?.value ?? 0), 0);
 }
 
-/** Of the same agent and with nothing that was not in the other: what a filter of the other holds back. */
+/**
+ * True if `offer` is for the same agent as `other` and has no additional resources, so a filter on
+ * `other` would block it.
+ */
 export const isNoMoreThan = (offer: Offer, other: Offer): boolean =>
   offer.agent_id.value === other.agent_id.value &&
   ['cpus', 'mem', 'disk'].every((name) => amountOf(offer, name) <= amountOf(other, name));
 
-/** The same for an update and its repetitions. Another state under the same uuid is no repetition, but a fault to be seen. */
+/**
+ * Returns a key shared by an update and its retransmissions. It includes the state, because a
+ * different state under the same uuid is a fault that must be detected.
+ */
 const identityOf = ({ uuid, state }: Status): string => `${uuid} ${state}`;

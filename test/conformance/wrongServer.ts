@@ -2,37 +2,40 @@ import { createServer, type IncomingMessage, request, type ServerResponse } from
 import type { AddressInfo } from 'node:net';
 import type { Json } from './wire/protobuf.ts';
 
-/** A request as it was made. */
-export interface Asked {
+/** A request as the client sent it. */
+export interface ClientRequestInfo {
   readonly method: string;
   readonly path: string;
-  /** Its body, when that is JSON. */
+  /** The request body, if it is JSON. */
   readonly call: Json | undefined;
 }
 
-/** What has passed so far, for faults that come of it. */
-export interface Passed {
-  /** Which stream of events this is; the first is 1. */
+/** The traffic so far, for faults that depend on earlier events. */
+export interface StreamHistory {
+  /** Number of this event stream, starting at 1. */
   readonly stream: number;
   /** Events of all streams, as the server sent them, the newest last. */
   readonly events: readonly Json[];
 }
 
-/** What a server does wrong: everything that is not named here passes as it is. */
+/** A fault to inject. Traffic that no field covers is forwarded unchanged. */
 export interface Fault {
-  /** What the server takes instead of a call; undefined: it is answered 202 and forgotten. */
-  readonly call?: (call: Json, asked: Asked) => Json | undefined;
-  readonly status?: (status: number, asked: Asked) => number;
+  /**
+   * Rewrites a call before the server sees it. If it returns undefined, the call is answered with
+   * 202 and dropped.
+   */
+  readonly call?: (call: Json, asked: ClientRequestInfo) => Json | undefined;
+  readonly status?: (status: number, asked: ClientRequestInfo) => number;
   readonly headers?: { readonly [name: string]: string };
-  /** A whole answer in JSON. */
-  readonly reply?: (body: Json, asked: Asked) => Json;
-  /** What is sent instead of an event. */
-  readonly event?: (event: Json, passed: Passed) => readonly Json[];
-  /** How a record is cut into chunks, after its length was put before it. */
+  /** Rewrites a complete JSON response. */
+  readonly reply?: (body: Json, asked: ClientRequestInfo) => Json;
+  /** Returns the events to send in place of an event. */
+  readonly event?: (event: Json, passed: StreamHistory) => readonly Json[];
+  /** Splits a length-prefixed record into chunks. */
   readonly chunks?: (record: string) => readonly string[];
-  /** Streams that end stay open. */
+  /** Keeps streams open after the server has ended them. */
   readonly staysOpen?: true;
-  /** Connections are cut when they were idle for so long. */
+  /** Closes connections that have been idle for this long. */
   readonly cutsIdleAfterMs?: number;
 }
 
@@ -41,9 +44,9 @@ export interface WrongServer {
   close(): void;
 }
 
-/** A server that is right but for one fault: what lies between it and its callers puts the fault in. */
+/** Starts a proxy in front of a conforming server, and injects one fault into the traffic. */
 export async function startWrongServer(rightUrl: string, fault: Fault): Promise<WrongServer> {
-  const way: Way = { rightUrl, fault, events: [], streams: 0 };
+  const way: ProxyState = { rightUrl, fault, events: [], streams: 0 };
   const server = createServer((incoming, outgoing) => {
     void bodyOf(incoming).then((body) => passOn(way, incoming, body, outgoing));
   });
@@ -58,16 +61,21 @@ export async function startWrongServer(rightUrl: string, fault: Fault): Promise<
   };
 }
 
-/** From callers to the right server and back. */
-interface Way {
+/** State of the proxy between callers and the conforming server. */
+interface ProxyState {
   readonly rightUrl: string;
   readonly fault: Fault;
-  /** Of all streams so far. */
+  /** Events of all streams so far. */
   readonly events: Json[];
   streams: number;
 }
 
-function passOn(way: Way, incoming: IncomingMessage, body: Buffer, outgoing: ServerResponse): void {
+function passOn(
+  way: ProxyState,
+  incoming: IncomingMessage,
+  body: Buffer,
+  outgoing: ServerResponse,
+): void {
   const { method = 'GET', url = '/' } = incoming;
   const asked = { method, path: url, call: jsonOf(body) };
   const passed = passedOn(way.fault, asked, body);
@@ -86,8 +94,11 @@ function passOn(way: Way, incoming: IncomingMessage, body: Buffer, outgoing: Ser
   onward.end(passed);
 }
 
-const statusOf = ({ fault }: Way, asked: Asked, { statusCode = 0 }: IncomingMessage): number =>
-  fault.status?.(statusCode, asked) ?? statusCode;
+const statusOf = (
+  { fault }: ProxyState,
+  asked: ClientRequestInfo,
+  { statusCode = 0 }: IncomingMessage,
+): number => fault.status?.(statusCode, asked) ?? statusCode;
 
 async function bodyOf(message: IncomingMessage): Promise<Buffer> {
   const parts: Buffer[] = [];
@@ -103,15 +114,15 @@ function jsonOf(body: Buffer): Json | undefined {
   }
 }
 
-function passedOn({ call }: Fault, asked: Asked, body: Buffer): Buffer | undefined {
+function passedOn({ call }: Fault, asked: ClientRequestInfo, body: Buffer): Buffer | undefined {
   if (call === undefined || asked.call === undefined) return body;
   const changed = call(asked.call, asked);
   return changed === undefined ? undefined : Buffer.from(JSON.stringify(changed));
 }
 
 async function passAnswer(
-  way: Way,
-  asked: Asked,
+  way: ProxyState,
+  asked: ClientRequestInfo,
   answer: IncomingMessage,
   outgoing: ServerResponse,
 ): Promise<void> {
@@ -125,8 +136,8 @@ async function passAnswer(
 }
 
 function passStream(
-  way: Way,
-  asked: Asked,
+  way: ProxyState,
+  asked: ClientRequestInfo,
   answer: IncomingMessage,
   outgoing: ServerResponse,
 ): void {
@@ -142,8 +153,11 @@ function passStream(
   answer.on('error', () => fault.staysOpen !== true && outgoing.destroy());
 }
 
-/** Takes the chunks of one stream and writes its records with the fault in them. */
-function recordsTo(way: Way, outgoing: ServerResponse): (chunk: Buffer) => void {
+/**
+ * Returns a handler that parses the chunks of one stream and writes its records with the fault
+ * applied.
+ */
+function recordsTo(way: ProxyState, outgoing: ServerResponse): (chunk: Buffer) => void {
   const { fault, events, streams: stream } = way;
   let pending = Buffer.alloc(0);
   return (chunk) => {
@@ -154,8 +168,8 @@ function recordsTo(way: Way, outgoing: ServerResponse): (chunk: Buffer) => void 
       if (lineEnd < 0 || pending.length < end) return;
       const event = JSON.parse(pending.subarray(lineEnd + 1, end).toString('utf8')) as Json;
       pending = pending.subarray(end);
-      for (const one of fault.event?.(event, { stream, events }) ?? [event]) {
-        const text = JSON.stringify(one);
+      for (const outgoingEvent of fault.event?.(event, { stream, events }) ?? [event]) {
+        const text = JSON.stringify(outgoingEvent);
         const record = `${Buffer.byteLength(text)}\n${text}`;
         for (const part of fault.chunks?.(record) ?? [record]) outgoing.write(part);
       }

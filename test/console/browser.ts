@@ -4,18 +4,24 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { type Browser, chromium, type Page } from 'playwright-core';
 
-/** Names the browser to use; without it the first of these that is there. */
+/**
+ * Environment variable with the browser's path. If unset, the first existing path in `PLACES` is
+ * used.
+ */
 const SETTING = 'MEZZO_BROWSER';
-/** Chromium without its own window and menus, which take a third of the processor time of a test. */
-const OF_DEBIAN = 'chromium-headless-shell';
+/**
+ * Debian's headless Chromium. The window and menus of the full browser take a third of a test's CPU
+ * time.
+ */
+const DEBIAN_PACKAGE = 'chromium-headless-shell';
 const PLACES = [
-  `/usr/bin/${OF_DEBIAN}`,
+  `/usr/bin/${DEBIAN_PACKAGE}`,
   '/usr/bin/chromium',
   '/usr/bin/google-chrome',
   '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
 ];
 
-/** Without requests of its own to the internet. */
+/** Flags that stop the browser from making its own requests to the internet. */
 const SWITCHES = [
   '--disable-background-networking',
   '--disable-component-update',
@@ -33,7 +39,8 @@ const canInstall = (): boolean =>
   /^ID=debian$/m.test(readFileSync(SYSTEM, 'utf8'));
 
 /**
- * The path of a browser. Where there is none, root on Debian installs one; for everybody else the error says what to do.
+ * Returns the path of a browser. If none is found, installs one when running as root on Debian, and
+ * otherwise throws an error with instructions.
  */
 async function ensureBrowser(): Promise<string> {
   const given = process.env[SETTING];
@@ -43,13 +50,13 @@ async function ensureBrowser(): Promise<string> {
   if (found !== undefined) return found;
   if (!canInstall())
     throw new Error(
-      `the pages are tested in Chromium, which is not here: install it (on Debian: apt-get install ${OF_DEBIAN}), or name a browser in ${SETTING}`,
+      `the pages are tested in Chromium, which is not here: install it (on Debian: apt-get install ${DEBIAN_PACKAGE}), or name a browser in ${SETTING}`,
     );
-  process.stderr.write(`installing ${OF_DEBIAN} (apt-get) …\n`);
+  process.stderr.write(`installing ${DEBIAN_PACKAGE} (apt-get) …\n`);
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
-  for (const words of [['update'], ['install', '-y', '--no-install-recommends', OF_DEBIAN]])
+  for (const words of [['update'], ['install', '-y', '--no-install-recommends', DEBIAN_PACKAGE]])
     await promisify(execFile)('apt-get', ['-qq', ...words], { env, timeout: INSTALL_MS });
-  return `/usr/bin/${OF_DEBIAN}`;
+  return `/usr/bin/${DEBIAN_PACKAGE}`;
 }
 
 export const launchBrowser = async (): Promise<Browser> =>

@@ -13,7 +13,7 @@ import { WALKS, type Walk } from './walks.ts';
  */
 
 /** Long enough for a slow machine. */
-const PATIENCE_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
 const counts = { passed: 0, failed: 0 };
 
@@ -26,7 +26,7 @@ function report(name: string, faults: readonly string[]): void {
 async function walk(browser: Browser, { name, of = {}, go }: Walk): Promise<void> {
   const served = await startDevServer(of);
   const page = await browser.newPage({ viewport: { width: 1_440, height: 900 } });
-  page.setDefaultTimeout(PATIENCE_MS);
+  page.setDefaultTimeout(TIMEOUT_MS);
   const faults = faultsOf(page);
   const ends = await go(page, served).then(
     () => [],
@@ -47,14 +47,14 @@ async function judge(page: Page, url: string, view: View): Promise<void> {
 }
 
 const names = process.argv.slice(2);
-const isChosen = (one: Walk | View): boolean =>
-  names.length === 0 || names.some((name) => one.name.includes(name));
-/** Not checked: more rows have the same elements. */
+const isChosen = (scenario: Walk | View): boolean =>
+  names.length === 0 || names.some((name) => scenario.name.includes(name));
+/** Large views are skipped, because their extra rows add no new kinds of elements. */
 const isLarge = ({ of }: View): boolean => of?.size === 'large';
 
 await buildOwnPages();
 const browser = await launchBrowser();
-for (const one of [...WALKS, ...TASK_WALKS].filter(isChosen)) await walk(browser, one);
+for (const scenario of [...WALKS, ...TASK_WALKS].filter(isChosen)) await walk(browser, scenario);
 const views = VIEWS.filter((view) => isChosen(view) && !isLarge(view));
 const page = await pageForViews(browser);
 await seeViews(views, (view, url) => judge(page, url, view));

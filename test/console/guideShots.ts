@@ -8,7 +8,7 @@ import { openView, seeViews, VIEWS } from './views.ts';
 /** Takes the screenshots of the guide: `npm run console:shots`. */
 
 const FOLDER = fileURLToPath(new URL('../../docs/guide/console/', import.meta.url));
-/** Names of views, and of the files. */
+/** Views to capture. Each file is named after its view. */
 const SHOWN = ['overview', 'job', 'task', 'roles', 'agents', 'activity'];
 const QUALITY = 82;
 
@@ -18,7 +18,7 @@ const browser = await launchBrowser();
 const context = await browser.newContext({
   viewport: { width: 1_280, height: 800 },
   colorScheme: 'light',
-  // The same on every machine.
+  // Fixed, so that screenshots are identical on every machine.
   timezoneId: 'UTC',
   locale: 'en-GB',
 });
@@ -27,7 +27,8 @@ await seeViews(
   async (view, url) => {
     const page = await context.newPage();
     await openView(page, url, view);
-    // Playwright itself writes no WebP, which is a third as large.
+    // Use the DevTools protocol, because Playwright cannot write WebP, which is a third of the
+    // size.
     const devtools = await context.newCDPSession(page);
     const quality = { format: 'webp', quality: QUALITY } as const;
     const { data } = await devtools.send('Page.captureScreenshot', quality);

@@ -1,6 +1,9 @@
 import type { Size } from './world/types.ts';
 
-/** What the server simulates: `broken` answers only the login; `forbidden` shows one namespace and allows no changes. */
+/**
+ * Scenarios that the server can simulate: `broken` answers only the login; `forbidden` shows one
+ * namespace and allows no changes.
+ */
 export const MOODS = ['well', 'broken', 'forbidden', 'away', 'nobody'] as const;
 export type Mood = (typeof MOODS)[number];
 

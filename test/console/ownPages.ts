@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buildPages } from '../../console/web/build.mjs';
 
-/** The pages of this process: others may build theirs at the same time. */
+/** Build folder for this process. Other processes may build the pages concurrently. */
 export const OWN_PAGES = join(tmpdir(), `mezzo-pages-${process.pid}`);
 
 export async function buildOwnPages(): Promise<void> {

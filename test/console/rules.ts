@@ -4,7 +4,7 @@ import { openView, type View } from './views.ts';
 
 const THEMES = ['light', 'dark'] as const;
 
-/** Each rule that is broken, with the elements that break it. */
+/** Returns each violated axe rule, with the offending elements. */
 const brokenOn = (page: Page): Promise<readonly string[]> =>
   page.evaluate(async () => {
     const judge = (globalThis as unknown as { readonly axe: typeof axe }).axe;
@@ -15,11 +15,11 @@ const brokenOn = (page: Page): Promise<readonly string[]> =>
     );
   });
 
-/** One page for all views: a new one costs the browser more than the checks of a view. */
+/** Creates one page for all views, because opening a page costs more than checking a view. */
 export const pageForViews = (browser: Browser): Promise<Page> =>
   browser.newPage({ viewport: { width: 1_440, height: 900 }, reducedMotion: 'reduce' });
 
-/** What axe-core has against a view, in each theme. */
+/** Returns the axe-core violations of a view in each theme. */
 export async function judgeView(
   page: Page,
   url: string,

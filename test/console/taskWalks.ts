@@ -4,7 +4,7 @@ import type { Walk } from './walks.ts';
 
 const RUNNING_TASK = 'tasks/shop/checkout-7c1f-0-0';
 
-/** What people do with single tasks and their templates. */
+/** User scenarios for single tasks and their templates. */
 export const TASK_WALKS: readonly Walk[] = [
   {
     name: 'a command runs in a task, and its output is text',
@@ -20,7 +20,7 @@ export const TASK_WALKS: readonly Walk[] = [
     },
   },
   {
-    name: 'who may not run commands learns which right is missing',
+    name: 'a user who may not run commands is told which permission is missing',
     of: { mood: 'forbidden' },
     go: async (page, { url }) => {
       await page.goto(`${url}${RUNNING_TASK}`);
@@ -30,7 +30,7 @@ export const TASK_WALKS: readonly Walk[] = [
     },
   },
   {
-    name: 'the logs of other tasks are added to that of one',
+    name: 'logs of other tasks can be added to the log of a task',
     go: async (page, { url }) => {
       await page.goto(`${url}${RUNNING_TASK}`);
       await page.click('button:has-text("Add tasks")');
@@ -40,7 +40,7 @@ export const TASK_WALKS: readonly Walk[] = [
     },
   },
   {
-    name: 'a list shows what its visible tasks use',
+    name: 'the task list shows the usage of visible tasks',
     go: async (page, { url }) => {
       await page.goto(`${url}tasks?q=state:running`);
       await page.waitForSelector('td:text-matches("^[0-9.]+ of [0-9.]+$")');
@@ -55,7 +55,7 @@ export const TASK_WALKS: readonly Walk[] = [
     },
   },
   {
-    name: 'a filter finds roles below closed ones',
+    name: 'a filter finds roles under collapsed parents',
     go: async (page, { url }) => {
       await page.goto(`${url}roles`);
       await page.getByLabel('Filter', { exact: true }).fill('web');

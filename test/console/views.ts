@@ -8,15 +8,15 @@ export interface View {
   readonly name: string;
   readonly path: string;
   readonly of?: DevOptions;
-  /** Clicked once the page has loaded. */
+  /** Selector of the element to click once the page has loaded. */
   readonly press?: string;
-  /** Typed after that. */
+  /** Text to type after the click. */
   readonly type?: string;
 }
 
 export const JOB = 'jobs/ServiceJob/shop/checkout';
 
-/** A new page does not compile without a view of it. */
+/** Views per page. Adding a page without a view is a compile error. */
 const OF_PAGES: { readonly [Name in PageName]: readonly View[] } = {
   overview: [
     { name: 'overview', path: '' },
@@ -86,7 +86,7 @@ export const VIEWS: readonly View[] = [
   { name: 'login', path: '', of: { mood: 'nobody' } },
 ];
 
-/** Until charts are drawn and panels are open. */
+/** Time to wait for charts to be drawn and panels to open. */
 const DRAW_MS = 500;
 
 /** Opens a page, and waits until it has loaded. */
@@ -103,7 +103,10 @@ export async function openView(
   await page.waitForTimeout(DRAW_MS);
 }
 
-/** Shows the views one after the other, with one server for all with the same options. Their data do not change. */
+/**
+ * Visits the views in turn, sharing one server among views with the same options. The data are
+ * static.
+ */
 export async function seeViews(
   views: readonly View[],
   see: (view: View, url: string) => Promise<void>,

@@ -4,7 +4,7 @@ import type { DevOptions } from './options.ts';
 import { type DevServer, startDevServer } from './server.ts';
 import { JOB } from './views.ts';
 
-/** Something people do on the pages, from its beginning to its end. */
+/** An end-to-end user scenario. */
 export interface Walk {
   readonly name: string;
   readonly of?: DevOptions;
@@ -30,14 +30,14 @@ const LOGINS: readonly Walk[] = [
     },
   },
   {
-    name: 'who has to log in again finds the page as it was',
+    name: 'the page keeps its state when the user has to log in again',
     go: async (page, { url }) => {
       await page.goto(`${url}${JOB}`);
       await page.waitForSelector('h1:has-text("checkout")');
       await page.evaluate(async () => {
         await fetch('/console/api/session', { method: 'DELETE' });
       });
-      // The page may have noticed already, and then the login covers the tab.
+      // Dispatch the click directly: the login form may already cover the tab.
       await page.dispatchEvent('.tabs a:has-text("Timeline")', 'click');
       await page.waitForSelector('[role=dialog] h1:has-text("Log in again")');
       await page.fill('input[type=password]', 'good');
@@ -48,7 +48,7 @@ const LOGINS: readonly Walk[] = [
     },
   },
   {
-    name: 'by keys alone from the login to the log of a failed task',
+    name: 'the keyboard alone leads from the login to the log of a failed task',
     of: { mood: 'nobody' },
     go: async (page, { url }) => {
       await page.goto(url);
@@ -101,7 +101,7 @@ const CHANGES: readonly Walk[] = [
     },
   },
   {
-    name: 'stopping many asks for their number',
+    name: 'a large scale-down requires typing the new instance count',
     go: async (page, { url }) => {
       await page.goto(`${url}${JOB}`);
       await page.click('button:has-text("Scale 240")');
@@ -113,7 +113,7 @@ const CHANGES: readonly Walk[] = [
     },
   },
   {
-    name: 'an update is paused, and goes on',
+    name: 'an update can be paused and resumed',
     go: async (page, { url }) => {
       await page.goto(`${url}${JOB}`);
       await page.click('button:has-text("Pause update")');
@@ -140,7 +140,7 @@ const CHANGES: readonly Walk[] = [
     },
   },
   {
-    name: 'a new job is tried before it is made',
+    name: 'a new job is validated by a dry run before it is created',
     go: async (page, { url }) => {
       await page.goto(`${url}jobs`);
       await page.click('button:has-text("New job")');
@@ -151,12 +151,12 @@ const CHANGES: readonly Walk[] = [
     },
   },
   {
-    name: 'without the right an action says which one is missing',
+    name: 'a forbidden action names the missing permission',
     of: { mood: 'forbidden' },
     go: async (page, { url }) => {
       await page.goto(`${url}${JOB}`);
       await page.waitForSelector('button[aria-disabled=true]:has-text("Scale")');
-      // It can be pressed, although it says that it is disabled.
+      // The button is marked aria-disabled but can still be clicked.
       await page.click('button:has-text("Scale 240")', { force: true });
       assert.match(
         await text(page, '.toast'),
@@ -168,7 +168,7 @@ const CHANGES: readonly Walk[] = [
 
 const READING: readonly Walk[] = [
   {
-    name: 'every choice is in the address, and a reload shows the same',
+    name: 'filter and sort order are stored in the URL and survive a reload',
     go: async (page, { url }) => {
       await page.goto(`${url}jobs`);
       await page.fill('.filter input', 'role:eng checkout');
@@ -182,7 +182,7 @@ const READING: readonly Walk[] = [
     },
   },
   {
-    name: 'a console that did not answer: the page says so, and reconnects by itself',
+    name: 'the page reports an unreachable console and reconnects automatically',
     go: async (page, { url, port, stop }) => {
       await page.goto(`${url}jobs`);
       await page.waitForSelector('main tbody tr.target');
@@ -197,7 +197,7 @@ const READING: readonly Walk[] = [
     },
   },
   {
-    name: 'a log stays text, whatever is in it',
+    name: 'markup and control characters in a log are shown as text',
     go: async (page, { url }) => {
       await page.goto(`${url}${FAILED_TASK}`);
       await page.waitForSelector('.log .line:has-text("<b>not bold</b>")');
@@ -208,7 +208,7 @@ const READING: readonly Walk[] = [
     },
   },
   {
-    name: 'who comes back to the activity after an hour and chooses something sees what came since',
+    name: 'changing an activity filter after an hour moves the time range to the present',
     go: async (page, { url }) => {
       await page.goto(`${url}activity`);
       await page.waitForSelector('main table');
@@ -252,7 +252,7 @@ const READING: readonly Walk[] = [
       await page.goto(`${url}tasks`);
       await page.waitForSelector('main tbody tr.target');
       const last = Number((await text(page, '.title .muted')).replace(/\D/g, '')) + 1;
-      // The rest of them comes while the first are on the page.
+      // The remaining tasks load while the first ones are already shown.
       await page.waitForSelector(`table[aria-rowcount="${last}"]`);
       await page.evaluate("document.querySelector('main').scrollTo(0, 9e9)");
       await page.waitForSelector(`tr[aria-rowindex="${last}"] [data-row]`);

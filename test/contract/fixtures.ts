@@ -6,9 +6,9 @@ import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKi
 /** One API server under test. */
 export interface ContractEnv {
   readonly kube: KubeApi;
-  /** An existing namespace in which the suite may do as it likes. */
+  /** An existing namespace that the suite may modify freely. */
   readonly namespace: string;
-  /** Makes the server forget all history so far. */
+  /** Compacts the server's history, so that all earlier resource versions expire. */
   readonly compact: () => Promise<void>;
   readonly stop: () => Promise<void>;
 }
@@ -78,7 +78,7 @@ export const serviceJob = (namespace: string, name: string, instances = 1): Serv
   },
 });
 
-/** Collects the events of a watch and waits for what a test expects of them. */
+/** Collects the events of a watch, and lets a test wait for expected events. */
 export class WatchLog<T extends KubeObject> {
   readonly events: WatchEvent<T>[] = [];
   readonly #controller = new AbortController();
@@ -126,7 +126,7 @@ export async function eventually(
   }
 }
 
-/** What the kubelet does last: the Pod is ended and its record may go. */
+/** Performs the kubelet's last step: deletes the object of a Pod that has stopped. */
 export async function kubeletRemoves(kube: KubeApi, { metadata }: KubeObject): Promise<void> {
   await kube.delete(PODS, metadata, { gracePeriodSeconds: 0 });
 }

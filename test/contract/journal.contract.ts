@@ -21,11 +21,11 @@ export const entry = (
   ...more,
 });
 
-/** A database of its own for each test. */
+/** A separate database for each test. */
 export interface JournalUnderTest {
-  /** Opens the same one each time. */
+  /** Opens the same database on every call. */
   readonly open: () => Journal | Promise<Journal>;
-  /** From now on the database itself refuses entries of this role. */
+  /** Makes the database reject further entries of this role. */
   readonly refuseRole: (role: string) => void | Promise<void>;
   readonly clear: () => void | Promise<void>;
 }
@@ -38,7 +38,7 @@ export function refuseRoleIn(path: string, role: string): void {
   database.close();
 }
 
-/** What every journal does. */
+/** Defines the contract tests that every journal implementation must pass. */
 export function describeJournal(create: () => JournalUnderTest | Promise<JournalUnderTest>): void {
   let database: JournalUnderTest;
   let journal: Journal;
@@ -55,20 +55,20 @@ export function describeJournal(create: () => JournalUnderTest | Promise<Journal
   const idsOf = async (query: Partial<JournalQuery> = {}) =>
     (await journal.read({ limit: 10, ...query })).entries.map(({ id }) => id);
 
-  test('returns what was written, also after it was closed and opened again', async () => {
+  test('returns the stored entries after it is closed and reopened', async () => {
     await journal.append([entry('a', 1)]);
     await journal.close();
     journal = await open();
     expect(await journal.read({ limit: 10 })).toEqual({ entries: [entry('a', 1)] });
   });
 
-  test('stores an entry once, however often it is written', async () => {
+  test('stores an entry only once when it is written repeatedly', async () => {
     await journal.append([entry('a', 1)]);
     await journal.append([entry('a', 1), entry('b', 2)]);
     expect(await idsOf()).toEqual(['b', 'a']);
   });
 
-  test('stores the others where the database refuses some, and names those', async () => {
+  test('stores the valid entries of a batch and reports the entries that the database rejects', async () => {
     await journal.append([entry('a', 1)]);
     await refuseRole('odd');
     const entries = ['b', 'c', 'd', 'e', 'f'].map((id, at) =>
@@ -80,13 +80,13 @@ export function describeJournal(create: () => JournalUnderTest | Promise<Journal
     expect(await idsOf()).toEqual(['e', 'd', 'b', 'a']);
   });
 
-  test('keeps what a task said, whatever characters that has', async () => {
+  test('stores a message with a NUL or a lone surrogate by replacing those characters', async () => {
     await journal.append([entry('a', 1, { message: 'half \ud800, none \0' })]);
     const [kept] = (await journal.read({ limit: 1 })).entries;
     expect(kept?.message).toBe('half \ufffd, none \ufffd');
   });
 
-  test('pages from the newest to the oldest, also through entries of one moment', async () => {
+  test('pages from newest to oldest, including across entries with the same timestamp', async () => {
     await journal.append(['a', 'b', 'c', 'd', 'e'].map((id) => entry(id, id === 'e' ? 9 : 5)));
     const first = await journal.read({ limit: 2 });
     const second = await journal.read({
@@ -123,7 +123,7 @@ export function describeJournal(create: () => JournalUnderTest | Promise<Journal
     expect(await idsOf(query)).toEqual(expected);
   });
 
-  test('removes the oldest entries, as many at once as it is asked to', async () => {
+  test('prunes the oldest entries, up to the given limit per call', async () => {
     await journal.append([entry('a', 1), entry('b', 2), entry('c', 3)]);
     expect(await journal.prune(3, 1)).toBe(1);
     expect(await idsOf()).toEqual(['c', 'b']);

@@ -8,8 +8,9 @@ import { watchContract } from './sections/watches.ts';
 import { writeContract } from './sections/writes.ts';
 
 /**
- * What the operator relies on at the port, held against the real API server and against the fake one.
- * A behaviour the fake has and the real server does not is a bug of the fake.
+ * Behaviour of the KubeApi port that the operator relies on, tested against both the real API
+ * server and the fake.
+ * Any behaviour that the fake has and the real server lacks is a bug in the fake.
  */
 export function kubeApiContract(name: string, start: () => Promise<ContractEnv>): void {
   describe(`KubeApi contract: ${name}`, () => {

@@ -19,11 +19,11 @@ const silent: Logger = {
   child: () => silent,
 };
 
-/** A real API server without controllers or kubelets: what happens to an object is the server's doing alone. */
+/** Starts a real API server without controllers or kubelets, so only the server changes objects. */
 async function startReal(): Promise<ContractEnv> {
   const cluster = await startTestCluster({
     controllerManager: false,
-    // Nobody makes service accounts here, and the suite's Pods need none.
+    // No controller creates service accounts here, and the suite's Pods do not need them.
     apiServerArgs: ['--disable-admission-plugins=ServiceAccount'],
   });
   const kube = createKubeApi({
@@ -45,7 +45,7 @@ async function startReal(): Promise<ContractEnv> {
     namespace: NAMESPACE,
     compact: async () => {
       await cluster.compactEtcd();
-      // The server's watch cache still knows what etcd forgot; a new server does not.
+      // Restart the server, because its watch cache still holds the revisions that etcd compacted.
       await cluster.restartApiServer();
       await eventually(isServed, () => 'the restarted API server', 30_000);
     },

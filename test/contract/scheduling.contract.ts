@@ -29,10 +29,10 @@ const WEB = rolePath('web');
 const BATCH = rolePath('batch');
 const NODE = agentId('node-1');
 
-/** What the only agent has free. */
+/** Free resources of the only agent. */
 export const WHOLE_AGENT: Resources = { cpus: 4000, mem: 4 * 2 ** 30 };
 const PLACES = 3;
-/** Long enough for a cycle and for what follows from it. */
+/** Long enough for one allocation cycle and its effects. */
 const CYCLE_MS = 50;
 
 /** A framework that records all notifications. */
@@ -75,8 +75,8 @@ const request = (name: string, cpus: number, more: Partial<LaunchRequest> = {}):
 });
 
 /**
- * What frameworks rely on, whoever decides about the offers. `create`: makes one that offers `WHOLE_AGENT` to a framework
- * which registers or calls REVIVE.
+ * Behaviour that frameworks rely on from every implementation of `Scheduling`. `create` returns an
+ * implementation that offers `WHOLE_AGENT` to a framework that registers or calls REVIVE.
  */
 export function describeScheduling(
   create: (all: OperatorWorld, clock: FakeClock) => Scheduling,
@@ -121,7 +121,7 @@ export function describeScheduling(
       expect(f.rescinded).toEqual([]);
     });
 
-    test('end without a word when their framework leaves', async () => {
+    test('are removed without a rescind notification when their framework unregisters', async () => {
       const id = await offered();
       scheduling.unregister(F);
       expect(scheduling.offered(F, id)).toBeUndefined();
@@ -132,19 +132,22 @@ export function describeScheduling(
       ['an offer that never was', (own) => [own, offerId('0-99')], 'offer 0-99 is no longer valid'],
       ['an offer named twice', (own) => [own, own], 'is named twice'],
       ['no offer', () => [], 'the call names no offer'],
-    ])('a call with %s is void, and its valid offers end', async (_what, ids, message) => {
-      const named = ids(await offered());
-      const outcome = accept(named, request('a', 1000));
-      expect(outcome).toEqual({
-        kind: 'invalidOffers',
-        message: expect.stringContaining(message),
-      });
-      await clock.settle();
-      expect(pods()).toEqual([]);
-      expect(scheduling.outstanding(F)).toHaveLength(named.length === 0 ? 1 : 0);
-    });
+    ])(
+      'a call with %s is rejected, and the valid offers it names are removed',
+      async (_what, ids, message) => {
+        const named = ids(await offered());
+        const outcome = accept(named, request('a', 1000));
+        expect(outcome).toEqual({
+          kind: 'invalidOffers',
+          message: expect.stringContaining(message),
+        });
+        await clock.settle();
+        expect(pods()).toEqual([]);
+        expect(scheduling.outstanding(F)).toHaveLength(named.length === 0 ? 1 : 0);
+      },
+    );
 
-    test("a call with somebody else's offer is void, and the offer stays his", async () => {
+    test("a call with another framework's offer is rejected, and that framework keeps the offer", async () => {
       const id = await offered();
       scheduling.register(membership(G), new Member());
       expect(scheduling.perform(G, [id], [], 0)).toEqual({
@@ -156,14 +159,14 @@ export function describeScheduling(
   });
 
   describe('roles', () => {
-    test('that are taken from a framework take their offers along', async () => {
+    test('removing a role from a framework rescinds its offers for that role', async () => {
       const id = await offered();
       scheduling.update(membership(F, { roles: [BATCH] }));
       expect(f.rescinded).toEqual([id]);
       expect(scheduling.offered(F, id)).toBeUndefined();
     });
 
-    test('that are closed are offered nothing until the framework registers again', async () => {
+    test('a closed role gets no offers until the framework registers again', async () => {
       const id = await offered();
       scheduling.closeRoles(F, [WEB]);
       expect(f.rescinded).toEqual([id]);
@@ -175,7 +178,7 @@ export function describeScheduling(
       expect(f.offers).toHaveLength(2);
     });
 
-    test('that are suppressed are offered nothing until a call revives them that names no foreign role', async () => {
+    test("a suppressed role gets no offers until a revive call that names only the framework's own roles", async () => {
       scheduling.register(membership(F, { suppressedRoles: [WEB] }), f);
       await cycle();
       scheduling.revive(F, [WEB, BATCH]);
@@ -202,7 +205,7 @@ export function describeScheduling(
       expect(f.launched).toEqual(['a']);
     });
 
-    test('counts on its agent from that moment on, and once', async () => {
+    test('is counted on its agent immediately, and only once', async () => {
       const counted = (): readonly number[] => [
         PLACES - scheduling.podPlaces().left(NODE),
         scheduling.cluster().podsOn(NODE).length,
@@ -215,7 +218,7 @@ export function describeScheduling(
       expect(counted()).toEqual([1, 1]);
     });
 
-    test('of a task that joins a Pod makes none, and may fail by itself', async () => {
+    test('creates no Pod for a task that joins an existing Pod, and such a task can fail independently', async () => {
       const gone: LaunchFailure = { reason: 'AgentLost', message: 'its executor is gone' };
       const id = await offered();
       accept(
@@ -229,8 +232,8 @@ export function describeScheduling(
     });
   });
 
-  describe('a launch is refused that asks for', () => {
-    test('more than is left of the offers, each task for itself', async () => {
+  describe('a launch is refused if it asks for', () => {
+    test('more than remains of the offers, checked task by task', async () => {
       const id = await offered();
       const tasks = [3000, 2000, 1000].map((cpus) => request(`t${cpus}`, cpus));
       const message = 'task t2000 asks for more than is left of the accepted offers on node-1';
@@ -250,7 +253,7 @@ export function describeScheduling(
       });
     });
 
-    test('more Pods than the agent takes, without those that join one', async () => {
+    test('more Pods than the agent allows, not counting tasks that join an existing Pod', async () => {
       const id = await offered();
       const tasks = Array.from({ length: PLACES + 1 }, (_, at) => request(`t${at}`, 10));
       const joins = request('joins', 10, { instead: async () => undefined });

@@ -24,15 +24,16 @@ import {
 import { type Cause, NOTHING } from './alertWatch.ts';
 import type { OperatorSeat } from './operatorSeat.ts';
 
-// What the alerts of the chart warn of. The nodes are kwok's, with two CPUs each.
+// Scenarios that trigger the chart's alerts. The nodes are simulated by kwok and have two CPUs
+// each.
 
 export const ROLE = 'web';
-/** Where the tasks that have to make room are; there is room on the others. */
+/** Nodes that run the tasks to be preempted. The other nodes have free capacity. */
 const CROWDED = ['mezzo-fake-3', 'mezzo-fake-4', 'mezzo-fake-5', 'mezzo-fake-6'];
-/** Above the objective for production instances. */
+/** Longer than the start-time objective for production instances. */
 const LATE_MS = 35_000;
 
-/** Mezzo's finalizer holds a deleted Pod that no job and no framework knows. */
+/** Mezzo's finalizer blocks the deletion of a Pod that belongs to no job or framework. */
 export const heldTask = (all: OperatorCluster): Cause => ({
   begin: async () => {
     const metadata = { name: 'held', namespace: NAMESPACE, finalizers: [TASK_FINALIZER] };
@@ -59,7 +60,7 @@ export const missedRuns = (all: OperatorCluster): Cause => ({
   end: () => all.remove(CRON_JOBS, 'stuck'),
 });
 
-/** A Quota that only the CRD of another version would take. */
+/** Creates a Quota that is valid only under another version of the CRD. */
 export const unreadableQuota = (all: OperatorCluster): Cause => ({
   begin: async () => {
     await all.loosen(QUOTAS);
@@ -72,7 +73,7 @@ export const unreadableQuota = (all: OperatorCluster): Cause => ({
   },
 });
 
-/** An admission policy refuses what the operator writes about agents. */
+/** An admission policy rejects the operator's writes to Agents. */
 export const refusedWrites = (all: OperatorCluster): Cause => ({
   begin: async () => {
     await all.cluster.apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items: POLICY }));
@@ -86,7 +87,7 @@ export const refusedWrites = (all: OperatorCluster): Cause => ({
         (error: unknown) => isKubeError(error, 'forbidden') || undefined,
       ),
     );
-    // Each of them now needs a new status.
+    // Change each Agent so that it needs a status update.
     for (const name of names)
       await all.change(AGENTS, name, { spec: { attributes: { tried: 'yes' } } });
   },
@@ -136,7 +137,7 @@ export function hoarder(seat: OperatorSeat): Cause {
   };
 }
 
-/** Production comes to agents that are full of preemptible tasks. */
+/** Production tasks arrive on agents that are full of preemptible tasks. */
 export const rush = (all: OperatorCluster): Cause => ({
   begin: async () => {
     const constraints = [{ attribute: 'hostname', operator: 'In', values: CROWDED }];
@@ -144,7 +145,7 @@ export const rush = (all: OperatorCluster): Cause => ({
     const instances = 2 * CROWDED.length;
     await all.make(SERVICE_JOBS, 'filler', { ...spec, instances });
     await all.running('filler', instances);
-    // A series that begins with the rush would not show that it grew.
+    // Create the metric series first: a series that starts during the burst would show no increase.
     await all.make(SERVICE_JOBS, 'first', { ...spec, tier: 'production' });
     await all.running('first', 1);
     await sleep(3_000);
@@ -153,7 +154,10 @@ export const rush = (all: OperatorCluster): Cause => ({
   end: () => all.remove(SERVICE_JOBS, 'rush'),
 });
 
-/** A role is guaranteed more than there is, and none of its tasks finds an agent until they are late. */
+/**
+ * A role's guarantee exceeds the cluster's capacity, and its tasks find no agent until they are
+ * overdue.
+ */
 export function starvingRole(all: OperatorCluster): Cause {
   let sinceMs = 0;
   return {
@@ -163,7 +167,7 @@ export function starvingRole(all: OperatorCluster): Cause {
       await all.make(SERVICE_JOBS, 'late', {
         role: 'poor',
         tier: 'production',
-        // More than started in time of late.
+        // More instances than have recently started on time.
         instances: 20,
         constraints: [{ attribute: 'drill', operator: 'In', values: ['late'] }],
         template: template('50m'),
@@ -178,26 +182,27 @@ export function starvingRole(all: OperatorCluster): Cause {
   };
 }
 
-/** The file of the operator's journal; its folder is missing at first. */
+/** Path of the operator's journal file. Its folder does not exist at first. */
 export const journalIn = ({ cluster }: OperatorCluster): string =>
   join(cluster.dir, 'journal', 'entries.db');
 
-/** Entries have waited since the operator started, until there is a folder for them. */
+/** Journal entries are buffered from the operator's start until the journal's folder is created. */
 export const lateJournal = (all: OperatorCluster): Cause => ({
   hasBegun: true,
   begin: NOTHING,
   end: () => mkdir(dirname(journalIn(all))),
 });
 
-/** An agent lends memory, and its owners need it back while somebody uses it. */
+/** An agent lends memory, and its owners need it back while a borrower is using it. */
 export const withdrawnMemory = (all: OperatorCluster): Cause => ({
   begin: async () => {
     const [name, memoryBytes] = ['mezzo-fake-2', 2 ** 30];
-    // What node agent and kubelet would write.
+    // Simulates the writes of the node agent and the kubelet.
     const lend = async (bytes: number): Promise<void> => {
       const observedAt = new Date().toISOString();
       const status = { revocable: { cpuMillis: 1000, memoryBytes: bytes, observedAt } };
-      // The policy of `refusedWrites` is in force for a while after its end.
+      // Retry, because the policy of `refusedWrites` stays in force for a while after it is
+      // deleted.
       await eventually('an agent to lend', () =>
         all.kube.patch(AGENTS, { name }, 'merge', { status }, { subresource: 'status' }),
       );
@@ -218,7 +223,7 @@ export const withdrawnMemory = (all: OperatorCluster): Cause => ({
   end: () => all.remove(SERVICE_JOBS, 'borrower'),
 });
 
-/** Somebody notes on the lease that a backup was restored, as its runbook says. */
+/** Records on the lease that a backup was restored, as the runbook instructs. */
 export const restoredBackup = (all: OperatorCluster): Cause => ({
   begin: () => {
     const until = new Date(Date.now() + 30_000).toISOString();
@@ -229,7 +234,7 @@ export const restoredBackup = (all: OperatorCluster): Cause => ({
   end: NOTHING,
 });
 
-/** One operator after the other. */
+/** Replaces the leading operator repeatedly. */
 export const leaderChanges = (seat: OperatorSeat): Cause => ({
   begin: async () => {
     for (let change = 0; change < 5; change += 1) await seat.replace();

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { AlertWatch, type Cause, NOTHING } from './alertWatch.ts';
 
-/** One alert, which fires as the test says. */
+/** A fake alert that the test switches on and off. */
 class OneAlert {
   isFiring = false;
   times = 0;

@@ -3,15 +3,15 @@ import type { Prometheus } from '../../local-cluster/prometheus.ts';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
 import type { Finding } from './drill.ts';
 
-/** What an alert is for, and how that is over again. */
+/** A condition that triggers an alert, with the steps to start and end it. */
 export interface Cause {
-  /** It began before, so its alerts may fire already. */
+  /** True if the condition started earlier, so its alerts may already be firing. */
   readonly hasBegun?: boolean;
   begin(): Promise<unknown>;
   end(): Promise<unknown>;
 }
 
-/** For what has its cause in what came before, or ends by itself. */
+/** No-op step for a condition that an earlier step caused, or that ends by itself. */
 export const NOTHING = async (): Promise<void> => undefined;
 
 interface Patience {
@@ -19,20 +19,23 @@ interface Patience {
   readonly resolvesWithinMs: number;
 }
 
-/** Rules that look back two minutes resolve late. */
+/** Timeouts are long because rules with a two-minute window resolve late. */
 const PATIENCE: Patience = { firesWithinMs: 4 * 60_000, resolvesWithinMs: 6 * 60_000 };
-/** The rules wait seconds in place of minutes, so an alert that is away for less has not resolved. */
+/**
+ * An alert counts as resolved only after this long without firing, because the rules wait seconds
+ * here instead of minutes.
+ */
 const PAUSE_SECONDS = 20;
 const RIGHT = 'fires once, and resolves';
 
 const firing = (name: string): string => `ALERTS{alertname="${name}",alertstate="firing"}`;
-/** Answers nothing once the alert has not fired for that long. */
+/** Query that returns no result once the alert has not fired for `PAUSE_SECONDS`. */
 const lately = (name: string): string => `max(max_over_time(${firing(name)}[${PAUSE_SECONDS}s]))`;
-/** How many times the alert began to fire in the last seconds. */
+/** Query for the number of times the alert started firing in the last `seconds`. */
 const timesFired = (name: string, seconds: number): string =>
   `count_over_time((max(${firing(name)}) unless max(max_over_time(${firing(name)}[${PAUSE_SECONDS}s] offset 1s)))[${seconds}s:1s])`;
 
-/** Makes alerts fire, and sees them resolve while others are made to fire. */
+/** Triggers alerts, and waits for them to resolve while further alerts are triggered. */
 export class AlertWatch {
   readonly #prometheus: Pick<Prometheus, 'alerts' | 'valueOf' | 'valuesOf'>;
   readonly #say: (line: string) => void;
@@ -54,7 +57,7 @@ export class AlertWatch {
   ): Promise<void> {
     const { firesWithinMs, resolvesWithinMs } = { ...PATIENCE, ...patience };
     try {
-      // An alert that fires anyway would say nothing about its cause.
+      // An alert that is already firing would prove nothing about this cause.
       if (cause.hasBegun !== true)
         for (const name of names)
           if ((await this.#untilQuiet(name, resolvesWithinMs)) === undefined)
@@ -70,7 +73,7 @@ export class AlertWatch {
       };
       this.#endings.push(Promise.all(names.map(ending)));
     } catch (error) {
-      // The others go on.
+      // Record the failure and continue with the other alerts.
       const seen = errorMessage(error);
       this.#say(`${names.join(', ')}: ${seen}`);
       const wrong = names.map((what) => ({ what, seen, right: RIGHT, isRight: false }));
@@ -78,7 +81,7 @@ export class AlertWatch {
     }
   }
 
-  /** Waits until all have resolved, or will not. */
+  /** Waits until every alert has resolved or timed out. */
   async findings(): Promise<readonly Finding[]> {
     return (await Promise.all(this.#endings)).flat();
   }
@@ -105,14 +108,14 @@ export class AlertWatch {
     return { what, seen, right: RIGHT, isRight: times === 1 };
   }
 
-  /** Seconds until the alert fires; undefined when it takes too long. */
+  /** Returns the seconds until the alert fires, or undefined on timeout. */
   #untilFiring(name: string, timeoutMs: number): Promise<number | undefined> {
     return secondsUntil(name, timeoutMs, async () =>
       (await this.#prometheus.alerts(name)).some(({ state }) => state === 'firing'),
     );
   }
 
-  /** Seconds until it no longer fires. */
+  /** Returns the seconds until the alert stops firing. */
   async #untilQuiet(name: string, timeoutMs: number): Promise<number | undefined> {
     const seconds = await secondsUntil(
       name,

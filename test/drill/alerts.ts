@@ -21,7 +21,7 @@ import type { Drill } from './drill.ts';
 import { OperatorSeat } from './operatorSeat.ts';
 import { shortRules } from './shortRules.ts';
 
-/** A held task counts after ten minutes. */
+/** A task held by its finalizer triggers the alert only after ten minutes. */
 const HELD = { firesWithinMs: 13 * 60_000 };
 
 export const alerts: Drill = {
@@ -50,7 +50,7 @@ async function makeTrouble(
   watch: AlertWatch,
 ): Promise<void> {
   for (const role of [ROLE, 'poor']) await all.make(ROLES, role, { path: role });
-  // Late starts show only where there were others before.
+  // Late starts are visible only if the metric already has earlier starts.
   const early = { role: ROLE, tier: 'production', template: template('50m') };
   await all.make(SERVICE_JOBS, 'early', early);
   await all.running('early', 1);
@@ -65,7 +65,7 @@ async function makeTrouble(
     watch.show(['MezzoJournalBehind'], lateJournal(all)),
   ]);
   await watch.show(['RevocableMemoryWithdrawn'], withdrawnMemory(all));
-  // It keeps room from all others, so these have to be over.
+  // This cause blocks capacity for all other roles, so the earlier causes must have ended.
   await watch.show(
     ['GuaranteesAboveCapacity', 'GuaranteeUnmet', 'RoleStarved', 'ProductionPending'],
     starvingRole(all),

@@ -54,7 +54,7 @@ function show(findings: readonly Finding[]): void {
     );
 }
 
-/** Does the drill here. */
+/** Runs the drill in this process. */
 async function work(drill: Drill, args: readonly string[]): Promise<void> {
   const findings = await drill.run(print, args);
   show(findings);

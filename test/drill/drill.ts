@@ -4,24 +4,27 @@ import { setTimeout as sleep } from 'node:timers/promises';
 export interface Finding {
   readonly what: string;
   readonly seen: string;
-  /** What it has to be. */
+  /** The expected value. */
   readonly right: string;
   readonly isRight: boolean;
 }
 
-/** Raises what it needs, does harm to it, and says what became of it. */
+/** A drill starts the components it needs, injects faults, and reports the outcome. */
 export interface Drill {
-  /** One line: what it does and what it judges. */
+  /** One-line description of what the drill does and checks. */
   readonly judges: string;
-  /** Reports its progress through `say`. Stops what it started, however it ends. `args`: what followed its name. */
+  /**
+   * Runs the drill and reports progress through `say`. Always stops what it started. `args` are the
+   * arguments after the drill's name.
+   */
   run(say: (line: string) => void, args?: readonly string[]): Promise<readonly Finding[]>;
-  /** Ends what goes on without the process that ran the drill. */
+  /** Stops anything that outlives the process that ran the drill. */
   readonly clean?: () => Promise<unknown>;
 }
 
 const CHECK_MS = 2_000;
 
-/** Checks until nothing is wrong any more; returns what is still wrong when the time is over. */
+/** Polls until there are no problems. Returns the problems that remain at the timeout. */
 export async function wrongInTheEnd(
   withinMs: number,
   check: () => Promise<readonly string[]> | readonly string[],

@@ -22,7 +22,7 @@ const SPAN = {
 const wrongIn = (text: string): readonly string[] =>
   judgeHistory('a file', text, SPAN).flatMap(({ what, isRight }) => (isRight ? [] : what));
 
-test('a history is right when it has the time, the reason, the exit code and the last lines', () => {
+test('a task history passes if it has the time, the reason, the exit code and the last log lines', () => {
   expect(wrongIn(formatEnds([END]))).toEqual([]);
 });
 
@@ -31,15 +31,15 @@ test.each([
   ['why', { status: 'LOST' }],
   ['exit code', { message: 'ended without an exit code' }],
   ['last lines', { details: { ...END.details, lastLines: 'no such table: orders' } }],
-])('%s is judged', (what, change) => {
+])('reports a wrong value for "%s"', (what, change) => {
   expect(wrongIn(formatEnds([{ ...END, ...change }]))).toEqual([`a file: ${what}`]);
 });
 
-test('nothing is right in an error', () => {
+test('an error message fails all four checks', () => {
   expect(wrongIn('Error: no answer')).toHaveLength(4);
 });
 
-test('the minutes are a number', () => {
+test('--minutes must be a non-negative number', () => {
   expect([minutesIn([]), minutesIn(['--minutes', '0.5'])]).toEqual([1, 0.5]);
   for (const text of ['', 'an hour', '-1'])
     expect(() => minutesIn([`--minutes=${text}`])).toThrow('write a number, such as --minutes 60');

@@ -1,11 +1,11 @@
 import { parseArgs } from 'node:util';
 import type { Finding } from './drill.ts';
 
-/** How the task of the drill ends. */
+/** Exit code of the drill's task. */
 export const EXIT_CODE = 3;
 export const LAST_LINES = ['reading the orders of today', 'no such table: orders'];
 
-/** `--minutes N`: how long after its end people ask for the task. */
+/** Parses `--minutes N`: how long to wait after the task ends before querying its history. */
 export function minutesIn(args: readonly string[]): number {
   const { values } = parseArgs({ args: [...args], options: { minutes: { type: 'string' } } });
   const minutes = Number(values.minutes ?? '1');
@@ -13,7 +13,7 @@ export function minutesIn(args: readonly string[]): number {
   throw new Error(`--minutes is "${values.minutes}"; write a number, such as --minutes 60`);
 }
 
-/** Judges what `mezzo task history` prints of a task that ended between two times. */
+/** Checks the output of `mezzo task history` for a task that ended between two given times. */
 export function judgeHistory(
   place: string,
   text: string,
@@ -22,7 +22,7 @@ export function judgeHistory(
   const [, row = '', ...lines] = text.trimEnd().split('\n');
   const [ended = '', , state = '', reason = '', , message = ''] = row.split(/ {2,}/);
   const last = lines.map((line) => line.trim());
-  // The time of the end has no fractions.
+  // The end time is truncated to whole seconds.
   const isThen = Date.parse(ended) > fromMs - 1_000 && Date.parse(ended) <= toMs;
   const [from, to] = [fromMs, toMs].map((ms) => new Date(ms).toISOString());
   const code = `exited with ${EXIT_CODE}`;

@@ -2,7 +2,7 @@ import { clusterDir } from '../../local-cluster/support/paths.ts';
 import type { Course, Notes } from './guideSteps.ts';
 import { RUNBOOKS } from './runbookNotes.ts';
 
-/** Name of the local cluster on which the pages are tried. */
+/** Name of the local cluster on which the guides are tested. */
 export const CLUSTER = 'guides';
 
 export const COURSES: readonly Course[] = [
@@ -37,7 +37,7 @@ const DETACHED = `--detach --name ${CLUSTER}`;
 const NAMED = { why: 'the page names the command, and asks nobody to type it' };
 const WAITS = { why: 'the next command is repeated until it shows what it should' };
 
-/** Nodes without a registry get the image as a file, which all clusters share. */
+/** The nodes have no registry, so they load the image from a file that all clusters share. */
 const IMAGE = 'registry.example.com/mezzo';
 const FILE = '"$TMPDIR/mezzo.tar"';
 const onNodes = (command: string): string =>
@@ -47,7 +47,7 @@ const BUILD = {
   instead: `test -e ${FILE} || npm run images -- ${FILE} ${IMAGE}:0.1.0`,
 };
 const PUSH = { why: 'there is no registry', instead: onNodes(`import ${FILE}`) };
-/** The storage class of a local cluster makes no volumes; there are some of 1 GiB. */
+/** The local cluster's storage class does not provision volumes, but some 1 GiB volumes exist. */
 const INSTALL = { first: "echo 'journal: {store: {enabled: true, size: 1Gi}}' >> mezzo.yaml" };
 
 export const NOTES: { readonly [page: string]: Notes } = {
@@ -87,7 +87,7 @@ export const NOTES: { readonly [page: string]: Notes } = {
   'docs/guide/journal.md': {
     values: {
       PASSWORD: 'secret',
-      // Something else may listen at 8080.
+      // Port 8080 may be in use.
       'service/mezzo 8080': 'service/mezzo $FREE_PORT:8080',
       '127.0.0.1:8080': "127.0.0.1:'$FREE_PORT'",
     },
@@ -110,7 +110,8 @@ export const NOTES: { readonly [page: string]: Notes } = {
       'npm run up': `npm run up -- ${DETACHED}`,
     },
     commands: {
-      // Something of each kind. Its job `hello` has another role than that of README.md.
+      // Creates an object of each kind. The example job `hello` has a different role from the job
+      // in README.md.
       'kubectl -n mezzo-system get pods': {
         first: 'kubectl delete sj hello && kubectl apply -f local-cluster/examples/',
       },
@@ -143,7 +144,8 @@ export const NOTES: { readonly [page: string]: Notes } = {
   'docs/guide/updates.md': {},
   'docs/guide/from-a-deployment.md': {
     commands: {
-      // That of the job `web` of jobs.md would take the new one along.
+      // Wait until the Service of job `web` from jobs.md is gone, or its deletion would remove the
+      // new Service.
       'kubectl apply -f examples/jobs/from-deployment/before.yaml': {
         first: 'kubectl wait --for=delete service/web --timeout=5m',
       },

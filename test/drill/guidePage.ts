@@ -1,18 +1,19 @@
-// How a page of the manual is read: what a reader types, and what the page says is seen then.
+// Parses a page of the manual into the commands that a reader types and the output that the page
+// promises.
 
-/** A command as the page has it. */
+/** A command as written on the page. */
 export interface Command {
   readonly line: number;
-  /** The heading above it. */
+  /** The heading above the command. */
   readonly section: string;
   readonly text: string;
-  /** What is seen: of each entry at least one text. */
+  /** Expected output. At least one text of each entry must appear. */
   readonly shows: readonly (readonly string[])[];
-  /** It has to find something. */
+  /** True if the command must return at least one result. */
   readonly finds: boolean;
 }
 
-/** In a table and in the sentences of a runbook, code that begins with one of these is a command. */
+/** In tables and in runbook prose, inline code that starts with one of these words is a command. */
 const TYPED = /^(docker|git|helm|kubectl|mezzo|npm) /;
 
 /** The commands of all shell blocks and tables, in their order; with `inProse` also those in sentences. */
@@ -30,7 +31,13 @@ export function commandsIn(page: string, { inProse = false } = {}): readonly Com
       const last = commands.at(-1);
       if (line === '```sh')
         for (const { offset, text } of typedIn(block))
-          commands.push({ line: at + 2 + offset, section, text, shows: [], finds: looks(text) });
+          commands.push({
+            line: at + 2 + offset,
+            section,
+            text,
+            shows: [],
+            finds: isReadOnly(text),
+          });
       if (line === '```text' && last !== undefined)
         commands.splice(-1, 1, { ...last, shows: [...last.shows, ...sentencesOf(block)] });
       at = end;
@@ -43,12 +50,15 @@ export function commandsIn(page: string, { inProse = false } = {}): readonly Com
       else head = cells;
     } else if (inProse)
       for (const text of codeIn(line).filter((code) => TYPED.test(code)))
-        commands.push({ line: at + 1, section, text, shows: [], finds: looks(text) });
+        commands.push({ line: at + 1, section, text, shows: [], finds: isReadOnly(text) });
   }
   return commands;
 }
 
-/** A command begins at the margin. It includes indented lines, and all up to the end of its here-document. */
+/**
+ * A command starts in the first column. It includes the indented lines that follow and any
+ * here-document.
+ */
 function typedIn(block: readonly string[]): readonly { offset: number; text: string }[] {
   const typed: { offset: number; text: string }[] = [];
   let end: string | undefined;
@@ -63,7 +73,7 @@ function typedIn(block: readonly string[]): readonly { offset: number; text: str
   return typed;
 }
 
-/** An indented line of an output goes on with the one before it. */
+/** Splits output into entries. An indented line continues the previous line. */
 const sentencesOf = (block: readonly string[]): readonly (readonly string[])[] =>
   block
     .join('\n')
@@ -74,8 +84,8 @@ const codeIn = (text: string): readonly string[] =>
   [...text.matchAll(/`([^`]+)`/g)].map(([, code = '']) => code);
 
 /**
- * The commands of a row. What is seen is the code in a column named "shows", or beside the command: `` `command`: `seen` `` and
- * `` `SEEN` columns of `command` ``.
+ * Returns the commands in a table row. The expected output is the code in a column named "shows",
+ * or next to the command, as in `` `command`: `seen` `` and `` `SEEN` columns of `command` ``.
  */
 function typedInRow(
   cells: readonly string[],
@@ -97,8 +107,9 @@ function typedInRow(
   );
 }
 
-const LOOK =
+const READ_ONLY_COMMAND =
   /^(kubectl( -n \S+)? (get|describe|logs)|mezzo (job why|task history|top|what-if)|curl)\b/;
 
-/** Whether a command changes nothing: it may be repeated until it shows what it should. */
-export const looks = (command: string): boolean => LOOK.test(command) && !/ \|\s/.test(command);
+/** Whether a command is read-only, and so can be retried until it prints the expected output. */
+export const isReadOnly = (command: string): boolean =>
+  READ_ONLY_COMMAND.test(command) && !/ \|\s/.test(command);

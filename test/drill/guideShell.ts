@@ -2,14 +2,17 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
 import type { Outcome } from './guideSteps.ts';
 
-/** For a command that hangs: all waits of the pages are shorter, and so is a build on a slow machine. */
+/**
+ * Timeout for a command. It is longer than every wait in the guides and than a build on a slow
+ * machine.
+ */
 const MAX_MS = 15 * 60_000;
 
-/** A failure inside a pipe counts, and so does an answer that is an error. */
+/** Makes a command fail on an error inside a pipeline and on an HTTP error response. */
 const SETTINGS = 'set -o pipefail; curl() { command curl --fail --no-progress-meter "$@"; }\n';
 const END = '--- the drill: exit code ';
 
-/** The shell of one reader: what a command sets, the next one finds. */
+/** A persistent shell, like a reader's: state set by one command is visible to the next. */
 export class GuideShell {
   readonly #bash: ChildProcessWithoutNullStreams;
   #output = '';
@@ -18,11 +21,11 @@ export class GuideShell {
     this.#bash = spawn('bash', ['--norc'], { cwd: folder, env });
     for (const stream of [this.#bash.stdout, this.#bash.stderr])
       stream.setEncoding('utf8').on('data', (text: string) => (this.#output += text));
-    this.#bash.stdin.on('error', () => undefined); // it has ended; `run` says so
+    this.#bash.stdin.on('error', () => undefined); // the shell has exited; `run` reports that
     this.#bash.stdin.write(SETTINGS);
   }
 
-  /** False once a command had to be ended: the shell went with it. */
+  /** False after a command had to be killed, which also kills the shell. */
   get isOpen(): boolean {
     return !this.#bash.killed && this.#bash.exitCode === null;
   }

@@ -1,23 +1,23 @@
-// What is run of a page, where, and whether it did what the page says.
+// Decides which commands of a page run on which cluster, and checks their results against the page.
 
 import { type Command, commandsIn } from './guidePage.ts';
 
-/** What a page needs beyond its own text. Each entry must match something in the page. */
+/** Extra information needed to run a page. Each entry must match something in the page. */
 export interface Notes {
   /** The page has commands in its sentences, as runbooks do. */
   readonly inProse?: boolean;
-  /** Words that a reader replaces, such as NAME. Those that contain others come first. */
+  /** Values for placeholders such as NAME. A placeholder that contains another must come first. */
   readonly values?: { readonly [words: string]: string };
-  /** By command; a key that ends with … stands for all commands that begin so. */
+  /** Notes by command. A key that ends with … matches all commands with that prefix. */
   readonly commands?: { readonly [command: string]: Note };
   /** Why the commands below a heading are not run. */
   readonly leftOut?: { readonly [heading: string]: string };
 }
 
 export type Note =
-  /** What a sentence of the page asks for before the command. */
+  /** A command to run first, because the page's prose asks for it. */
   | { readonly first: string }
-  /** Why the command finds nothing here. It is run, and must not fail. */
+  /** Why the command returns no results here. It still runs and must not fail. */
   | { readonly findsNothing: string }
   /** Why the command is not run, and what is run in its place. */
   | { readonly why: string; readonly instead?: string };
@@ -30,7 +30,10 @@ export interface Step extends Command {
 /** True after `command | grep …` if the command worked and no line matched. */
 const GREP_FOUND_NOTHING = 'test "${PIPESTATUS[*]}" = "0 1"';
 
-/** Errors: all entries that match nothing, and all placeholders without a value. */
+/**
+ * Returns the steps of a page. Throws an error that lists all unmatched notes and all placeholders
+ * without a value.
+ */
 export function stepsOf(page: string, text: string, notes: Notes): readonly Step[] {
   const { values = {}, commands: noted = {}, leftOut = {} } = notes;
   const all = commandsIn(text, notes);
@@ -42,8 +45,8 @@ export function stepsOf(page: string, text: string, notes: Notes): readonly Step
     );
   const faults = [
     ...Object.keys(leftOut).filter((heading) => !all.some(({ section }) => section === heading)),
-    ...Object.keys(values).filter((words) => !read.some((one) => one.text.includes(words))),
-    ...Object.keys(noted).filter((key) => !read.some((one) => isNamed(key, one.text))),
+    ...Object.keys(values).filter((words) => !read.some((command) => command.text.includes(words))),
+    ...Object.keys(noted).filter((key) => !read.some((command) => isNamed(key, command.text))),
   ].map((key) => `${page} has no "${key}" any more; remove it from the notes`);
   const steps = read.flatMap((command): readonly Step[] => {
     const note = Object.entries(noted).find(([key]) => isNamed(key, command.text))?.[1];
@@ -67,13 +70,19 @@ export function stepsOf(page: string, text: string, notes: Notes): readonly Step
 const isNamed = (key: string, command: string): boolean =>
   key.endsWith('…') ? command.startsWith(key.slice(0, -1)) : command === key;
 
-/** Words in capitals that stand alone in the first line; a here-document has others. */
+/**
+ * Finds placeholders: standalone upper-case words. Only the first line is searched, because
+ * here-documents contain other upper-case words.
+ */
 const placeholdersIn = (command: string): readonly string[] =>
   command.split('\n')[0]?.match(/(?<=[\s=:/.])[A-Z]{3,}(?=[\s@-]|$)/g) ?? [];
 
-/** What is read on one new cluster: each page to its end, or up to a heading and from there when it is named again. */
+/**
+ * The pages to run on one new cluster. A page runs to its end, or stops at a heading and resumes
+ * there when it is listed again.
+ */
 export interface Course {
-  /** What runs before; absent: the page itself starts the cluster. */
+  /** The components to start beforehand. If absent, the page starts the cluster itself. */
   readonly only?: 'cluster' | 'mezzo';
   readonly reads: readonly (readonly [page: string, until?: string])[];
 }
@@ -83,7 +92,9 @@ interface Reading {
   readonly steps: readonly Step[];
 }
 
-/** The steps of each course. Errors: a heading that does not come, a page that is not read to its end. */
+/**
+ * Returns the steps of each course. Throws if a heading is missing or a page is not run to its end.
+ */
 export function readingsOf(
   courses: readonly Course[],
   stepsIn: (page: string) => readonly Step[],
@@ -94,7 +105,9 @@ export function readingsOf(
     readings: reads.map(([page, until]) => {
       const steps = left.get(page) ?? stepsIn(page);
       const end =
-        until === undefined ? steps.length : steps.findIndex((one) => one.section === until);
+        until === undefined
+          ? steps.length
+          : steps.findIndex((candidate) => candidate.section === until);
       if (end < 0) throw new Error(`${page} has no commands below a heading "${until}"`);
       left.set(page, steps.slice(end));
       return { page, steps: steps.slice(0, end) };
@@ -105,16 +118,16 @@ export function readingsOf(
   return planned;
 }
 
-/** What a command did. */
+/** The result of a command. */
 export interface Outcome {
-  /** Undefined: it had not ended when its time was over. */
+  /** Exit code, or undefined if the command timed out. */
   readonly code: number | undefined;
   readonly output: string;
 }
 
 const NOTHING = /^no (resources found|tasks?|jobs?)\b/im;
 
-/** What of an outcome is not as the page says. */
+/** Describes how a command's result differs from the page, if it does. */
 export function faultOf(
   { shows, finds }: Pick<Step, 'shows' | 'finds'>,
   { code, output }: Outcome,
@@ -127,7 +140,9 @@ export function faultOf(
   return finds && (output.trim() === '' || NOTHING.test(output)) ? 'it finds nothing' : undefined;
 }
 
-/** Amounts, ages, spaces and capitals differ from cluster to cluster, and from format to format. */
+/**
+ * Normalizes amounts, ages, white space and case, which vary between clusters and output formats.
+ */
 const plain = (text: string): string =>
   text
     .toLowerCase()

@@ -10,13 +10,13 @@ const block = (language: string, ...lines: readonly string[]): string =>
   ['```' + language, ...lines, '```'].join('\n');
 const textsIn = (page: string): readonly string[] => commandsIn(page).map(({ text }) => text);
 
-test('every page is read to its end, and has all that its notes name', () => {
+test('every page is run to its end and contains everything that its notes refer to', () => {
   const read = planned().flatMap(({ readings }) => readings);
   expect(new Set(read.map(({ page }) => page))).toEqual(new Set(Object.keys(NOTES)));
   for (const { page, steps } of read) expect([page, steps.length]).not.toEqual([page, 0]);
 });
 
-test('a shell block has its commands without comments, each with its line', () => {
+test('extracts the commands of a shell block with their line numbers and without comments', () => {
   const here = ["kubectl apply -f - <<'YAML'", 'kind: Role', '', '# none', 'YAML'];
   const loop = ['kubectl get pods |', '  while read -r name; do', '    echo $name', '  done'];
   const lines = ['# first', 'git pull     # it is old', '', ...here, ...loop, 'kubectl get sj'];
@@ -29,7 +29,7 @@ test('a shell block has its commands without comments, each with its line', () =
   ]);
 });
 
-test('a table has commands, and says what they show', () => {
+test('extracts commands and their expected output from a table', () => {
   const page = [
     '| `kubectl get` | shows |',
     '|---|---|',
@@ -48,7 +48,7 @@ test('a table has commands, and says what they show', () => {
   ]);
 });
 
-test('commands in sentences are read only where the notes ask for it', () => {
+test('extracts commands from prose only if the notes set inProse', () => {
   const page = 'Run `kubectl get sj`, read `spec.role`, then `mezzo cron run a`.';
   expect(commandsIn(page)).toEqual([]);
   expect(commandsIn(page, { inProse: true }).map(({ text, finds }) => [text, finds])).toEqual([
@@ -61,7 +61,7 @@ test.each([
   ['echo a | grep b', true],
   ['false | grep b', false],
   ['false', false],
-])('a command that may find nothing must still work: %s', async (command, works) => {
+])('a command that may return no results must still succeed: %s', async (command, works) => {
   const notes = { commands: { [command]: { findsNothing: 'nothing is broken' } } };
   const shell = new GuideShell(tmpdir(), process.env);
   const [step] = stepsOf('page', block('sh', command), notes);
@@ -69,7 +69,7 @@ test.each([
   expect(code === 0).toBe(works);
 });
 
-test('an output belongs to the command before it, and its indented lines to the line before them', () => {
+test('an output block belongs to the preceding command, and indented lines continue the previous line', () => {
   const output = block('text', 'Message: 4 of 50 run,', '   46 wait', 'Reason: Pending');
   const [first, second] = commandsIn(
     `${block('sh', 'git log', 'kubectl describe sj a')}\n${output}`,
@@ -91,7 +91,7 @@ test('notes fill placeholders, run something first, and replace commands', () =>
   expect(runs({ 'helm install x': { why: 'no' } })).toEqual([set, drain, unset]);
 });
 
-test('a placeholder without a value is an error, and so is a note that fits nothing', () => {
+test('throws for a placeholder without a value and for a note that matches nothing', () => {
   const notes = {
     values: { NAME: 'a' },
     commands: { helm: { why: 'no' } },
@@ -107,7 +107,7 @@ test('a placeholder without a value is an error, and so is a note that fits noth
   );
 });
 
-test('a page is left at a heading, and read on from there', () => {
+test('a page can stop at a heading and resume from there later', () => {
   const text = `# A\n${block('sh', 'ls a')}\n# B\n${block('sh', 'ls b')}`;
   const read = (...reads: readonly (readonly [string, string?])[]): unknown =>
     readingsOf([{ reads }], () => stepsOf('page', text, {})).flatMap(({ readings }) =>
@@ -153,7 +153,7 @@ test.each<[string, string | undefined, Partial<Parameters<typeof faultOf>[0]>, s
   expect(faultOf({ shows: [], finds: false, ...step }, { code, output })).toBe(fault);
 });
 
-test('what a command sets, the next one finds; a failure inside a pipe counts', async () => {
+test('the shell keeps variables between commands, and a failure inside a pipeline fails the command', async () => {
   const shell = new GuideShell(tmpdir(), process.env);
   try {
     expect(await shell.run("A='it'\"'s\" # set")).toEqual({ code: 0, output: '' });

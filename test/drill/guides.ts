@@ -10,19 +10,19 @@ import { clusterDir, REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { endCluster } from '../../local-cluster/up/endCluster.ts';
 import { type Drill, none } from './drill.ts';
 import { CLUSTER, COURSES, NOTES } from './guideNotes.ts';
-import { looks } from './guidePage.ts';
+import { isReadOnly } from './guidePage.ts';
 import { GuideShell } from './guideShell.ts';
 import { faultOf, readingsOf, type Step, stepsOf } from './guideSteps.ts';
 
-/** Longer than a run of a CronJob takes to come. */
+/** Longer than the wait for the next run of a CronJob. */
 const PATIENCE_MS = 3 * 60_000;
-/** The programs of the cluster may have to be built. */
+/** Long, because the cluster's binaries may have to be built first. */
 const UP_MS = 60 * 60_000;
 const LINES_SHOWN = 30;
 
 type Say = (line: string) => void;
 
-/** What is run of the manual. Exposed for tests. */
+/** Returns the steps to run from the manual. Exposed for tests. */
 export const planned = (): ReturnType<typeof readingsOf> =>
   readingsOf(COURSES, (page) =>
     stepsOf(page, readFileSync(join(REPOSITORY, page), 'utf8'), NOTES[page] ?? {}),
@@ -58,7 +58,7 @@ export const guides: Drill = {
   clean: () => endCluster(clusterDir(CLUSTER)),
 };
 
-/** Runs all steps, also after one that fails; resolves with the lines of those. */
+/** Runs all steps, continuing after failures. Resolves with the lines of the failed steps. */
 async function follow(
   shell: GuideShell,
   page: string,
@@ -79,14 +79,17 @@ async function follow(
   return wrong;
 }
 
-/** A command that changes nothing is repeated for a while: what it shows may need time. */
+/**
+ * Runs a step and returns its problem, if any. Read-only commands are retried for a while, since
+ * the expected output may take time.
+ */
 async function faultIn(shell: GuideShell, step: Step): Promise<string | undefined> {
   const untilMs = performance.now() + PATIENCE_MS;
   for (;;) {
     const outcome = await shell.run(step.runs);
     const fault = faultOf(step, outcome);
     if (fault === undefined) return undefined;
-    if (!shell.isOpen || !looks(step.runs) || performance.now() > untilMs) {
+    if (!shell.isOpen || !isReadOnly(step.runs) || performance.now() > untilMs) {
       const output = outcome.output.trimEnd().split('\n').slice(-LINES_SHOWN);
       return [fault, step.runs, ...output].join('\n  ');
     }
@@ -100,7 +103,10 @@ async function startCluster(only: string, say: Say): Promise<void> {
   await exec('npm', ['run', 'up', '--', ...flags], { cwd: REPOSITORY, timeoutMs: UP_MS });
 }
 
-/** An empty folder, but for links to the files of this checkout: what commands write is not written there. */
+/**
+ * Creates a temporary folder with links to the files of this checkout, so that commands do not
+ * create files in the checkout.
+ */
 async function checkout(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'reader-'));
   const names = (await readdir(REPOSITORY)).filter(

@@ -55,7 +55,7 @@ export const history: Drill = {
   },
 };
 
-/** What is known of a task that failed long ago. */
+/** Checks the history of a task that failed long ago. */
 async function remember(
   place: string,
   {

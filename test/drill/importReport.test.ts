@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { importMarathon } from '../../cli/src/import/marathon.ts';
 import { report } from '../../cli/src/import/report.ts';
-import { describeJob, readSaid } from './importReport.ts';
+import { describeJob, parseImportReport } from './importReport.ts';
 
 const app = (more: object = {}): object => ({
   id: '/shop/web',
@@ -11,10 +11,10 @@ const app = (more: object = {}): object => ({
   ...more,
 });
 
-test('what an import says is read job by job', () => {
+test('parses the import report job by job', () => {
   const apps = [app({ tty: true }), app({ id: 'pod', containers: [{ name: 'a' }, { name: 'b' }] })];
   const { said, objects } = report(importMarathon(apps, {}));
-  expect(readSaid(`${said}--role names another one\n`, 'apps.json')).toEqual([
+  expect(parseImportReport(`${said}--role names another one\n`, 'apps.json')).toEqual([
     {
       about: '/shop/web: ServiceJob shop-web',
       isWritten: true,
@@ -25,17 +25,17 @@ test('what an import says is read job by job', () => {
   expect(objects.map(describeJob)).toEqual(['ServiceJob shop-web: 2 × 1, 128Mi']);
 });
 
-test('a file that cannot be read is refused by its name only', () => {
-  expect(readSaid('mezzo: a/b.json:23:31: a comma too many\n', 'a/b.json')).toEqual([
+test('a read error is attributed to a file only if it names that file', () => {
+  expect(parseImportReport('mezzo: a/b.json:23:31: a comma too many\n', 'a/b.json')).toEqual([
     { about: 'a/b.json', isWritten: false, notes: [':23:31: a comma too many'] },
   ]);
-  expect(readSaid('mezzo: this is no app\n', 'a/b.json')).toEqual([]);
-  expect(readSaid('stay with Kubernetes: Service web\n', 'a/b.json')).toEqual([
+  expect(parseImportReport('mezzo: this is no app\n', 'a/b.json')).toEqual([]);
+  expect(parseImportReport('stay with Kubernetes: Service web\n', 'a/b.json')).toEqual([
     { about: 'stay with Kubernetes', isWritten: false, notes: ['Service web'] },
   ]);
 });
 
-test('a job is described with its schedule; a podTemplate has amounts of its own', () => {
+test("a job's description includes its schedule, and omits resources if it has a podTemplate", () => {
   const metadata = { name: 'tick' };
   const common = { apiVersion: 'mezzo.dev/v1alpha1', metadata };
   const template = { resources: { cpus: '100m', mem: '128Mi' } };

@@ -1,11 +1,11 @@
 import type { JobManifest } from '../../cli/src/import/types.ts';
 
-/** What `mezzo import` says about a job of a file, or about a file that it cannot read. */
-export interface Said {
+/** The report of `mezzo import` on one job of a file, or on an unreadable file. */
+export interface ImportEntry {
   /** `/shop/web: ServiceJob shop-web`, `/shop/web: NOT WRITTEN`, or the name of the file. */
   readonly about: string;
   readonly isWritten: boolean;
-  /** What has no match; why it was refused. */
+  /** Settings that have no equivalent, or the reason for the rejection. */
   readonly notes: readonly string[];
 }
 
@@ -13,7 +13,7 @@ const JOB = /^.+: (?:(?:ServiceJob|AdhocJob|CronJob) \S+|(NOT WRITTEN))$/;
 const STAY = 'stay with Kubernetes';
 
 /** Reads the standard error of `mezzo import FILE`. Lines that concern all files are left out. */
-export function readSaid(text: string, file: string): readonly Said[] {
+export function parseImportReport(text: string, file: string): readonly ImportEntry[] {
   const jobs: { about: string; isWritten: boolean; notes: string[] }[] = [];
   for (const line of text.split('\n')) {
     const job = JOB.exec(line);

@@ -8,11 +8,11 @@ import { REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { startTestCluster, type TestCluster } from '../../local-cluster/testCluster.ts';
 import { installRelease } from '../../local-cluster/up/release.ts';
 import { type Drill, type Finding, none } from './drill.ts';
-import { describeJob, readSaid, type Said } from './importReport.ts';
+import { describeJob, type ImportEntry, parseImportReport } from './importReport.ts';
 
-/** Jobs of Mesos often have none. */
+/** A default image, because Mesos jobs often have none. */
 const IMAGE = ['--image', 'registry.example/app:1'];
-/** By the folder of a file, the words after `mezzo import`. */
+/** Arguments for `mezzo import`, by the folder that a file is in. */
 const SYSTEMS: { readonly [folder: string]: readonly string[] } = {
   aurora: ['aurora', ...IMAGE],
   chronos: ['chronos', ...IMAGE],
@@ -24,13 +24,13 @@ const SYSTEMS: { readonly [folder: string]: readonly string[] } = {
 interface Imported {
   readonly file: string;
   readonly jobs: readonly JobManifest[];
-  readonly said: readonly Said[];
+  readonly said: readonly ImportEntry[];
 }
 
 export const imports: Drill = {
   judges: `all files below FOLDER/{${Object.keys(SYSTEMS).join(',')}} are imported, or refused with the reason, and an API server takes the jobs; EXPECTED.yaml lists them by file`,
   async run(say, args = []) {
-    // npm changes to the folder of the package.
+    // npm changes to the package folder, so resolve paths against the original directory.
     const [folder, expected] = args.map((path) => resolve(process.env['INIT_CWD'] ?? '', path));
     if (folder === undefined)
       throw new Error('name a folder, such as npm run drill -- imports jobs; it has jobs/marathon');
@@ -66,14 +66,14 @@ async function importFile(folder: string, file: string): Promise<Imported> {
   const mezzo = [join(REPOSITORY, 'cli/mezzo.mjs'), 'import', ...(SYSTEMS[systemOf(file)] ?? [])];
   const args = [...mezzo, file, '--output=json'];
   const { stdout, stderr } = await tryExec(process.execPath, args, { cwd: folder });
-  // Nothing is written about a file that cannot be read.
+  // Standard output is empty for an unreadable file.
   const { items: jobs } = JSON.parse(stdout || '{"items":[]}') as {
     readonly items: readonly JobManifest[];
   };
-  return { file, jobs, said: readSaid(stderr, file) };
+  return { file, jobs, said: parseImportReport(stderr, file) };
 }
 
-/** A line for each note, with the file and the job on its first. */
+/** Formats a table with one row per note. The file and the job appear in their first row only. */
 function tableOf(imported: readonly Imported[]): string {
   const rows = imported.flatMap(({ file, said }) =>
     said.flatMap(({ about, notes }, job) =>
@@ -116,7 +116,7 @@ function judge(imported: readonly Imported[]): readonly Finding[] {
   ];
 }
 
-/** Hands all jobs to the API server, which stores none. */
+/** Submits all jobs to the API server as a dry run. */
 async function refusedBy(
   cluster: TestCluster,
   imported: readonly Imported[],
@@ -141,7 +141,9 @@ async function refusedBy(
   return refused;
 }
 
-/** `path` is a YAML file: by file, its jobs in the words of `describeJob`. */
+/**
+ * `path` is a YAML file that lists the expected jobs of each file, in the format of `describeJob`.
+ */
 function compare(imported: readonly Imported[], path: string): Finding {
   const [expected] = parseYaml(readText(path), path) as { readonly [file: string]: string[] }[];
   const others = imported.flatMap(({ file, jobs }) => {

@@ -16,7 +16,7 @@ import { WireFramework } from './wireFramework.ts';
 const KILLS = 20;
 const ROLE = 'web';
 const READY_WITHIN_MS = 300_000;
-/** What the owners of jobs want in the end. */
+/** Desired number of instances of each job at the end. */
 const INSTANCES = { steady: 8, growing: 4 + KILLS, renewed: 4 };
 const BATCH = 3;
 
@@ -40,7 +40,8 @@ export const kill: Drill = {
         framework.startOne();
         if (round % 4 === 0) await framework.stopOldest();
         await owners.write(round);
-        // From before the first answer to it until all of it is done.
+        // Vary the delay, so that the kill comes anywhere from before the operator reacts until
+        // after it has finished.
         await sleep((round * 1_300) % 5_000);
         await leader.process.kill('SIGKILL');
         say(`killed ${round} times, ${record.running.length} tasks run`);
@@ -77,7 +78,7 @@ export const kill: Drill = {
 const image = (version: number): object =>
   template('50m', { image: `registry.example/app:${version}` });
 
-/** Those who write jobs, whoever is there to read them. */
+/** Simulates users who write jobs, whether or not an operator is running. */
 class Owners {
   readonly #all: OperatorCluster;
 
@@ -108,7 +109,7 @@ class Owners {
 async function wrongServices(all: OperatorCluster, record: PodRecord): Promise<readonly string[]> {
   const { items } = await all.kube.list<ServiceJobObject>(SERVICE_JOBS, { namespace: NAMESPACE });
   return Object.entries(INSTANCES).flatMap(([name, instances]) => {
-    const written = items.find((one) => one.metadata.name === name)?.spec;
+    const written = items.find((item) => item.metadata.name === name)?.spec;
     const wanted = name === 'renewed' ? KILLS : 0;
     const images = record.running
       .filter((pod) => taskOf(pod).startsWith(`${name}#`))
@@ -116,7 +117,7 @@ async function wrongServices(all: OperatorCluster, record: PodRecord): Promise<r
     const isRight =
       written?.instances === instances &&
       images.length === instances &&
-      images.every((one) => one === `registry.example/app:${wanted}`);
+      images.every((actualImage) => actualImage === `registry.example/app:${wanted}`);
     return isRight ? [] : [`${name} (${images.length} of ${instances} run: ${images.join(' ')})`];
   });
 }

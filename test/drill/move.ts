@@ -21,7 +21,8 @@ export const move: Drill = {
   judges: `three or more Deployments, from the manifests whose paths follow, become jobs and get updates, while a Pod calls one of them by name: ${CALLS} calls, none fails`,
   async run(say, files = []) {
     const deployments = files.flatMap((file) => standInsOf(documentsOf(file)));
-    const called = deployments.find((one) => doorOf(one) !== undefined)?.metadata.name;
+    const called = deployments.find((deployment) => doorOf(deployment) !== undefined)?.metadata
+      .name;
     if (called === undefined)
       throw new Error(
         'name manifests, such as npm run drill -- move web.yaml; one Deployment must have a readiness probe and no claim',
@@ -48,7 +49,7 @@ export const move: Drill = {
   },
 };
 
-/** npm changes to the folder of the package. */
+/** Resolves `file` against the original directory, because npm changes to the package folder. */
 function documentsOf(file: string): readonly unknown[] {
   const path = resolve(process.env['INIT_CWD'] ?? '', file);
   return parseYaml(readText(path), path);
@@ -65,7 +66,7 @@ async function moveAll(
     say,
   }: {
     readonly deployments: readonly Deployment[];
-    /** Name of the one that is called. */
+    /** Name of the Deployment that receives the calls. */
     readonly called: string;
     readonly say: (line: string) => void;
   },
@@ -87,7 +88,7 @@ async function moveAll(
     (job) => (job as KubeObject).metadata.name,
   );
   say(`${jobs.join(', ')} are jobs`);
-  // Calls count only while something moves.
+  // Keep rolling out updates, because calls only count while instances are being replaced.
   for (let version = 2; version === 2 || (await callers.calls()) < CALLS; version += 1) {
     say(`each job gets version ${version}`);
     await updateAll(cluster, jobs, version);
@@ -99,7 +100,7 @@ async function moveAll(
   ];
 }
 
-/** Rolls a new template over the instances of all jobs. */
+/** Rolls out a new template to the instances of all jobs. */
 async function updateAll(
   cluster: TestCluster,
   jobs: readonly string[],
@@ -132,7 +133,7 @@ function serviceOf(deployment: Deployment): readonly object[] {
   return [{ apiVersion: 'v1', kind: 'Service', metadata, spec: { selector, ports } }];
 }
 
-/** Resolves once its Service leads somewhere: that it takes a moment is no failure. */
+/** Resolves once the Service responds. A short delay at the start is not a failure. */
 async function answers({ kubectl }: TestCluster, service: string): Promise<void> {
   const address = await kubectl(['get', 'service', service, '-o', 'jsonpath={.spec.clusterIP}']);
   const call = (): Promise<Response | undefined> =>
@@ -142,7 +143,7 @@ async function answers({ kubectl }: TestCluster, service: string): Promise<void>
 
 const FAILED = /^failed with \d+$/;
 
-/** `page`: what a call that succeeded was answered. */
+/** `page` is the response body of a successful call. */
 function judge(counts: ReadonlyMap<string, number>, page: string): readonly Finding[] {
   const reasons = [...counts.keys()].filter((answer) => answer !== page && !FAILED.test(answer));
   const failed = [...counts]

@@ -1,6 +1,6 @@
 import type { Deployment } from './standIns.ts';
 
-/** Fields of a Pod that name another object, and its kind. */
+/** Pod fields that reference another object, mapped to that object's kind. */
 const KINDS: ReadonlyMap<string, string> = new Map([
   ['secretKeyRef', 'Secret'],
   ['secretRef', 'Secret'],
@@ -11,7 +11,7 @@ const KINDS: ReadonlyMap<string, string> = new Map([
   ['persistentVolumeClaim', 'PersistentVolumeClaim'],
 ]);
 
-interface Needed {
+interface NeededObject {
   readonly kind: string;
   readonly [field: string]: unknown;
 }
@@ -22,8 +22,11 @@ interface Reference {
   readonly keys: readonly string[];
 }
 
-/** Without these their Pods would not start. Secrets and config maps have the keys that are asked for. */
-export function neededBy(deployments: readonly Deployment[]): readonly Needed[] {
+/**
+ * Returns the objects that the Deployments' Pods need in order to start. Secrets and ConfigMaps
+ * contain the referenced keys.
+ */
+export function neededBy(deployments: readonly Deployment[]): readonly NeededObject[] {
   const pods = deployments.map(({ spec }) => spec.template.spec);
   const accounts = new Set(pods.flatMap((pod) => pod.serviceAccountName ?? []));
   const references = Map.groupBy(referencesIn(pods), ({ kind, name }) => `${kind}/${name}`);
@@ -33,7 +36,7 @@ export function neededBy(deployments: readonly Deployment[]): readonly Needed[] 
   ];
 }
 
-/** What a service of today has that none of them does. */
+/** Returns the features of a typical modern service that none of the Deployments uses. */
 export function lackOf(deployments: readonly Deployment[]): readonly string[] {
   const kinds = new Set(neededBy(deployments).map(({ kind }) => kind));
   const hasSidecar = deployments.some(({ spec }) =>
@@ -66,14 +69,14 @@ function referenceTo(kind: string, written: unknown): readonly Reference[] {
     readonly items?: readonly { readonly key: string }[];
     readonly optional?: boolean;
   };
-  const keys = [...(key === undefined ? [] : [key]), ...(items ?? []).map((one) => one.key)];
+  const keys = [...(key === undefined ? [] : [key]), ...(items ?? []).map((item) => item.key)];
   const named = secretName ?? claimName ?? name;
   return optional === true || named === undefined ? [] : [{ kind, name: named, keys }];
 }
 
-function objectFor(references: readonly Reference[]): Needed {
+function objectFor(references: readonly Reference[]): NeededObject {
   const [{ kind, name } = { kind: '', name: '' }] = references;
-  const keys = references.flatMap((one) => one.keys);
+  const keys = references.flatMap((reference) => reference.keys);
   const data = Object.fromEntries(keys.map((key) => [key, 'stand-in']));
   switch (kind) {
     case 'Secret':

@@ -7,7 +7,7 @@ import {
   type OperatorProcess,
 } from '../integration/operator/operatorCluster.ts';
 
-/** One operator at a time, which Prometheus follows. */
+/** Runs one operator at a time, and has Prometheus scrape it. */
 export class OperatorSeat {
   readonly #all: OperatorCluster;
   readonly #prometheus: Prometheus;
@@ -27,7 +27,10 @@ export class OperatorSeat {
     this.#program = program;
   }
 
-  /** Resolves when the first one leads. It is a bundle, which starts faster than the sources. */
+  /**
+   * Resolves when the first operator is the leader. It runs from a bundle, which starts faster than
+   * the sources.
+   */
   static async fill(
     all: OperatorCluster,
     prometheus: Prometheus,
@@ -41,12 +44,12 @@ export class OperatorSeat {
     return seat;
   }
 
-  /** Where frameworks subscribe. */
+  /** URL at which frameworks subscribe. */
   get url(): string {
     return this.#operator?.url ?? '';
   }
 
-  /** Stops the one that leads; resolves when Prometheus has seen the next one lead. */
+  /** Stops the current leader. Resolves when Prometheus sees the next operator as the leader. */
   async replace(): Promise<void> {
     await this.#operator?.process.stop();
     const { metricsUrl } = await this.#start();

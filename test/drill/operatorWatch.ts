@@ -3,13 +3,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { OperatorProcess } from '../integration/operator/operatorCluster.ts';
 
 interface Memory {
-  /** Of the process, in MB. */
+  /** Resident memory of the process, in MB. */
   readonly resident: number;
-  /** What the system keeps for its readers, in MB: that counts for the container, not for the process. */
+  /**
+   * Kernel socket buffers for the operator's clients, in MB. They count toward the container, not
+   * the process.
+   */
   readonly socketBuffers: number;
 }
 
-/** Asks an operator how it is, ten times a second, and keeps the worst. */
+/** Probes an operator ten times a second and records the worst values. */
 export class OperatorWatch {
   readonly #operator: OperatorProcess;
   readonly #before: Memory;
@@ -23,7 +26,7 @@ export class OperatorWatch {
     this.#operator = operator;
     this.#before = before;
     this.#running = this.#run();
-    // `end` reports it. Until then it must not hide what else went wrong.
+    // `end` reports this error. Until then it must not mask other failures.
     this.#running.catch(() => undefined);
   }
 
@@ -31,7 +34,7 @@ export class OperatorWatch {
     return new OperatorWatch(operator, await memoryOf(operator));
   }
 
-  /** Memory: what came on top since the start. */
+  /** Stops probing. The memory values are the growth since the start. */
   async end(): Promise<Memory & { readonly slowestMs: number }> {
     this.#isOver = true;
     await this.#running;
@@ -52,7 +55,7 @@ export class OperatorWatch {
     }
   }
 
-  /** How long `/livez` took, without the time in which others had the processor. */
+  /** Returns the latency of `/livez`, excluding time spent waiting for a CPU. */
   async #answerMs(): Promise<number> {
     const pids = [this.#operator.process.pid, process.pid];
     const before = await waitedMs(pids);
@@ -80,6 +83,6 @@ async function memoryOf({ process: { pid }, url }: OperatorProcess): Promise<Mem
   const bytes = [...table.matchAll(sending)].map(([, queue = '0']) => Number.parseInt(queue, 16));
   return {
     resident: Number(/^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1]) / 1_024,
-    socketBuffers: bytes.reduce((sum, one) => sum + one, 0) / 2 ** 20,
+    socketBuffers: bytes.reduce((sum, size) => sum + size, 0) / 2 ** 20,
   };
 }

@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { clusterIn, environmentOutside, programIn } from './outside.ts';
 
-test('outside of the checkout nothing of it is in the environment', () => {
+test('environmentOutside removes all variables and paths that refer to the checkout', () => {
   const inside = {
     HOME: '/home/ann',
     INIT_CWD: '/src/mezzo',
@@ -23,7 +23,7 @@ test('outside of the checkout nothing of it is in the environment', () => {
   });
 });
 
-test('the program of a page is its first block that imports something', () => {
+test('programIn returns the first code block of a page that has an import', () => {
   const page =
     '```sh\nls\n```\n```ts\nidStore: x\n```\n```ts\nimport a\n\nrun()\n```\n```ts\nimport b\n```\n';
   expect(programIn(page)).toBe('import a\n\nrun()\n');
@@ -43,7 +43,7 @@ JOB               ROLE     STATUS  TASK             STATE    NODE          ADDRE
 ServiceJob/hello  eng/web  Ready   hello-1a2b3c-0-0 RUNNING  mezzo-fake-1  10.180.0.1
 `;
 
-test('a cluster is known by its report, if jobs run there', () => {
+test('clusterIn reads the URL and kubeconfig from the report, and throws if no jobs are running', () => {
   const url = 'http://127.0.0.1:5050';
   expect(clusterIn(REPORT)).toEqual({ url, kubeconfig: '/home/ann/x/kubeconfig' });
   expect(() => clusterIn(REPORT.replace('RUNNING', 'STARTING'))).toThrow('no jobs run');

@@ -1,9 +1,15 @@
 import { delimiter, dirname } from 'node:path';
 
-/** What `npm run` adds for the checkout, but for the way to the registry. */
-const OF_CHECKOUT = /^(npm_(?!config_(registry|cafile|.*proxy)$)|INIT_CWD$|NODE_COMPILE_CACHE$)/i;
+/**
+ * Variables that `npm run` sets for the checkout, except the settings needed to reach the registry.
+ */
+const CHECKOUT_VARIABLE =
+  /^(npm_(?!config_(registry|cafile|.*proxy)$)|INIT_CWD$|NODE_COMPILE_CACHE$)/i;
 
-/** The environment of somebody who has no checkout: without its programs and settings, and with this Node. */
+/**
+ * Returns the environment of a user without a checkout: none of the checkout's programs or
+ * settings, and the given Node.
+ */
 export function environmentOutside(
   environment: NodeJS.ProcessEnv,
   { checkout, node }: { readonly checkout: string; readonly node: string },
@@ -12,7 +18,9 @@ export function environmentOutside(
     .split(delimiter)
     .filter((folder) => !folder.startsWith(checkout));
   return {
-    ...Object.fromEntries(Object.entries(environment).filter(([name]) => !OF_CHECKOUT.test(name))),
+    ...Object.fromEntries(
+      Object.entries(environment).filter(([name]) => !CHECKOUT_VARIABLE.test(name)),
+    ),
     PATH: [dirname(node), ...others].join(delimiter),
   };
 }
@@ -24,7 +32,7 @@ export function programIn(page: string): string {
   return program;
 }
 
-/** What `mezzo up` says in the end. Throws unless jobs run. */
+/** Parses the final report of `mezzo up`. Throws if no jobs are running. */
 export function clusterIn(text: string): { readonly url: string; readonly kubeconfig: string } {
   const [, url] = /^ +scheduler API +(\S+)\/api\/v1\/scheduler$/m.exec(text) ?? [];
   const [, kubeconfig] = /^ +kubeconfig +export KUBECONFIG=(\S+)$/m.exec(text) ?? [];

@@ -12,7 +12,7 @@ import { ForeignProgram } from '../support/foreignProgram.ts';
 import type { Drill, Finding } from './drill.ts';
 import { clusterIn, environmentOutside, programIn } from './outside.ts';
 
-/** The oldest that a local cluster takes, and the oldest that the package takes. */
+/** Oldest Node versions supported by a local cluster and by the client package. */
 const NODES = { cluster: '22.19.0', client: '20.3.0' };
 /** Name of the cluster, which outlives the command that starts it. */
 const CLUSTER = 'package';
@@ -36,7 +36,7 @@ export const installed: Drill = {
   clean: () => endCluster(clusterDir(CLUSTER)),
 };
 
-/** The program of this version of Node. */
+/** Returns the path of the Node binary with the given version. */
 async function nodeOf(version: string): Promise<string> {
   const name = `node-${process.platform}-${process.arch}`;
   const folder = join(tmpdir(), `node-${version}`);
@@ -61,12 +61,12 @@ interface User {
   readonly node: string;
   readonly oldNode: string;
   readonly env: NodeJS.ProcessEnv;
-  /** That of the page. */
+  /** The example program from the guide. */
   readonly program: string;
   readonly say: (line: string) => void;
 }
 
-/** In an empty folder, does what the pages say. Ends with the first step that fails. */
+/** Follows the documentation in an empty folder. Stops at the first step that fails. */
 async function useFrom(
   source: string,
   spec: string,
@@ -76,7 +76,8 @@ async function useFrom(
   await mkdir(folder);
   const run = (command: string, ...args: readonly string[]): Promise<string> =>
     exec(command, args, { cwd: folder, env, ...PATIENCE });
-  // Without the package npx would look for one of this name elsewhere.
+  // Without --no-install, npx would download a package of this name if the local package were
+  // missing.
   const mezzo = (...args: readonly string[]) => run('npx', '--no-install', 'mezzo', ...args);
   const steps: { readonly [what: string]: () => Promise<unknown> } = {
     'npm install': () => run('npm', 'install', '--prefix', folder, spec),
@@ -120,7 +121,7 @@ async function timed(
   };
 }
 
-/** The compiler and the types of Node are those of the checkout. */
+/** Type-checks the program with the checkout's compiler and Node types. */
 async function checkTypes(folder: string, program: string): Promise<void> {
   await writeFile(join(folder, 'hello.mts'), program);
   const modules = join(REPOSITORY, 'node_modules');
@@ -129,7 +130,7 @@ async function checkTypes(folder: string, program: string): Promise<void> {
   await exec(join(modules, '.bin', 'tsc'), [...flags, 'hello.mts'], { cwd: folder });
 }
 
-/** The program has no types of its own, so it is JavaScript as well. */
+/** The program has no type annotations, so it also runs as JavaScript. */
 async function runTask(
   { url, kubeconfig }: ReturnType<typeof clusterIn>,
   {
@@ -150,7 +151,7 @@ async function runTask(
   const { timeoutMs } = PATIENCE;
   try {
     await until('the task to run', () => hasEnded || reports('TASK_RUNNING'), timeoutMs);
-    // Simulated nodes run nothing, and are told when a task ends.
+    // Simulated nodes run nothing, so the drill has to mark the task as ended.
     const kubectl = await kubectlFor(kubeconfig);
     const tasks = ['pods', '--all-namespaces', '--selector=mezzo.dev/framework,!mezzo.dev/job'];
     await kubectl(['annotate', ...tasks, 'mezzo.dev/fake-run=1s']);

@@ -7,22 +7,22 @@ import { Cache } from '../../operator/src/runtime/cache.ts';
 import { Reflector } from '../../operator/src/runtime/reflector.ts';
 import { clock, MemoryLog } from '../integration/kube/harness.ts';
 
-/** An instance of a job or a task of a framework, whichever Pods run it. */
+/** Identifies the job instance or framework task that a Pod runs. */
 export const taskOf = ({ metadata: { labels, annotations } }: Pod): string =>
   annotations?.[ANNOTATION.taskId] ?? `${labels?.[LABEL.job]}#${labels?.[LABEL.instance]}`;
 
 const isRunning = ({ status, metadata }: Pod): boolean =>
   status?.phase === 'Running' && metadata.deletionTimestamp === undefined;
 
-/** Sees every change of every Pod, and keeps what is judged in the end. */
+/** Watches every Pod change and records the facts that the drill checks at the end. */
 export class PodRecord {
-  /** Tasks that two Pods ran at one moment. */
+  /** Tasks that ran in two Pods at the same time. */
   readonly doubled = new Set<string>();
-  /** Pods that somebody asked to stop while they ran. */
+  /** Pods that were asked to stop while running. */
   readonly stopped = new Set<string>();
-  /** By task, its newest Pod as it was seen last. */
+  /** Last seen state of each task's newest Pod. */
   readonly #newest = new Map<string, Pod>();
-  /** By task, the Pods that have run it. */
+  /** The Pods that have run each task. */
   readonly #ran = new Map<string, Set<string>>();
   readonly #cache = new Cache<Pod>({ log: new MemoryLog() });
   readonly #reflector: Reflector<Pod>;
@@ -47,12 +47,12 @@ export class PodRecord {
     return this.#cache.list().filter(isRunning);
   }
 
-  /** Tasks that more than one Pod has run, one after the other or side by side. */
+  /** Tasks that have run in more than one Pod, sequentially or concurrently. */
   get restarted(): readonly string[] {
     return [...this.#ran].filter(([, uids]) => uids.size > 1).map(([task]) => task);
   }
 
-  /** What became of a task that does not run. */
+  /** Describes what happened to a task that is not running. */
   fateOf(task: string): string {
     const pod = this.#newest.get(task);
     if (pod === undefined) return `${task} (no Pod was ever seen)`;
@@ -73,7 +73,7 @@ export class PodRecord {
     if (ran.has(uid) && (isGone || deletionTimestamp !== undefined)) this.stopped.add(name);
     if (isGone || !isRunning(pod)) return;
     this.#ran.set(task, ran.add(uid));
-    if (this.running.some((one) => taskOf(one) === task && one.metadata.uid !== uid))
+    if (this.running.some((other) => taskOf(other) === task && other.metadata.uid !== uid))
       this.doubled.add(task);
   }
 }

@@ -16,9 +16,9 @@ const NODES = 40;
 const DEAF = 150;
 const READING = 50;
 const JOB = 'crowd';
-/** On a machine this busy a leader may be late. */
+/** A long lease, because the leader may renew late on a machine this busy. */
 const PATIENT = ['--lease-seconds=120'];
-/** What Node chooses by itself within the 1 GiB of the chart. */
+/** The heap size that Node chooses by default under the chart's 1 GiB memory limit. */
 const CONTAINER_HEAP = '--max-old-space-size=512';
 const WATCHED_MS = 40_000;
 
@@ -31,7 +31,8 @@ export const readers: Drill = {
     const all = await OperatorCluster.start({ fakeNodes: NODES });
     try {
       await fill(all, say);
-      // A new one: what the first needed to start thousands of tasks would hide what readers cost.
+      // Start a new operator: the memory that the first used to launch thousands of tasks would
+      // hide the cost of readers.
       const operator = await all.startOperator('watched', PATIENT, { flags: [CONTAINER_HEAP] });
       await eventually('it to lead', async () => (await operator.isLeading()) || undefined);
       await warmUp(operator);
@@ -59,7 +60,10 @@ async function fill(all: OperatorCluster, say: Say): Promise<void> {
   await operator.process.stop();
 }
 
-/** Whoever has worked for a while has touched all the memory that Node keeps for short-lived things. */
+/**
+ * Warms up the operator until it has touched all of Node's young-generation heap, as a long-running
+ * process has.
+ */
 async function warmUp({ url }: OperatorProcess): Promise<void> {
   const headers = { 'content-type': 'application/json' };
   for (let count = 0; count < 30; count += 1) {
@@ -78,7 +82,7 @@ async function judge(
   const audience = new Audience(operator);
   for (let index = 0; index < DEAF + READING; index += 1) {
     await audience.add(index % 4 === 0);
-    // Who comes later finds another cluster.
+    // Change the job, so that later subscribers get a different snapshot.
     if (index % 10 === 0)
       await all.change(SERVICE_JOBS, JOB, { spec: { instances: TASKS - index / 10 } });
   }
@@ -95,7 +99,10 @@ async function judge(
   ];
 }
 
-/** What the operator has logged that is more than information, such as why it cut readers; similar lines are counted. */
+/**
+ * Prints the operator's log lines above info level, such as why it disconnected readers. Similar
+ * lines are counted.
+ */
 async function sayLog({ process: { logPath } }: OperatorProcess, say: Say): Promise<void> {
   const lines = (await readFile(logPath, 'utf8')).split('\n');
   const notable = lines.filter((line) => line !== '' && !line.includes('"level":"info"'));
@@ -118,7 +125,7 @@ class Audience {
     const subscribe = postText(this.#target, {}, '{"type":"SUBSCRIBE"}');
     const stream = await openStream(this.#target, subscribe);
     this.#streams.push(stream);
-    // On a fast machine they come sooner than one principal may ask.
+    // On a fast machine, subscriptions exceed the rate limit per principal.
     if (stream.status === 429) {
       await sleep(1_000);
       return await this.add(isReading);
@@ -136,10 +143,10 @@ class Audience {
       );
   }
 
-  /** `cut`: those who were reading and were left before. */
+  /** Closes all streams. `cut` is the number of active readers that were disconnected earlier. */
   leave(): { readonly cut: number; readonly readMb: number } {
     const seen = { cut: this.#cut, readMb: this.#bytes / 2 ** 20 };
-    for (const one of this.#streams) one.destroy();
+    for (const stream of this.#streams) stream.destroy();
     return seen;
   }
 }

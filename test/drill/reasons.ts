@@ -1,9 +1,9 @@
 import type { Finding } from './drill.ts';
 
 interface Answers {
-  /** What `mezzo job why` prints. */
+  /** Output of `mezzo job why`. */
   readonly mezzo: string;
-  /** What `kubectl describe` prints. */
+  /** Output of `kubectl describe`. */
   readonly kubectl: string;
 }
 
@@ -14,7 +14,7 @@ export const lineWith = (sentence: string, text: string): string =>
     .find((line) => line.includes(sentence))
     ?.trim() ?? 'another sentence';
 
-/** Right is one line that names the cause, in both answers. */
+/** Passes if both outputs name the cause in a single line. */
 export function judgeReason(
   { why, cause }: { readonly why: string; readonly cause: RegExp },
   { mezzo, kubectl }: Answers,

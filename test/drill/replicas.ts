@@ -7,7 +7,7 @@ import {
 
 const LEADS_WITHIN_MS = 180_000;
 
-/** Operators that are started again when they end, as a kubelet does it. */
+/** Operator replicas that are restarted when they exit, as a kubelet would do. */
 export class Replicas {
   readonly #all: OperatorCluster;
   readonly #flags: readonly string[];
@@ -20,27 +20,27 @@ export class Replicas {
     for (const name of names) void this.#tend(name);
   }
 
-  /** Waits for one that leads. */
+  /** Waits until a replica is the leader. */
   async leader(): Promise<OperatorProcess> {
     return await eventually(
       'an operator to lead',
       async () => {
-        for (const one of this.#live.values())
-          if (await one.isLeading().catch(() => false)) return one;
+        for (const replica of this.#live.values())
+          if (await replica.isLeading().catch(() => false)) return replica;
         return undefined;
       },
       LEADS_WITHIN_MS,
     );
   }
 
-  /** Starts no more. */
+  /** Stops restarting replicas. */
   stop(): void {
     this.#isOver = true;
   }
 
   async #tend(name: string): Promise<void> {
     while (!this.#isOver) {
-      // One that never gets ready ends as well: the API server may be away.
+      // A replica that never becomes ready is also restarted: the API server may be down.
       const operator = await this.#all.startOperator(name, this.#flags).catch(() => undefined);
       if (operator === undefined) continue;
       this.#live.set(name, operator);

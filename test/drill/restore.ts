@@ -13,12 +13,15 @@ import { Replicas } from './replicas.ts';
 
 const ROLE = 'web';
 const REPLICAS = ['operator-a', 'operator-b'];
-/** Five minutes by default. */
+/** Shortened from the default of five minutes. */
 const QUARANTINE_SECONDS = 90;
-/** Between the restore and the first kill: what a replica needs to notice the restore comes on top. */
+/**
+ * Maximum time for a replica to notice the restore. It adds to the quarantine before the first
+ * kill.
+ */
 const NOTICED_WITHIN_SECONDS = 45;
 const READY_WITHIN_MS = 180_000;
-/** What the owners want in the end, and what they wanted when the backup was made. */
+/** Desired instance counts at the end, and at the time of the backup. */
 const WRITTEN = { steady: 6, shrinking: 2 };
 const BACKED_UP = { steady: 6, shrinking: 6 };
 
@@ -70,7 +73,7 @@ async function judge(
     await replicas.leader();
     say(`another one leads after ${Math.round(secondsSince())} s`);
     while (secondsSince() < noticedAfter + QUARANTINE_SECONDS - 3) await sleep(200);
-    // What a job that the backup does not know still got, Kubernetes collects as garbage.
+    // Kubernetes garbage-collects the Pods of jobs that are not in the backup.
     const killed = [...record.stopped].filter((pod) => !pod.startsWith('young-'));
     const wrong = await wrongInTheEnd(READY_WITHIN_MS, () => wrongJobs(record));
     return [
@@ -85,7 +88,7 @@ async function judge(
   }
 }
 
-/** Whether a replica has said so. */
+/** Whether a replica has logged that it noticed the restore. */
 async function noticed({ cluster }: OperatorCluster): Promise<true | undefined> {
   const logs = REPLICAS.map((name) => readFile(`${cluster.dir}/${name}.log`, 'utf8'));
   return (await Promise.all(logs)).join().includes('HistoryWentBackwards') || undefined;

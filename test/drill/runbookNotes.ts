@@ -21,7 +21,10 @@ const DEPOSE_LEADER = [
   `${KUBECTL} wait pod/$leader --for=jsonpath='{.status.containerStatuses[0].restartCount}'=1 --timeout=3m`,
 ].join(' && ');
 
-/** These are followed last, in this order: their commands restart the operator or remove a node. */
+/**
+ * These runbooks run last, in this order, because their commands restart the operator or remove a
+ * node.
+ */
 const DISRUPTIVE: { readonly [name: string]: Notes } = {
   MezzoLeaderChanges: {
     values: { POD: '$leader' },

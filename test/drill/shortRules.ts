@@ -8,12 +8,15 @@ const SHORTER: readonly (readonly [RegExp, string])[] = [
   [/\[1h\]/g, '[2m]'],
   [/\[1[05]m\]/g, '[1m]'],
   [/^( +for:) .+$/gm, '$1 3s'],
-  // How many preemptions are a storm, and the seconds after which a start is slow.
+  // Lower the thresholds for a preemption storm (count) and for a slow start (seconds).
   [/> 20$/gm, '> 2'],
   [/> 300$/gm, '> 30'],
 ];
 
-/** The chart's rules, with minutes in place of the hours they look back, and seconds in place of those they wait. */
+/**
+ * Returns the chart's rules with look-back windows cut from hours to minutes, and waits cut to
+ * seconds.
+ */
 export async function shortRules(): Promise<string> {
   let text = await readFile(RULES, 'utf8');
   for (const [long, short] of SHORTER) text = text.replaceAll(long, short);

@@ -33,7 +33,10 @@ const container = (name: string, command: string, cpu: string, isLimited: boolea
   resources: { requests: { cpu, memory: '16Mi' }, ...(isLimited && { limits: { cpu } }) },
 });
 
-/** One that wastes, and those that only seem to. Together they fit on the two CPUs of the node. */
+/**
+ * One oversized job, and several that only appear to be oversized. Together they fit on the node's
+ * two CPUs.
+ */
 const JOBS: { readonly [name: string]: SizedJob } = {
   idle: {
     what: 'asks for ten times what it uses, and more',
@@ -73,23 +76,26 @@ const JOBS: { readonly [name: string]: SizedJob } = {
   heap: {
     what: 'keeps most of its memory filled',
     isOversized: false,
-    // The buffer is full, and nobody reads from the pipe.
+    // The buffer stays full because nothing reads from the pipe.
     spec: task('50m', '160Mi', 'dd if=/dev/zero bs=120M | sleep 86400'),
   },
   killed: {
     what: 'is killed for want of memory soon after each start',
     isOversized: false,
-    // Before that the runtime does not yet watch for it.
+    // Sleep first, because the runtime does not watch for OOM kills right after the start.
     spec: task('50m', '64Mi', 'sleep 3; exec dd if=/dev/zero of=/dev/null bs=200M'),
   },
 };
 
 const CRON = 'twice';
 const PATIENCE = { timeoutMs: 5 * 60_000, pollMs: 1_000 };
-/** What happened in the first days of a window is then forgotten, unless it is kept on purpose. */
+/**
+ * After this delay, usage from the first days of a window is forgotten unless it is deliberately
+ * retained.
+ */
 const LATER_MS = 30_000;
 
-/** Jobs that use what they ask for in different ways: the traps of right-sizing. */
+/** Jobs with different usage patterns that could mislead right-sizing. */
 export class SizedJobs {
   readonly #node: LendingNode;
 
@@ -117,7 +123,7 @@ export class SizedJobs {
     await this.#node.cluster.kubectl(['delete', kinds.join(), '--all', '-n', NAMESPACE]);
   }
 
-  /** The condition of each once a whole window was measured. */
+  /** Checks each job's condition after a whole window has been measured. */
   async judged(): Promise<readonly Finding[]> {
     const services = Object.entries(JOBS).map(async ([name, job]) => {
       await this.#when(SERVICE_JOBS, name, ({ suggested }) => suggested !== undefined);
@@ -127,7 +133,9 @@ export class SizedJobs {
     return await Promise.all([...services, this.#judgedCron()]);
   }
 
-  /** Two runs are no week, though the time between them is almost two. */
+  /**
+   * Two runs must not count as a week of measurements, although they are almost two weeks apart.
+   */
   async #judgedCron(): Promise<Finding> {
     const cron = await this.#when(CRON_JOBS, CRON, ({ peaks }) => peaks.length >= 2);
     const { suggested } = cron.status?.sizing ?? {};
@@ -140,7 +148,7 @@ export class SizedJobs {
     };
   }
 
-  /** The one that is too large asks for the suggested amount. */
+  /** Changes the oversized job to request the suggested resources. */
   async takeAdvice(): Promise<Finding> {
     const { status } = await this.#read(SERVICE_JOBS, 'idle');
     const cpus = status?.sizing?.suggested?.['cpus'];
@@ -160,7 +168,7 @@ export class SizedJobs {
     };
   }
 
-  /** CronJobs have the same fields for their size. */
+  /** Also reads CronJobs, which have the same sizing fields. */
   #read(ref: ResourceRef, name: string): Promise<ServiceJobObject> {
     return this.#node.kube.get<ServiceJobObject>(ref, { name, namespace: NAMESPACE });
   }
@@ -189,7 +197,8 @@ function judge({ what, isOversized }: SizedJob, job: ServiceJobObject): Finding 
     ...[...peaks, ...starts].map(({ used }) => parseResources(used)),
     ...peaks.map(({ killedAt = '0' }) => parseResources({ mem: killedAt })),
   ];
-  const highest = (name: string): number => Math.max(0, ...seen.map((one) => one[name] ?? 0));
+  const highest = (name: string): number =>
+    Math.max(0, ...seen.map((amounts) => amounts[name] ?? 0));
   const isBelowPeak = ['cpus', 'mem'].some((name) => (wanted[name] ?? 0) < highest(name));
   const isReported = oversizedOf(job)?.status === 'True';
   const mib = (bytes = 0): string => `${Math.round(bytes / 2 ** 20)}Mi`;

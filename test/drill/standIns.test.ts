@@ -43,7 +43,7 @@ const web = (pod: object = {}): object => ({
   status: { replicas: 2 },
 });
 
-test('a program of another project is replaced by one that answers where it does', () => {
+test('replaces a third-party program with a stand-in that serves on the same ports', () => {
   const [deployment] = standInsOf([{ kind: 'Service' }, null, web()]);
   expect(deployment).toMatchObject({
     apiVersion: 'apps/v1',
@@ -67,7 +67,7 @@ test('a program of another project is replaced by one that answers where it does
   expect(volumes?.[2]).toEqual({ name: 'logs', emptyDir: {} });
 });
 
-test('what its Pods need is made, with the keys they ask for', () => {
+test('creates the objects that the Pods reference, with the referenced keys', () => {
   const data = { password: 'stand-in', user: 'stand-in' };
   expect(neededBy(standInsOf([web()]))).toEqual([
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'web' } },
@@ -84,12 +84,12 @@ test.each([
     undefined,
   ],
   ['nowhere, without a probe', { containers: [{ name: 'web', image: 'web:1' }] }, undefined],
-])('callers come where %s', (_where, pod, port) => {
+])('callers use the port where %s', (_where, pod, port) => {
   const [deployment] = standInsOf([web(pod)]);
   expect(deployment && doorOf(deployment)).toBe(port);
 });
 
-test('three Deployments are told what none of them shows', () => {
+test('lackOf lists the features that none of three Deployments uses', () => {
   const sidecar = { initContainers: [{ name: 'logs', image: 'logs:1', restartPolicy: 'Always' }] };
   const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
   expect(lackOf(standInsOf([web()]))).toEqual(['a third Deployment', 'a claim', 'a sidecar']);

@@ -2,8 +2,8 @@ import type { KubeObject } from '../../common/ports/kubeApi.ts';
 import type { Container, Pod, PodTemplateSpec, Probe } from '../../common/schema/kubeObjects.ts';
 import { BUSYBOX_IMAGE } from '../../local-cluster/images/baseImages.ts';
 
-// Deployments of other projects, without their images: in place of each program there is one that serves a page wherever its
-// container is asked, and ends at once when it is asked to.
+// Runs third-party Deployments without their images. Each program is replaced by a stand-in that
+// serves a page on the container's ports and exits immediately when asked to stop.
 
 export interface Deployment extends KubeObject {
   readonly spec: { readonly selector?: object; readonly template: PodTemplateSpec };
@@ -16,7 +16,7 @@ const PAGES = 'stand-in';
 const LITTLE = { requests: { cpu: '20m', memory: '16Mi' } };
 const NOBODY = 65_534;
 
-/** The Deployments among the documents of a manifest. Their pages say their names. */
+/** Returns stand-ins for the Deployments in a manifest. Each serves a page with its name. */
 export const standInsOf = (documents: readonly unknown[]): readonly Deployment[] =>
   documents.filter(isDeployment).map(({ metadata: { name }, spec }) => ({
     apiVersion: 'apps/v1',
@@ -37,17 +37,17 @@ function podOf(pod: PodSpec, page: string): PodSpec {
   return {
     ...pod,
     volumes: [
-      // What the others have on their nodes is not here.
-      ...volumes.map((one) =>
-        one.hostPath === undefined ? one : { name: one.name, emptyDir: {} },
+      // The host paths of the original cluster do not exist here.
+      ...volumes.map((volume) =>
+        volume.hostPath === undefined ? volume : { name: volume.name, emptyDir: {} },
       ),
       { name: PAGES, emptyDir: {} },
     ],
-    containers: containers.map((one) => serving(one, pod, page)),
-    initContainers: initContainers.map((one) =>
-      one.restartPolicy === 'Always'
-        ? serving(one, pod, page)
-        : { ...withoutProgram(one, pod), command: ['true'] },
+    containers: containers.map((container) => serving(container, pod, page)),
+    initContainers: initContainers.map((container) =>
+      container.restartPolicy === 'Always'
+        ? serving(container, pod, page)
+        : { ...withoutProgram(container, pod), command: ['true'] },
     ),
   };
 }
@@ -61,10 +61,10 @@ function withoutProgram(container: Container, pod: PodSpec): Container {
     ...rest
   } = container;
   const contexts = [container.securityContext, pod.securityContext];
-  // The image has no user of its own, which is root.
+  // The stand-in image sets no user, so it would run as root.
   const needsUser =
-    contexts.some((one) => one?.['runAsNonRoot'] === true) &&
-    contexts.every((one) => one?.['runAsUser'] === undefined);
+    contexts.some((context) => context?.['runAsNonRoot'] === true) &&
+    contexts.every((context) => context?.['runAsUser'] === undefined);
   return {
     ...rest,
     image: BUSYBOX_IMAGE,
@@ -75,9 +75,13 @@ function withoutProgram(container: Container, pod: PodSpec): Container {
 
 function serving(container: Container, pod: PodSpec, page: string): Container {
   const { name, ports = [], startupProbe, readinessProbe, livenessProbe } = container;
-  const probes = [startupProbe, readinessProbe, livenessProbe].filter((one) => one !== undefined);
+  const probes = [startupProbe, readinessProbe, livenessProbe].filter(
+    (candidate) => candidate !== undefined,
+  );
   const open = new Set([
-    ...ports.filter(({ protocol = 'TCP' }) => protocol === 'TCP').map((one) => one.containerPort),
+    ...ports
+      .filter(({ protocol = 'TCP' }) => protocol === 'TCP')
+      .map((declared) => declared.containerPort),
     ...probes.flatMap((probe) => portOf(container, probe) ?? []),
   ]);
   const paths = new Set([
@@ -103,7 +107,10 @@ function serving(container: Container, pod: PodSpec, page: string): Container {
   };
 }
 
-/** The probe, but for what takes the program itself: its certificate, or its own commands. */
+/**
+ * Returns the probe without the parts that need the original program: its certificate and its
+ * commands.
+ */
 function answered({ httpGet, exec, ...probe }: Probe): Probe {
   if (httpGet !== undefined)
     return { ...probe, httpGet: { path: httpGet.path, port: httpGet.port } };
@@ -116,13 +123,13 @@ function portOf({ ports = [] }: Container, { httpGet, tcpSocket }: Probe): numbe
 }
 
 /**
- * The port for its callers. Undefined where it is not known when it is ready, and where a claim may keep its next Pod from
- * starting before the last has ended: their callers notice an update.
+ * Returns the port that callers use. Returns undefined if callers would notice an update: when
+ * there is no readiness probe, or when a claim may block the new Pod until the old Pod has ended.
  */
 export function doorOf({ spec }: Deployment): number | undefined {
   const { containers, volumes = [] } = spec.template.spec;
-  if (volumes.some((one) => one.persistentVolumeClaim !== undefined)) return undefined;
+  if (volumes.some((volume) => volume.persistentVolumeClaim !== undefined)) return undefined;
   return containers.flatMap(
-    (one) => (one.readinessProbe && portOf(one, one.readinessProbe)) ?? [],
+    (container) => (container.readinessProbe && portOf(container, container.readinessProbe)) ?? [],
   )[0];
 }

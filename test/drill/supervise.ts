@@ -6,23 +6,25 @@ import { join } from 'node:path';
 import { restoreKernelSettings } from '../../local-cluster/nodes/kernelSettings.ts';
 import { sweepOrphans } from '../../local-cluster/nodes/orphans.ts';
 
-/** Set for the process that does the work. */
+/** Environment variable that marks the worker process. */
 const WORKER = 'MEZZO_DRILL_WORKER';
 
 export const isWorker = (): boolean => process.env[WORKER] !== undefined;
 
 /**
- * Runs this program again as the worker, a process of its own whose files are all in one folder; resolves to its exit code.
- * Whatever it starts ends with it, so that nothing stays, also when it is interrupted. `clean` ends what cannot.
+ * Runs this program again as a worker process that keeps all its files in one folder. Resolves to
+ * its exit code.
+ * Everything that the worker starts is stopped with it, even on interruption. `clean` stops
+ * anything that would outlive it.
  */
 export async function supervise(
   args: readonly string[],
   clean: () => Promise<unknown> = () => Promise.resolve(),
 ): Promise<number> {
-  // The worker would take their folders for somebody else's.
+  // Sweep first, because the worker would assume that the orphans' folders belong to another run.
   await sweepOrphans();
   const folder = await mkdtemp(join(tmpdir(), 'mezzo-drill-'));
-  // PostgreSQL runs as another user, who has to reach its own folder in this one.
+  // PostgreSQL runs as another user and must be able to reach its subfolder.
   await chmod(folder, 0o711);
   const worker = fork(process.argv[1] ?? '', [...args], {
     env: { ...process.env, TMPDIR: folder, [WORKER]: '1' },
@@ -37,19 +39,19 @@ export async function supervise(
   const [code] = (await once(worker, 'exit')) as [number | null];
   endGroup(worker);
   await clean();
-  // Containers of real nodes outlive whoever started them.
+  // Containers on real nodes outlive the process that started them.
   await sweepOrphans();
   await restoreKernelSettings();
   await rm(folder, { recursive: true, force: true, maxRetries: 20, retryDelay: 250 });
   return code ?? 1;
 }
 
-/** Ends the worker, and the commands that it ran, which would go on without it. */
+/** Kills the worker's process group, because its child processes would otherwise keep running. */
 function endGroup({ pid }: ChildProcess): void {
   if (pid === undefined) return;
   try {
     process.kill(-pid, 'SIGKILL');
   } catch {
-    // None is left.
+    // No process is left in the group.
   }
 }

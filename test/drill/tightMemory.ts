@@ -7,7 +7,10 @@ import type { Cause } from './alertWatch.ts';
 
 const ROOT = '/sys/fs/cgroup';
 
-/** The operator may use no more memory than it has. What it has stays charged to where it came from, so nothing kills it. */
+/**
+ * Limits the operator's memory to its current usage. Memory already in use stays charged to the old
+ * cgroup, so the operator is not OOM-killed.
+ */
 export function tightMemory(node: LendingNode): Cause {
   const cgroup = `${clusterCgroup(node.cluster.dir).nodes}/tight`;
   const isUnified = existsSync(`${ROOT}/cgroup.controllers`);

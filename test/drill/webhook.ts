@@ -18,7 +18,7 @@ const STEP_MS = 1_000;
 const HOUR_MS = 3_600_000;
 const NAMESPACE = 'team';
 const INSTANCES = 3;
-/** Of each task; the node has room for all of them and one more. */
+/** CPU of each task. The node has room for all tasks plus one. */
 const CPU_MILLIS = 500;
 
 export const webhook: Drill = {
@@ -30,7 +30,10 @@ export const webhook: Drill = {
   },
 };
 
-/** A cluster whose webhook lets nothing pass while `isShut`, and what was asked of it meanwhile. */
+/**
+ * A cluster whose webhook rejects everything while `isShut` is true. It records the requests made
+ * in that time.
+ */
 class GatedCluster {
   readonly clock = new FakeClock();
   readonly api = new FakeApiServer({ clock: this.clock, kinds: MEZZO_KINDS });

@@ -22,7 +22,7 @@ const NODES = ['mezzo-fake-1', 'mezzo-fake-2'];
 
 interface Case {
   readonly why: string;
-  /** What the sentence has to say. */
+  /** Pattern that the explanation must match. */
   readonly cause: RegExp;
   readonly spec: object;
   readonly prepare?: (all: OperatorCluster) => Promise<unknown>;
@@ -78,11 +78,11 @@ export const why: Drill = {
       await all.make(QUOTAS, SMALL_ROLE, { role: SMALL_ROLE, limits: { cpus: '1' } });
       await all.startOperator();
       const findings = [];
-      for (const one of CASES) {
-        const said = await ask(all, one);
-        say(`a job ${one.why}\n  mezzo job why        ${said.mezzo}`);
+      for (const testCase of CASES) {
+        const said = await ask(all, testCase);
+        say(`a job ${testCase.why}\n  mezzo job why        ${said.mezzo}`);
         say(`  kubectl describe sj  ${lineWith(said.mezzo, said.kubectl)}`);
-        findings.push(judgeReason(one, said));
+        findings.push(judgeReason(testCase, said));
       }
       return findings;
     } finally {
@@ -91,7 +91,7 @@ export const why: Drill = {
   },
 };
 
-/** What both commands say about a job that waits. */
+/** Returns the output of both commands for a pending job. */
 async function ask(
   all: OperatorCluster,
   { why: name, cause, spec, prepare, tidy }: Case,
@@ -105,7 +105,7 @@ async function ask(
     if (cause.test(message)) return true;
     throw new Error(message);
   };
-  // Without it the sentence is judged as it is.
+  // On timeout, check the explanation as it is.
   await eventually(`${job} to say why`, isNamed, PATIENCE_MS).catch(() => undefined);
   const where = ['--namespace', NAMESPACE];
   const mezzo = await runMezzo(all.cluster.kubeconfigPath, ['job', 'why', job, ...where]);
@@ -115,7 +115,7 @@ async function ask(
   return { mezzo: mezzo.trimEnd(), kubectl };
 }
 
-/** Both nodes are full of tasks that take long to stop. */
+/** Fills both nodes with tasks that take a long time to stop. */
 async function fillWithSlowTasks(all: OperatorCluster): Promise<void> {
   const slow = template('2', { killGraceSeconds: 3_600 });
   const spec = { role: ROLE, tier: 'preemptible', instances: NODES.length, template: slow };

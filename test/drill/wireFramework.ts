@@ -1,10 +1,10 @@
 import { SchedulerClient, scalar, shellTask } from '../../client/index.ts';
 
-/** A framework of the wire that starts a task on request, and remembers which ones ran. */
+/** An HTTP API framework that launches tasks on request and records which of them ran. */
 export class WireFramework {
-  /** Tasks that were reported as running, and that it has not stopped since. */
+  /** Tasks that were reported as running and that the framework has not stopped since. */
   readonly running = new Set<string>();
-  /** Those that ended though it had not stopped them, and how. */
+  /** Tasks that ended without being stopped by the framework, and how they ended. */
   readonly lost: string[] = [];
   readonly #client: SchedulerClient;
   readonly #stopped = new Set<string>();
@@ -31,7 +31,7 @@ export class WireFramework {
           const id = `wire-${this.#made}`;
           const task = shellTask({ id, offer: first, resources, command: 'sleep 1d' });
           await this.#client.launch([first], [task], { refuse_seconds: 1 }).catch(() => {
-            // An update will say whether it was started; request another one.
+            // A status update will show whether the task was launched. Request another task.
             this.#wanted += 1;
           });
         },
@@ -54,7 +54,7 @@ export class WireFramework {
     this.#wanted += 1;
   }
 
-  /** Its outcome is not known when the operator dies meanwhile. */
+  /** Kills the oldest task. The outcome is unknown if the operator dies in the meantime. */
   async stopOldest(): Promise<void> {
     const [oldest] = this.running;
     if (oldest === undefined) return;

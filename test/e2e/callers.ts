@@ -1,15 +1,20 @@
 import { get } from 'node:http';
 
 export interface Callers {
-  /** What was answered, with how often; a call that failed counts under its error. */
+  /**
+   * Stops calling and returns the count of each response. A failed call is counted under its error.
+   */
   stop(): Promise<ReadonlyMap<string, number>>;
 }
 
 const SIDE_BY_SIDE = 5;
-/** Together they call about a hundred times a second, which is as often as two tasks with 50m each can answer. */
+/**
+ * Together the callers make about 100 calls per second, the most that two tasks with 50m CPU each
+ * can serve.
+ */
 const PAUSE_MS = 40;
 
-/** Calls an address again and again, each time over a connection of its own, as a proxy's clients do. */
+/** Calls a URL repeatedly, with a new connection each time, as the clients of a proxy do. */
 export function startCallers(url: string): Callers {
   const answers = new Map<string, number>();
   const over = new AbortController();

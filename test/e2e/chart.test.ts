@@ -10,9 +10,10 @@ import { uninstallSuite } from './chart/uninstall.ts';
 import { upgradeSuite } from './chart/upgrade.ts';
 import { realNodesSuite } from './realNodes.ts';
 
-// One cluster and one release, which each suite takes over from the one before it, or installs when it runs alone. What takes
-// something away comes last: the release, then a node.
-// One suite alone: jest --selectProjects e2e test/e2e/chart.test.ts -t Prometheus
+// All suites share one cluster and one release. Each suite takes the release over from the previous
+// suite, or installs it when run alone. Destructive suites come last: they remove the release, then
+// a node.
+// To run a single suite: jest --selectProjects e2e test/e2e/chart.test.ts -t Prometheus
 
 realNodesSuite('on an installed chart', () => {
   let cluster: ChartCluster | undefined;

@@ -16,7 +16,7 @@ import { cacheRoot, REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
 
 export interface DockerEngine {
-  /** How testcontainers finds it. */
+  /** Environment variables that point testcontainers to the engine. */
   readonly env: Readonly<Record<string, string>>;
   stop(): Promise<void>;
 }
@@ -28,7 +28,10 @@ const PATH = '/usr/local/bin:/usr/bin:/bin';
 const BASE = 'mezzo.local/node:24';
 const BUILD_BASE = 'mezzo.local/node-build:24';
 
-/** Why no engine can be had here; undefined when one answers already or a private one can be started. */
+/**
+ * Returns why no Docker engine is available, or undefined if an engine is running or a private
+ * engine can be started.
+ */
 export async function noEngineReason(): Promise<string | undefined> {
   if (await answers(SYSTEM_SOCKET)) return undefined;
   if (process.platform !== 'linux' || process.getuid?.() !== 0)
@@ -38,7 +41,10 @@ export async function noEngineReason(): Promise<string | undefined> {
   return undefined;
 }
 
-/** The engine of this machine, or one of our own: unpacked, not installed, and gone when stopped. */
+/**
+ * Returns this machine's engine, or starts a private engine that is unpacked rather than installed
+ * and is removed when stopped.
+ */
 export async function startEngine(scratch: string): Promise<DockerEngine> {
   if (await answers(SYSTEM_SOCKET))
     return { env: { DOCKER_HOST: `unix://${SYSTEM_SOCKET}` }, stop: () => Promise.resolve() };
@@ -52,7 +58,7 @@ export async function startEngine(scratch: string): Promise<DockerEngine> {
   });
   const env = {
     DOCKER_HOST: `unix://${socket}`,
-    // Otherwise it asks for the bridge network's gateway, and there is no bridge.
+    // Otherwise testcontainers looks up the bridge network's gateway, and there is no bridge.
     TESTCONTAINERS_HOST_OVERRIDE: '127.0.0.1',
   };
   const stop = async (): Promise<void> => {
@@ -79,7 +85,7 @@ function startDockerd(tree: string, socket: string, scratch: string): Promise<Ma
       `--exec-root=${join(scratch, 'exec')}`,
       `--pidfile=${join(scratch, 'docker.pid')}`,
       `--host=unix://${socket}`,
-      // Neither networks nor packet filters: the machine's own stay as they are.
+      // Do not create networks or packet filters, so the machine's own stay unchanged.
       '--bridge=none',
       '--iptables=false',
       '--ip6tables=false',
@@ -123,8 +129,9 @@ export interface BaseImages {
 }
 
 /**
- * What stands in for the images of the Dockerfile's two bases where no registry can be reached: Node alone,
- * and Node with npm, a shell and a full npm cache, so that npm needs no network. Kept between runs.
+ * Builds substitutes for the Dockerfile's two base images, for use without a registry: Node alone,
+ * and Node with npm, a shell and a filled npm cache, so that npm needs no network. The images are
+ * cached between runs.
  */
 export async function localBaseImages(): Promise<BaseImages> {
   const lock = await readFile(join(REPOSITORY, 'package-lock.json'));
@@ -176,7 +183,7 @@ async function addBuildTools(rootfs: string): Promise<void> {
   await fillNpmCache(join(rootfs, 'npm-cache'));
 }
 
-/** Installs as the Dockerfile does, into a cache of its own. */
+/** Runs the Dockerfile's npm install with a separate cache, to fill that cache. */
 async function fillNpmCache(cache: string): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'mezzo-npm-'));
   try {

@@ -45,7 +45,7 @@ run(reason === undefined ? 'Dockerfile' : `Dockerfile (${reason})`, () => {
     if (scratch !== undefined) await rm(scratch, { recursive: true, force: true });
   }, 60_000);
 
-  test('builds an image that runs neither as root nor with the sources', async () => {
+  test('builds an image that runs the bundled operator as a non-root user', async () => {
     const { getContainerRuntimeClient } = await loadTestcontainers();
     const { container } = await getContainerRuntimeClient();
     const { Config } = await container.dockerode.getImage(IMAGE).inspect();
@@ -54,9 +54,9 @@ run(reason === undefined ? 'Dockerfile' : `Dockerfile (${reason})`, () => {
     expect(Config.Cmd).toEqual(['/app/operator.mjs']);
   });
 
-  test('the operator starts in it and answers its probes', async () => {
+  test('the operator starts in the image and answers its probes', async () => {
     const { GenericContainer, Wait } = await loadTestcontainers();
-    // No cluster is there: the operator must live and say that it is not ready.
+    // There is no cluster, so the operator must be live but not ready.
     const operator = await new GenericContainer(IMAGE)
       .withNetworkMode('none')
       .withWaitStrategy(Wait.forLogMessage(/operator started/))
@@ -80,7 +80,7 @@ run(reason === undefined ? 'Dockerfile' : `Dockerfile (${reason})`, () => {
     }
   }, 120_000);
 
-  test('the agent starts in it', async () => {
+  test('the agent starts in the image', async () => {
     const { GenericContainer, Wait } = await loadTestcontainers();
     const agent = await new GenericContainer(IMAGE)
       .withNetworkMode('none')

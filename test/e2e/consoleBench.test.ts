@@ -7,10 +7,11 @@ import { type ConsoleBench, measureConsole } from '../../bench/console/measureCo
 const MINUTE = 60_000;
 const SMALL = { agents: 40, tasks: 400, changes: 40, viewedMs: 2_000 };
 
-/** It reads the memory of the console from /proc. */
+/** The benchmark reads the console's memory usage from /proc. */
 const onLinux = process.platform === 'linux' ? test : test.skip;
 
-// A benchmark that nobody runs for months must still find what it measures on the pages. Its figures are not judged here.
+// Checks that the rarely run benchmark still finds the page elements that it measures. The
+// measurements themselves are not checked.
 onLinux(
   'npm run bench:console finds everything on the pages that it measures (needs Linux)',
   async () => {

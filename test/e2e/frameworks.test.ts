@@ -7,7 +7,8 @@ import { tasksSuite } from './frameworks/tasks.ts';
 import { volumesSuite } from './frameworks/volumes.ts';
 import { realNodesSuite } from './realNodes.ts';
 
-// One cluster for all that speak Mesos's API. One suite alone: jest --selectProjects e2e frameworks -t 'custom executors'
+// One cluster for all suites that use the Mesos API. To run a single suite: jest --selectProjects
+// e2e frameworks -t 'custom executors'
 
 const MINUTE = 60_000;
 

@@ -71,7 +71,9 @@ const running = async (job: string): Promise<readonly PodObject[]> =>
     (pod) => pod.status.phase === 'Running' && pod.metadata.deletionTimestamp === undefined,
   );
 const condition = async (name: string): Promise<string> => {
-  const first = (await serviceJob(name)).status?.conditions?.find((one) => one.type === 'Ready');
+  const first = (await serviceJob(name)).status?.conditions?.find(
+    (entry) => entry.type === 'Ready',
+  );
   return `${first?.reason}: ${first?.message}`;
 };
 
@@ -158,7 +160,7 @@ realNodesSuite('jobs on real kubelets', () => {
   );
 
   test(
-    'a ServiceJob runs, scales, and rolls a changed template while never fewer than all but one run',
+    'a ServiceJob runs, scales, and rolls out a new template with at most one instance unavailable',
     async () => {
       await cluster.apply(
         job(
@@ -197,7 +199,7 @@ realNodesSuite('jobs on real kubelets', () => {
   );
 
   test(
-    'callers of a service notice neither an update nor the rollback of one that crashes',
+    'callers of a service see no errors during an update or during the rollback of a crashing version',
     async () => {
       const change = (next: object): Promise<string> =>
         cluster.kubectl([
@@ -220,7 +222,8 @@ realNodesSuite('jobs on real kubelets', () => {
         command,
         env: [{ name: 'VERSION', value: 'old' }],
         ports: [{ name: 'http', containerPort: 8080 }],
-        // One late answer would end an instance: on a busy machine that is what callers would notice.
+        // A single slow health check response would kill an instance, which callers would notice on
+        // a busy machine.
         health: {
           http: { path: '/', port: 'http' },
           initialDelaySeconds: 0,
@@ -279,7 +282,7 @@ realNodesSuite('jobs on real kubelets', () => {
       'Starting: started, not ready yet',
     ],
   ])(
-    'a version %s comes back by itself, and kubectl describe says why',
+    'a version %s is rolled back automatically, and kubectl describe shows why',
     async (_which, change, why) => {
       const update = { watchSeconds: 1, progressDeadlineSeconds: 20 };
       const atLeast = { instances: 2, sla: { minAvailable: 2 } };
@@ -298,7 +301,8 @@ realNodesSuite('jobs on real kubelets', () => {
       await cluster.kubectl(['patch', 'sj', 'returns', '--type=merge', '-p', patch]);
       const isReady = ({ metadata, status }: PodObject): boolean =>
         metadata.deletionTimestamp === undefined &&
-        status.conditions?.some((one) => one.type === 'Ready' && one.status === 'True') === true;
+        status.conditions?.some((entry) => entry.type === 'Ready' && entry.status === 'True') ===
+          true;
       let fewest = 2;
       const isBack = async (): Promise<boolean> => {
         fewest = Math.min(fewest, (await podsOf('returns')).filter(isReady).length);
@@ -315,7 +319,7 @@ realNodesSuite('jobs on real kubelets', () => {
   );
 
   test(
-    'an AdhocJob runs to completion and its Pods printed what their command says',
+    "an AdhocJob runs to completion, and its Pods' logs have the command's output",
     async () => {
       await cluster.apply(
         job(
@@ -329,7 +333,7 @@ realNodesSuite('jobs on real kubelets', () => {
         async () => (await adhocJob('once')).status?.result === 'Succeeded',
       );
       const [pod] = (await podsOf('once')).filter(
-        (one) => one.metadata.labels['mezzo.dev/instance'] === '1',
+        (candidate) => candidate.metadata.labels['mezzo.dev/instance'] === '1',
       );
       expect(await cluster.kubectl(['logs', pod?.metadata.name ?? ''])).toBe('piece 1\n');
     },
@@ -337,7 +341,7 @@ realNodesSuite('jobs on real kubelets', () => {
   );
 
   test(
-    'after kill -9 of the operator every task still runs, none is doubled, and a lost one is replaced',
+    'after kill -9 of the operator, all tasks keep running, none is duplicated, and a lost task is replaced',
     async () => {
       const before = new Set((await running('web')).map((pod) => pod.metadata.uid));
       await operator.process.kill('SIGKILL');
@@ -366,9 +370,10 @@ realNodesSuite('jobs on real kubelets', () => {
   );
 
   test(
-    'a revocable job borrows what others hold and do not use',
+    'a revocable job borrows CPU that other tasks hold but do not use',
     async () => {
-      // More than what starting Pods use at once, which owners keep for the next time.
+      // Request more than the peak usage of starting Pods, because that peak stays reserved for the
+      // owners.
       await cluster.apply(
         job(
           'ServiceJob',
@@ -401,7 +406,7 @@ realNodesSuite('jobs on real kubelets', () => {
   );
 
   test(
-    'production takes the place of preemptible work, and both objects say so',
+    'a production job preempts a preemptible job, and both jobs report it',
     async () => {
       await cluster.apply(
         job(

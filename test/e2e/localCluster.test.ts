@@ -19,11 +19,11 @@ import { WEB_CONSOLE, webConsoleSuite } from './localCluster/webConsoleWalks.ts'
 import { realNodesSuite } from './realNodes.ts';
 import { until } from './until.ts';
 
-// What a cluster of `npm run up` has besides nodes and Mezzo, each seen with a job.
+// Tests the add-ons of an `npm run up` cluster, beyond its nodes and Mezzo, each with a job.
 
 const IMAGE = 'mezzo.local/busybox:1';
 const MINUTE = 60_000;
-/** The autoscaler's own figures are five minutes and half a minute. */
+/** Faster autoscaler settings. The defaults are five minutes and half a minute. */
 const IMPATIENT = [
   '--horizontal-pod-autoscaler-sync-period=3s',
   '--horizontal-pod-autoscaler-cpu-initialization-period=10s',
@@ -43,7 +43,10 @@ const nextOperator = (more: { readonly httpPort?: number } = {}): Promise<Operat
   return startOperator({ dir, kubeconfigPath, lifetime: 'parent', ...more });
 };
 
-/** `kill -9`; the next one leads once `whileAway` has resolved, since it would have to wait for the lease of the former. */
+/**
+ * Kills the operator with `kill -9`. The next operator becomes leader after `whileAway` resolves,
+ * since it would have to wait for the old lease.
+ */
 async function replaceOperator(whileAway: () => Promise<unknown>): Promise<void> {
   await operator.process.kill('SIGKILL');
   const next = nextOperator({ httpPort: Number(new URL(operator.schedulerUrl).port) });
@@ -84,7 +87,7 @@ const template = (command: string, more: object = {}): object => ({
   ...more,
 });
 
-/** A Pod that somebody made without Mezzo. */
+/** A Pod created without Mezzo. */
 const plainPod = (name: string, more: object = {}): object => ({
   apiVersion: 'v1',
   kind: 'Pod',
@@ -113,7 +116,10 @@ interface JobPod extends WithPhase {
   readonly spec: { readonly nodeName: string };
 }
 
-/** The Pod of a job with one instance once it runs, and is another one than `former`, which may have had its name. */
+/**
+ * Returns the running Pod of a single-instance job, if it is not `former`, which may have had the
+ * same name.
+ */
 async function runningPod(name: string, former?: JobPod): Promise<JobPod | undefined> {
   const pods = await reader.list<JobPod>(PODS, `mezzo.dev/job=${name}`);
   return pods.find(
@@ -136,9 +142,9 @@ realNodesSuite('a local cluster', () => {
     operator = await nextOperator();
   }, 5 * MINUTE);
 
-  /** What a failed test leaves would take the next one's room. */
+  /** Clean up, because objects left by a failed test would use the next test's capacity. */
   afterEach(async () => {
-    // It has namespaces of its own.
+    // The web console suite uses its own namespaces.
     if (expect.getState().currentTestName?.includes(WEB_CONSOLE) === true) return;
     const left = 'hpa,servicejobs.mezzo.dev,adhocjobs.mezzo.dev,cronjobs.mezzo.dev,deployments';
     await cluster?.kubectl(['delete', left, '--all', '-n', 'default']);
@@ -154,7 +160,7 @@ realNodesSuite('a local cluster', () => {
   webConsoleSuite(web, { kubectl: () => cluster.kubectl, replaceOperator });
 
   test(
-    "a Pod calls a job's Service by its name, and one instance by its own",
+    "a Pod reaches a job's Service and a single instance by their DNS names",
     async () => {
       const serve =
         'mkdir /tmp/w; echo $MEZZO_INSTANCE >/tmp/w/index.html; exec httpd -f -p 8080 -h /tmp/w';
@@ -192,7 +198,7 @@ realNodesSuite('a local cluster', () => {
   );
 
   test.each(['template', 'podTemplate'])(
-    "a claim waits for the first instance of a job's %s, and each successor comes to its volume",
+    "a claim is bound by the first instance of a job's %s, and each replacement uses the same volume",
     async (written) => {
       const name = `keeps-${written.toLowerCase()}`;
       await apply(claim(name));
@@ -224,7 +230,7 @@ realNodesSuite('a local cluster', () => {
     5 * MINUTE,
   );
 
-  test('operator and agents have the rights that the chart gives them, and no more', async () => {
+  test('the operator and agents have exactly the permissions that the chart grants', async () => {
     const asOperator = await kubectlFor(accounts.operator);
     await expect(asOperator(['delete', 'pod', 'caller'])).rejects.toThrow(
       'the operator may create, change and delete only task Pods',
@@ -244,7 +250,7 @@ realNodesSuite('a local cluster', () => {
   });
 
   test(
-    'a HorizontalPodAutoscaler sets the number of instances, which no update and no return changes',
+    'a HorizontalPodAutoscaler sets the number of instances, and updates and rollbacks do not change it',
     async () => {
       metrics = await startMetricsServer(cluster);
       const busy = (more: object, env: readonly object[] = []): object =>
@@ -258,7 +264,8 @@ realNodesSuite('a local cluster', () => {
         (await job('busy')).spec.instances === instances && (await running('busy')) === instances;
       await until('the autoscaler to ask for a second instance', () => isAt(2), 4 * MINUTE);
 
-      // From now on it is content with two, or three while an update has one more: another number would come of the update.
+      // From here on the autoscaler accepts two instances, or three during an update's surge. Any
+      // other count would be caused by the update.
       await apply(autoscaler({ most: 6, percent: 200 }));
       const asked = new Set<number>();
       let before = (await job('busy')).status?.update?.targetHash;
@@ -275,7 +282,7 @@ realNodesSuite('a local cluster', () => {
           },
           3 * MINUTE,
         );
-      // The manifest no longer says how many, as it should where an autoscaler does.
+      // The manifest omits the instance count, as it should when an autoscaler sets it.
       await apply(busy({}, [{ name: 'VERSION', value: '2' }]));
       await nextUpdate();
       const back = '{"spec":{"update":{"revision":1}}}';

@@ -7,7 +7,8 @@ import { CHART, type ChartCluster, installChart, startChartCluster } from './cha
 import { listOf, quotaOf, roleOf, sleepers } from './chart/manifests.ts';
 import { realNodesSuite } from './realNodes.ts';
 
-// It takes the old binaries: a newer API server with --emulated-version accepts CRDs that they refuse.
+// This needs the old binaries: a newer API server with --emulated-version accepts CRDs that they
+// reject.
 
 const MINUTE = 60_000;
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
 import type { MesosHttpClient, PlannedTask } from '../support/mesosHttpClient.ts';
 
-/** What the executor answers to a message: who it is and how often it has subscribed. */
+/** The executor's reply to a message: its identity and how many times it has subscribed. */
 export interface ExecutorAnswer {
   readonly text: string;
   readonly started: number;
@@ -16,7 +16,9 @@ const scalar = (name: string, value: number): object => ({
   scalar: { value },
 });
 
-/** The executor of `customExecutor.cjs`, as its framework names it and talks to it. */
+/**
+ * The framework's view of the executor in `customExecutor.cjs`: its ExecutorInfo and its messages.
+ */
 export class OwnExecutor {
   static readonly id = 'Own_1.A';
   readonly #info: object;
@@ -25,7 +27,7 @@ export class OwnExecutor {
     this.#info = info;
   }
 
-  /** In an image that has Node. */
+  /** Creates the executor for an image that contains Node. */
   static async in(image: string): Promise<OwnExecutor> {
     const script = await readFile(join(import.meta.dirname, 'customExecutor.cjs'), 'utf8');
     return new OwnExecutor({
@@ -47,14 +49,14 @@ export class OwnExecutor {
     });
   }
 
-  /** Delivery is not promised, as in Mesos: said until it is answered. */
+  /** Resends a message until it is answered, because delivery is not guaranteed, as in Mesos. */
   async ask(framework: MesosHttpClient, agent: string, text: string): Promise<ExecutorAnswer> {
     const to = { agent_id: { value: agent }, executor_id: { value: OwnExecutor.id } };
     const data = Buffer.from(text).toString('base64');
     const send = async (): Promise<ExecutorAnswer | undefined> => {
       await framework.call('MESSAGE', { ...to, data });
       await new Promise((resolve) => setTimeout(resolve, 500));
-      return framework.messages.map(answerOf).findLast((one) => one.text === text);
+      return framework.messages.map(answerOf).findLast((reply) => reply.text === text);
     };
     return await waitFor(`an answer to "${text}"`, send, { timeoutMs: 60_000 });
   }

@@ -6,7 +6,9 @@ import { type ExecResult, exec, tryExec } from '../../local-cluster/support/exec
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { deadLinksIn } from '../support/markdownLinks.ts';
 
-/** What people get who install the package: outside of the checkout, with no packages but those it names. */
+/**
+ * Tests the package as users install it: outside the checkout, with only its declared dependencies.
+ */
 
 const MINUTE = 60_000;
 const NAME = `package-${process.pid}`;

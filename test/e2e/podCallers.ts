@@ -4,7 +4,10 @@ import { until } from './until.ts';
 export interface PodCallers {
   /** How many calls have ended. */
   calls(): Promise<number>;
-  /** What was answered, with how often; a call that failed counts under its error. Goes on until there were `calls`. */
+  /**
+   * Waits until `calls` calls have been made, then stops and returns the count of each response. A
+   * failed call is counted under its error.
+   */
   stop(calls: number): Promise<ReadonlyMap<string, number>>;
 }
 
@@ -12,12 +15,18 @@ const NAME = 'callers';
 /** Waits for the calls in progress, which count too. */
 const LAST_CALLS = 'touch /tmp/stop; while [ ! -e /tmp/ended ]; do sleep 0.1; done';
 const SIDE_BY_SIDE = 4;
-/** A call without an answer has failed after this time: it would wait for minutes, and be missed in the end. */
+/**
+ * A call fails after this long without a response. Otherwise it would hang for minutes and never be
+ * counted.
+ */
 const TIMEOUT_SECONDS = 10;
-/** Together they call about a hundred times a second, which is as often as two tasks with 50m each can answer. */
+/**
+ * Together the callers make about 100 calls per second, the most that two tasks with 50m CPU each
+ * can serve.
+ */
 const PAUSE_SECONDS = 0.03;
 
-/** Calls an address from inside the cluster, again and again, each time over a connection of its own. */
+/** Calls a URL repeatedly from inside the cluster, with a new connection each time. */
 export async function startPodCallers(kubectl: Kubectl, url: string): Promise<PodCallers> {
   const call = `timeout ${TIMEOUT_SECONDS} wget -q -O - ${url} >>/tmp/answers.$1 2>&1 || echo "failed with $?" >>/tmp/answers.$1`;
   const script = `call() { while [ ! -e /tmp/stop ]; do ${call}; sleep ${PAUSE_SECONDS}; done; }; for n in $(seq ${SIDE_BY_SIDE}); do call $n & done; wait; touch /tmp/ended; sleep 3600`;
@@ -35,7 +44,7 @@ export async function startPodCallers(kubectl: Kubectl, url: string): Promise<Po
     );
   };
   const count = async (): Promise<number> =>
-    [...(await read()).values()].reduce((sum, one) => sum + one, 0);
+    [...(await read()).values()].reduce((sum, amount) => sum + amount, 0);
   return {
     calls: count,
     async stop(calls) {

@@ -6,7 +6,9 @@ export const NO_REAL_NODES: string | undefined =
     ? undefined
     : 'real nodes need Linux and root';
 
-/** A suite on real kubelets, reported as skipped with its reason where there can be none. */
+/**
+ * Defines a suite that needs real kubelets. It is skipped, with the reason, where they cannot run.
+ */
 export function realNodesSuite(name: string, body: () => void): void {
   if (NO_REAL_NODES === undefined) describe(name, body);
   else describe.skip(`${name} (${NO_REAL_NODES})`, body);

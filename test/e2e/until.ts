@@ -1,6 +1,6 @@
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
 
-/** Checks until it is true, for a minute by default. */
+/** Polls until the check is true, for one minute by default. */
 export const until = (
   what: string,
   check: () => Promise<boolean> | boolean,

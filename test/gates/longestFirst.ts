@@ -1,6 +1,9 @@
 import { basename } from 'node:path';
 
-/** Jest itself knows only how long a file took in an earlier run of the same clone, else how large it is. */
+/**
+ * The slowest test files. Jest itself knows only a file's duration from an earlier run in the same
+ * clone, or else its size.
+ */
 const LONGEST = ['chart', 'localCluster', 'frameworks', 'jobs', 'oldestVersion'];
 
 interface TestFile {
@@ -12,12 +15,14 @@ const rankOf = ({ path }: TestFile): number => {
   return rank === -1 ? LONGEST.length : rank;
 };
 
-/** The order of files on real clusters: a long one that starts last would end alone. */
+/**
+ * Starts the slowest real-cluster test files first, so that none is left running alone at the end.
+ */
 // oxlint-disable-next-line import/no-default-export -- jest reads sequencers so
 export default class LongestFirst {
   sort<T extends TestFile>(tests: Iterable<T>): readonly T[] {
     return [...tests].toSorted((left, right) => rankOf(left) - rankOf(right));
   }
-  /** Jest asks for it after each run. */
+  /** Jest calls this after each run. */
   cacheResults(): void {}
 }

@@ -1,6 +1,8 @@
 import { relative } from 'node:path';
 
-/** What is used here of jest's own types, which are no dependency of ours. */
+/**
+ * The part of Jest's types that is used here. The package that defines them is not a dependency.
+ */
 interface TestFile {
   readonly path: string;
 }
@@ -10,7 +12,10 @@ interface EndedTest {
   readonly duration?: number | null;
 }
 
-/** Says how each test ended when it ends: files on real clusters take minutes, and jest is silent until their end. */
+/**
+ * Prints each test's result as soon as it ends. Real-cluster files take minutes, and Jest prints
+ * nothing until a file ends.
+ */
 // oxlint-disable-next-line import/no-default-export -- jest reads reporters so
 export default class ProgressReporter {
   onTestCaseResult({ path }: TestFile, { status, duration, fullName }: EndedTest): void {

@@ -6,12 +6,16 @@ import { join, relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Lane, Step } from './steps.ts';
 
-/** What has timers goes first, then what others wait for; what only computes fills the gaps. As `nice` counts them. */
+/**
+ * `nice` value of each lane: timing-sensitive steps first, then builds that other steps wait for,
+ * then CPU-bound steps.
+ */
 const PRIORITIES: Readonly<Record<Lane, number>> = { timed: 0, browser: 0, build: 5, compute: 15 };
 
 /**
- * Kubernetes' programs collect their garbage when what they hold has become four times as much, not twice: some hundred
- * megabytes for processor time. Compilers hold gigabytes, so theirs stays as it is.
+ * Makes the Kubernetes binaries collect garbage when their heap has quadrupled instead of doubled,
+ * which trades a few hundred megabytes for CPU time. Compilers use gigabytes, so they keep the
+ * default.
  */
 const FOR_CLUSTERS = { GOGC: '300' } as const;
 
@@ -21,15 +25,15 @@ export interface StepOutcome {
   readonly failed: number;
   readonly skipped: number;
   readonly skipReasons: readonly string[];
-  /** Each test that failed, after its file, with the first line of why. */
+  /** Each failed test, with its file and the first line of its error. */
   readonly failures?: readonly string[];
   /** The test files that ran, with how long each took. */
   readonly files: readonly TimedFile[];
   readonly startedMs: number;
   readonly tookMs: number;
-  /** Processor time of all its processes; 0 where the system does not report it. */
+  /** CPU time of all the step's processes, or 0 if the system does not report it. */
   readonly processorMs: number;
-  /** The end of what it wrote, if it failed and nobody has seen it yet. */
+  /** The end of the step's output, if the step failed and its output has not been shown yet. */
   readonly complaint: string;
 }
 
@@ -44,7 +48,7 @@ interface Ended {
   readonly processorMs: number;
 }
 
-/** Runs one step and counts what it did. A step that ran nothing counts as failed: it never passes empty. */
+/** Runs one step and counts its tests. A step that ran no tests fails. */
 export async function runStep(step: Step): Promise<StepOutcome> {
   const startedMs = performance.now();
   const folder = await mkdtemp(join(tmpdir(), 'mezzo-step-'));
@@ -69,19 +73,19 @@ const TAIL_CHARS = 20_000;
 const tail = (output: string): string =>
   output.length <= TAIL_CHARS ? output : `…\n${output.slice(-TAIL_CHARS)}`;
 
-/** Long steps say now and then that they are alive. */
+/** Interval at which long steps report that they are still running. */
 const PULSE_MS = 60_000;
 
 const running = new Set<ChildProcess>();
 
 let isEnding = false;
 
-/** A process that ignores the signal is not waited for longer than this. */
+/** Maximum wait for a process that ignores the signal. */
 const END_MS = 5_000;
 
 /**
- * Ends every step that runs, as when somebody presses Ctrl-C, and resolves when their processes are gone. These steps never
- * report an outcome, so no other one starts.
+ * Stops all running steps, for example on Ctrl-C, and resolves when their processes have exited.
+ * These steps never report an outcome, so no further step starts.
  */
 export async function endRunningSteps(): Promise<void> {
   isEnding = true;
@@ -92,8 +96,8 @@ export async function endRunningSteps(): Promise<void> {
 }
 
 /**
- * With all its processes: a worker in the midst of its work does not see that its parent has gone. False when none is left;
- * signal 0 only asks that.
+ * Signals the step's whole process group, because a busy worker does not notice that its parent has
+ * exited. Returns false if no process is left. Signal 0 only checks for that.
  */
 function end({ pid }: ChildProcess, signal: 'SIGTERM' | 'SIGKILL' | 0): boolean {
   try {
@@ -103,7 +107,10 @@ function end({ pid }: ChildProcess, signal: 'SIGTERM' | 'SIGKILL' | 0): boolean 
   }
 }
 
-/** Linux shares processors out among sessions first (`man 7 sched`, autogroup): there the step's own must be set too. */
+/**
+ * Linux divides CPU among sessions first (`man 7 sched`, autogroup), so the priority of the step's
+ * session must be set too.
+ */
 function lowerPriority(pid: number | undefined, lane: Lane): void {
   if (pid === undefined) return;
   const priority = PRIORITIES[lane];
@@ -114,7 +121,8 @@ function lowerPriority(pid: number | undefined, lane: Lane): void {
     try {
       lower();
     } catch {
-      // It has ended already, or the system knows no such thing: then it runs as everything does.
+      // The process has exited, or the system does not support this. The step then runs at normal
+      // priority.
     }
   }
 }
@@ -123,7 +131,10 @@ function lowerPriority(pid: number | undefined, lane: Lane): void {
 const TICK_MS = 10;
 let countedMs = 0;
 
-/** Processor time of the step that has just ended, which is what Linux adds to this process when a child is gone. */
+/**
+ * Returns the CPU time of the step that just ended. Linux adds it to this process's child times
+ * when the child exits.
+ */
 function takeProcessorMs(): number {
   try {
     const [, text = ''] = readFileSync('/proc/self/stat', 'utf8').split(/\) (?=\S )/);
@@ -144,7 +155,8 @@ function run([program = '', ...args]: readonly string[], step: Step): Promise<En
       stdio: ['ignore', 'pipe', 'pipe'],
       detached: true, // a process group and session of its own, for `end` and `lowerPriority`
       env: {
-        // Tests take the cluster's binaries from packages or build them; they never ask a release host.
+        // Tests get the cluster's binaries from packages or build them. They never download from a
+        // release host.
         MEZZO_ASSETS_FROM: 'package,build',
         ...(step.lane === 'timed' && FOR_CLUSTERS),
         ...process.env,
@@ -246,11 +258,11 @@ async function countJest(ended: Ended, resultFile: string): Promise<Counted> {
   const isUnexplained = ended.code !== 0 && result.numFailedTests + broken === 0;
   const skipReasons = result.testResults
     .flatMap((suite) => suite.assertionResults)
-    .filter((one) => one.status === 'pending' || one.status === 'skipped')
-    .map((one) => one.fullName);
+    .filter((assertion) => assertion.status === 'pending' || assertion.status === 'skipped')
+    .map((assertion) => assertion.fullName);
   const failures = result.testResults.flatMap(({ name, assertionResults }) =>
     assertionResults
-      .filter((one) => one.status === 'failed')
+      .filter((assertion) => assertion.status === 'failed')
       .map(({ fullName, failureMessages: [why = ''] }) =>
         [relative(process.cwd(), name), fullName, why.split('\n')[0]].join(': '),
       ),

@@ -8,7 +8,10 @@ export interface StepListener {
   readonly ended: (outcome: StepOutcome) => void;
 }
 
-/** How many steps of a lane run at once: what computes uses the processors, what is timed wants its timers kept. */
+/**
+ * Number of concurrent steps per lane. CPU-bound steps use all processors, and timed steps need
+ * punctual timers.
+ */
 const PLACES: Readonly<Record<Lane, number>> = {
   browser: 1,
   build: 1,
@@ -17,8 +20,9 @@ const PLACES: Readonly<Record<Lane, number>> = {
 };
 
 /**
- * Runs the steps, each as soon as its lane has a place and what it comes after has ended.
- * Guarantees: every step runs whatever became of the others, and outcomes come back in the order of the steps.
+ * Runs each step as soon as its lane has a free slot and its prerequisites have ended.
+ * Guarantees: every step runs even if others fail, and the outcomes are returned in the order of
+ * the steps.
  */
 export async function runSteps(
   steps: readonly Step[],

@@ -1,13 +1,16 @@
 import { OLDEST_KUBERNETES } from '../../local-cluster/assets/kubernetesVersions.ts';
 
-/** Tiers, cheapest first; `npm run check` is `gates` and `unit`. `slow`: the unit tests that it leaves out. */
+/**
+ * Tiers, cheapest first. `npm run check` runs `gates` and `unit`; `slow` has the unit tests that it
+ * skips.
+ */
 export const TIERS = ['gates', 'unit', 'slow', 'simulation', 'integration', 'e2e'] as const;
 export type Tier = (typeof TIERS)[number];
 
 /**
- * Steps of one lane run in their order; lanes run side by side. Whatever looks at a real clock is `timed`, and has the
- * processors first. So has `browser`, which uses one of them beside a step that mostly waits. What is in `compute`
- * gets what is left, which for many minutes may be next to nothing.
+ * Steps in a lane run in order, and lanes run in parallel. Steps that depend on a real clock are
+ * `timed` and have CPU priority. So does `browser`, which uses one processor next to a step that
+ * mostly waits. `compute` gets the remaining CPU, which may be almost none for many minutes.
  */
 export type Lane = 'timed' | 'browser' | 'build' | 'compute';
 
@@ -15,10 +18,10 @@ export interface Step {
   readonly tier: Tier;
   readonly name: string;
   readonly lane: Lane;
-  /** Names of steps that must have ended before; those that were not asked for do not count. */
+  /** Names of the steps that must end first. Steps that were not selected are ignored. */
   readonly after?: readonly string[];
   readonly command: readonly string[];
-  /** Its output is shown as it comes: long work that reports its progress, line by line. */
+  /** Stream the step's output. Used for long steps that report progress line by line. */
   readonly isShown?: boolean;
   /** Whether it is needed to test a version of Kubernetes: `npm run test:versions` runs these. */
   readonly usesKubernetes?: boolean;
@@ -44,7 +47,9 @@ const SOURCES = [
   'test',
 ];
 
-/** The time limit of what is in `compute`, and of each of its tests: it may have to wait for all the rest. */
+/**
+ * Timeout of `compute` steps and of each of their tests. They may have to wait for all other steps.
+ */
 const PATIENT_MINUTES = 45;
 
 const gate = (name: string, ...command: string[]): Step => ({
@@ -56,8 +61,8 @@ const gate = (name: string, ...command: string[]): Step => ({
   timeoutMinutes: PATIENT_MINUTES,
 });
 
-/** Flags with which tsc checks only what a change may have touched. */
-const remembered = (name: string): readonly string[] => [
+/** Flags for incremental type checking with tsc. */
+const incrementalFlags = (name: string): readonly string[] => [
   '--incremental',
   '--tsBuildInfoFile',
   `node_modules/.cache/tsc/${name}.tsbuildinfo`,
@@ -65,7 +70,7 @@ const remembered = (name: string): readonly string[] => [
 
 interface JestStep extends Pick<Step, 'tier' | 'lane' | 'timeoutMinutes' | 'usesKubernetes'> {
   readonly name?: string;
-  /** In jest.config.mjs; that of the tier's name when left out. */
+  /** Project name in jest.config.mjs. Defaults to the tier's name. */
   readonly project?: string;
   readonly after?: readonly string[];
   readonly isShown?: boolean;
@@ -78,7 +83,10 @@ const jest = ({ flags, project, ...step }: JestStep): Step => ({
   counts: 'jest',
 });
 
-/** Fetches or builds what is missing while other tiers run, before a test's own time limit starts. */
+/**
+ * A step that fetches or builds missing binaries while other tiers run, before any test's timeout
+ * starts.
+ */
 const binaries = (tier: Tier, name: string, ...assets: string[]): Step => ({
   tier,
   name,
@@ -101,13 +109,16 @@ const KUBERNETES = [
 ];
 const CHART_TOOLS = ['helm', 'helm3', 'helm-unittest', 'kubeconform', 'promtool'];
 
-/** Builds leave no gaps, and the tests on real kubelets do: what is kept for them costs no time. */
+/**
+ * Builds use all CPU, while tests on real kubelets leave some idle, so steps deferred until then
+ * add no time.
+ */
 const AFTER_BUILDS = ['nodes and the rest'];
 
-/** By default jest leaves a processor idle, of two one half. */
+/** By default Jest leaves one processor idle, which is half of a two-core machine. */
 const ON_ALL_PROCESSORS = '--maxWorkers=100%';
 
-/** Everything `npm test` does. The longest of those that run side by side comes first. */
+/** All steps of `npm test`. Among steps that run in parallel, the longest comes first. */
 export const STEPS: readonly Step[] = [
   jest({
     tier: 'unit',
@@ -116,14 +127,14 @@ export const STEPS: readonly Step[] = [
     timeoutMinutes: 10,
     flags: [ON_ALL_PROCESSORS],
   }),
-  gate('types', 'tsc', '--noEmit', ...remembered('all')),
+  gate('types', 'tsc', '--noEmit', ...incrementalFlags('all')),
   gate(
     'types of the web pages',
     'tsc',
     '--noEmit',
     '--project',
     'console/web',
-    ...remembered('pages'),
+    ...incrementalFlags('pages'),
   ),
   gate('format', 'biome', 'check', '--linter-enabled=false', '.'),
   gate('lint and purity', 'oxlint', '--type-aware', ...SOURCES),
@@ -137,7 +148,8 @@ export const STEPS: readonly Step[] = [
     'err',
   ),
   gate('dead code', 'knip'),
-  // Refuses a lock without the optional packages of other platforms, which `npm install` leaves out where node_modules exists.
+  // Rejects a lock file without the optional packages of other platforms, which `npm install` omits
+  // if node_modules exists.
   gate(
     'lock file',
     'npm',
@@ -210,7 +222,7 @@ export const STEPS: readonly Step[] = [
     after: ['control plane', "the web console's pages"],
     timeoutMinutes: 30,
     usesKubernetes: true,
-    // They wait more than they compute.
+    // These tests mostly wait, so they can use more workers.
     flags: ['--maxWorkers=4', '--testPathIgnorePatterns', 'test/integration/chart'],
   }),
   jest({

@@ -1,9 +1,11 @@
 import type { StructuralSchema } from './structuralSchema.ts';
 
 /**
- * Fills in defaults as the API server does: an absent field takes its default, and so do fields inside that default.
- * Guarantees: pure; what is present is kept as it is; the value handed in is not touched.
- * Source: Kubernetes "Defaulting" of custom resources; null is not treated specially, as no field of Mezzo is nullable.
+ * Fills in defaults as the API server does: an absent field takes its default, and so do fields
+ * inside that default.
+ * Guarantees: the function is pure. Present values are preserved, and the input is not mutated.
+ * Source: Kubernetes "Defaulting" of custom resources. Null is not treated specially, because no
+ * Mezzo field is nullable.
  */
 export function applyDefaults(schema: StructuralSchema, value: unknown): unknown {
   if (Array.isArray(value)) return schema.items ? mapList(schema.items, value) : value;

@@ -25,7 +25,7 @@ const CLOSING = `\`task history\` reads [the journal](../guide/journal.md) of th
 \`--output json\` and \`--output yaml\` give the objects themselves. The exit code is 0 when all was done, 1 when something failed, 2 when the
 command line is wrong; \`mezzo status\` ends with 3 where no cluster runs, and \`mezzo task exec\` as its command does.
 
-\`mezzo import\` writes jobs to the standard output, and what has no match to the standard error:
+\`mezzo import\` writes jobs to the standard output, and warnings about settings without an equivalent to the standard error:
 
 \`\`\`sh
 mezzo import marathon apps.json --role shop > jobs.yaml && kubectl apply -f jobs.yaml
@@ -42,7 +42,7 @@ const row = ({ usage, does, options = [], isDefault = false }: CommandEntry): st
   return `| \`${cell(words)}\` | ${cell(does + more)} |`;
 };
 
-/** The page about the command, from its own table. */
+/** Generates the reference page of the `mezzo` command from its table of commands. */
 export const commandPage = (): string =>
   [
     INTRODUCTION,

@@ -1,7 +1,7 @@
 import { CATEGORY, type KindEntry, type PrinterColumn } from '../../common/schema/kindTable.ts';
 import { type StructuralSchema, structuralSchemaOf } from './structuralSchema.ts';
 
-/** A `CustomResourceDefinition` as JSON; only what Mezzo sets. */
+/** A `CustomResourceDefinition` as JSON, limited to the fields that Mezzo sets. */
 export interface CustomResourceDefinition {
   readonly apiVersion: 'apiextensions.k8s.io/v1';
   readonly kind: 'CustomResourceDefinition';
@@ -49,7 +49,10 @@ export function customResourceDefinitionOf(entry: KindEntry): CustomResourceDefi
   };
 }
 
-/** Schema of a whole object: the kind's own `spec` and `status` beside what every object has. */
+/**
+ * Returns the schema of a whole object: the kind's `spec` and `status`, plus `apiVersion`, `kind`
+ * and `metadata`.
+ */
 export function rootSchemaOf(entry: KindEntry): StructuralSchema {
   const { properties, required, ...root } = structuralSchemaOf(entry.schema);
   return {
@@ -66,7 +69,7 @@ export function rootSchemaOf(entry: KindEntry): StructuralSchema {
         type: 'string',
         maxLength: 64,
       },
-      // The API server allows nothing more here, and describes it itself.
+      // The API server allows no further schema for `metadata`, and supplies its description.
       metadata: { type: 'object' },
       ...properties,
     },

@@ -13,11 +13,14 @@ import { type StructuralSchema, structuralSchemaOf } from './structuralSchema.ts
 const ROOT = join(import.meta.dirname, '../..');
 
 describe('generated files', () => {
-  test.each(generatedFiles())('$path is committed as the schemas give it', ({ path, text }) => {
-    expect(readFileSync(join(ROOT, path), 'utf8')).toBe(text);
-  });
+  test.each(generatedFiles())(
+    "the committed $path matches the generator's output",
+    ({ path, text }) => {
+      expect(readFileSync(join(ROOT, path), 'utf8')).toBe(text);
+    },
+  );
 
-  test('the generated folders hold nothing else', () => {
+  test('the generated folders contain only generated files', () => {
     const committed = GENERATED_FOLDERS.flatMap((folder) =>
       readdirSync(join(ROOT, folder)).map((name) => `${folder}/${name}`),
     );
@@ -38,15 +41,15 @@ describe('generated files', () => {
 });
 
 describe('schemas of the kinds', () => {
-  test.each(KIND_TABLE)('$ref.kind describes and bounds every field', (entry) => {
+  test.each(KIND_TABLE)('$ref.kind has a description and bounds for every field', (entry) => {
     expect(structuralFaults(rootSchemaOf(entry))).toEqual([]);
   });
 
-  test.each(KIND_TABLE)('$ref.kind is born with observedGeneration -1', (entry) => {
+  test.each(KIND_TABLE)('$ref.kind defaults status.observedGeneration to -1', (entry) => {
     expect(rootSchemaOf(entry).properties?.['status']?.default).toEqual({ observedGeneration: -1 });
   });
 
-  test.each(KIND_TABLE)('$ref.kind shows columns that its schema has', (entry) => {
+  test.each(KIND_TABLE)('$ref.kind has printer columns only for fields in its schema', (entry) => {
     const schema = rootSchemaOf(entry);
     const paths = entry.columns.map((column) => column.jsonPath);
     const missing = [...paths, ...entry.selectableFields].filter(
@@ -70,7 +73,7 @@ describe('schemas of the kinds', () => {
   });
 });
 
-/** The field that a JSONPath of the simple kind columns use leads to. */
+/** Returns the schema of the field that a printer column's simple JSONPath points to. */
 function fieldAt(schema: StructuralSchema, jsonPath: string): StructuralSchema | undefined {
   let at: StructuralSchema | undefined = schema;
   for (const part of jsonPath
@@ -147,7 +150,7 @@ describe('structuralSchemaOf', () => {
     expect(schema.required).toBeUndefined();
   });
 
-  test('closes no object, as the API server forbids it', () => {
+  test('omits additionalProperties for strict objects, because the API server forbids it', () => {
     expect(structuralSchemaOf(z.strictObject({ f: z.boolean() }))).not.toHaveProperty(
       'additionalProperties',
     );
@@ -194,12 +197,12 @@ describe('applyDefaults', () => {
       expected: { a: 1, b: { c: 2 } },
     },
     {
-      what: 'keeps what is there',
+      what: 'preserves values that are present',
       value: { a: 0, b: { c: 0 }, other: true },
       expected: { a: 0, b: { c: 0 }, other: true },
     },
     {
-      what: 'fills entries of lists and objects without a default only when they are there',
+      what: 'fills in defaults inside list entries and optional objects only if they are present',
       value: { d: {}, l: [{}, { f: 0 }] },
       expected: { a: 1, b: { c: 2 }, d: { e: 3 }, l: [{ f: 4 }, { f: 0 }] },
     },

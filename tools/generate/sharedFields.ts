@@ -8,7 +8,7 @@ interface SharedField {
   readonly schema: StructuralSchema;
 }
 
-/** A page of the reference that describes such fields; the pages of the kinds link to it. */
+/** A reference page for fields that several kinds share. The page of each kind links to it. */
 export interface SharedPage {
   readonly file: string;
   readonly title: string;
@@ -25,7 +25,7 @@ function fieldAt(kind: StructuralSchema, path: string): StructuralSchema {
   return at;
 }
 
-/** A ServiceJob has all of them. */
+/** Looks up shared fields in the ServiceJob schema, which has all of them. */
 const shared = (...paths: readonly string[]): readonly SharedField[] =>
   paths.map((path) => ({
     name: path.slice(path.indexOf('.') + 1),
@@ -59,8 +59,8 @@ export const SHARED_PAGES: readonly SharedPage[] = [
 ];
 
 /**
- * Equal for a field that two kinds share. Its own rules are left out: an AdhocJob has more of them than the template of a
- * CronJob.
+ * Returns a key that is equal for a field shared by two kinds. The field's own rules are excluded,
+ * because an AdhocJob has more rules than the job template of a CronJob.
  */
 function shapeOf(schema: StructuralSchema): string {
   const { 'x-kubernetes-validations': _rules, ...shape } = schema;
@@ -78,5 +78,8 @@ LINKS.set(
   'See the [spec of an AdhocJob](adhocjob.md#spec); here all of it may be changed.',
 );
 
-/** The sentence that links to the description of a shared field; undefined for all others. */
+/**
+ * Returns a sentence that links to the description of a shared field, or undefined if the field is
+ * not shared.
+ */
 export const linkOf = (schema: StructuralSchema): string | undefined => LINKS.get(shapeOf(schema));

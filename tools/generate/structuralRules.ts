@@ -1,8 +1,9 @@
 import type { StructuralSchema } from './structuralSchema.ts';
 
 /**
- * What Mezzo requires of its own schemas beyond the API server: every field has a description and bounds, every list says
- * how it merges. Returns one sentence per fault, naming the field.
+ * Checks Mezzo's own schema conventions, which are stricter than the API server's: every field has
+ * a description and bounds, and every list specifies how it is merged. Returns one message per
+ * violation, naming the field.
  */
 export function structuralFaults(schema: StructuralSchema): readonly string[] {
   return Object.entries(schema.properties ?? {}).flatMap(([name, child]) =>
@@ -32,7 +33,10 @@ function undescribed({ description }: StructuralSchema, path: string): string[] 
   return description.endsWith('.') ? [] : [`the description of ${path} is not a sentence`];
 }
 
-/** Unbounded counts come out of zod with the bounds of a safe integer; only byte counts and generations need them. */
+/**
+ * Reports missing bounds. zod gives an unbounded integer the bounds of a safe integer, which only
+ * byte counts and generations need.
+ */
 function unbounded(schema: StructuralSchema, path: string): string[] {
   if (schema['x-kubernetes-int-or-string']) {
     return schema.maxLength === undefined ? [`${path} has no maxLength`] : [];

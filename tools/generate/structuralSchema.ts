@@ -64,8 +64,9 @@ const KEYS = [
 type Json = { readonly [key: string]: unknown };
 
 /**
- * Translates a zod schema into a structural schema: everything inlined, metadata carried over.
- * Errors: throws on anything the API server would refuse or that has no counterpart there, naming the field.
+ * Converts a zod schema to a structural schema, inlining all references and copying metadata.
+ * Errors: throws, naming the field, on anything that the API server would reject or cannot
+ * represent.
  */
 export function structuralSchemaOf(schema: z.ZodType): StructuralSchema {
   const json = z.toJSONSchema(schema, {
@@ -79,7 +80,7 @@ export function structuralSchemaOf(schema: z.ZodType): StructuralSchema {
 
 interface Place {
   readonly path: string;
-  /** Inside an object that keeps unknown fields. */
+  /** True inside an object that preserves unknown fields. */
   readonly isOpen: boolean;
 }
 
@@ -101,7 +102,7 @@ function structural(json: Json, { path, isOpen: isInOpen }: Place): StructuralSc
     const value = json[key];
     if (value !== undefined) out[key] = translated(key, value, { path, isOpen });
   }
-  // An object that keeps unknown fields has a marker of its own for that.
+  // An object that preserves unknown fields uses its own marker instead of `additionalProperties`.
   const isClosed = json['additionalProperties'] === false;
   if (isClosed || json['x-kubernetes-preserve-unknown-fields'] === true)
     delete out['additionalProperties'];
@@ -113,9 +114,9 @@ function translated(key: (typeof KEYS)[number], value: unknown, place: Place): u
   switch (key) {
     case 'properties':
       return Object.fromEntries(
-        Object.entries(value as Json).map(([name, one]) => [
+        Object.entries(value as Json).map(([name, child]) => [
           name,
-          structural(one as Json, at(`.${name}`)),
+          structural(child as Json, at(`.${name}`)),
         ]),
       );
     case 'items':
@@ -127,7 +128,10 @@ function translated(key: (typeof KEYS)[number], value: unknown, place: Place): u
   }
 }
 
-/** Moves the bounds of both halves up beside the marker, which makes `anyOf` needless: that would only repeat errors. */
+/**
+ * Moves the bounds of the integer and string alternatives next to the int-or-string marker. It
+ * drops `anyOf`, which would only duplicate errors.
+ */
 function intOrString(out: Json, json: Json): StructuralSchema {
   const halves = json['anyOf'] as readonly Json[];
   const integer = halves.find((half) => half['type'] === 'integer');

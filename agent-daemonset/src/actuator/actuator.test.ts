@@ -24,7 +24,10 @@ const R2 = '33333333-aaaa-4bbb-8ccc-000000000002';
 const FOREIGN = '33333333-aaaa-4bbb-8ccc-000000000003';
 
 const BORROWERS: Borrowers = new Map([R1, R2].map((uid) => [uid, { terminating: false }]));
-/** Requests so little that its weight alone would leave a fifth of the machine to borrowers. */
+/**
+ * An owner with such a small request that its CPU weight alone would leave a fifth of the machine
+ * to borrowers.
+ */
 const IDLE_OWNER = { uid: OWNER, qos: 'burstable', requestMillis: 100, demandMillis: 0 } as const;
 
 /** Four CPUs, an idle owner, and two revocable Pods that spin on every CPU. */
@@ -64,7 +67,7 @@ class Node {
     });
   }
 
-  /** Returns why nothing may be lent at the end. */
+  /** Advances time, and returns the reason why lending is disabled afterwards, if any. */
   async pass(ms: number): Promise<string | undefined> {
     let reason: string | undefined;
     for (let passed = 0; passed < ms; passed += TICK_MS) {
@@ -80,7 +83,7 @@ class Node {
     return reason;
   }
 
-  /** Use over a time, in thousandths of a CPU. */
+  /** Measures a Pod's CPU usage over the given time, in millicores. */
   async useOf(uid: string, ms: number): Promise<number> {
     const before = this.files.usageUsec(uid);
     await this.pass(ms);
@@ -103,7 +106,7 @@ const NODES: readonly FakeCgroupfsOptions[] = [
 ];
 
 describe.each(NODES)('on cgroups %j', (options) => {
-  test('an owner has its CPU two seconds after it needs it', async () => {
+  test('an owner gets its CPU back within two seconds of needing it', async () => {
     const node = new Node(options);
     await node.pass(5000);
     node.owner.demandMillis = 4000;
@@ -111,7 +114,7 @@ describe.each(NODES)('on cgroups %j', (options) => {
     expect(await node.useOf(OWNER, 10_000)).toBeGreaterThanOrEqual(3800);
   });
 
-  test('limits grow and end when the owner is calm again', async () => {
+  test('raises and then lifts the limits when the owner is idle again', async () => {
     const node = new Node(options);
     node.owner.demandMillis = 4000;
     await node.pass(30_000);
@@ -121,7 +124,7 @@ describe.each(NODES)('on cgroups %j', (options) => {
     expect(await node.useOf(R1, 4000)).toBeGreaterThan(1500);
   });
 
-  test('a new process continues with the limits of a killed one, without the operator', async () => {
+  test('a new process takes over the limits of a killed process, even without the operator', async () => {
     const node = new Node(options);
     node.owner.demandMillis = 4000;
     await node.pass(5000);
@@ -134,7 +137,7 @@ describe.each(NODES)('on cgroups %j', (options) => {
     expect(await node.useOf(R1, 4000)).toBeGreaterThan(1500);
   });
 
-  test('a process that ends lifts its limits and no others', async () => {
+  test("lifts only the actuator's own limits on exit", async () => {
     const node = new Node(options);
     const limited = { uid: FOREIGN, qos: 'besteffort', requestMillis: 0 } as const;
     node.files.add({ ...limited, demandMillis: 10, limitMillis: 500 });
@@ -145,7 +148,7 @@ describe.each(NODES)('on cgroups %j', (options) => {
     expect(node.files.quotaMillis(FOREIGN)).toBe(500);
   });
 
-  test('writes nothing but the quota of revocable Pods', async () => {
+  test('writes only the CPU quota files of revocable Pods', async () => {
     const node = new Node(options);
     node.files.add({ uid: FOREIGN, qos: 'besteffort', requestMillis: 0, demandMillis: 100 });
     node.owner.demandMillis = 4000;
@@ -162,7 +165,7 @@ describe.each(NODES)('on cgroups %j', (options) => {
 });
 
 test.each<FakeCgroupfsOptions>([{ version: 2 }, { version: 2, psi: false }])(
-  'reads little of owners that do not wait: %j',
+  'reads few files for owners that are not waiting for CPU: %j',
   async (options) => {
     const node = new Node(options);
     for (let index = 100; index < 200; index += 1) {
@@ -185,12 +188,12 @@ test.each<FakeCgroupfsOptions>([{ version: 2 }, { version: 2, psi: false }])(
     expect(await readsInASecond()).toBeLessThan(100);
     node.owner.demandMillis = 8000;
     await node.pass(5000);
-    // One file of each, four times.
+    // One file per Pod, four times a second.
     expect(await readsInASecond()).toBeLessThan(600);
   },
 );
 
-test('an unchanged limit is written once, since each write refills it', async () => {
+test('does not rewrite an unchanged limit, because each write refills the quota', async () => {
   const node = new Node({ version: 2 });
   node.owner.demandMillis = 8000;
   await node.pass(5000);
@@ -199,7 +202,7 @@ test('an unchanged limit is written once, since each write refills it', async ()
   expect(node.files.writes.length - before).toBe(0);
 });
 
-test('limits that systemd lifts are back at the next reading, and are counted', async () => {
+test('restores limits that systemd lifted at the next reading, and counts them', async () => {
   const node = new Node({ version: 2 });
   node.owner.demandMillis = 8000;
   await node.pass(5000);
@@ -214,7 +217,7 @@ test('limits that systemd lifts are back at the next reading, and are counted', 
   });
 });
 
-test('an owner at its own limit is not held up by others', async () => {
+test('does not limit borrowers when an owner is throttled by its own CPU limit', async () => {
   const node = new Node({ version: 2 }, { limitMillis: 500 });
   node.owner.demandMillis = 2000;
   await node.pass(60_000);
@@ -223,7 +226,7 @@ test('an owner at its own limit is not held up by others', async () => {
 });
 
 test.each([1, 2] as const)(
-  'an owner that waits on CPUs of its own is not held up by others (cgroup v%i)',
+  'does not limit borrowers when an owner waits on its own pinned CPUs (cgroup v%i)',
   async (version) => {
     const pinned = { qos: 'guaranteed', requestMillis: 2000, pinnedCpus: 2 } as const;
     const node = new Node({ version }, pinned);
@@ -234,14 +237,14 @@ test.each([1, 2] as const)(
   },
 );
 
-test('an owner whose own limit leaves it all CPUs is seen to wait for others', async () => {
+test('limits borrowers for a waiting owner whose CPU limit covers the whole machine', async () => {
   const node = new Node({ version: 2 }, { limitMillis: 4000 });
   node.owner.demandMillis = 4000;
   await node.pass(2000);
   expect(await node.useOf(OWNER, 10_000)).toBeGreaterThanOrEqual(3800);
 });
 
-test('Pods that come and go leave the limits of others as they are', async () => {
+test('adding and removing a Pod does not change the limits of other Pods', async () => {
   const node = new Node({ version: 2 });
   node.owner.demandMillis = 8000;
   await node.pass(5000);
@@ -257,7 +260,7 @@ test('Pods that come and go leave the limits of others as they are', async () =>
   expect(node.files.writes.length).toBe(before);
 });
 
-test('owners keep their CPU though systemd lifts the limits at any time', async () => {
+test('owners keep their CPU even if systemd lifts the limits at random times', async () => {
   const node = new Node({ version: 2 });
   const rng = createSeededRng('systemd');
   node.owner.demandMillis = 4000;
@@ -277,7 +280,7 @@ test('owners keep their CPU though systemd lifts the limits at any time', async 
   expect(node.agents[0]?.takeFigures().lostLimits).toBeGreaterThanOrEqual(resets);
 });
 
-test('a large machine is lent again half a minute after its owners are calm', async () => {
+test('resumes lending on a large machine within 30 seconds after the owners become idle', async () => {
   const node = new Node({ version: 2, cpus: 96 });
   for (const uid of [R1, R2]) {
     node.files.remove(uid);
@@ -294,7 +297,7 @@ test('a large machine is lent again half a minute after its owners are calm', as
 test.each([
   ['back by an hour', -3_600_000],
   ['on by a year', 365 * 86_400_000],
-])('a clock that is set %s moves no limit and stops nobody', async (_how, byMs) => {
+])('setting the wall clock %s changes no limit and evicts no Pod', async (_how, byMs) => {
   const node = new Node({ version: 2 });
   node.owner.demandMillis = 8000;
   await node.pass(5000);
@@ -305,7 +308,7 @@ test.each([
   expect(node.evictions).toEqual([]);
 });
 
-test('an owner that needs its CPU for moments only is seen to wait', async () => {
+test('limits borrowers for an owner that needs its CPU only in short bursts', async () => {
   const node = new Node({ version: 2 });
   node.files.remove(R2);
   node.files.add({ uid: R1, qos: 'besteffort', requestMillis: 0, demandMillis: 2000 });
@@ -317,7 +320,7 @@ test('an owner that needs its CPU for moments only is seen to wait', async () =>
   expect(node.files.quotaMillis(R1)).toBeDefined();
 });
 
-test('a cgroup that vanishes during the write does not keep others from their limit', async () => {
+test('still limits the other Pods when one cgroup disappears during a write', async () => {
   const node = new Node({ version: 2 });
   node.files.vanishing.add(R1);
   node.owner.demandMillis = 4000;
@@ -326,7 +329,7 @@ test('a cgroup that vanishes during the write does not keep others from their li
   expect(node.log.lines).toEqual([]);
 });
 
-test('a second agent on the node is noticed; both throttle, and lift their limits in the end', async () => {
+test('detects a second actuator on the node; both throttle borrowers and eventually lift their limits', async () => {
   const node = new Node({ version: 2 });
   node.agents.push(node.start());
   node.owner.demandMillis = 4000;
@@ -337,7 +340,7 @@ test('a second agent on the node is noticed; both throttle, and lift their limit
   expect(node.limits()).toEqual([undefined, undefined]);
 });
 
-test('ten minutes without the operator throttling continues and nothing is lent', async () => {
+test('keeps throttling but stops lending after ten minutes without the operator', async () => {
   const node = new Node({ version: 2 });
   expect(await node.pass(1000)).toBeUndefined();
   node.hasOperator = false;
@@ -347,7 +350,7 @@ test('ten minutes without the operator throttling continues and nothing is lent'
   expect(await node.useOf(OWNER, 5000)).toBeGreaterThanOrEqual(3800);
 });
 
-test('if the kernel does not report who waits, nothing is lent and no limit is changed', async () => {
+test('lends nothing and changes no limit if the kernel does not report CPU waits', async () => {
   const node = new Node({ version: 1, threadWaits: false });
   node.owner.demandMillis = 4000;
   expect(await node.pass(20_000)).toBe('noSignal');
@@ -355,7 +358,7 @@ test('if the kernel does not report who waits, nothing is lent and no limit is c
 });
 
 test.each([1, 2] as const)(
-  'where limits cannot be written nothing is lent from the start, and the log says so once (cgroup v%i)',
+  'lends nothing and logs one warning if limits cannot be written (cgroup v%i)',
   async (version) => {
     const node = new Node({ version });
     node.files.isReadOnly = true;
@@ -367,7 +370,7 @@ test.each([1, 2] as const)(
   },
 );
 
-test('a kernel that refuses the limit itself is believed for ten minutes', async () => {
+test('keeps lending disabled after the kernel rejects a limit, and logs one warning', async () => {
   const node = new Node({ version: 2 });
   node.files.write = () => 'EINVAL';
   node.owner.demandMillis = 4000;
@@ -377,7 +380,7 @@ test('a kernel that refuses the limit itself is believed for ten minutes', async
   expect(node.log.lines).toHaveLength(1);
 });
 
-test('nothing is lent while a revocable Pod is where the actuator does not look', async () => {
+test('stops lending while the cgroup of a revocable Pod cannot be found', async () => {
   const node = new Node({ version: 2 });
   node.listed = new Map([...BORROWERS, [FOREIGN, { terminating: false }]]);
   expect(await node.pass(59_000)).toBeUndefined();
@@ -386,7 +389,7 @@ test('nothing is lent while a revocable Pod is where the actuator does not look'
   expect(await node.pass(TICK_MS)).toBeUndefined();
 });
 
-test('nothing is lent beside a revocable Pod that competes with the owners, and none of its files is written', async () => {
+test('stops lending if a revocable Pod is not BestEffort, and does not limit that Pod', async () => {
   const node = new Node({ version: 2 });
   node.files.add({ uid: FOREIGN, qos: 'burstable', requestMillis: 100, demandMillis: 4000 });
   node.listed = new Map([...BORROWERS, [FOREIGN, { terminating: false }]]);
@@ -396,7 +399,7 @@ test('nothing is lent beside a revocable Pod that competes with the owners, and 
   expect(node.files.quotaMillis(FOREIGN)).toBeUndefined();
 });
 
-test('an actuator that starts while the operator is away protects owners by the former list', async () => {
+test('protects owners using the saved borrower list when it starts while the operator is unavailable', async () => {
   const node = new Node({ version: 2 });
   node.hasOperator = false;
   node.agents = [node.start()];
@@ -407,7 +410,7 @@ test('an actuator that starts while the operator is away protects owners by the 
   expect(await node.useOf(OWNER, 10_000)).toBeGreaterThanOrEqual(3800);
 });
 
-test('a borrower that was limited to little for too long is evicted, whichever owner needs the CPU', async () => {
+test('evicts a borrower that has had a low CPU limit for too long, even if the owner gets its full request', async () => {
   const node = new Node({ version: 2 }, {}, { ...DEFAULT_ACTUATOR_CONFIG, longestMs: 20_000 });
   node.owner.demandMillis = 4000;
   await node.pass(19_000);
@@ -416,7 +419,7 @@ test('a borrower that was limited to little for too long is evicted, whichever o
   expect(node.evictions).toMatchObject([{ kind: 'cpu', ownerUid: OWNER, wantedMillis: 0 }]);
 });
 
-test('while borrowers are held back nothing more is lent', async () => {
+test('stops lending while borrowers are throttled', async () => {
   const node = new Node({ version: 2 });
   expect(await node.pass(1000)).toBeUndefined();
   node.owner.demandMillis = 4000;
@@ -425,7 +428,7 @@ test('while borrowers are held back nothing more is lent', async () => {
   expect(await node.pass(30_000)).toBeUndefined();
 });
 
-test('memory that runs out asks for an eviction, and for the next when that one had time to end', async () => {
+test('requests an eviction when memory is low, and another after the first Pod has had time to stop', async () => {
   const node = new Node({ version: 2 });
   await node.pass(1000);
   expect(node.evictions).toEqual([]);
@@ -436,7 +439,7 @@ test('memory that runs out asks for an eviction, and for the next when that one 
   expect(node.evictions).toHaveLength(2);
 });
 
-test('nothing is lent while memory is short, and for a minute after it', async () => {
+test('stops lending while memory is low, and for one minute afterwards', async () => {
   const node = new Node({ version: 2 });
   expect(await node.pass(1000)).toBeUndefined();
   node.files.availableBytes = 300 * 2 ** 20;

@@ -31,9 +31,9 @@ export interface ActuatorOptions {
   readonly config: ActuatorConfig;
 }
 
-/** Why nothing may be lent on this node. */
+/** Reason why lending is disabled on this node. */
 export type NotLending =
-  /** The revocable Pods are not where the actuator looks, so it could not limit them. */
+  /** The actuator cannot find the cgroups of revocable Pods, so it cannot limit them. */
   | 'noCgroups'
   /** A revocable Pod has CPU requests, so it competes with the owners and is not limited. */
   | 'notBestEffort'
@@ -41,13 +41,13 @@ export type NotLending =
   | 'noOperator'
   | 'secondAgent'
   | 'cannotLimit'
-  /** A new borrower would be evicted soon. */
+  /** Memory is low, so a new borrower would soon be evicted. */
   | 'memoryShort'
   /** Borrowers are already limited. */
   | 'ownersNeedCpu';
 
 export interface ActuatorTick {
-  /** Uids of all Pods that could be borrowers. */
+  /** UIDs of all BestEffort Pods, which are the possible borrowers. */
   readonly others: readonly string[];
   readonly eviction: EvictionRequest | undefined;
   /** Whether revocable Pods are limited now. */
@@ -56,18 +56,30 @@ export interface ActuatorTick {
   readonly notLending: NotLending | undefined;
 }
 
-/** If the operator's list of revocable Pods is older, nothing is lent; throttling continues by the old list. */
-const OLD_LIST_MS = 30_000;
-/** How long after a write by another actuator this one assumes that it still runs. */
+/**
+ * Maximum age of the operator's list of revocable Pods. With an older list, lending stops but
+ * throttling continues.
+ */
+const MAX_LIST_AGE_MS = 30_000;
+/** How long a second actuator is assumed to be running after its last write. */
 const SECOND_AGENT_MS = 60_000;
-/** How long nothing is lent after the kernel refused a limit; then another attempt shows whether it still does. */
+/**
+ * How long lending is disabled after the kernel rejected a limit. After that, limits are tried
+ * again.
+ */
 const REFUSED_MS = 600_000;
-/** How long nothing is lent after memory was short. */
-const SHORT_MS = 60_000;
-/** Time between two checks whether limits could be written: it must be known before the first one is needed. */
+/** How long lending is disabled after memory was low. */
+const LOW_MEMORY_PAUSE_MS = 60_000;
+/**
+ * Interval between checks that limits are writable. This must be known before the first limit is
+ * needed.
+ */
 const CHECK_MS = 60_000;
-/** How long the cgroup of a revocable Pod may be missing: Pods start and end. */
-const UNSEEN_MS = 60_000;
+/**
+ * How long the cgroup of a revocable Pod may be missing, to allow for Pods that are starting or
+ * stopping.
+ */
+const MISSING_CGROUP_GRACE_MS = 60_000;
 
 /**
  * Reads the node's cgroups and sets the CPU limits of revocable Pods. It writes only changed limits, since each write
@@ -80,10 +92,10 @@ export class Actuator {
   #borrowers: Borrowers = new Map();
   #listedMs: number | undefined;
   #secondAgentMs: number | undefined;
-  /** When the kernel last refused a limit; undefined once it has accepted one. */
+  /** When the kernel last rejected a limit. Reset when a write succeeds. */
   #refusedMs: number | undefined;
   #checkedMs = -Infinity;
-  /** Since when the operator has listed a Pod that is not here. */
+  /** Time since which a Pod in the operator's list has had no cgroup on this node. */
   #unseenMs: number | undefined;
   #hasPeer = false;
   #written: ReadonlyMap<string, number | undefined> = new Map();
@@ -97,7 +109,7 @@ export class Actuator {
     this.#reader = new NodeReader(files, paths, config.waitPermille);
   }
 
-  /** For metrics; the longest gap is since the last call. */
+  /** Returns the actuator's metrics. The longest gap is measured since the previous call. */
   takeFigures(): ActuatorFigures {
     const longestGapMs = this.#longestGapMs;
     this.#longestGapMs = 0;
@@ -105,13 +117,16 @@ export class Actuator {
     return { limitedPods: limited.length, lostLimits: this.#lostLimits, longestGapMs };
   }
 
-  /** Takes the operator's newest list of revocable Pods on this node. */
+  /** Stores the operator's latest list of revocable Pods on this node. */
   learn(borrowers: Borrowers): void {
     this.#borrowers = borrowers;
     this.#listedMs = this.#options.clock.monotonicMs();
   }
 
-  /** Takes the list of an earlier process: enough to protect the owners, too old to lend. */
+  /**
+   * Restores the list saved by an earlier process. It is enough to protect the owners, but too old
+   * to allow lending.
+   */
   recall(borrowers: Borrowers): void {
     this.#borrowers = borrowers;
   }
@@ -137,7 +152,7 @@ export class Actuator {
       const limit = found.get(pod.uid);
       // The Pod was deleted in the meantime.
       if (limit === undefined) continue;
-      written.set(pod.uid, this.#keep(layout, pod, limit, step.limits.get(pod.uid)));
+      written.set(pod.uid, this.#applyLimit(layout, pod, limit, step.limits.get(pod.uid)));
     }
     this.#written = written;
     return {
@@ -148,8 +163,8 @@ export class Actuator {
     };
   }
 
-  /** Returns the limit in the file afterwards. */
-  #keep(
+  /** Writes the wanted limit if necessary, and returns the limit that is in effect afterwards. */
+  #applyLimit(
     layout: CgroupLayout,
     pod: PodCgroup,
     limit: CpuLimit,
@@ -171,7 +186,7 @@ export class Actuator {
     return error === undefined ? wanted : now;
   }
 
-  /** Finds out whether limits could be written, without writing one. */
+  /** Checks that limits are writable, without writing a limit. */
   #checkLimits(layout: CgroupLayout, nowMs: number): void {
     if (nowMs - this.#checkedMs < CHECK_MS) return;
     this.#checkedMs = nowMs;
@@ -181,7 +196,7 @@ export class Actuator {
     if (directory !== undefined && code !== undefined) this.#noteRefusal(directory, code);
   }
 
-  /** Notes whether there are borrowers that it could not limit. */
+  /** Records whether there are borrowers that the actuator cannot limit. */
   #noteBorrowers(pods: readonly PodCgroup[], nowMs: number): void {
     const classes = new Map(pods.map(({ uid, qos }) => [uid, qos]));
     const found = [...this.#borrowers].flatMap(([uid, { terminating }]) =>
@@ -211,10 +226,11 @@ export class Actuator {
     if (!reportsWaiting) return 'noSignal';
     if (this.#sinceSecondAgentMs() < SECOND_AGENT_MS) return 'secondAgent';
     if (nowMs - (this.#refusedMs ?? -Infinity) < REFUSED_MS) return 'cannotLimit';
-    if (nowMs - (this.#listedMs ?? -Infinity) > OLD_LIST_MS) return 'noOperator';
-    if (nowMs - (this.#unseenMs ?? nowMs) > UNSEEN_MS) return 'noCgroups';
+    if (nowMs - (this.#listedMs ?? -Infinity) > MAX_LIST_AGE_MS) return 'noOperator';
+    if (nowMs - (this.#unseenMs ?? nowMs) > MISSING_CGROUP_GRACE_MS) return 'noCgroups';
     if (this.#hasPeer) return 'notBestEffort';
-    if (nowMs - (this.#state.memoryShortMs ?? -Infinity) < SHORT_MS) return 'memoryShort';
+    if (nowMs - (this.#state.memoryShortMs ?? -Infinity) < LOW_MEMORY_PAUSE_MS)
+      return 'memoryShort';
     return this.#state.budgetMillis === undefined ? undefined : 'ownersNeedCpu';
   }
 }

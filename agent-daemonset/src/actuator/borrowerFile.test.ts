@@ -7,7 +7,7 @@ const LIST: Borrowers = new Map([
   ['aaaaaaaa-2', { terminating: true }],
 ]);
 
-test('the next process reads the list of this one, which is written only when it changes', () => {
+test('writes the borrower list only when it changes, and the next process can load it', () => {
   const written: string[] = [];
   const open = (): BorrowerFile =>
     new BorrowerFile({ read: () => written.at(-1), write: (text) => void written.push(text) });
@@ -19,7 +19,7 @@ test('the next process reads the list of this one, which is written only when it
   expect(open().load()).toEqual(LIST);
 });
 
-test('a damaged file has no list', () => {
+test('loads an empty list from a corrupt file', () => {
   const file = new BorrowerFile({ read: () => '{"borrowers":[{"uid', write: () => undefined });
   expect(file.load()).toEqual(new Map());
 });

@@ -1,7 +1,10 @@
 import type { LendingAnswer } from '../../../common/schema/http/lendingReport.ts';
 import type { Borrowers } from './types.ts';
 
-/** The revocable Pods in an answer of the operator; undefined for a text that is none. */
+/**
+ * Parses the revocable Pods from the operator's response. Returns undefined if the response is
+ * invalid.
+ */
 export function borrowersIn(answer: string): Borrowers | undefined {
   try {
     const { borrowers } = JSON.parse(answer) as LendingAnswer;
@@ -18,8 +21,8 @@ export interface BorrowerFileOptions {
 }
 
 /**
- * Keeps the operator's last list of revocable Pods for the next process of this Pod: the operator may be away when that
- * starts, and owners need protection all the same.
+ * Saves the operator's latest list of revocable Pods for the next actuator process. The operator
+ * may be unavailable when that process starts, and owners still need protection.
  */
 export class BorrowerFile {
   readonly #options: BorrowerFileOptions;
@@ -29,7 +32,10 @@ export class BorrowerFile {
     this.#options = options;
   }
 
-  /** The list of an earlier process; none if the file is missing or damaged. */
+  /**
+   * Loads the list saved by an earlier process. The list is empty if the file is missing or
+   * corrupt.
+   */
   load(): Borrowers {
     return borrowersIn(this.#options.read() ?? '') ?? new Map();
   }

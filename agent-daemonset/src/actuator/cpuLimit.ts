@@ -5,13 +5,13 @@ import type { CgroupLayout } from '../usage/cgroupLayout.ts';
 import type { CpuLimit } from './types.ts';
 
 /**
- * Marks a limit as set by the actuator, since nobody else uses this period. So a new process recognizes the limits of a
- * killed one without a file of its own.
+ * An unusual CFS period that marks a limit as set by the actuator. It lets a new process recognize
+ * the limits of a killed process without a state file.
  */
 const OUR_PERIOD_USEC = 99_991;
 const DEFAULT_PERIOD_USEC = 100_000;
 
-/** Undefined if the Pod's cgroup does not exist or has no quota. */
+/** Reads a Pod's CPU limit. Returns undefined if the cgroup or its quota file does not exist. */
 export function readLimit(
   files: HostFiles,
   layout: CgroupLayout,
@@ -32,7 +32,10 @@ export function readLimit(
   return { kind: 'ours', millis: Math.round((quotaUsec * 1000) / OUR_PERIOD_USEC) };
 }
 
-/** Why no limit could be set in this directory, as the code of the error; undefined if one could. Changes nothing. */
+/**
+ * Checks that a limit can be written in this directory, without changing anything. Returns the
+ * error code, or undefined if it can.
+ */
 export const refusalToLimit = (
   files: CgroupFiles,
   layout: CgroupLayout,
@@ -44,7 +47,10 @@ export const refusalToLimit = (
       : `${layout.cpuSharesRoot}${path}/cpu.cfs_quota_us`,
   );
 
-/** Sets or, for undefined, lifts the limit. Returns the code of the first error. */
+/**
+ * Sets the limit, or lifts it if `millis` is undefined. Returns the code of the first error, if
+ * any.
+ */
 export function writeLimit(
   files: CgroupFiles,
   layout: CgroupLayout,
@@ -62,6 +68,7 @@ export function writeLimit(
     files.write(`${directory}/cpu.cfs_period_us`, String(period));
   const writeQuota = (): string | undefined =>
     files.write(`${directory}/cpu.cfs_quota_us`, String(quota ?? -1));
-  // A process killed between the two leaves a period without a quota, which limits nothing.
+  // The order matters: a process killed between the two writes leaves a period without a quota,
+  // which limits nothing.
   return quota === undefined ? (writeQuota() ?? writePeriod()) : (writePeriod() ?? writeQuota());
 }

@@ -13,7 +13,9 @@ interface Spinning {
   readonly pod: Partial<PodReading> & Pick<PodReading, 'uid' | 'qos'>;
   readonly usesMillis: number;
   readonly waitsPermille: number;
-  /** It uses nothing after this second, and waits only after that one. */
+  /**
+   * The Pod uses no CPU after second `usesUntil`, and waits for CPU only after second `waitsFrom`.
+   */
   readonly usesUntil?: number;
   readonly waitsFrom?: number;
 }
@@ -29,7 +31,7 @@ const borrower: Spinning = {
   waitsPermille: 0,
 };
 
-/** Reads the same use once a second; returns every step. */
+/** Feeds the same usage to `decideLimits` once a second, and returns every step. */
 function follow(
   pods: readonly Spinning[],
   borrowers: Borrowers,
@@ -72,7 +74,7 @@ test('asks for an eviction when throttling does not give an owner what it reques
   });
 });
 
-test('limits a borrower that the kernel has just starved for an owner, but not one that had stopped before', () => {
+test('limits a borrower that was using CPU just before an owner started waiting, but not a borrower that was already idle', () => {
   const limitOf = (usesUntil: number): number | undefined =>
     follow(
       [
@@ -87,13 +89,13 @@ test('limits a borrower that the kernel has just starved for an owner, but not o
   expect([limitOf(4), limitOf(2)]).toEqual([80, undefined]);
 });
 
-test('an owner that idles lacks nothing, though its few tasks wait', () => {
+test('requests no eviction for a nearly idle owner, even if its few tasks wait for CPU', () => {
   const idle = { ...owner, usesMillis: 15, waitsPermille: 300 };
   const asked = follow([idle, borrower], BORROWS, { seconds: 590 }).map(({ eviction }) => eviction);
   expect(asked.every((eviction) => eviction === undefined)).toBe(true);
 });
 
-test('the owner that misses most is named, not a small one that lacks a little', () => {
+test('the eviction request names the owner that loses the most CPU, not a small owner with a minor shortfall', () => {
   const pod = { ...owner.pod, uid: 'a', requestMillis: 120 };
   const small = { pod, usesMillis: 90, waitsPermille: 300 };
   const busy = { ...owner, pod: { ...owner.pod, requestMillis: 400 }, waitsPermille: 200 };
@@ -105,26 +107,26 @@ test('the owner that misses most is named, not a small one that lacks a little',
   });
 });
 
-test('names no Pod that is not BestEffort, whatever the operator says', () => {
+test('limits only BestEffort Pods, even if the operator lists others', () => {
   const all = new Map([...BORROWS, ['owner', { terminating: false }]]);
   for (const { limits } of follow([owner, borrower], all)) {
     expect([...limits.keys()]).toEqual(['borrower']);
   }
 });
 
-test('names no Pod that the operator did not call revocable', () => {
+test('neither limits nor evicts a Pod that the operator does not list as revocable', () => {
   const steps = follow([owner, borrower], new Map(), { seconds: 700 });
   expect(steps.every(({ limits, eviction }) => limits.size === 0 && eviction === undefined)).toBe(
     true,
   );
 });
 
-test('leaves a limit alone that somebody else has set', () => {
+test('does not change a limit that another program has set', () => {
   const foreign: Spinning = { ...borrower, pod: { ...borrower.pod, limit: { kind: 'foreign' } } };
   expect(follow([owner, foreign], BORROWS).at(-1)?.limits.size).toBe(0);
 });
 
-test('gives a Pod that is being stopped enough CPU to end', () => {
+test('gives a terminating Pod extra CPU to shut down', () => {
   const limitOf = (terminating: boolean): number | undefined =>
     follow([owner, borrower], new Map([['borrower', { terminating }]]), { seconds: 20 })
       .at(-1)
@@ -132,17 +134,20 @@ test('gives a Pod that is being stopped enough CPU to end', () => {
   expect([limitOf(false), limitOf(true)]).toEqual([80, 160]);
 });
 
-test('leaves the machine to owners while many are being stopped', () => {
+test('caps the total CPU of terminating Pods when there are many of them', () => {
   const uids = Array.from({ length: 30 }, (_, index) => `borrower-${index}`);
   const many = uids.map((uid) => ({ ...borrower, pod: { ...borrower.pod, uid }, usesMillis: 100 }));
   const ending: Borrowers = new Map(uids.map((uid) => [uid, { terminating: true }]));
   const { limits } = follow([owner, ...many], ending, { seconds: 20 }).at(-1) ?? {};
-  const together = [...(limits?.values() ?? [])].reduce<number>((sum, one) => sum + (one ?? 0), 0);
+  const together = [...(limits?.values() ?? [])].reduce<number>(
+    (sum, millis) => sum + (millis ?? 0),
+    0,
+  );
   expect(limits?.size).toBe(30);
   expect(together).toBeLessThanOrEqual(480);
 });
 
-test('reaches the floor of a large machine within six readings', () => {
+test('reaches the minimum limit on a large machine within six readings', () => {
   const many = { ...borrower, usesMillis: 90_000 };
   const last = follow([owner, many], BORROWS, { seconds: 6, cpus: 96 }).at(-1);
   expect(last?.limits.get('borrower')).toBe(100);

@@ -11,30 +11,40 @@ import type {
 
 export interface ActuatorStep {
   readonly state: ActuatorState;
-  /** For each revocable Pod its CPU limit in thousandths of a CPU; undefined for none. */
+  /** CPU limit of each revocable Pod in millicores; undefined means no limit. */
   readonly limits: ReadonlyMap<string, number | undefined>;
   readonly eviction: EvictionRequest | undefined;
 }
 
-/** Never zero: probes must answer, and a thread that holds a kernel lock must be able to release it. */
-const LEAST_MILLIS = 10;
+/**
+ * Minimum CPU limit. It is never zero, because probes must respond and a thread that holds a kernel
+ * lock must be able to release it.
+ */
+const MIN_LIMIT_MILLIS = 10;
 const MAX_FLOOR_MILLIS = 100;
 const FLOOR_PERCENT = 2;
 /** A terminating Pod needs CPU to shut down. */
 const TERMINATING_PERCENT = 4;
-/** For all terminating Pods together, as when a job is deleted. */
+/**
+ * Maximum share of the machine for all terminating Pods together, for example when a job is
+ * deleted.
+ */
 const MAX_TERMINATING_PERCENT = 12;
-const LEAST_LACK_MILLIS = 50;
-/** How long borrowers count as active after they used CPU: by the time an owner is seen to wait, they hardly get any. */
+const MIN_SHORTFALL_MILLIS = 50;
+/**
+ * How long borrowers count as active after they last used CPU. By the time an owner's wait is
+ * measured, they get almost no CPU.
+ */
 const ACTIVE_MS = 1000;
 /** Below this share of the machine a loan is of little use, and another node may lend more. */
-const LITTLE_PERCENT = 10;
+const LOW_BUDGET_PERCENT = 10;
 
 /**
- * Decides how much CPU revocable Pods may use until the next reading, and whether one of them is evicted.
+ * Decides how much CPU revocable Pods may use until the next reading, and whether to evict one of
+ * them.
  *
- * Guarantees: limits only BestEffort Pods that the operator lists as revocable, or that have a limit of an earlier
- * actuator. If the kernel does not report who waits, the limits do not change.
+ * Guarantees: limits only BestEffort Pods that the operator lists as revocable, or that an earlier
+ * actuator has limited. If the kernel does not report CPU waits, the limits do not change.
  */
 export function decideLimits(
   state: ActuatorState,
@@ -43,22 +53,22 @@ export function decideLimits(
   config: ActuatorConfig,
 ): ActuatorStep {
   const pods = reading.pods.filter((pod) => isBorrower(pod, borrowers));
-  const known = state.before === undefined ? adopted(state, reading, pods) : state;
+  const known = state.before === undefined ? adoptExistingLimits(state, reading, pods) : state;
   const interval = measure(known.before, reading, borrowers);
   const floor = floorOf(reading.capacityMillis, pods.length);
   const waiting = interval === undefined ? [] : waitingOwners(interval, config);
   const borrowedMs =
-    (interval?.borrowedMillis ?? 0) >= LEAST_MILLIS ? reading.monotonicMs : known.borrowedMs;
+    (interval?.borrowedMillis ?? 0) >= MIN_LIMIT_MILLIS ? reading.monotonicMs : known.borrowedMs;
   // While nothing is borrowed, owners wait for each other, not for borrowers.
   const pressed =
     waiting.length > 0 && reading.monotonicMs - (borrowedMs ?? -Infinity) <= ACTIVE_MS;
   const budgetMillis = nextBudget(known, reading, config, { interval, pressed, floor });
   const changed = budgetMillis !== known.budgetMillis;
-  const little = Math.max(floor, (reading.capacityMillis * LITTLE_PERCENT) / 100);
+  const little = Math.max(floor, (reading.capacityMillis * LOW_BUDGET_PERCENT) / 100);
   const isLow = budgetMillis !== undefined && budgetMillis <= little;
   const isShort = isMemoryShort(known.memory, reading, config);
   const next: ActuatorState = {
-    // Readings that are too close together count as one.
+    // If two readings are too close together, keep the earlier as the baseline.
     before: interval === undefined && known.before !== undefined ? known.before : reading,
     memory: nextMemoryMark(known.memory, reading),
     memoryShortMs: isShort ? reading.monotonicMs : known.memoryShortMs,
@@ -81,8 +91,8 @@ export function decideLimits(
   };
 }
 
-/** Continues with the limits that an earlier process left. */
-function adopted(
+/** Takes over the limits that an earlier process left behind. */
+function adoptExistingLimits(
   state: ActuatorState,
   reading: NodeReading,
   pods: readonly PodReading[],
@@ -95,23 +105,30 @@ function adopted(
   };
 }
 
-/** Owners whose tasks wait for a CPU, the one that lacks most first. */
+/** Returns the owners whose tasks wait for a CPU, largest shortfall first. */
 function waitingOwners({ owners }: Interval, config: ActuatorConfig): readonly Owner[] {
   return owners
     .filter(({ waitPermille }) => (waitPermille ?? 0) >= config.waitPermille)
     .toSorted(
-      (a, b) => lackOf(b) - lackOf(a) || missedBy(b) - missedBy(a) || (a.uid < b.uid ? -1 : 1),
+      (a, b) =>
+        shortfallOf(b) - shortfallOf(a) || missedBy(b) - missedBy(a) || (a.uid < b.uid ? -1 : 1),
     );
 }
 
-/** CPU that the owner would have used without waiting; almost nothing for an idle one. */
+/**
+ * Additional CPU that the owner would have used if it had not waited. Close to zero for an idle
+ * owner.
+ */
 const missedBy = ({ usedMillis, waitPermille = 0 }: Owner): number =>
   (Math.max(1, usedMillis) * waitPermille) / Math.max(1, 1000 - waitPermille);
 
-/** CPU that the owner requested and lacks; 0 if it is too little to evict a borrower for. */
-function lackOf(owner: Owner): number {
+/**
+ * CPU that the owner requested but did not get. Returns 0 if the shortfall is too small to justify
+ * an eviction.
+ */
+function shortfallOf(owner: Owner): number {
   const lackMillis = Math.floor(Math.min(owner.requestMillis - owner.usedMillis, missedBy(owner)));
-  return lackMillis >= Math.max(LEAST_LACK_MILLIS, owner.requestMillis / 20) ? lackMillis : 0;
+  return lackMillis >= Math.max(MIN_SHORTFALL_MILLIS, owner.requestMillis / 20) ? lackMillis : 0;
 }
 
 function nextBudget(
@@ -128,7 +145,8 @@ function nextBudget(
   const now = state.budgetMillis;
   if (interval === undefined || !reportsWaiting) return now;
   if (pressed) {
-    // Division by four reaches the floor of the largest machine within a second.
+    // Dividing by four at each reading reaches the minimum budget within a second, even on the
+    // largest machine.
     const quarter = Math.floor(Math.min(interval.borrowedMillis, now ?? capacityMillis) / 4);
     return Math.min(Math.max(floor, quarter), now ?? capacityMillis);
   }
@@ -143,7 +161,7 @@ function evictionFor(
   config: ActuatorConfig,
   seen: {
     readonly isMemoryShort: boolean;
-    /** Owners that wait for borrowed CPU, the one that lacks most first. */
+    /** Owners that are waiting for CPU that borrowers use, largest shortfall first. */
     readonly waiting: readonly Owner[];
   },
 ): EvictionRequest | undefined {
@@ -153,20 +171,20 @@ function evictionFor(
   if (seen.isMemoryShort) return { kind: 'memory', availableBytes };
   const [owner] = seen.waiting;
   if (owner === undefined || state.lowSinceMs === undefined) return undefined;
-  const wantedMillis = lackOf(owner);
+  const wantedMillis = shortfallOf(owner);
   const patienceMs = wantedMillis > 0 ? config.owedMs : config.longestMs;
   if (now - state.lowSinceMs < patienceMs) return undefined;
   return { kind: 'cpu', ownerUid: owner.uid, wantedMillis };
 }
 
-/** The least budget of all borrowers together. */
+/** Returns the minimum CPU budget of all borrowers together. */
 function floorOf(capacityMillis: number, pods: number): number {
   return pods * floorOfPod(capacityMillis, pods);
 }
 
 function floorOfPod(capacityMillis: number, pods: number): number {
   const share = Math.floor((capacityMillis * FLOOR_PERCENT) / 100 / Math.max(1, pods));
-  return Math.min(MAX_FLOOR_MILLIS, Math.max(LEAST_MILLIS, share));
+  return Math.min(MAX_FLOOR_MILLIS, Math.max(MIN_LIMIT_MILLIS, share));
 }
 
 function limitsOf(

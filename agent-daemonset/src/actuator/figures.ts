@@ -1,6 +1,6 @@
 import { parseInteger } from '../inventory/hostText.ts';
 
-/** Figures of the actuator, which the node agent serves as metrics. */
+/** Actuator statistics, which the node agent exposes as metrics. */
 export interface ActuatorFigures {
   /** Revocable Pods whose CPU is limited now. */
   readonly limitedPods: number;
@@ -13,7 +13,7 @@ export interface ActuatorFigures {
 export const textOfFigures = ({ limitedPods, lostLimits, longestGapMs }: ActuatorFigures): string =>
   [limitedPods, lostLimits, Math.round(longestGapMs)].join(' ');
 
-/** Undefined for a text without figures. */
+/** Parses the output of `textOfFigures`. Returns undefined if a value is missing or invalid. */
 export function figuresOf(text: string): ActuatorFigures | undefined {
   const [limitedPods, lostLimits, longestGapMs] = text.split(' ').map((part) => parseInteger(part));
   if (limitedPods === undefined || lostLimits === undefined || longestGapMs === undefined)

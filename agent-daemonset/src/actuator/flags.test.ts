@@ -3,7 +3,7 @@ import { parseFlags } from './flags.ts';
 
 const URL_FLAG = ['--report-url', 'http://operator:8080/agent/v1/report'];
 
-test('the chart needs to say little', () => {
+test('uses defaults for all flags that the chart does not set', () => {
   expect(parseFlags([...URL_FLAG, '--sys', '/host/sys'], { MEZZO_NODE_NAME: 'n' })).toMatchObject({
     ok: true,
     value: {
@@ -16,7 +16,7 @@ test('the chart needs to say little', () => {
   });
 });
 
-test('limits can be lifted where there is no operator any more', () => {
+test('accepts --lift-limits without an operator URL', () => {
   expect(parseFlags(['--node', 'n', '--lift-limits', 'true'], {})).toMatchObject({
     ok: true,
     value: { liftOnly: true, operator: undefined },
@@ -28,6 +28,6 @@ test.each([
   [['--node', 'n'], '--report-url is missing'],
   [['--node', 'n', ...URL_FLAG, '--evict-after-seconds', '0'], 'a whole number from 1 to 86400'],
   [['--node', 'n', ...URL_FLAG, '--lending-file', 'here'], 'it takes an absolute path'],
-])('refuses %j and says why', (args, says) => {
+])('rejects %j with a reason', (args, says) => {
   expect(parseFlags(args, {})).toEqual({ ok: false, refusal: expect.stringContaining(says) });
 });

@@ -15,7 +15,7 @@ export interface ActuatorFlags {
   readonly node: string;
   readonly cgroupRoot: string;
   readonly paths: HostPaths;
-  /** Absent with `liftOnly`. */
+  /** How to reach the operator. May be undefined only with `liftOnly`. */
   readonly operator:
     | {
         readonly url: string;
@@ -33,20 +33,20 @@ const FLAGS = {
   node: { help: 'name of the Kubernetes Node this runs on (required)' },
   'cgroup-root': { default: '/', help: "the kubelet's cgroupRoot; its cgroup driver is detected" },
   proc: { default: '/proc', help: "where the host's procfs is mounted" },
-  sys: { default: '/sys', help: "where the host's sysfs is mounted, the cgroups of Pods writable" },
+  sys: { default: '/sys', help: "where the host's sysfs is mounted; Pod cgroups must be writable" },
   'report-url': {
     help: 'address at which the node agent posts usage reports; the actuator calls the same operator',
   },
-  'report-ca-file': { help: 'CA certificate (PEM) of that address' },
-  'token-file': { help: 'bearer token for that address; none without it' },
+  'report-ca-file': { help: 'CA certificate (PEM) for --report-url' },
+  'token-file': { help: 'file with the bearer token for --report-url; if unset, no token is sent' },
   'lending-file': { help: 'file in which the actuator reports whether CPU may be lent' },
   'evict-after-seconds': {
     default: String(DEFAULT_ACTUATOR_CONFIG.longestMs / 1000),
-    help: 'time after which a revocable Pod that is limited to little CPU is evicted',
+    help: 'evict a revocable Pod after it has been heavily throttled for this long',
   },
   'lift-limits': {
     default: 'false',
-    help: 'true only lifts the limits that a killed actuator has left on the node, then exits',
+    help: 'if true, lift the limits that a killed actuator left on the node, then exit',
   },
   'log-level': { default: 'info', help: LOG_LEVELS.join(', ') },
 } as const satisfies { readonly [flag: string]: Flag };

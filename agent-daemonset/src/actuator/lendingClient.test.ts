@@ -28,7 +28,7 @@ function talkTo(answer: (count: number) => SendOutcome) {
     log: new RecordingLogger(),
     learn: (borrowers) => learned.push(borrowers),
   });
-  /** Four ticks a second. */
+  /** Advances time, at four ticks a second. */
   const pass = async (
     ms: number,
     others: readonly string[] = [],
@@ -50,7 +50,7 @@ function talkTo(answer: (count: number) => SendOutcome) {
 
 const accepted: SendOutcome = { kind: 'accepted', answer: ANSWER };
 
-test('asks every ten seconds, and at once about a new Pod', async () => {
+test('polls the operator every ten seconds, and immediately when a new Pod appears', async () => {
   const { sent, learned, pass } = talkTo(() => accepted);
   await pass(30_000);
   expect(sent).toEqual([{ node: 'node-1' }, { node: 'node-1' }, { node: 'node-1' }]);
@@ -61,7 +61,7 @@ test('asks every ten seconds, and at once about a new Pod', async () => {
   expect(sent).toHaveLength(4);
 });
 
-test('a need is sent at once and once; after an outage it is not sent again', async () => {
+test('sends an eviction request immediately, and does not resend it after an outage', async () => {
   const away: SendOutcome = { kind: 'failed', reason: 'away', retryAfterMs: undefined };
   const { sent, pass } = talkTo((count) => (count === 2 ? away : accepted));
   await pass(1000);
@@ -72,7 +72,7 @@ test('a need is sent at once and once; after an outage it is not sent again', as
   expect(sent.length).toBeGreaterThan(3);
 });
 
-test('a need that comes up while the operator is away is not sent once it is back', async () => {
+test('drops an eviction request that arises while the operator is unavailable', async () => {
   const away: SendOutcome = { kind: 'failed', reason: 'away', retryAfterMs: undefined };
   const { sent, pass } = talkTo((count) => (count === 1 ? away : accepted));
   await pass(1000);
@@ -81,7 +81,7 @@ test('a need that comes up while the operator is away is not sent once it is bac
   expect(sent.every((report) => !('need' in report))).toBe(true);
 });
 
-test('once a Pod must be evicted it soon asks which one is ending', async () => {
+test('polls again soon after an eviction request, to learn which Pod is terminating', async () => {
   const { sent, pass } = talkTo(() => accepted);
   await pass(1000);
   await pass(2000, [], NEED);
@@ -92,7 +92,7 @@ test('once a Pod must be evicted it soon asks which one is ending', async () => 
   expect(sent).toHaveLength(3);
 });
 
-test('reports at once that Pods are limited, and with each call while they are', async () => {
+test('reports immediately that Pods are limited, and repeats it in every call until the limits are lifted', async () => {
   const { sent, pass } = talkTo(() => accepted);
   await pass(1000);
   await pass(12_000, [], undefined, true);
@@ -105,7 +105,7 @@ test('reports at once that Pods are limited, and with each call while they are',
   ]);
 });
 
-test('an answer that cannot be read teaches nothing', async () => {
+test('ignores a response that cannot be parsed', async () => {
   const { learned, pass } = talkTo(() => ({ kind: 'accepted', answer: '<html>' }));
   await pass(20_000);
   expect(learned).toEqual([]);

@@ -7,11 +7,16 @@ import type { ActuatorTick } from './actuator.ts';
 import { borrowersIn } from './borrowerFile.ts';
 import type { Borrowers, EvictionRequest } from './types.ts';
 
-/** Time between two calls. */
+/** Normal interval between calls to the operator. */
 const INTERVAL_MS = 10_000;
-/** After a request for an eviction: the actuator must learn which Pod is ending, since that one needs CPU to end. */
+/**
+ * Interval after an eviction request. The actuator must learn soon which Pod is terminating,
+ * because that Pod needs CPU to shut down.
+ */
 const FOLLOW_MS = 2_000;
-/** The least time, if a Pod is new, must be evicted, or is limited from now on. */
+/**
+ * Minimum interval, used when a Pod is new, an eviction is needed, or throttling has just started.
+ */
 const URGENT_MS = 500;
 
 export interface LendingClientOptions {
@@ -23,7 +28,10 @@ export interface LendingClientOptions {
   readonly learn: (borrowers: Borrowers) => void;
 }
 
-/** Asks the operator which Pods borrow, and to evict one of them. One call at a time. */
+/**
+ * Fetches the list of revocable Pods from the operator, and sends it eviction requests. Makes one
+ * call at a time.
+ */
 export class LendingClient {
   readonly #options: LendingClientOptions;
   #known: ReadonlySet<string> = new Set();
@@ -40,7 +48,8 @@ export class LendingClient {
   /** Receives the result of each tick; calls the operator only when a call is due or urgent. */
   async offer({ eviction, others, isLimiting }: ActuatorTick): Promise<void> {
     const { clock, backoff } = this.#options;
-    // Not kept while the operator is unavailable: the need may be over when it is back.
+    // Drop the eviction request while the operator is unavailable: it may be obsolete when the
+    // operator returns.
     this.#eviction = backoff.ready ? (eviction ?? this.#eviction) : undefined;
     const isUrgent =
       this.#eviction !== undefined ||
@@ -51,7 +60,8 @@ export class LendingClient {
     if (this.#asking || !backoff.ready || sinceMs < (isUrgent ? URGENT_MS : calmMs)) return;
     this.#asking = true;
     this.#askedMs = clock.monotonicMs();
-    // Sent once, whatever the outcome: after an outage the eviction is decided again.
+    // The request is sent only once, even if the call fails. After an outage the eviction is
+    // decided again.
     const need = this.#eviction;
     this.#eviction = undefined;
     this.#hasEvicted = need !== undefined;
@@ -76,6 +86,6 @@ export class LendingClient {
         ? outcome
         : { reason: 'its answer cannot be read', retryAfterMs: undefined };
     const retryInMs = backoff.failed(retryAfterMs);
-    log.warn('no list of revocable Pods from the operator', { reason, retryInMs });
+    log.warn('failed to get the list of revocable Pods from the operator', { reason, retryInMs });
   }
 }

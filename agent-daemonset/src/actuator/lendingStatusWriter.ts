@@ -3,19 +3,22 @@ import type { Logger } from '../../../common/ports/logger.ts';
 import type { LendingLimit } from '../../../common/schema/lendingLimit.ts';
 import { type ActuatorFigures, textOfFigures } from './figures.ts';
 
-/** Well below the age at which the node agent ignores the status. */
+/** Heartbeat interval. It is well below the age at which the node agent ignores the status. */
 const REPEAT_MS = 2000;
 
 export interface LendingStatusWriterOptions {
   readonly clock: Clock;
   readonly log: Logger;
-  /** Returns the code of the error; undefined if it was written. */
+  /** Writes the status. Returns the error code, or undefined on success. */
   readonly write: (text: string) => string | undefined;
-  /** Written with each status; absent: no figures are written. */
+  /** Provides the statistics that are written with each status. If omitted, none are written. */
   readonly figures?: () => ActuatorFigures;
 }
 
-/** Reports to the node agent whether lending is safe: at once when that changes, and repeatedly, as a heartbeat. */
+/**
+ * Reports to the node agent whether lending is safe: immediately on a change, and periodically as a
+ * heartbeat.
+ */
 export class LendingStatusWriter {
   readonly #options: LendingStatusWriterOptions;
   #status: string | undefined;

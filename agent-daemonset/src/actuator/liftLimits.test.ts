@@ -18,7 +18,7 @@ function limitedNode(): FakeCgroupfs {
   return files;
 }
 
-test('names the Pods that keep their limit, and why', () => {
+test('reports the Pods whose limit could not be lifted, with the error code', () => {
   const files = limitedNode();
   files.isReadOnly = true;
   expect(liftLimits(files, PATHS, '/')).toEqual({ lifted: 0, kept: [{ pod: UID, code: 'EROFS' }] });
@@ -27,13 +27,13 @@ test('names the Pods that keep their limit, and why', () => {
   expect(files.quotaMillis(UID)).toBeUndefined();
 });
 
-test('a Pod that goes at that moment keeps nothing', () => {
+test('does not report a failure for a Pod that is deleted while its limit is being lifted', () => {
   const files = limitedNode();
   files.vanishing.add(UID);
   expect(liftLimits(files, PATHS, '/')).toEqual({ lifted: 0, kept: [] });
 });
 
-test('where there are no cgroups of Pods it says so', () => {
+test('returns undefined if there are no Pod cgroups', () => {
   const none = new MemoryHostFiles();
   const files: CgroupFiles = Object.assign(none, {
     write: () => undefined,

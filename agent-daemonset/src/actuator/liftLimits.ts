@@ -4,15 +4,15 @@ import { findCgroupLayout, listPodCgroups } from '../usage/cgroupLayout.ts';
 import { readLimit, writeLimit } from './cpuLimit.ts';
 
 export interface LiftedLimits {
-  /** Pods that have no limit of an actuator any more. */
+  /** Number of Pods whose limit was lifted. */
   readonly lifted: number;
-  /** Pods that keep theirs, with the code of the error. */
+  /** Pods whose limit could not be lifted, with the error code. */
   readonly kept: readonly { readonly pod: string; readonly code: string }[];
 }
 
 /**
- * Lifts every limit that an actuator has set on this node, also an earlier one; for the end of the process. Undefined if
- * there are no cgroups of Pods at this place.
+ * Lifts every limit that this or an earlier actuator has set on the node. Called when the process
+ * exits. Returns undefined if no Pod cgroups are found under `cgroupRoot`.
  */
 export function liftLimits(
   files: CgroupFiles,

@@ -4,11 +4,14 @@ import { waitingUsec } from './waitingUsec.ts';
 interface Reading {
   readonly usec: number;
   readonly atMs: number;
-  /** For how many tasks that wait all the time it counts the time in full. */
+  /** How fast `usec` grows, relative to elapsed time, when one task waits continuously. */
   readonly tasks: number;
 }
 
-/** Whether any task of the machine waits for a CPU: two files instead of those of each Pod. */
+/**
+ * Detects whether any task on the machine waits for a CPU. Reads at most two files, instead of
+ * files for every Pod.
+ */
 export class MachineWaits {
   readonly #files: HostFiles;
   readonly #proc: string;
@@ -21,7 +24,10 @@ export class MachineWaits {
     this.#waitPermille = waitPermille;
   }
 
-  /** True also if the kernel does not say. Compares with the last call. */
+  /**
+   * Whether any task has waited since the previous call. Also true if the kernel does not report
+   * waits.
+   */
   isAnyWaiting(cpus: number, atMs: number): boolean {
     const before = this.#before;
     const now = this.#read(cpus, atMs);
@@ -40,7 +46,10 @@ export class MachineWaits {
   }
 }
 
-/** Time in which tasks of all CPUs waited. Source: Linux `Documentation/scheduler/sched-stats.rst`, 8th field of a CPU. */
+/**
+ * Returns the total time that tasks waited, summed over all CPUs.
+ * Source: Linux `Documentation/scheduler/sched-stats.rst`, 8th field of a CPU.
+ */
 function runDelayUsec(schedstat: string): number | undefined {
   const cpus = [...schedstat.matchAll(/^cpu[0-9]+ (?:[0-9]+ ){7}([0-9]+)/gm)];
   return cpus.length === 0

@@ -16,14 +16,15 @@ import {
   v2Files,
 } from '../../../test/support/agent/cgroupTrees.ts';
 
-// The program as the chart starts it. The cgroups are files in a folder, the operator is a small server.
+// Runs the program the way the chart starts it. The cgroups are plain files in a directory, and the
+// operator is a small fake server.
 
 const MAIN = join(import.meta.dirname, 'main.ts');
 const PATIENCE = { timeoutMs: 120_000, pollMs: 20 };
 const CGROUPS = '/sys/fs/cgroup';
 
 function cgroupOf(uid: string): string {
-  const pod = somePods().find((one) => one.uid === uid);
+  const pod = somePods().find((candidate) => candidate.uid === uid);
   if (pod === undefined) throw new Error(`no Pod ${uid}`);
   return `${CGROUPS}${podPath(pod, 'systemd')}`;
 }
@@ -85,7 +86,9 @@ function start(...more: readonly string[]) {
   return { child, ended: once(child, 'exit'), output: () => output };
 }
 
-/** The owner waits for the CPU that the borrower burns, until the returned function is called. */
+/**
+ * Simulates an owner waiting for CPU that the borrower uses, until the returned function is called.
+ */
 function letOwnerWait(): () => void {
   const fromMs = performance.now();
   const timer = setInterval(() => {
@@ -100,7 +103,7 @@ function letOwnerWait(): () => void {
   return () => clearInterval(timer);
 }
 
-test('limits the borrower while its owner waits; a successor lifts what a killed one left', async () => {
+test('limits the borrower while an owner waits, and a new process lifts the limits that a killed process left', async () => {
   const first = start();
   const stopWaiting = letOwnerWait();
   const isLimited = (): true | undefined => /^[0-9]+ 99991/.test(read(LIMIT)) || undefined;
@@ -124,7 +127,7 @@ test('limits the borrower while its owner waits; a successor lifts what a killed
   expect(read('lending')).toMatch(/^stopped /);
 });
 
-test('--lift-limits lifts them without an operator, or says why it cannot', async () => {
+test('--lift-limits lifts the limits without an operator, or reports why it cannot', async () => {
   write({ [LIMIT]: '8000 99991\n' });
   const lifted = start('--lift-limits', 'true');
   expect(await lifted.ended).toEqual([0, null]);

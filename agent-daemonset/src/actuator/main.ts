@@ -40,7 +40,7 @@ async function main(args: readonly string[]): Promise<number> {
   return 0;
 }
 
-/** For a node that keeps limits although its actuator was removed. */
+/** Lifts the limits that remain on a node after its actuator was removed. */
 function liftOnly({ paths, cgroupRoot }: ActuatorFlags): number {
   const result = liftLimits(createNodeCgroupFiles(createNodeHostFiles()), paths, cgroupRoot);
   if (result === undefined) {
@@ -52,7 +52,7 @@ function liftOnly({ paths, cgroupRoot }: ActuatorFlags): number {
   process.stdout.write(`lifted the limits of ${result.lifted} Pods\n`);
   for (const { pod, code } of result.kept)
     process.stderr.write(
-      `mezzo-actuator: Pod ${pod} keeps its limit (${code}); run as root, with the cgroups of Pods mounted writable\n`,
+      `mezzo-actuator: cannot lift the limit of Pod ${pod} (${code}); run as root, with the cgroups of Pods mounted writable\n`,
     );
   return result.kept.length === 0 ? 0 : 1;
 }
@@ -66,11 +66,11 @@ async function run(flags: ActuatorFlags): Promise<void> {
   const stop = new AbortController();
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.once(signal, () => stop.abort());
   const actuator = new Actuator({ files, clock, log, paths, cgroupRoot, config });
-  const known = new BorrowerFile({
+  const borrowerFile = new BorrowerFile({
     read: () => (lendingFile === undefined ? undefined : files.readText(`${lendingFile}.pods`)),
     write: (text) => void (lendingFile && replaceFile(`${lendingFile}.pods`, text)),
   });
-  actuator.recall(known.load());
+  actuator.recall(borrowerFile.load());
   const sender = new HttpReportSender<LendingReport>({
     ...operator,
     url: new URL(LENDING_REPORT_PATH, operator.url).href,
@@ -83,7 +83,7 @@ async function run(flags: ActuatorFlags): Promise<void> {
     backoff: new Backoff(clock, createSeededRng(`${node} ${clock.nowMs()}`)),
     learn: (borrowers) => {
       actuator.learn(borrowers);
-      known.save(borrowers);
+      borrowerFile.save(borrowers);
     },
   });
   const status = new LendingStatusWriter({
@@ -104,7 +104,8 @@ async function run(flags: ActuatorFlags): Promise<void> {
       },
       lift: () => {
         const { kept = [] } = liftLimits(files, paths, cgroupRoot) ?? {};
-        if (kept.length > 0) log.error('CPU limits stay on Pods; see --lift-limits', { kept });
+        if (kept.length > 0)
+          log.error('failed to lift the CPU limits of some Pods; see --lift-limits', { kept });
       },
     },
     stop.signal,

@@ -5,17 +5,20 @@ export interface Owner {
   readonly uid: string;
   readonly requestMillis: number;
   readonly usedMillis: number;
-  /** Undefined at the first reading, and while its own limit throttles the Pod. */
+  /**
+   * Share of the time that the Pod waited for a CPU. Undefined at the first reading, and while the
+   * Pod is throttled by its own limit.
+   */
   readonly waitPermille: number | undefined;
 }
 
-/** Use and waiting between two readings. */
+/** CPU usage and wait times between two readings. */
 export interface Interval {
   readonly owners: readonly Owner[];
   readonly borrowedMillis: number;
 }
 
-/** Undefined if the readings are too close together for a result. */
+/** Computes the interval between two readings. Returns undefined if they are too close together. */
 export function measure(
   before: NodeReading | undefined,
   after: NodeReading,

@@ -4,7 +4,10 @@ import { DEFAULT_ACTUATOR_CONFIG, type MemoryMark } from './types.ts';
 
 const MIB = 2 ** 20;
 
-/** Whether it is short at any of the readings, four a second, of a node with 8 GiB. */
+/**
+ * Whether memory counts as low at any of the readings, taken four times a second on a node with 8
+ * GiB.
+ */
 function isEverShort(availableMib: readonly number[]): boolean {
   let mark: MemoryMark | undefined;
   return availableMib.some((mib, index) => {
@@ -19,7 +22,7 @@ function isEverShort(availableMib: readonly number[]): boolean {
   });
 }
 
-/** Falls by so much a reading. */
+/** Returns a series of readings that starts at `from` and decreases by `by` each time. */
 const falling = (from: number, by: number, readings: number): readonly number[] =>
   Array.from({ length: readings }, (_, index) => from - by * index);
 

@@ -12,19 +12,27 @@ import { ThreadWaits } from './threadWaits.ts';
 import type { Borrowers, NodeReading, PodReading } from './types.ts';
 import { waitingUsec } from './waitingUsec.ts';
 
-/** How long owners are read after a task has waited: their waiting time is known from the second reading on. */
+/**
+ * How long to keep reading the owners after a task has waited. Measuring their wait time takes at
+ * least two readings.
+ */
 const WATCHED_MS = 2000;
-/** CPUs are added rarely, and the file that lists them is long. */
-const COUNTED_MS = 60_000;
+/**
+ * How long the CPU count is cached. CPUs are rarely added, and the file that lists them is long.
+ */
+const CPU_COUNT_CACHE_MS = 60_000;
 
-/** When a Pod last waited. */
-interface Watched {
+/** A Pod's latest wait counter, and when the Pod last waited. */
+interface WaitRecord {
   readonly waitUsec: number | undefined;
   readonly atMs: number;
   readonly waitedMs: number;
 }
 
-/** Reads what the next decision needs. Skips the owners while no borrower can take CPU from them. */
+/**
+ * Reads the node counters for the next decision. Skips the owners while no borrower can take CPU
+ * from them.
+ */
 export class NodeReader {
   readonly #files: HostFiles;
   readonly #paths: HostPaths;
@@ -34,9 +42,9 @@ export class NodeReader {
   readonly #countsOthers: boolean;
   #cpus = 0;
   #countedMs = -Infinity;
-  /** When a task last waited for a CPU, or the kernel did not report it. */
+  /** Last time that a task waited for a CPU, or that the kernel gave no information about waits. */
   #waitedMs = -Infinity;
-  #owners: ReadonlyMap<string, Watched> = new Map();
+  #owners: ReadonlyMap<string, WaitRecord> = new Map();
 
   constructor(files: HostFiles, paths: HostPaths, waitPermille: number) {
     this.#files = files;
@@ -53,7 +61,7 @@ export class NodeReader {
     borrowers: Borrowers,
     monotonicMs: number,
   ): NodeReading {
-    if (this.#cpus === 0 || monotonicMs - this.#countedMs > COUNTED_MS) {
+    if (this.#cpus === 0 || monotonicMs - this.#countedMs > CPU_COUNT_CACHE_MS) {
       this.#cpus = readNodeCounters(this.#files, this.#paths).cpus;
       this.#countedMs = monotonicMs;
     }
@@ -75,7 +83,10 @@ export class NodeReader {
     };
   }
 
-  /** Whether the kernel reports for each cgroup how long its tasks waited (PSI), also for tasks of other cgroups. */
+  /**
+   * Whether the kernel reports CPU wait time per cgroup (PSI), including waits caused by other
+   * cgroups.
+   */
   #hasPressure(layout: CgroupLayout): boolean {
     return (
       layout.kind === 'v2' &&
@@ -96,7 +107,9 @@ export class NodeReader {
     };
   }
 
-  /** Without those that have not waited for a while: on a busy node a few Pods wait, not all. */
+  /**
+   * Reads the owners that have waited recently. Even on a busy node, usually only a few Pods wait.
+   */
   #readOwners(
     layout: CgroupLayout,
     pods: readonly PodCgroup[],
@@ -107,23 +120,23 @@ export class NodeReader {
       pods.length === 0 || this.#hasPressure(layout)
         ? undefined
         : this.#threads.read(new Set(pods.map(({ uid }) => uid)), now.monotonicMs);
-    const watched = new Map<string, Watched>();
+    const watched = new Map<string, WaitRecord>();
     const found: PodReading[] = [];
     for (const pod of pods) {
       const waitUsec = byThread
         ? byThread.get(pod.uid)
         : waitingUsec(this.#files, `${root}${pod.path}/cpu.pressure`);
-      const one = this.#watch(pod.uid, waitUsec, now.monotonicMs);
-      watched.set(pod.uid, one);
-      if (now.monotonicMs - one.waitedMs <= WATCHED_MS)
+      const record = this.#watch(pod.uid, waitUsec, now.monotonicMs);
+      watched.set(pod.uid, record);
+      if (now.monotonicMs - record.waitedMs <= WATCHED_MS)
         found.push(this.#readOwner(layout, pod, waitUsec, now.capacityMillis));
     }
     this.#owners = watched;
     return found;
   }
 
-  /** A Pod that was not read before counts as waiting. */
-  #watch(uid: string, waitUsec: number | undefined, atMs: number): Watched {
+  /** Updates a Pod's wait record. A Pod that is read for the first time counts as waiting. */
+  #watch(uid: string, waitUsec: number | undefined, atMs: number): WaitRecord {
     const before = this.#owners.get(uid);
     const leastUsec = this.#waitPermille * (atMs - (before?.atMs ?? atMs));
     const hasWaited = (waitUsec ?? 0) - (before?.waitUsec ?? 0) >= leastUsec;
@@ -138,7 +151,7 @@ export class NodeReader {
     capacityMillis: number,
   ): PodReading {
     const { cpuUsageUsec, requestMillis } = readPodCpu(this.#files, layout, pod);
-    // On CPUs of its own it waits for its own tasks only.
+    // A Pod on pinned CPUs waits only for its own tasks, so its wait time is ignored.
     const share = { requestMillis, capacityMillis };
     const isAlone = pinnedCpus(this.#files, layout, pod, share) > 0;
     const root = layout.kind === 'v2' ? layout.root : layout.cpuSharesRoot;
@@ -155,7 +168,8 @@ export class NodeReader {
 }
 
 /**
- * Whether pressure of a cgroup includes tasks that wait for those of other cgroups, as of Linux 5.7.
+ * Whether a cgroup's CPU pressure includes waits caused by other cgroups. This is the case since
+ * Linux 5.7.
  * Source: Linux b05e75d61138.
  */
 function countsOthers(release = ''): boolean {
@@ -163,7 +177,10 @@ function countsOthers(release = ''): boolean {
   return major === undefined || Number(major) * 1000 + Number(minor) >= 5007;
 }
 
-/** The sum of the Pod's cgroup and those of its containers, which have limits and counters of their own. */
+/**
+ * Sums the throttled periods of the Pod's cgroup and of its containers, which have their own limits
+ * and counters.
+ */
 function timesThrottled(files: HostFiles, directory: string): number {
   return [directory, ...containersIn(files, directory)]
     .map((part) => parseFields(files.readText(`${part}/cpu.stat`) ?? '', ' '))

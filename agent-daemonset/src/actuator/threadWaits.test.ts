@@ -6,7 +6,10 @@ test.each([
   ['counts', '159337515 28620950 586\n', true],
   ['was told not to count', '0 0 0\n', false],
   ['cannot count', undefined, false],
-])('a kernel that %s', (_kernel, text, isKnown) => {
-  const files = new MemoryHostFiles(text === undefined ? {} : { '/proc/1/schedstat': text });
-  expect(new ThreadWaits(files, '/proc').isKnown()).toBe(isKnown);
-});
+])(
+  'detects whether thread wait times are available on a kernel that %s',
+  (_kernel, text, isKnown) => {
+    const files = new MemoryHostFiles(text === undefined ? {} : { '/proc/1/schedstat': text });
+    expect(new ThreadWaits(files, '/proc').isKnown()).toBe(isKnown);
+  },
+);

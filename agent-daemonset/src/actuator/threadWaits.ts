@@ -1,16 +1,21 @@
 import type { HostFiles } from '../ports/hostFiles.ts';
 
-/** A Pod's cgroup in `/proc/<pid>/cgroup`, as both drivers of the kubelet name it. */
+/** Matches a Pod's cgroup in `/proc/<pid>/cgroup`, for both cgroup drivers of the kubelet. */
 const POD = /[/-]pod([0-9a-f][0-9a-f_-]{7,63})(?:\.slice)?(?:\/|$)/m;
-/** How long the Pod of a thread is cached; short, as a new process starts outside the cgroup of its Pod. */
-const KNOWN_FOR_MS = 2000;
-/** After a longer pause, the next reading only starts the measurement again. */
+/**
+ * How long the mapping from process to Pod is cached. It is short because a new process starts
+ * outside its Pod's cgroup.
+ */
+const POD_CACHE_MS = 2000;
+/**
+ * Maximum time between two readings. After a longer pause, a reading only restarts the measurement.
+ */
 const MAX_PAUSE_MS = 1000;
 const MAX_THREADS = 10_000;
 
 /**
- * How long tasks of Pods waited for a CPU, from the run queue time of each thread: for kernels that do not report it by
- * cgroup. Reads one file per thread.
+ * Measures how long Pods waited for a CPU from the run queue time of each thread, for kernels that
+ * do not report it per cgroup. Reads one file per thread.
  */
 export class ThreadWaits {
   readonly #files: HostFiles;
@@ -26,15 +31,21 @@ export class ThreadWaits {
     this.#proc = proc;
   }
 
-  /** False where the kernel does not count it: the file is missing, or has zeros, although the first process has run. */
+  /**
+   * Whether the kernel records thread wait times. It does not if the schedstat file of process 1 is
+   * missing or contains zeros.
+   */
   isKnown(): boolean {
     return /^[1-9]/.test(this.#files.readText(`${this.#proc}/1/schedstat`) ?? '');
   }
 
-  /** By uid, the time in µs that the longest waiting thread waited; counts from the first reading. */
+  /**
+   * Returns each Pod's wait time in µs since the first reading, keyed by UID. Each reading adds the
+   * wait of the Pod's longest-waiting thread.
+   */
   read(uids: ReadonlySet<string>, nowMs: number): ReadonlyMap<string, number> {
-    const goesOn = nowMs - this.#readMs <= MAX_PAUSE_MS;
-    if (nowMs - this.#foundMs > KNOWN_FOR_MS) {
+    const isContinuous = nowMs - this.#readMs <= MAX_PAUSE_MS;
+    if (nowMs - this.#foundMs > POD_CACHE_MS) {
       this.#podOf = new Map();
       this.#foundMs = nowMs;
     }
@@ -47,7 +58,7 @@ export class ThreadWaits {
         if (threads.size >= MAX_THREADS) break;
         const usec = this.#waitOf(`${process}/task/${thread}`);
         threads.set(thread, usec);
-        const since = usec - (this.#threads.get(thread) ?? (goesOn ? 0 : usec));
+        const since = usec - (this.#threads.get(thread) ?? (isContinuous ? 0 : usec));
         waited.set(uid, Math.max(waited.get(uid) ?? 0, since));
       }
     }

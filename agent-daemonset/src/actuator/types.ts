@@ -6,13 +6,13 @@ export type CpuLimit =
   | { readonly kind: 'ours'; readonly millis: number }
   | { readonly kind: 'foreign' };
 
-/** Counters of one Pod, as the kernel has them; undefined where it has none. */
+/** Kernel counters of one Pod. A counter that the kernel does not provide is undefined. */
 export interface PodReading {
   readonly uid: string;
   readonly qos: QosClass;
   readonly requestMillis: number | undefined;
   readonly cpuUsec: number | undefined;
-  /** Time in which one of its tasks waited for a CPU. */
+  /** Time during which at least one of the Pod's tasks waited for a CPU. */
   readonly waitUsec: number | undefined;
   /** Periods in which the Pod or one of its containers was throttled by its own limit. */
   readonly timesThrottled: number;
@@ -21,15 +21,17 @@ export interface PodReading {
 }
 
 export interface NodeReading {
-  /** Never the wall clock, which may step. */
+  /** Time on the monotonic clock. The wall clock is not used because it can jump. */
   readonly monotonicMs: number;
   readonly capacityMillis: number;
-  /** Whether the kernel reports who waits for a CPU. */
+  /** Whether the kernel reports which Pods wait for a CPU. */
   readonly reportsWaiting: boolean;
   readonly memoryBytes: number | undefined;
-  /** What can still be allocated; page cache that can be dropped counts. */
+  /** Memory that can still be allocated, including reclaimable page cache. */
   readonly availableBytes: number | undefined;
-  /** Without the owners while there are no borrowers or no task waits. */
+  /**
+   * Readings of the Pods. Owners are omitted while there are no borrowers or no task is waiting.
+   */
   readonly pods: readonly PodReading[];
 }
 
@@ -40,7 +42,7 @@ export interface Borrower {
 
 export type Borrowers = ReadonlyMap<string, Borrower>;
 
-/** Asks the operator to evict one revocable Pod of this node; it chooses which. */
+/** Asks the operator to evict one revocable Pod on this node. The operator chooses the Pod. */
 export type EvictionRequest =
   | { readonly kind: 'cpu'; readonly ownerUid: string | undefined; readonly wantedMillis: number }
   | { readonly kind: 'memory'; readonly availableBytes: number };
@@ -54,14 +56,14 @@ export interface MemoryMark {
 export interface ActuatorState {
   readonly before: NodeReading | undefined;
   readonly memory: MemoryMark | undefined;
-  /** When memory was last short. */
+  /** When memory was last low. */
   readonly memoryShortMs: number | undefined;
   /** CPU that all revocable Pods may use together; undefined while they are not limited. */
   readonly budgetMillis: number | undefined;
   /** When the borrowers last used CPU. */
   readonly borrowedMs: number | undefined;
   readonly calmSinceMs: number;
-  /** Since when the budget has been near its minimum. */
+  /** Time since which the budget has been near its minimum. */
   readonly lowSinceMs: number | undefined;
   readonly askedMs: number | undefined;
 }
@@ -80,15 +82,24 @@ export const INITIAL_ACTUATOR_STATE: ActuatorState = {
 export interface ActuatorConfig {
   /** An owner whose tasks wait longer than this share of the time gets CPU back from the borrowers. */
   readonly waitPermille: number;
-  /** Time without waiting owners before each step of growth, which doubles the budget. */
+  /** How long no owner may wait before the budget is doubled. */
   readonly calmMs: number;
-  /** Time at a low budget after which a Pod is evicted: for an owner that lacks requested CPU, and for any other. */
+  /**
+   * How long the budget may stay low before a Pod is evicted: `owedMs` if an owner gets less CPU
+   * than it requested, otherwise `longestMs`.
+   */
   readonly owedMs: number;
   readonly longestMs: number;
-  /** Time between two requests for an eviction, and if memory is short: its Pod has two seconds to end. */
+  /**
+   * Minimum time between eviction requests: `askAgainMs` normally, and `askForMemoryMs` while
+   * memory is low, when an evicted Pod has two seconds to stop.
+   */
   readonly askAgainMs: number;
   readonly askForMemoryMs: number;
-  /** Available memory below which a Pod is evicted at once, or if it would be used up within `aheadMs`. */
+  /**
+   * Thresholds for available memory. Below `leastMemoryPercent` a Pod is evicted immediately. Below
+   * `lowMemoryPercent` a Pod is evicted if memory would run out within `aheadMs`.
+   */
   readonly leastMemoryPercent: number;
   readonly lowMemoryPercent: number;
   readonly aheadMs: number;

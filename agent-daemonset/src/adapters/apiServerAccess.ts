@@ -18,7 +18,10 @@ export interface ApiServerAccess {
 
 const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 
-/** Reads the files of the Pod's ServiceAccount, or a kubeconfig. Both change while the process runs. */
+/**
+ * Reads credentials from the Pod's ServiceAccount files or from a kubeconfig. Both can change while
+ * the process runs.
+ */
 export async function readAccess(
   kubeconfig: string | undefined,
   env: NodeJS.ProcessEnv = process.env,
@@ -34,35 +37,40 @@ export async function readAccess(
   };
 }
 
-interface Named {
+interface NamedEntry {
   readonly name?: string;
 }
 type Fields = { readonly [field: string]: unknown };
 
 interface Kubeconfig {
   readonly 'current-context'?: string;
-  readonly contexts?: readonly (Named & { readonly context?: Fields })[];
-  readonly clusters?: readonly (Named & { readonly cluster?: Fields })[];
-  readonly users?: readonly (Named & { readonly user?: Fields })[];
+  readonly contexts?: readonly (NamedEntry & { readonly context?: Fields })[];
+  readonly clusters?: readonly (NamedEntry & { readonly cluster?: Fields })[];
+  readonly users?: readonly (NamedEntry & { readonly user?: Fields })[];
 }
 
 /** Source: Kubernetes `client-go/tools/clientcmd/api/v1`. */
 async function fromKubeconfig(path: string): Promise<ApiServerAccess> {
-  // Not needed in a Pod.
+  // Imported lazily, because an agent that runs in a Pod does not need it.
   const { load } = await import('js-yaml');
   const config = (load(await readFile(path, 'utf8')) ?? {}) as Kubeconfig;
-  const called = <T extends Named>(items: readonly T[] | undefined, name: unknown): T | undefined =>
-    items?.find((item) => item.name === name);
-  const context = called(config.contexts, config['current-context'])?.context;
-  const cluster = called(config.clusters, context?.['cluster'])?.cluster;
-  const user = called(config.users, context?.['user'])?.user ?? {};
+  const findByName = <T extends NamedEntry>(
+    items: readonly T[] | undefined,
+    name: unknown,
+  ): T | undefined => items?.find((item) => item.name === name);
+  const context = findByName(config.contexts, config['current-context'])?.context;
+  const cluster = findByName(config.clusters, context?.['cluster'])?.cluster;
+  const user = findByName(config.users, context?.['user'])?.user ?? {};
   const server = textIn(cluster, 'server');
   if (cluster === undefined || server === undefined) {
     throw new Error(
       `${path}: the current context "${config['current-context'] ?? ''}" names no cluster with a server`,
     );
   }
-  /** The content of `name-data`, or of the file that `name` is the path of. */
+  /**
+   * Returns the decoded `<name>-data` field, or else the content of the file at the path in the
+   * `<name>` field.
+   */
   const content = async (fields: Fields, name: string): Promise<string | undefined> => {
     const data = textIn(fields, `${name}-data`);
     if (data !== undefined) return Buffer.from(data, 'base64').toString('utf8');

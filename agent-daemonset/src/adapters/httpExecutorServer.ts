@@ -34,10 +34,10 @@ import type {
 
 export interface ExecutorServerOptions {
   readonly host: string;
-  /** 0 lets the system choose. */
+  /** Port to listen on; 0 picks a free port. */
   readonly port: number;
   readonly relay: Pick<ExecutorRelay, 'handle'>;
-  /** Handles requests that are not calls of executors; absent: they get 404. */
+  /** Handles requests that are not executor calls. If omitted, such requests get 404. */
   readonly reads?: RequestListener;
   readonly clock: Clock;
   readonly log: Logger;
@@ -48,7 +48,8 @@ const PATHS: ReadonlySet<string> = new Set(['/api/v1/executor', '/slave(1)/api/v
 const MAX_BODY_BYTES = 1024 * 1024;
 const MAX_CONNECTIONS = 2_000;
 /**
- * The most buffered data for an executor that does not read. Beyond it the stream is closed, and the executor reconnects.
+ * Maximum data buffered for an executor that is not reading. Above this limit the stream is closed,
+ * and the executor reconnects.
  */
 const MAX_UNREAD_BYTES = 4 * 1024 * 1024;
 /** Source: Mesos `src/slave/constants.hpp`, `DEFAULT_EXECUTOR_HEARTBEAT_INTERVAL`. */
@@ -65,7 +66,7 @@ export async function startExecutorServer(
     },
     (request, response) => {
       answer(options, request, response).catch((error: unknown) => {
-        options.log.error('executor call failed by a bug', { error });
+        options.log.error('executor call failed with an internal error', { error });
         send(response, 500, 'Internal error');
       });
     },
@@ -190,14 +191,17 @@ function streamOf(response: ServerResponse, type: WireType, log: Logger): Execut
   };
 }
 
-/** One invalid event must not end the agent's stream, which all executors share. */
+/**
+ * Encodes an event, or logs the error and returns undefined. An invalid event must not end the
+ * agent's stream to the operator, which all executors share.
+ */
 function recordOf(event: RelayEvent, type: WireType, log: Logger): Buffer | undefined {
   try {
     return type === JSON_TYPE
       ? Buffer.from(encodeJsonRecord(event), 'latin1')
       : frameRecord(EXECUTOR_EVENT_CODEC.toProto(event));
   } catch (error) {
-    log.error('event for an executor not written', { type: event.type, error });
+    log.error('failed to encode an event for an executor', { type: event.type, error });
     return undefined;
   }
 }

@@ -68,7 +68,7 @@ test('applies a status and returns the object without its managed fields', async
   });
 });
 
-test('a refusal says what it means and when to try again', async () => {
+test('maps failures to error codes, and passes on the Retry-After delay', async () => {
   await configure({});
   answer = { status: 429, body: { message: 'slow' }, headers: { 'retry-after': '7' } };
   const error = await apply().catch((reason: unknown) => reason);
@@ -81,7 +81,7 @@ test('a refusal says what it means and when to try again', async () => {
   server = createServer().listen(0, '127.0.0.1');
 });
 
-test('a rotated token is read within a minute, and at once after a 401', async () => {
+test('rereads a rotated token within a minute, and immediately after a 401', async () => {
   const tokenFile = 'token';
   await writeFile(join(folder, tokenFile), 'first\n');
   await configure({ tokenFile });
@@ -97,7 +97,7 @@ test('a rotated token is read within a minute, and at once after a 401', async (
   ]);
 });
 
-test('a plug-in may provide the token', async () => {
+test('gets the token from an exec credential plugin', async () => {
   const plugin = join(folder, 'plugin');
   const script = `#!/bin/sh\necho '{"status":{"token":"of '"$WHO"'"}}'\n`;
   await writeFile(plugin, script);
@@ -106,7 +106,7 @@ test('a plug-in may provide the token', async () => {
   expect((await readAccess(kubeconfig)).headers).toEqual({ authorization: 'Bearer of me' });
 });
 
-test('a kubeconfig without a cluster is refused in words', async () => {
+test('rejects a kubeconfig without a cluster with a clear error', async () => {
   await writeFile(kubeconfig, 'current-context: gone\n');
   await expect(readAccess(kubeconfig)).rejects.toThrow(/context "gone" names no cluster/);
 });

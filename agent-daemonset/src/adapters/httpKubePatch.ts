@@ -16,13 +16,13 @@ import {
 import { type ApiServerAccess, readAccess } from './apiServerAccess.ts';
 
 export interface HttpKubePatchOptions {
-  /** Absent: the ServiceAccount of the Pod. */
+  /** Path of a kubeconfig. If undefined, the Pod's ServiceAccount is used. */
   readonly kubeconfig: string | undefined;
   readonly clock: Clock;
 }
 
 /** How long credentials are used before their files are read again. */
-const FRESH_MS = 60_000;
+const CREDENTIALS_CACHE_MS = 60_000;
 const CONNECT_MS = 10_000;
 const MAX_REPLY_BYTES = 4 * 1024 * 1024;
 
@@ -32,7 +32,7 @@ const CONTENT_TYPES = {
   apply: 'application/apply-patch+yaml',
 } as const satisfies Record<PatchType, string>;
 
-interface Held {
+interface CachedConnection {
   readonly access: ApiServerAccess;
   readonly tls: string;
   readonly http: HttpConnection;
@@ -40,12 +40,12 @@ interface Held {
 }
 
 /**
- * The one call to the API server that the agent makes, over one persistent connection. The operator's transport would take
- * a third of the agent's memory.
+ * Sends PATCH requests, the agent's only kind of API server call, over one persistent connection.
+ * The operator's transport is not used because it would take a third of the agent's memory.
  */
 export class HttpKubePatch implements Pick<KubeApi, 'patch'> {
   readonly #options: HttpKubePatchOptions;
-  #held: Held | undefined;
+  #held: CachedConnection | undefined;
 
   constructor(options: HttpKubePatchOptions) {
     this.#options = options;
@@ -96,11 +96,11 @@ export class HttpKubePatch implements Pick<KubeApi, 'patch'> {
     this.#held = undefined;
   }
 
-  async #connection(): Promise<Held> {
+  async #connection(): Promise<CachedConnection> {
     const { clock, kubeconfig } = this.#options;
     const readMs = clock.monotonicMs();
     const held = this.#held;
-    if (held !== undefined && readMs - held.readMs < FRESH_MS) return held;
+    if (held !== undefined && readMs - held.readMs < CREDENTIALS_CACHE_MS) return held;
     const access = await readAccess(kubeconfig);
     const tls = JSON.stringify(access.tls);
     const http =

@@ -10,7 +10,7 @@ import type { NodeViews } from '../ports/nodeViews.ts';
 
 export interface HttpNodeViewsOptions {
   readonly node: string;
-  /** Any address of the operator; the path is replaced. */
+  /** Any URL of the operator. Its path is ignored. */
   readonly operatorUrl: string;
   readonly tokenFile: string | undefined;
   readonly caFile: string | undefined;
@@ -20,11 +20,11 @@ export interface HttpNodeViewsOptions {
 
 const TIMEOUT_MS = 5_000;
 const MAX_REPLY_BYTES = 8 * 1024 * 1024;
-/** How long answers are cached, by digest of the credentials. */
-const KEPT_MS = 3_000;
-const MAX_KEPT = 1_000;
+/** How long responses are cached. The cache key is a hash of the credentials. */
+const CACHE_TTL_MS = 3_000;
+const MAX_CACHE_ENTRIES = 1_000;
 
-interface Kept {
+interface CacheEntry {
   readonly reply: Promise<AgentViewReply>;
   readonly untilMs: number;
 }
@@ -32,7 +32,7 @@ interface Kept {
 /** Asks the operator over one persistent connection. Follows a standby's redirect to the leader once. */
 export class HttpNodeViews implements NodeViews {
   readonly #options: HttpNodeViewsOptions;
-  readonly #kept = new BoundedMap<string, Kept>(MAX_KEPT);
+  readonly #kept = new BoundedMap<string, CacheEntry>(MAX_CACHE_ENTRIES);
   readonly #connection: OperatorConnection;
 
   constructor(options: HttpNodeViewsOptions) {
@@ -53,7 +53,7 @@ export class HttpNodeViews implements NodeViews {
     const kept = this.#kept.get(key);
     if (kept !== undefined && kept.untilMs > nowMs) return kept.reply;
     const reply = this.#ask(authorization);
-    this.#kept.set(key, { reply, untilMs: nowMs + KEPT_MS });
+    this.#kept.set(key, { reply, untilMs: nowMs + CACHE_TTL_MS });
     return reply;
   }
 

@@ -11,8 +11,9 @@ import { AGENT_ACCOUNT, ApiHarness, until as within } from '../../../test/suppor
 import { HttpOperatorLink } from './httpOperatorLink.ts';
 
 /**
- * The link against the operator's own app over TLS, as the chart installs it: `localhost` stands for the operator's
- * Service, whose name is in the certificate, 127.0.0.1 for the Pods a standby names.
+ * Tests the link against the operator's real app over TLS, as the chart installs it. `localhost`
+ * represents the operator's Service, whose name is in the certificate, and 127.0.0.1 the Pod that a
+ * standby redirects to.
  */
 
 const authority = createAuthority('operators');
@@ -28,7 +29,7 @@ const CALL: RelayedCall = {
   },
 };
 
-/** Only for a hanging test: two servers with TLS are slow on a busy machine. */
+/** A generous timeout that only catches hung tests: two TLS servers are slow on a busy machine. */
 const PATIENCE_MS = 30_000;
 const until = (what: string, condition: () => boolean): Promise<void> =>
   within(what, condition, PATIENCE_MS);
@@ -90,7 +91,7 @@ function linkTo(service: string, silenceMs?: number): HttpOperatorLink {
   return link;
 }
 
-/** A stream of the link; `opened` after the first message of the operator. */
+/** Opens a stream on the link. `opened` becomes true after the operator's first message. */
 function open(link: HttpOperatorLink, hello = HELLO): { opened: boolean; ended?: string } {
   const seen: { opened: boolean; ended?: string } = { opened: false };
   const onCommand = (): void => {
@@ -106,8 +107,8 @@ function open(link: HttpOperatorLink, hello = HELLO): { opened: boolean; ended?:
 const isServed = async (link: HttpOperatorLink): Promise<boolean> =>
   (await link.call(CALL))?.message === 'Framework cannot be found';
 
-describe('the agent and its operator', () => {
-  test('a standby names the leader, which takes the stream and the calls', async () => {
+describe('the link from the agent to the operator', () => {
+  test("follows a standby's redirect and sends the stream and calls to the leader", async () => {
     const link = linkTo(serviceOf(second));
     const stream = open(link);
     await until('the stream', () => stream.opened);
@@ -116,7 +117,7 @@ describe('the agent and its operator', () => {
     expect(stream.ended).toBeUndefined();
   });
 
-  test("an agent is refused for another's node", async () => {
+  test('is rejected when the agent acts for a different node', async () => {
     const link = linkTo(serviceOf(second));
     const stream = open(link, { ...HELLO, node: 'node-2' });
     await until('the refusal', () => stream.ended !== undefined);
@@ -128,7 +129,7 @@ describe('the agent and its operator', () => {
     expect(faults).toEqual([expect.stringMatching(/403: .*on node 'node-2'/)]);
   });
 
-  test('a token that was renewed goes with the next call, and costs no stream', async () => {
+  test('uses a renewed token for the next call without closing the stream', async () => {
     const link = linkTo(serviceOf(first));
     const stream = open(link);
     await until('the stream', () => stream.opened);
@@ -140,7 +141,7 @@ describe('the agent and its operator', () => {
     expect(stream.ended).toBeUndefined();
   });
 
-  test('after the death of the leader it finds the next one', async () => {
+  test('finds the new leader after the old leader dies', async () => {
     const link = linkTo(serviceOf(second));
     const stream = open(link);
     await until('the stream', () => stream.opened);
@@ -154,7 +155,7 @@ describe('the agent and its operator', () => {
     expect(await isServed(link)).toBe(true);
   });
 
-  test('a leader that says nothing any more, as one whose node died, is given up', async () => {
+  test('closes the stream when the leader goes silent, as after a node failure', async () => {
     const silent = createServer((_request, response) => response.writeHead(200).write('{}\n'));
     await new Promise<void>((resolve) => silent.listen(0, '127.0.0.1', resolve));
     const { port } = silent.address() as AddressInfo;
@@ -166,7 +167,7 @@ describe('the agent and its operator', () => {
     silent.close();
   });
 
-  test('an operator with a certificate of a new authority is trusted once the file has it', async () => {
+  test('trusts a certificate from a new CA once that CA is added to the CA file', async () => {
     const link = linkTo(serviceOf(first));
     const stream = open(link);
     await until('the stream', () => stream.opened);

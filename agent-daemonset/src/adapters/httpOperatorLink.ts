@@ -14,20 +14,26 @@ import {
 import type { OperatorLink } from '../ports/operatorLink.ts';
 
 export interface HttpOperatorLinkOptions {
-  /** Any address of the operator; the path is replaced. */
+  /** Any URL of the operator. Its path is ignored. */
   readonly operatorUrl: string;
   readonly tokenFile: string | undefined;
   readonly caFile: string | undefined;
-  /** Logs failures of calls that are not repeated. */
+  /** Called to log a failed call. The link does not retry calls. */
   readonly onFault: (error: unknown) => void;
   /** How long the stream may be silent before it counts as dead. */
   readonly silenceMs?: number;
 }
 
 const TIMEOUT_MS = 10_000;
-/** Short, since a dead node never answers, and standbys redirect to it until its lease expires. */
+/**
+ * The connect timeout is short because a dead node never responds, and standbys redirect to it
+ * until its lease expires.
+ */
 const CONNECT_MS = 3_000;
-/** Less than the 15 s after which another operator may lead, so that the agent is ready to connect to it. */
+/**
+ * Idle timeout of the stream. It is below the 15 s after which another operator may become leader,
+ * so the agent is ready to reconnect by then.
+ */
 const SILENCE_MS = 2.5 * RELAY_PING_MS;
 const MAX_REPLY_BYTES = 8 * 1024 * 1024;
 const MAX_LINE_BYTES = 4 * 1024 * 1024;

@@ -109,16 +109,19 @@ describe('HttpReportSender', () => {
     { status: 500, headers: {}, retryAfterMs: undefined },
     { status: 429, headers: { 'retry-after': '7' }, retryAfterMs: 7000 },
     { status: 429, headers: { 'retry-after': 'soon' }, retryAfterMs: undefined },
-  ])('answer $status is a failure that says so', async ({ status, headers, retryAfterMs }) => {
-    leader.answer = (response) => response.writeHead(status, headers).end('no');
-    expect(await senderTo(leader.url).send(REPORT)).toEqual({
-      kind: 'failed',
-      reason: `the operator answered ${status}`,
-      retryAfterMs,
-    });
-  });
+  ])(
+    'reports HTTP status $status as a failure with that status',
+    async ({ status, headers, retryAfterMs }) => {
+      leader.answer = (response) => response.writeHead(status, headers).end('no');
+      expect(await senderTo(leader.url).send(REPORT)).toEqual({
+        kind: 'failed',
+        reason: `the operator answered ${status}`,
+        retryAfterMs,
+      });
+    },
+  );
 
-  test('nobody there, no token file: failures, never exceptions', async () => {
+  test('returns a failure instead of throwing if the server is down or the token file is missing', async () => {
     const { url } = leader;
     await leader.stop();
     expect(await senderTo(url).send(REPORT)).toMatchObject({ kind: 'failed' });
@@ -129,7 +132,7 @@ describe('HttpReportSender', () => {
     expect(standby.received).toEqual([]);
   });
 
-  test('a standby sends on to the leader, which is remembered', async () => {
+  test("follows a standby's redirect and caches the leader's address", async () => {
     standby.answer = redirectTo(leader.url);
     const sender = senderTo(standby.url);
     expect(await sender.send(REPORT)).toEqual({ kind: 'accepted', answer: '' });
@@ -138,7 +141,7 @@ describe('HttpReportSender', () => {
     expect(leader.received).toHaveLength(2);
   });
 
-  test('a leader that fails is forgotten: the next report asks the address of the flag', async () => {
+  test('falls back to the configured URL after the cached leader fails', async () => {
     standby.answer = redirectTo(leader.url);
     const sender = senderTo(standby.url);
     await sender.send(REPORT);
@@ -149,7 +152,7 @@ describe('HttpReportSender', () => {
     expect(standby.received).toHaveLength(2);
   });
 
-  test('two redirects in a row are no leader', async () => {
+  test('fails after two redirects in a row', async () => {
     standby.answer = redirectTo(leader.url);
     leader.answer = redirectTo(standby.url, 308);
     expect(await senderTo(standby.url).send(REPORT)).toMatchObject({
@@ -158,12 +161,12 @@ describe('HttpReportSender', () => {
     });
   });
 
-  test('a redirect elsewhere than http is refused', async () => {
+  test('rejects a redirect to a URL that is not HTTP', async () => {
     standby.answer = redirectTo('file:///etc/passwd');
     expect(await senderTo(standby.url).send(REPORT)).toMatchObject({ kind: 'failed' });
   });
 
-  test('a receiver that never answers is given up', async () => {
+  test('times out if the server never responds', async () => {
     leader.answer = () => undefined;
     const startMs = performance.now();
     const sender = senderTo(leader.url, undefined, 100);
@@ -171,7 +174,7 @@ describe('HttpReportSender', () => {
       kind: 'failed',
       reason: expect.stringContaining('timeout'),
     });
-    // By the configured limit, not by the default of five seconds.
+    // The configured timeout applied, not the default of five seconds.
     expect(performance.now() - startMs).toBeLessThan(4_500);
   });
 });

@@ -6,11 +6,11 @@ import type { ReportSender, SendOutcome } from '../ports/reportSender.ts';
 
 export interface HttpReportSenderOptions {
   readonly url: string;
-  /** The ServiceAccount token; no file, no header. */
+  /** File with the ServiceAccount token. If undefined, no Authorization header is sent. */
   readonly tokenFile: string | undefined;
-  /** CA certificate (PEM) of the operator; the system's CAs without it. */
+  /** File with the operator's CA certificate (PEM). If undefined, the system CAs are used. */
   readonly caFile: string | undefined;
-  /** The deadline of each request; a redirect has its own. */
+  /** Timeout of each request. A redirected request gets a new timeout. */
   readonly timeoutMs?: number;
 }
 
@@ -20,8 +20,9 @@ const ANSWER_BYTES = 256 * 1024;
 type Attempt = SendOutcome | { readonly kind: 'redirected'; readonly url: URL };
 
 /**
- * Posts reports over one persistent connection. Follows a standby's redirect to the leader once and caches it until it
- * fails, but never from https to http, since requests contain the token.
+ * Posts reports over one persistent connection. Follows a standby's redirect once, and caches the
+ * leader's address until a request fails. Never follows a redirect from https to http, because
+ * requests contain the token.
  */
 export class HttpReportSender<Report extends object = AgentReport> implements ReportSender<Report> {
   readonly #url: URL;

@@ -4,11 +4,11 @@ export const LOG_LEVELS = ['debug', 'info', 'warn', 'error'] as const;
 export type LogLevel = (typeof LOG_LEVELS)[number];
 
 /** Writes JSON lines to the standard output, like the operator. */
-export function createJsonLogger(least: LogLevel, bound: LogFields = {}): Logger {
+export function createJsonLogger(minLevel: LogLevel, bound: LogFields = {}): Logger {
   const at =
     (level: LogLevel) =>
     (message: string, fields?: LogFields): void => {
-      if (LOG_LEVELS.indexOf(level) < LOG_LEVELS.indexOf(least)) return;
+      if (LOG_LEVELS.indexOf(level) < LOG_LEVELS.indexOf(minLevel)) return;
       const time = new Date().toISOString();
       const line = { level, time, ...bound, ...withError(fields), msg: message };
       process.stdout.write(`${JSON.stringify(line)}\n`);
@@ -18,11 +18,14 @@ export function createJsonLogger(least: LogLevel, bound: LogFields = {}): Logger
     info: at('info'),
     warn: at('warn'),
     error: at('error'),
-    child: (fields) => createJsonLogger(least, { ...bound, ...withError(fields) }),
+    child: (fields) => createJsonLogger(minLevel, { ...bound, ...withError(fields) }),
   };
 }
 
-/** Logs only the message of an error: the next interval usually repairs it, so the stack is noise. */
+/**
+ * Reduces an error to its message. Errors usually go away by the next interval, so stack traces
+ * would be noise.
+ */
 function withError(fields: LogFields = {}): LogFields {
   const { error, ...rest } = fields;
   return error === undefined

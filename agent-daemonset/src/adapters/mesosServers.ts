@@ -12,14 +12,14 @@ import { HttpNodeViews } from './httpNodeViews.ts';
 import { HttpOperatorLink } from './httpOperatorLink.ts';
 import { createNodeTaskFiles } from './nodeTaskFiles.ts';
 
-interface Listening {
+interface RunningServer {
   readonly port: number;
   close(): Promise<void>;
 }
 
 export interface MesosServers {
-  readonly mesos: Listening | undefined;
-  readonly executors: Listening | undefined;
+  readonly mesos: RunningServer | undefined;
+  readonly executors: RunningServer | undefined;
   close(): Promise<void>;
 }
 
@@ -46,7 +46,10 @@ export async function startMesosServers(
 
 type Reads = MesosReadsOptions & { readonly views: HttpNodeViews };
 
-/** The API for old clients; undefined without an operator, which decides what they may see. */
+/**
+ * Builds the options of the API for legacy Mesos clients. Returns undefined without an operator
+ * URL, because the operator authorizes the clients.
+ */
 function readsOf(
   { node, mesos, reportUrl, tokenFile, reportCaFile }: AgentConfig,
   agent: NodeAgent,
@@ -69,7 +72,7 @@ function readsOf(
 async function startMesos(
   { mesos }: AgentConfig,
   reads: Reads | undefined,
-): Promise<Listening | undefined> {
+): Promise<RunningServer | undefined> {
   if (mesos === undefined || reads === undefined) return undefined;
   return await startMesosServer({ ...reads, host: mesos.host, port: mesos.port });
 }
@@ -78,7 +81,7 @@ async function startExecutors(
   { node, executors, reportUrl, tokenFile, reportCaFile }: AgentConfig,
   reads: Reads | undefined,
   signal: AbortSignal,
-): Promise<Listening | undefined> {
+): Promise<RunningServer | undefined> {
   if (executors === undefined || reportUrl === undefined || reads === undefined) return undefined;
   const { clock, log } = reads;
   const { host, port, advertised } = executors;
@@ -86,7 +89,7 @@ async function startExecutors(
     operatorUrl: reportUrl,
     tokenFile,
     caFile: reportCaFile,
-    onFault: (error) => log.warn('call of an executor not forwarded', { error }),
+    onFault: (error) => log.warn('failed to forward an executor call', { error }),
   });
   let listening = port;
   const relay = new ExecutorRelay({

@@ -18,7 +18,7 @@ test('replaces the text of a file that exists', () => {
   expect(readFileSync(path, 'utf8')).toBe('max 100000');
 });
 
-test('says whether a file can be written, and leaves it as it is', () => {
+test('reports whether a file is writable without changing it', () => {
   const path = join(directory, 'cpu.max');
   writeFileSync(path, 'max 100000\n');
   const files = createNodeCgroupFiles(createNodeHostFiles());
@@ -26,7 +26,7 @@ test('says whether a file can be written, and leaves it as it is', () => {
   expect(readFileSync(path, 'utf8')).toBe('max 100000\n');
 });
 
-test('creates no file', () => {
+test('does not create a missing file', () => {
   const path = join(directory, 'gone');
   expect(createNodeCgroupFiles(createNodeHostFiles()).refusal(path)).toBe('ENOENT');
   expect(createNodeCgroupFiles(createNodeHostFiles()).write(path, 'max 100000')).toBe('ENOENT');

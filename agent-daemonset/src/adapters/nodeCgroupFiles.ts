@@ -2,13 +2,13 @@ import { closeSync, constants, openSync, writeSync } from 'node:fs';
 import type { CgroupFiles } from '../ports/cgroupFiles.ts';
 import type { HostFiles } from '../ports/hostFiles.ts';
 
-/** The real cgroup files; reads through `files`. */
+/** Accesses the real cgroup files. Reads are delegated to `files`. */
 export function createNodeCgroupFiles(files: HostFiles): CgroupFiles {
   return {
     readText: (path) => files.readText(path),
     list: (path) => files.list(path),
     exists: (path) => files.exists(path),
-    // In one call: the kernel treats each write as a complete value.
+    // Write in a single call, because the kernel treats each write as a complete value.
     write: (path, text) => open(path, constants.O_TRUNC, (file) => writeSync(file, text)),
     refusal: (path) => open(path, 0, () => undefined),
   };

@@ -3,7 +3,7 @@ import type { HostFiles } from '../ports/hostFiles.ts';
 
 /** Most files are smaller than a page; /proc/cpuinfo of a large machine has a few hundred KiB. */
 const FIRST_BUFFER_BYTES = 64 * 1024;
-const LARGEST_FILE_BYTES = 8 * 1024 * 1024;
+const MAX_FILE_BYTES = 8 * 1024 * 1024;
 
 /**
  * Errors that mean "absent": a Pod's cgroup may disappear between listing and reading (ENODEV on cgroup v2), a virtual
@@ -59,8 +59,8 @@ export function createNodeHostFiles(
 }
 
 function grown(full: Buffer<ArrayBuffer>): Buffer<ArrayBuffer> {
-  if (full.length >= LARGEST_FILE_BYTES) {
-    throw Object.assign(new Error(`file is larger than ${LARGEST_FILE_BYTES} bytes`), {
+  if (full.length >= MAX_FILE_BYTES) {
+    throw Object.assign(new Error(`file is larger than ${MAX_FILE_BYTES} bytes`), {
       code: 'EFBIG',
     });
   }

@@ -35,8 +35,8 @@ const everything = { offset: 0, length: 1024 };
 const textAt = (...parts: readonly string[]): string | undefined =>
   files.read(root, parts, everything)?.bytes.toString();
 
-describe('reads what is in the root', () => {
-  test('files, pieces of them, directories, links within', () => {
+describe('within the root directory', () => {
+  test('reads files, byte ranges and directories, and follows links that stay inside the root', () => {
     symlinkSync('sub/deep', join(root, 'link'));
     symlinkSync(join(root, 'sub'), join(root, 'folder'));
     expect(textAt('own')).toBe('own text');
@@ -47,7 +47,7 @@ describe('reads what is in the root', () => {
       bytes: Buffer.from('te'),
       sizeBytes: 8,
     });
-    expect(files.list(root, [])?.map((one) => [one.name, one.kind])).toEqual([
+    expect(files.list(root, [])?.map((entry) => [entry.name, entry.kind])).toEqual([
       ['folder', 'other'],
       ['link', 'other'],
       ['own', 'file'],
@@ -56,7 +56,7 @@ describe('reads what is in the root', () => {
     expect(files.stat(root, ['own'])).toMatchObject({ kind: 'file', sizeBytes: 8, links: 1 });
   });
 
-  test('what is not there, or is neither file nor directory, is nothing', () => {
+  test('returns undefined for a missing path or the wrong file type', () => {
     expect(textAt('nope')).toBeUndefined();
     expect(textAt('sub')).toBeUndefined();
     expect(files.list(root, ['own'])).toBeUndefined();
@@ -66,7 +66,7 @@ describe('reads what is in the root', () => {
   });
 });
 
-test('no name and no link leads out of the root', () => {
+test('no path or symbolic link can escape the root directory', () => {
   const targets = [
     join('..', 'secret'),
     join('..', '..', 'secret'),
@@ -100,7 +100,7 @@ test('no name and no link leads out of the root', () => {
         });
         try {
           expect(textAt(...parts)).not.toBe(SECRET);
-          const names = files.list(root, parts)?.map((one) => one.name) ?? [];
+          const names = files.list(root, parts)?.map((entry) => entry.name) ?? [];
           expect(names).not.toContain('sandbox-of-another');
           expect(names).not.toContain('secret');
         } finally {
@@ -112,7 +112,7 @@ test('no name and no link leads out of the root', () => {
   );
 });
 
-/** Turns the directory `sub` into a link and back, as fast as it can. */
+/** A script that swaps the directory `sub` for a symbolic link and back, as fast as it can. */
 const TURNING = `
 const fs = require('node:fs');
 process.chdir(process.argv[1]);
@@ -123,7 +123,7 @@ for (;;) {
   fs.renameSync('aside', 'sub');
 }`;
 
-test('a task that turns a directory into a link while it is read gains nothing', async () => {
+test('a task cannot escape the root by swapping a directory for a link during a read', async () => {
   writeFileSync(join(root, 'sub', 'secret'), 'harmless');
   const task = spawn(process.execPath, ['-e', TURNING, root], { stdio: 'ignore' });
   const seen = new Map<string | undefined, number>();
@@ -138,6 +138,6 @@ test('a task that turns a directory into a link while it is read gains nothing',
   const ended = new Promise((resolve) => task.once('exit', resolve));
   task.kill('SIGKILL');
   await ended;
-  // Both moments were met, so there was something to win.
+  // Reads hit both states of the directory, so the race was really exercised.
   expect(new Set(seen.keys())).toEqual(new Set(['harmless', undefined]));
 });

@@ -13,15 +13,15 @@ import {
 import { join } from 'node:path';
 import type { FileFacts, TaskFiles } from '../ports/taskFiles.ts';
 
-/** The most names listed of one directory. */
+/** Maximum number of entries listed for one directory. */
 const MAX_ENTRIES = 10_000;
 const MAX_READ_BYTES = 32 * 1024 * 1024;
 /** Non-blocking, so that a task's pipe or device does not block the agent. */
 const FLAGS = constants.O_RDONLY | constants.O_NONBLOCK;
 
 /**
- * Files of the node. Opens a path first and then checks which file the kernel has opened, so that a link that changes
- * meanwhile has no effect.
+ * Reads task files on the node. Opens a path first and then checks which file the kernel opened, so
+ * that swapping a link in between has no effect.
  */
 export function createNodeTaskFiles(): TaskFiles {
   return {
@@ -50,7 +50,7 @@ export function createNodeTaskFiles(): TaskFiles {
 
 const pathOf = (descriptor: number): string => `/proc/self/fd/${descriptor}`;
 
-/** Every error counts as absent, so that a caller without access learns nothing. */
+/** Treats every error as "not found", so that a caller without access learns nothing. */
 function attempt<T>(action: () => T): T | undefined {
   try {
     return action();

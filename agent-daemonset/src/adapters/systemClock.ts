@@ -1,6 +1,9 @@
 import type { Clock } from '../../../common/ports/clock.ts';
 
-/** The machine's clock and Node's timers. The agent waits for seconds; Node holds delays of up to 24 days. */
+/**
+ * The system clock and Node's timers. Node limits a timer to about 24 days, which is enough: the
+ * agent only waits for seconds.
+ */
 export const systemClock: Clock = {
   nowMs: () => Date.now(),
   monotonicMs: () => performance.now(),

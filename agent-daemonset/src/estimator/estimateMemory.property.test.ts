@@ -7,7 +7,10 @@ import {
   type MemoryInput,
 } from './estimateMemory.ts';
 
-/** Any history of a node: Pods come, go, grow and borrow; readings and the operator fail; any settings. */
+/**
+ * Generates arbitrary settings and node histories, in which Pods start, stop, grow and borrow, and
+ * readings and the operator fail.
+ */
 
 const MIB = 2 ** 20;
 const TOTAL_BYTES = 65_536 * MIB;
@@ -48,33 +51,36 @@ const config: fc.Arbitrary<MemoryConfig> = fc.record({
   staleAfterMs: fc.constant(30_000),
 });
 
-const inputOf = (one: Moment, nowMs: number): MemoryInput => ({
+const inputOf = (snapshot: Moment, nowMs: number): MemoryInput => ({
   atMs: nowMs,
   monotonicMs: nowMs,
-  refusal: one.refusal,
-  reading: one.isRead
+  refusal: snapshot.refusal,
+  reading: snapshot.isRead
     ? {
         totalBytes: TOTAL_BYTES,
-        availableBytes: one.available,
+        availableBytes: snapshot.available,
         pods: new Map(
-          one.pods.map(({ uid, held, peak }) => [uid, { heldBytes: held, peakBytes: peak }]),
+          snapshot.pods.map(({ uid, held, peak }) => [uid, { heldBytes: held, peakBytes: peak }]),
         ),
       }
     : undefined,
-  shares: one.isKnown
+  shares: snapshot.isKnown
     ? {
-        freeBytes: one.free,
-        owners: one.pods
+        freeBytes: snapshot.free,
+        owners: snapshot.pods
           .filter(({ isBorrower }) => !isBorrower)
           .map(({ uid, amount, keeps }) => ({ uid, ownsBytes: amount, keepsBytes: keeps })),
-        borrowers: one.pods
+        borrowers: snapshot.pods
           .filter(({ isBorrower }) => isBorrower)
           .map(({ uid, amount }) => ({ uid, borrowsBytes: amount })),
       }
     : undefined,
 });
 
-/** What owners requested and never had, and what is there for borrowers beside the memory that stays free. */
+/**
+ * Upper bound of the loan: memory that owners requested but never used, capped by the memory
+ * available to borrowers after the part that must stay free.
+ */
 function mostOf({ pods, available, free }: Moment): number {
   let slack = 0;
   let left = available - free;
@@ -84,19 +90,20 @@ function mostOf({ pods, available, free }: Moment): number {
   return Math.max(0, Math.min(slack, left));
 }
 
-test('never more than owners leave, nothing while anything is unknown or short', () => {
+test('never lends more memory than owners leave unused, and lends none while data is missing or memory is low', () => {
   fc.assert(
     fc.property(config, fc.array(moment, { minLength: 1, maxLength: 40 }), (settings, moments) => {
       let state = EMPTY_MEMORY_STATE;
       let nowMs = 0;
-      for (const one of moments) {
-        nowMs += one.afterMs;
-        const step = estimateMemory(state, inputOf(one, nowMs), settings);
+      for (const snapshot of moments) {
+        nowMs += snapshot.afterMs;
+        const step = estimateMemory(state, inputOf(snapshot, nowMs), settings);
         state = step.state;
         const lent = step.estimate.bytes;
         expect(Number.isSafeInteger(lent) && lent >= 0).toBe(true);
-        expect(lent).toBeLessThanOrEqual(mostOf(one));
-        if (!one.isKnown || !one.isRead || one.refusal !== undefined) expect(lent).toBe(0);
+        expect(lent).toBeLessThanOrEqual(mostOf(snapshot));
+        if (!snapshot.isKnown || !snapshot.isRead || snapshot.refusal !== undefined)
+          expect(lent).toBe(0);
       }
     }),
   );

@@ -11,7 +11,7 @@ import {
 const GIB = 2 ** 30;
 const MINUTE_MS = 60_000;
 
-/** Grows without delay and keeps no room, so that a test sees the bounds themselves. */
+/** Settings with no growth delay and no headroom, so that a test sees the bounds directly. */
 const DIRECT: MemoryConfig = {
   ...DEFAULT_MEMORY_CONFIG,
   marginPercent: 0,
@@ -21,18 +21,21 @@ const DIRECT: MemoryConfig = {
   calmSamples: 1,
 };
 
-/** In GiB. */
+/** A Pod's memory, in GiB. */
 interface PodShape {
   readonly owns?: number;
-  /** As its job needed it before. */
+  /** Peak usage known from earlier Pods of the same job. */
   readonly keeps?: number;
   readonly borrows?: number;
   readonly holds?: number;
-  /** Undefined: the kernel keeps no count. */
+  /** Undefined if the kernel does not track the peak. */
   readonly peak?: number | undefined;
 }
 
-/** Of 16 GiB an owner requested 8; it never had more than 2, page cache included, and has 1 now. */
+/**
+ * On a 16 GiB node, an owner that requested 8 GiB, peaked at 2 GiB including page cache, and
+ * currently uses 1 GiB.
+ */
 const OWNER: PodShape = { owns: 8, holds: 1, peak: 2 };
 
 interface Moment {
@@ -72,7 +75,7 @@ function inputOf({ pods = [OWNER], available = 15, free = 0 }: Moment): MemoryIn
   };
 }
 
-/** An estimator that sees one moment after another. */
+/** Feeds a sequence of node states to the estimator. */
 class Run {
   state = EMPTY_MEMORY_STATE;
   nowMs = 0;
@@ -90,22 +93,27 @@ class Run {
     return step.estimate;
   }
 
-  /** In GiB. */
+  /** Returns the lent memory in GiB. */
   lends(moment: Moment = {}, more: Partial<MemoryInput> = {}): number {
     return this.sees(moment, more).bytes / GIB;
   }
 }
 
-describe('what may be lent', () => {
+describe('the amount of lendable memory', () => {
   test.each<[string, Moment, number, 'slack' | 'machine']>([
-    ['requests less the most that owners ever had, not what they have now', {}, 6, 'slack'],
-    ['page cache of an owner is its own', { pods: [{ ...OWNER, peak: 7 }] }, 1, 'slack'],
-    ['an owner keeps what its job needed before', { pods: [{ ...OWNER, keeps: 5 }] }, 3, 'slack'],
-    ['nothing of a Pod that is new', { pods: [{ ...OWNER, keeps: 8 }] }, 0, 'slack'],
-    ['nothing where no peak is known', { pods: [{ ...OWNER, peak: undefined }] }, 0, 'slack'],
-    ['nothing of a Pod that outgrew its request', { pods: [{ ...OWNER, peak: 9 }] }, 0, 'slack'],
-    ['no more than others leave of the machine', { available: 4 }, 3, 'machine'],
-    ['what nobody requested stays free for whoever comes', { free: 10 }, 4, 'machine'],
+    ['is requests minus the peak usage of owners, not their current usage', {}, 6, 'slack'],
+    ['excludes the page cache of an owner', { pods: [{ ...OWNER, peak: 7 }] }, 1, 'slack'],
+    [
+      'excludes memory that earlier Pods of the same job needed',
+      { pods: [{ ...OWNER, keeps: 5 }] },
+      3,
+      'slack',
+    ],
+    ['is zero for a new Pod', { pods: [{ ...OWNER, keeps: 8 }] }, 0, 'slack'],
+    ['is zero if the peak usage is unknown', { pods: [{ ...OWNER, peak: undefined }] }, 0, 'slack'],
+    ['is zero for a Pod that exceeded its request', { pods: [{ ...OWNER, peak: 9 }] }, 0, 'slack'],
+    ['is capped by the available memory of the machine', { available: 4 }, 3, 'machine'],
+    ['leaves unrequested memory free for future Pods', { free: 10 }, 4, 'machine'],
     [
       'what is borrowed already is part of the loan',
       { pods: [OWNER, { borrows: 4, holds: 4 }], available: 3 },
@@ -130,15 +138,15 @@ describe('what may be lent', () => {
     expect(new Run(config).lends()).toBe(gib);
   });
 
-  test('a part of the machine stays available though all that is lent is in use', () => {
+  test('leaves a reserve available even if all lent memory is in use', () => {
     expect(new Run({ reservePercent: 25 }).lends({ available: 8 })).toBe(3);
   });
 });
 
-describe('owners that rise above what was known of them', () => {
+describe('when owners exceed their known peak memory', () => {
   const risen = { pods: [{ ...OWNER, peak: 3 }] };
 
-  /** One rise by a GiB, then so many calm hours. */
+  /** Returns the lent memory after one increase of 1 GiB followed by `hours` of stable usage. */
   const lendsAfter = (hours: number): number => {
     const run = new Run();
     for (let minute = 0; minute < 3; minute += 1) {
@@ -152,7 +160,7 @@ describe('owners that rise above what was known of them', () => {
     return run.lends(risen);
   };
 
-  test('have room for another such rise from then on, and for days', () => {
+  test('keeps headroom for another such increase for several days', () => {
     for (const hours of [1, 24]) {
       expect(lendsAfter(hours)).toBeLessThanOrEqual(4);
       expect(lendsAfter(hours)).toBeGreaterThan(3.8);
@@ -160,14 +168,14 @@ describe('owners that rise above what was known of them', () => {
     expect(lendsAfter(24 * 8)).toBe(5);
   });
 
-  test('learns nothing while Pods only grow to the known peak of their job', () => {
+  test('adds no headroom while Pods only grow up to the known peak of their job', () => {
     const run = new Run();
     run.sees({ pods: [{ ...OWNER, peak: 1, keeps: 3 }] });
     run.nowMs += MINUTE_MS;
     expect(run.lends({ pods: [{ ...OWNER, peak: 3, keeps: 3 }] })).toBe(5);
   });
 
-  test('learns nothing across a pause', () => {
+  test('ignores an increase that spans a gap in the samples', () => {
     const run = new Run();
     run.sees();
     run.nowMs += 10 * MINUTE_MS;
@@ -175,13 +183,13 @@ describe('owners that rise above what was known of them', () => {
   });
 });
 
-describe('nothing at once', () => {
+describe('lent memory drops to zero immediately', () => {
   test.each<[string, Partial<MemoryInput>, string]>([
-    ['without a reply of the operator', { shares: undefined }, 'noOperator'],
+    ['without a reply from the operator', { shares: undefined }, 'noOperator'],
     ['while the node cannot be read', { reading: undefined }, 'noData'],
-    ['when the actuator advises against it', { refusal: 'actuator' }, 'actuator'],
-    ['while the machine waits for memory', { refusal: 'pressure' }, 'pressure'],
-  ])('%s; then it grows anew', (_when, more, limitedBy) => {
+    ['when the actuator forbids lending', { refusal: 'actuator' }, 'actuator'],
+    ['under memory pressure', { refusal: 'pressure' }, 'pressure'],
+  ])('%s, and then grows again from zero', (_when, more, limitedBy) => {
     const run = new Run({ growPercent: 25 });
     expect(run.lends()).toBe(4);
     expect(run.lends()).toBe(6);
@@ -189,7 +197,7 @@ describe('nothing at once', () => {
     expect(run.lends()).toBe(4);
   });
 
-  test('when owners need what is lent, and that counts as a fault of the estimate', () => {
+  test('when owners need the lent memory, which is reported once as an overestimate', () => {
     const run = new Run();
     run.sees();
     const pods = [
@@ -201,7 +209,7 @@ describe('nothing at once', () => {
   });
 });
 
-test('grows by a step after so many samples that allow more', () => {
+test('lent memory grows by one step after `calmSamples` samples with spare memory', () => {
   const run = new Run({ growPercent: 25, calmSamples: 3 });
   expect(Array.from({ length: 6 }, () => run.lends())).toEqual([0, 0, 4, 4, 4, 6]);
 });

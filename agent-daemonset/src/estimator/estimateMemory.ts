@@ -3,25 +3,34 @@ import type { MemoryShares } from '../../../common/schema/http/agentReport.ts';
 import type { MemoryReading } from '../usage/memoryReading.ts';
 import { followTarget, type Loan } from './followTarget.ts';
 
-/** Percentages are integers, of the machine's memory unless noted otherwise. */
+/** Percentages are integers, and relative to the machine's memory unless noted otherwise. */
 export interface MemoryConfig {
-  /** Margin on the highest use of an owner and on the room for new peaks, in percent of them. */
+  /**
+   * Safety margin added to each owner's peak usage and to the headroom for new peaks, as a
+   * percentage of each.
+   */
   readonly marginPercent: number;
-  /** Stays available even if all lent memory is in use. The actuator evicts below it. */
+  /**
+   * Memory that stays available even if all lent memory is in use. Below this level the actuator
+   * may evict borrowers.
+   */
   readonly reservePercent: number;
-  /** The least room for new peaks. */
+  /** Minimum headroom for new peaks. */
   readonly roomPercent: number;
-  /** The time after which a rise counts half as much. */
+  /** Half-life of a recorded increase in memory usage. */
   readonly halfLifeMs: number;
-  /** The share of rises, in thousandths, for which the room is large enough. */
+  /** Fraction of usage increases that the headroom must cover, in thousandths. */
   readonly risePermille: number;
-  /** Growth per step. */
+  /** Step by which the loan grows. */
   readonly growPercent: number;
-  /** Consecutive samples that must allow more before one step of growth. */
+  /** Number of consecutive samples that must allow a larger loan before it grows by one step. */
   readonly calmSamples: number;
-  /** If tasks wait for memory longer than this, none is lent. */
+  /** No memory is lent if tasks stall on memory for more than this share of the time. */
   readonly pressurePermille: number;
-  /** If the operator's report on who owns the memory is older, none is lent. */
+  /**
+   * Maximum age of the operator's report on memory ownership. With an older report, no memory is
+   * lent.
+   */
   readonly staleAfterMs: number;
 }
 
@@ -30,7 +39,7 @@ export const DEFAULT_MEMORY_CONFIG: MemoryConfig = {
   reservePercent: 15,
   roomPercent: 5,
   halfLifeMs: 24 * 3_600_000,
-  // A rise that occurs once a day has effect for two more days.
+  // At this quantile, an increase that occurs once a day affects the headroom for two more days.
   risePermille: 999.9,
   growPercent: 5,
   calmSamples: 12,
@@ -40,7 +49,10 @@ export const DEFAULT_MEMORY_CONFIG: MemoryConfig = {
 
 /** The state between samples. The loan is in bytes. */
 export interface MemoryState extends Loan {
-  /** How far owners rose above their previous peak within a minute, in MiB. Survives a restart. */
+  /**
+   * Histogram of how far owners exceeded their previous peak within a minute, in MiB. Persisted
+   * across restarts.
+   */
   readonly rises: Histogram;
   /** The memory of Pods when the current minute began. */
   readonly minute: { readonly sinceMs: number; readonly pods: MemoryReading['pods'] } | undefined;
@@ -53,7 +65,7 @@ export const EMPTY_MEMORY_STATE: MemoryState = {
   minute: undefined,
 };
 
-/** What limited the estimate, or why there is none. */
+/** The factor that limited the estimate, or the reason why there is no estimate. */
 export type MemoryLimit =
   | 'noOperator'
   | 'noData'
@@ -66,7 +78,7 @@ export type MemoryLimit =
 export interface MemoryEstimate {
   readonly bytes: number;
   readonly limitedBy: MemoryLimit;
-  /** The owners have needed memory that was lent. */
+  /** True if the owners needed memory that had been lent. */
   readonly wasTooMuch: boolean;
 }
 
@@ -76,24 +88,35 @@ export interface MemoryInput {
   readonly atMs: number;
   readonly monotonicMs: number;
   readonly reading: MemoryReading | undefined;
-  /** Who owns the memory, from the operator; undefined while it does not answer or allows no lending. */
+  /**
+   * Memory ownership as reported by the operator. Undefined while the operator does not respond or
+   * does not allow lending.
+   */
   readonly shares: MemoryShares | undefined;
   /** Why nothing may be lent now, even if memory is idle. */
   readonly refusal: 'actuator' | 'pressure' | undefined;
 }
 
 const MIB = 2 ** 20;
-/** Rounding: otherwise small changes would be written to the Agent and its Node all the time. */
+/**
+ * The estimate is rounded down to a multiple of this. Otherwise small changes would cause constant
+ * writes to the Agent and its Node.
+ */
 const GRAIN = 64 * MIB;
-/** Time for which owners need room: lent memory is free again only after the end of a borrower. */
+/**
+ * Period that the owners' headroom must cover, because lent memory is freed only when a borrower
+ * exits.
+ */
 const RISE_MS = 60_000;
 
 /**
- * Estimates the node's revocable memory: the requests of its Pods, less the highest use of each and room for new peaks;
- * but at most what the machine has left if all owners use what they may.
+ * Estimates the node's revocable memory: the Pods' requests, minus each Pod's peak usage and
+ * headroom for new peaks. The result is capped by the memory that the machine has left if all
+ * owners use their allowance.
  *
- * Guarantees: at most the requests less the highest use of the Pods that lend; zero at once if any figure is unknown or
- * memory is short; a smaller target is followed at once, a larger one in steps.
+ * Guarantees: at most the requests minus the peak usage of the lending Pods. Drops to zero
+ * immediately if any input is unknown or memory is low. Decreases apply immediately; increases
+ * apply in steps.
  */
 export function estimateMemory(
   state: MemoryState,
@@ -101,16 +124,16 @@ export function estimateMemory(
   config: MemoryConfig,
 ): { readonly state: MemoryState; readonly estimate: MemoryEstimate } {
   const { reading, shares, refusal } = input;
-  if (shares === undefined) return nothing(state, 'noOperator');
-  if (reading === undefined) return nothing(state, 'noData');
+  if (shares === undefined) return lendNothing(state, 'noOperator');
+  if (reading === undefined) return lendNothing(state, 'noData');
   const borrowed = shares.borrowers.reduce(
     (sum, { uid, borrowsBytes }) => sum + Math.min(borrowsBytes, heldBy(reading, uid)),
     0,
   );
   const leftBytes = reading.availableBytes + borrowed;
   const wasTooMuch = state.amount > leftBytes;
-  const known = remember(state, { reading, shares }, input, config.halfLifeMs);
-  if (refusal !== undefined) return nothing(known, refusal, wasTooMuch);
+  const known = recordRise(state, { reading, shares }, input, config.halfLifeMs);
+  if (refusal !== undefined) return lendNothing(known, refusal, wasTooMuch);
   const target = decideTarget(known, { reading, shares, leftBytes }, config);
   const { heldBy: brake, ...loan } = followTarget(
     known,
@@ -131,22 +154,22 @@ export function estimateMemory(
 }
 
 /** Sets the loan to zero, from which it grows again in steps. */
-const nothing = (state: MemoryState, limitedBy: MemoryLimit, wasTooMuch = false) => ({
+const lendNothing = (state: MemoryState, limitedBy: MemoryLimit, wasTooMuch = false) => ({
   state: { ...state, amount: 0, calmSamples: 0 },
   estimate: { bytes: 0, limitedBy, wasTooMuch },
 });
 
 const heldBy = ({ pods }: MemoryReading, uid: string): number => pods.get(uid)?.heldBytes ?? 0;
 
-interface Known {
+interface MemoryFacts {
   readonly reading: MemoryReading;
   readonly shares: MemoryShares;
 }
 
-/** Learns once a minute how far owners rose above their previous peak. */
-function remember(
+/** Records, once a minute, how far owners exceeded their previous peak. */
+function recordRise(
   state: MemoryState,
-  { reading: { pods }, shares }: Known,
+  { reading: { pods }, shares }: MemoryFacts,
   { monotonicMs, atMs }: MemoryInput,
   halfLifeMs: number,
 ): MemoryState {
@@ -154,7 +177,7 @@ function remember(
   const sinceMs = monotonicMs - (minute?.sinceMs ?? -Infinity);
   if (sinceMs < RISE_MS) return state;
   const next = { ...state, minute: { sinceMs: monotonicMs, pods } };
-  // After a pause the speed of the rise is unknown.
+  // After a gap in the samples, the rate of increase is unknown.
   if (minute === undefined || sinceMs > 2 * RISE_MS) return next;
   let rise = 0;
   for (const { uid, keepsBytes } of shares.owners) {
@@ -169,14 +192,14 @@ function remember(
 /** The estimate before growth is limited. */
 function decideTarget(
   { rises }: MemoryState,
-  { reading, shares, leftBytes }: Known & { readonly leftBytes: number },
+  { reading, shares, leftBytes }: MemoryFacts & { readonly leftBytes: number },
   config: MemoryConfig,
 ): { readonly bytes: number; readonly limitedBy: 'slack' | 'machine' } {
   const withMargin = (bytes: number): number => percentOf(bytes, 100 + config.marginPercent);
   let slack = 0;
   let claims = shares.freeBytes + percentOf(reading.totalBytes, config.reservePercent);
   for (const { uid, ownsBytes, keepsBytes } of shares.owners) {
-    // A Pod without a known peak keeps all it owns.
+    // A Pod whose peak usage is unknown lends nothing.
     const peakBytes = reading.pods.get(uid)?.peakBytes ?? ownsBytes;
     const keeps = Math.min(ownsBytes, withMargin(Math.max(peakBytes, keepsBytes)));
     slack += ownsBytes - keeps;

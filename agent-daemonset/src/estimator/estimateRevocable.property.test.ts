@@ -4,7 +4,10 @@ import type { PodUsage, UsageSample } from '../usage/usageSample.ts';
 import { estimateRevocable } from './estimateRevocable.ts';
 import { EMPTY_ESTIMATOR_STATE, type EstimatorConfig } from './types.ts';
 
-/** Any history of a node: Pods come, go and burst; samples are missed, late or blind; any settings. */
+/**
+ * Generates arbitrary settings and node histories, in which Pods start, stop and burst, and samples
+ * are missed, late or incomplete.
+ */
 
 const millis = fc.integer({ min: 0, max: 6000 });
 const maybeMillis = fc.option(millis, { nil: undefined, freq: 8 });
@@ -23,7 +26,7 @@ type Event =
   | {
       readonly kind: 'sample';
       readonly afterMs: number;
-      /** How long the sample lay around before it was used. */
+      /** Age of the sample when it is used. */
       readonly ageMs: number;
       readonly pods: readonly PodUsage[];
       readonly nodeMillis: number | undefined;
@@ -94,15 +97,15 @@ const isUsable = (event: Event, settings: EstimatorConfig): boolean =>
   event.nodeMillis !== undefined &&
   event.ageMs <= settings.staleAfterMs;
 
-test('never negative, never above the slack or the machine, zero when stale, shrinks at once, grows in steps', () => {
+test('the estimate stays between zero and the unused CPU, is zero on stale data, shrinks immediately and grows in steps', () => {
   fc.assert(
     fc.property(config, fc.array(anyEvent, { minLength: 1, maxLength: 60 }), (settings, events) => {
       let state = EMPTY_ESTIMATOR_STATE;
       let nowMs = 0;
       let before = 0;
-      for (const one of events) {
-        nowMs += one.afterMs;
-        const sample = one.kind === 'sample' ? sampleOf(one, nowMs) : undefined;
+      for (const event of events) {
+        nowMs += event.afterMs;
+        const sample = event.kind === 'sample' ? sampleOf(event, nowMs) : undefined;
         const last = state.lastUsableMs;
         const step = estimateRevocable(state, sample, nowMs, settings);
         state = step.state;
@@ -111,8 +114,8 @@ test('never negative, never above the slack or the machine, zero when stale, shr
         expect(Number.isSafeInteger(now) && now >= 0).toBe(true);
         expect(now).toBeLessThanOrEqual(Math.floor((CAPACITY_MILLIS * settings.maxPercent) / 100));
 
-        if (one.kind === 'sample' && isUsable(one, settings)) {
-          const lending = one.pods.filter(
+        if (event.kind === 'sample' && isUsable(event, settings)) {
+          const lending = event.pods.filter(
             ({ qos }) => qos === 'burstable' || (qos === 'guaranteed' && settings.lendGuaranteed),
           );
           const slack = lending.reduce(
@@ -120,13 +123,14 @@ test('never negative, never above the slack or the machine, zero when stale, shr
               sum + requestMillis - (cpuMillis ?? requestMillis),
             0,
           );
-          // Covers "shrinks at once": whatever was lent before, the newest usage bounds it now.
+          // Checks "shrinks immediately": the latest usage bounds the estimate, whatever was lent
+          // before.
           expect(now).toBeLessThanOrEqual(Math.max(0, slack));
-          const borrowed = one.pods.reduce(
+          const borrowed = event.pods.reduce(
             (sum, { qos, cpuMillis }) => sum + (qos === 'besteffort' ? (cpuMillis ?? 0) : 0),
             0,
           );
-          const free = CAPACITY_MILLIS - Math.max(0, (one.nodeMillis ?? 0) - borrowed);
+          const free = CAPACITY_MILLIS - Math.max(0, (event.nodeMillis ?? 0) - borrowed);
           expect(now).toBeLessThanOrEqual(Math.max(0, free));
         } else if (last === undefined || nowMs - last > settings.staleAfterMs) {
           expect(now).toBe(0);

@@ -10,7 +10,7 @@ import {
   type EstimatorState,
 } from './types.ts';
 
-/** Grows without delay, so that a test sees the target itself. */
+/** Settings with no growth delay, so that a test sees the target directly. */
 const DIRECT: EstimatorConfig = {
   ...DEFAULT_ESTIMATOR_CONFIG,
   warmupSamples: 3,
@@ -35,12 +35,12 @@ const pod = (uid: string, fields: Partial<PodUsage> = {}): PodUsage => ({
 
 interface Moment {
   readonly pods?: readonly PodUsage[];
-  /** What the machine uses; by default what its Pods do. */
+  /** CPU usage of the machine. Defaults to the sum of its Pods. */
   readonly nodeMillis?: number;
 }
 
 function sampleAt(monotonicMs: number, { pods = [], nodeMillis }: Moment): UsageSample {
-  const ofPods = pods.reduce((sum, one) => sum + (one.cpuMillis ?? 0), 0);
+  const ofPods = pods.reduce((sum, usage) => sum + (usage.cpuMillis ?? 0), 0);
   return {
     atMs: 1_700_000_000_000 + monotonicMs,
     monotonicMs,
@@ -55,7 +55,7 @@ function sampleAt(monotonicMs: number, { pods = [], nodeMillis }: Moment): Usage
   };
 }
 
-/** An estimator that has seen some samples, 5 s apart. */
+/** Feeds samples to the estimator, 5 s apart. */
 class Run {
   state: EstimatorState = EMPTY_ESTIMATOR_STATE;
   nowMs = 0;
@@ -82,8 +82,8 @@ class Run {
   }
 }
 
-describe('what may be lent', () => {
-  test('requests less use of the Pods that lend', () => {
+describe('the amount of lendable CPU', () => {
+  test('is the requests minus the usage of the lending Pods', () => {
     const estimate = new Run().sees({ pods: [pod('a'), pod('b', { cpuMillis: 400 })] }, 3);
     expect(estimate).toEqual({
       revocableMillis: 1500,
@@ -93,12 +93,12 @@ describe('what may be lent', () => {
     });
   });
 
-  test('owners keep room for a rise, of which the least is a share of the machine', () => {
+  test('leaves owners a minimum headroom that is a percentage of the machine', () => {
     const run = new Run({ roomPercent: 5 });
     expect(run.sees({ pods: [pod('a')] }, 3).revocableMillis).toBe(700);
   });
 
-  test('owners keep room for the rises that were seen, and a margin', () => {
+  test('leaves owners headroom for the observed usage spikes, plus a margin', () => {
     const calm = { pods: [pod('a')] };
     const lent = [0, 100].map((marginPercent) => {
       const run = new Run({ marginPercent });
@@ -108,29 +108,30 @@ describe('what may be lent', () => {
       }
       return run.sees(calm, 5).revocableMillis;
     });
-    // Of 900 that lie idle, 200 and up to a tenth more; then twice that.
+    // Of 900 idle millicores, the headroom takes 200 plus up to 10 %. With a margin of 100 % it
+    // takes twice that.
     expect(lent[0]).toBeGreaterThan(670);
     expect(lent[0]).toBeLessThanOrEqual(700);
     expect(lent[1]).toBeLessThanOrEqual(500);
   });
 
-  test('BestEffort Pods lend nothing, and what they use is not held against the machine', () => {
+  test('is not affected by the usage of BestEffort Pods, which lend nothing', () => {
     const borrower = pod('borrower', { qos: 'besteffort', requestMillis: 0, cpuMillis: 3800 });
     const estimate = new Run().sees({ pods: [pod('a'), borrower] }, 3);
     expect(estimate).toMatchObject({ revocableMillis: 900, requestedMillis: 1000 });
   });
 
-  test('use of the machine outside of Pods bounds it', () => {
+  test('is reduced by CPU usage outside Pods', () => {
     const estimate = new Run().sees({ pods: [pod('a')], nodeMillis: 3500 }, 3);
     expect(estimate).toMatchObject({ revocableMillis: 500, limitedBy: 'machine' });
   });
 
-  test('the reserve of the machine is never lent', () => {
+  test("excludes the machine's reserve", () => {
     const run = new Run({ reservePercent: 10 });
     expect(run.sees({ pods: [pod('a')], nodeMillis: 3500 }, 3).revocableMillis).toBe(100);
   });
 
-  test('the ceiling bounds it; zero switches lending off', () => {
+  test('is capped by maxPercent, and maxPercent 0 disables lending', () => {
     const moment = { pods: [pod('a', { requestMillis: 4000 })] };
     expect(new Run({ maxPercent: 50 }).sees(moment, 3)).toMatchObject({
       revocableMillis: 2000,
@@ -139,23 +140,23 @@ describe('what may be lent', () => {
     expect(new Run({ maxPercent: 0 }).sees(moment, 9).revocableMillis).toBe(0);
   });
 
-  test('Pods that use more than they requested leave nothing', () => {
+  test('is zero if Pods use more than they requested', () => {
     const estimate = new Run().sees({ pods: [pod('a', { cpuMillis: 1700 })] }, 3);
     expect(estimate).toMatchObject({ revocableMillis: 0, limitedBy: 'slack' });
   });
 
-  test('a Pod whose request is unknown lends nothing', () => {
+  test('is zero for a Pod whose request is unknown', () => {
     const estimate = new Run().sees({ pods: [pod('a', { requestMillis: undefined })] }, 3);
     expect(estimate.revocableMillis).toBe(0);
   });
 
-  test('Guaranteed Pods lend unless it is forbidden', () => {
+  test('includes Guaranteed Pods unless lendGuaranteed is false', () => {
     const moment = { pods: [pod('a', { qos: 'guaranteed' })] };
     expect(new Run().sees(moment, 3).revocableMillis).toBe(900);
     expect(new Run({ lendGuaranteed: false }).sees(moment, 3).revocableMillis).toBe(0);
   });
 
-  test('CPUs that the kubelet pinned are not lent, as no other Pod can run there', () => {
+  test('excludes CPUs that the kubelet pinned, because no other Pod can run on them', () => {
     const pinned = { qos: 'guaranteed', requestMillis: 2000, pinnedMillis: 2000 } as const;
     const moment = { pods: [pod('a', { requestMillis: 3000 }), pod('b', pinned)] };
     expect(new Run().sees(moment, 3)).toMatchObject({
@@ -165,7 +166,7 @@ describe('what may be lent', () => {
     });
   });
 
-  test('an idle CPU counts half beside an owner that uses the other thread of its core', () => {
+  test('counts an idle hyperthread as half a CPU if an owner uses its sibling', () => {
     const lentBeside = (cpuMillis: number): number =>
       new Run({ threadsPerCore: 2 }).sees(
         { pods: [pod('a', { requestMillis: 9000, cpuMillis })] },
@@ -176,7 +177,7 @@ describe('what may be lent', () => {
 });
 
 describe('warm-up', () => {
-  test('nothing before the node has enough samples', () => {
+  test('lends nothing until the node has enough samples', () => {
     const run = new Run();
     expect(run.sees({ pods: [pod('a')] }, 2)).toMatchObject({
       revocableMillis: 0,
@@ -185,7 +186,7 @@ describe('warm-up', () => {
     expect(run.sees({ pods: [pod('a')] }).revocableMillis).toBe(900);
   });
 
-  test('a Pod that just started adds nothing until its past says something', () => {
+  test('a new Pod lends nothing until it has enough samples', () => {
     const run = new Run();
     run.sees({ pods: [pod('a')] }, 5);
     const both = { pods: [pod('a'), pod('new', { cpuMillis: 0 })] };
@@ -194,20 +195,20 @@ describe('warm-up', () => {
   });
 });
 
-describe('shrinks at once', () => {
-  test('when a Pod starts to use what it requested', () => {
+describe('the estimate shrinks immediately', () => {
+  test('when a Pod starts to use its requested CPU', () => {
     const run = new Run();
     run.sees({ pods: [pod('a')] }, 40);
     expect(run.sees({ pods: [pod('a', { cpuMillis: 950 })] }).revocableMillis).toBeLessThan(51);
   });
 
-  test('when a Pod that lent is gone', () => {
+  test('when a lending Pod is removed', () => {
     const run = new Run();
     run.sees({ pods: [pod('a'), pod('b')] }, 5);
     expect(run.sees({ pods: [pod('a')] }).revocableMillis).toBe(900);
   });
 
-  test('to nothing when all Pods are gone', () => {
+  test('to zero when all Pods are removed', () => {
     const run = new Run();
     run.sees({ pods: [pod('a')] }, 5);
     expect(run.sees({ pods: [] }).revocableMillis).toBe(0);
@@ -221,16 +222,16 @@ describe('shrinks at once', () => {
   });
 });
 
-describe('grows slowly', () => {
+describe('the estimate grows slowly', () => {
   const SLOW = { growPercent: 5, calmSamples: 3, warmupSamples: 1 };
 
-  test('one step of the machine after so many calm samples', () => {
+  test('by growPercent of the machine after every calmSamples samples', () => {
     const run = new Run(SLOW);
     const seen = Array.from({ length: 10 }, () => run.sees({ pods: [pod('a')] }).revocableMillis);
     expect(seen).toEqual([0, 0, 200, 200, 200, 400, 400, 400, 600, 600]);
   });
 
-  test('ends at the target', () => {
+  test('and stops at the target', () => {
     const run = new Run(SLOW);
     expect(run.sees({ pods: [pod('a')] }, 30)).toMatchObject({
       revocableMillis: 900,
@@ -238,7 +239,7 @@ describe('grows slowly', () => {
     });
   });
 
-  test('a shrink starts the count anew', () => {
+  test('and restarts the sample count after shrinking', () => {
     const run = new Run(SLOW);
     run.sees({ pods: [pod('a')] }, 5);
     run.sees({ pods: [pod('a', { cpuMillis: 990 })] });
@@ -248,14 +249,14 @@ describe('grows slowly', () => {
     expect(run2.state.calmSamples).toBe(2);
   });
 
-  test('not while a Pod waits for CPU', () => {
+  test('but not while an owner waits for CPU', () => {
     const run = new Run(SLOW);
     run.sees({ pods: [pod('a')] }, 3);
     const waiting = { pods: [pod('a', { cpuPressurePermille: 600 })] };
     expect(run.sees(waiting, 9)).toMatchObject({ revocableMillis: 200, limitedBy: 'pressure' });
   });
 
-  test('though a borrower waits for CPU', () => {
+  test('even while a borrower waits for CPU', () => {
     const run = new Run(SLOW);
     const hungry = pod('b', { qos: 'besteffort', requestMillis: 0, cpuPressurePermille: 999 });
     expect(run.sees({ pods: [pod('a'), hungry] }, 6).revocableMillis).toBe(400);
@@ -269,7 +270,7 @@ describe('missing data', () => {
     return run;
   };
 
-  test('nothing before the first sample', () => {
+  test('lends nothing before the first sample', () => {
     expect(new Run().step(undefined)).toEqual({
       revocableMillis: 0,
       limitedBy: 'noData',
@@ -278,7 +279,7 @@ describe('missing data', () => {
     });
   });
 
-  test('one missed sample changes nothing', () => {
+  test('keeps the estimate after one missed sample', () => {
     expect(lending().step(undefined)).toMatchObject({
       revocableMillis: 900,
       limitedBy: 'missedSample',
@@ -301,7 +302,7 @@ describe('missing data', () => {
         node: { ...sample.node, cpuMillis: undefined },
       }),
     },
-  ])('$name for longer than the limit: zero, and the warm-up starts again', ({ change }) => {
+  ])('$name for longer than staleAfterMs: lends nothing and restarts the warm-up', ({ change }) => {
     const run = lending();
     run.nowMs += 26_000;
     const estimate = run.step(change(sampleAt(run.nowMs, { pods: [pod('a')] })));
@@ -309,14 +310,14 @@ describe('missing data', () => {
     expect(run.state).toEqual({ ...EMPTY_ESTIMATOR_STATE, rises: run.state.rises });
   });
 
-  test('an old sample is no sample', () => {
+  test('treats a stale sample as missing', () => {
     const run = lending();
     const old = sampleAt(run.nowMs, { pods: [pod('a')] });
     run.nowMs += 40_000;
     expect(run.step(old)).toMatchObject({ revocableMillis: 0, limitedBy: 'staleData' });
   });
 
-  test('after a pause longer than the limit the warm-up starts again', () => {
+  test('restarts the warm-up after a gap longer than staleAfterMs', () => {
     const run = lending();
     run.nowMs += 60_000;
     expect(run.sees({ pods: [pod('a')] }, 2)).toMatchObject({
@@ -327,7 +328,7 @@ describe('missing data', () => {
   });
 });
 
-test('Pods that are gone are forgotten, rises are not', () => {
+test('drops the state of removed Pods but keeps the history of usage increases', () => {
   const run = new Run();
   run.sees({ pods: [pod('a')] }, 5);
   run.sees({ pods: [pod('b', { cpuMillis: 900 })] });

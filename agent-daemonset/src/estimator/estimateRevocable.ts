@@ -14,7 +14,7 @@ export interface EstimateStep {
   readonly estimate: Estimate;
 }
 
-/** The least room of an idle machine. */
+/** Minimum headroom on an idle machine. */
 const IDLE_ROOM_MILLIS = 500;
 
 interface Target {
@@ -26,12 +26,13 @@ interface Target {
 }
 
 /**
- * Estimates the node's revocable CPU: the requests of its Pods, less their use and room for a sudden rise. The size of
- * that room is learned from earlier rises.
+ * Estimates the node's revocable CPU: the Pods' requests, minus their usage and headroom for a
+ * sudden increase. The headroom is learned from earlier increases.
  *
- * Takes the newest sample (undefined when none could be taken) and the monotonic time.
- * Guarantees: an integer ≥ 0, at most Σ requests − current usage of the lending Pods; it follows a smaller
- * target at once and a larger one in steps; zero when the last usable sample is older than `staleAfterMs`.
+ * Takes the newest sample (undefined if none could be taken) and the monotonic time.
+ * Guarantees: an integer ≥ 0, at most Σ requests − current usage of the lending Pods. Decreases
+ * apply immediately; increases apply in steps. Zero when the last usable sample is older than
+ * `staleAfterMs`.
  * Does not: estimate memory, which can be reclaimed only by killing; see `estimateMemory`.
  */
 export function estimateRevocable(
@@ -48,13 +49,16 @@ export function estimateRevocable(
 
   const gapMs =
     state.lastUsableMs === undefined ? Infinity : sample.monotonicMs - state.lastUsableMs;
-  const known = gapMs > config.staleAfterMs ? forgotten(state) : state;
-  const remembered = remember(known, sample, pods, config);
+  const known = gapMs > config.staleAfterMs ? resetAfterGap(state) : state;
+  const remembered = recordSample(known, sample, pods, config);
   const target = decideTarget(remembered, sample, pods, config);
   return follow(remembered, target, sample.node.capacityMillis, config);
 }
 
-/** The same step if nothing may be lent now, even if CPU is idle; the loan then grows again from zero. */
+/**
+ * Returns the step with the loan set to zero, for when the actuator forbids lending. The loan later
+ * grows again from zero.
+ */
 export const withheld = ({ state, estimate }: EstimateStep): EstimateStep => ({
   state: { ...state, revocableMillis: 0, calmSamples: 0 },
   estimate: { ...estimate, revocableMillis: 0, limitedBy: 'actuator' },
@@ -67,8 +71,8 @@ function usablePods(sample: UsageSample): readonly PodUsage[] | undefined {
   return sample.pods.pods;
 }
 
-/** After a pause only the learned rises are still valid. */
-const forgotten = ({ rises }: EstimatorState): EstimatorState => ({
+/** Resets the state after a gap in the samples. Only the history of usage increases is kept. */
+const resetAfterGap = ({ rises }: EstimatorState): EstimatorState => ({
   ...EMPTY_ESTIMATOR_STATE,
   rises,
 });
@@ -85,7 +89,7 @@ function withoutSample(
   }
   if (nowMs - state.lastUsableMs > config.staleAfterMs) {
     return {
-      state: forgotten(state),
+      state: resetAfterGap(state),
       estimate: { revocableMillis: 0, limitedBy: 'staleData', ...nothing },
     };
   }
@@ -97,15 +101,15 @@ function withoutSample(
 }
 
 /**
- * BestEffort Pods use revocable CPU, or have no requests: their usage is neither a source of it nor protected. No other Pod can use
- * pinned CPUs.
+ * Whether a Pod's unused CPU can be lent. BestEffort Pods are borrowers or have no requests, so
+ * they neither lend nor are protected. Pinned CPUs cannot be used by other Pods.
  */
 function lends(pod: PodUsage, config: EstimatorConfig): boolean {
   if (pod.pinnedMillis !== undefined) return false;
   return pod.qos === 'burstable' || (pod.qos === 'guaranteed' && config.lendGuaranteed);
 }
 
-/** Use of the node without the Pods that borrow. */
+/** Returns the node's CPU usage, excluding borrowers. */
 function ownUseOf(sample: UsageSample, pods: readonly PodUsage[]): number {
   const borrowed = pods.reduce(
     (sum, pod) => sum + (pod.qos === 'besteffort' ? (pod.cpuMillis ?? 0) : 0),
@@ -114,7 +118,7 @@ function ownUseOf(sample: UsageSample, pods: readonly PodUsage[]): number {
   return Math.max(0, (sample.node.cpuMillis ?? 0) - borrowed);
 }
 
-function remember(
+function recordSample(
   state: EstimatorState,
   sample: UsageSample,
   pods: readonly PodUsage[],
@@ -141,7 +145,7 @@ function remember(
   };
 }
 
-/** Room that owners keep above their use until the next sample. */
+/** Returns the headroom that owners keep above their usage until the next sample. */
 function roomFor(
   { rises, ownUseMillis = 0 }: EstimatorState,
   capacityMillis: number,
@@ -151,7 +155,7 @@ function roomFor(
     quantileOf(rises, config.risePermille),
     config.sigmas * deviationOf(rises),
   );
-  // Idle owners rise less than busy ones.
+  // Idle owners have smaller usage spikes than busy owners.
   const least = Math.min(
     percentUp(capacityMillis, config.roomPercent),
     IDLE_ROOM_MILLIS + ownUseMillis / 3,
@@ -200,7 +204,7 @@ function decideTarget(
   return { millis: Math.max(0, least), limitedBy, ...common };
 }
 
-/** CPU of the machine that is idle or borrowed, and of use to other Pods. */
+/** Returns the machine's CPU that is idle or borrowed, and that other Pods can use. */
 function idleOf(
   { ownUseMillis = 0 }: EstimatorState,
   pods: readonly PodUsage[],
@@ -212,7 +216,8 @@ function idleOf(
     0,
   );
   const idle = percentDown(capacityMillis, 100 - reservePercent) - pinned - ownUseMillis;
-  // Who runs on the other thread of a core slows its owner, although that has all its CPU time.
+  // A borrower on the sibling hyperthread slows an owner down, even if the owner gets all its CPU
+  // time.
   const besideOwners = Math.min(Math.max(0, idle), ownUseMillis * (threadsPerCore - 1));
   return Math.floor(idle - besideOwners / 2);
 }

@@ -1,4 +1,4 @@
-/** The current loan, and how many samples in a row have allowed more. */
+/** The current loan, and the number of consecutive samples that allowed a larger loan. */
 export interface Loan {
   readonly amount: number;
   readonly calmSamples: number;
@@ -11,13 +11,16 @@ export interface LoanTarget {
 }
 
 export interface GrowthRule {
-  /** The most that one step adds. */
+  /** Maximum increase per step. */
   readonly step: number;
-  /** Consecutive samples that must allow more before one step. */
+  /** Number of consecutive samples that must allow a larger loan before it grows by one step. */
   readonly calmSamples: number;
 }
 
-/** Shrinks at once; grows one step after `calmSamples` samples in a row that allow more. */
+/**
+ * Moves the loan towards the target. It shrinks immediately, and grows by one step after
+ * `calmSamples` consecutive samples with a higher target.
+ */
 export function followTarget(
   { amount: now, calmSamples }: Loan,
   target: LoanTarget,

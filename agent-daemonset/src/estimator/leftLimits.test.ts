@@ -9,7 +9,7 @@ import {
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { LeftLimits } from './leftLimits.ts';
 
-test('nothing is lent while Pods have the limits of an actuator that was removed', async () => {
+test('lends nothing while Pods still have CPU limits left by a removed actuator', async () => {
   const clock = new FakeClock();
   const files = hostOf(v2Files(somePods(), 'systemd'));
   const status = new LeftLimits(files, clock, { proc: '/proc', sys: '/sys' }, '/');
@@ -24,6 +24,6 @@ test('nothing is lent while Pods have the limits of an actuator that was removed
   expect(status.refusal()).toBeUndefined();
   expect(await refusalWith('8000 99991\n')).toBe('limitsLeft');
   expect(await refusalWith('max 100000\n')).toBeUndefined();
-  // As another program sets it.
+  // A limit set by another program does not prevent lending.
   expect(await refusalWith('8000 100000\n')).toBeUndefined();
 });

@@ -5,12 +5,13 @@ import type { HostFiles } from '../ports/hostFiles.ts';
 import { findCgroupLayout, listPodCgroups } from '../usage/cgroupLayout.ts';
 import type { LendingStatus } from './lendingStatusReader.ts';
 
-/** Limits come from a time before this process, so there is no hurry. */
+/** Interval between checks. It can be long, because leftover limits predate this process. */
 const CHECK_MS = 60_000;
 
 /**
- * For a node without an actuator: forbids lending while Pods have the CPU limits of one that was removed. It lifts them when it ends,
- * but not if it was killed before that and never started again.
+ * Lending status for a node without an actuator. Forbids lending while Pods still have CPU limits
+ * set by a removed actuator. An actuator lifts its limits on exit, but they remain if it was killed
+ * and never restarted.
  */
 export class LeftLimits implements LendingStatus {
   readonly #files: HostFiles;

@@ -7,7 +7,7 @@ import { LendingStatusReader } from './lendingStatusReader.ts';
 
 const PATH = '/run/lending';
 
-test('nothing is lent without an actuator, if it forbids lending, or if its status is stale', async () => {
+test('lends nothing if the actuator is missing, forbids lending, or has a stale status', async () => {
   const clock = new FakeClock();
   const files = new MemoryHostFiles();
   const reader = new LendingStatusReader(files, clock, PATH);
@@ -35,7 +35,7 @@ test('nothing is lent without an actuator, if it forbids lending, or if its stat
   expect(reader.refusal()).toBe('noActuator');
 });
 
-test('while the disk is full nothing is lent, and the log says so once', async () => {
+test('lends nothing while the disk is full, and logs it once', async () => {
   const clock = new FakeClock();
   const files = new MemoryHostFiles();
   const log = new RecordingLogger();
@@ -63,7 +63,7 @@ test('while the disk is full nothing is lent, and the log says so once', async (
   expect(await refusalAfter(5000)).toBeUndefined();
 });
 
-test('the node agent reads the figures of a running actuator', async () => {
+test('the node agent reads the statistics of a running actuator', async () => {
   const clock = new FakeClock();
   const files = new MemoryHostFiles();
   const reader = new LendingStatusReader(files, clock, PATH);
@@ -83,7 +83,7 @@ test('the node agent reads the figures of a running actuator', async () => {
   expect(reader.figures()).toEqual(figures);
   await clock.advance(16_000);
   expect(reader.figures()).toBeUndefined();
-  // As an earlier version writes it.
+  // The format of earlier versions, which has no statistics.
   files.write({ [PATH]: 'ok 7\n' });
   expect([reader.refusal(), reader.figures()]).toEqual([undefined, undefined]);
 });

@@ -5,9 +5,12 @@ import type { HostFiles } from '../ports/hostFiles.ts';
 
 /** Whether lending is safe on this node. */
 export interface LendingStatus {
-  /** Why nothing may be lent now; undefined when it may. */
+  /** Returns the reason why lending is forbidden, or undefined if it is allowed. */
   refusal(): LendingLimit | undefined;
-  /** Of the actuator; undefined without one, or if its version writes none. */
+  /**
+   * Returns the actuator's statistics, or undefined if there is no actuator or its version does not
+   * write them.
+   */
   figures(): ActuatorFigures | undefined;
 }
 
@@ -15,8 +18,8 @@ export interface LendingStatus {
 const STALE_MS = 15_000;
 
 /**
- * Reads from the actuator's file whether lending is safe. The file has a status, a count that grows while the actuator
- * runs, and figures for the metrics.
+ * Reads from the actuator's file whether lending is safe. The file contains a status, a heartbeat
+ * counter, and statistics for the metrics.
  */
 export class LendingStatusReader implements LendingStatus {
   readonly #files: HostFiles;
@@ -42,7 +45,7 @@ export class LendingStatusReader implements LendingStatus {
     return figuresOf(this.#read().split(' ').slice(2).join(' '));
   }
 
-  /** Empty if the file is missing or stale. */
+  /** Returns the file's content, or an empty string if the file is missing or stale. */
   #read(): string {
     const nowMs = this.#clock.monotonicMs();
     const text = this.#files.readText(this.#path)?.trim() ?? '';

@@ -16,7 +16,7 @@ const GIB = 2 ** 30;
 const OWNERS = [{ uid: GUARANTEED_UID, ownsBytes: 4 * GIB, keepsBytes: 0 }];
 const ANSWER = JSON.stringify({ memory: { freeBytes: 0, owners: OWNERS, borrowers: [] } });
 
-/** A node of 8 GiB whose owner requested half of it and needs next to nothing. */
+/** An 8 GiB node with an owner that requested 4 GiB and uses almost nothing. */
 class Scene {
   readonly clock = new FakeClock();
   readonly files = hostOf(
@@ -45,7 +45,7 @@ class Scene {
   }
 }
 
-test('ten minutes without the operator: what it said counts for half a minute', async () => {
+test("stops lending memory 30 seconds after the operator's last reply, and resumes when it replies again", async () => {
   const scene = new Scene();
   scene.lender.learn(ANSWER);
   expect(scene.lends()).toEqual({ isLending: true, limitedBy: 'slack' });
@@ -59,7 +59,7 @@ test('ten minutes without the operator: what it said counts for half a minute', 
 });
 
 test.each(['', 'Accepted', '{}', 'null', '{"memory":'])(
-  'the answer %j allows nothing, whatever was said before',
+  'the operator reply %j stops lending, even if an earlier reply allowed it',
   (answer) => {
     const scene = new Scene();
     scene.lender.learn(ANSWER);
@@ -68,7 +68,7 @@ test.each(['', 'Accepted', '{}', 'null', '{"memory":'])(
   },
 );
 
-test('nothing while the cgroups are gone, or the node could not be measured', () => {
+test('lends nothing while the cgroups are missing or the node cannot be measured', () => {
   const scene = new Scene();
   scene.lender.learn(ANSWER);
   expect(scene.lender.estimate(undefined, undefined)).toMatchObject({ limitedBy: 'noData' });
@@ -76,7 +76,7 @@ test('nothing while the cgroups are gone, or the node could not be measured', ()
   expect(scene.lends()).toEqual({ isLending: false, limitedBy: 'noData' });
 });
 
-test('continues from the values of an earlier process, and ignores invalid ones', async () => {
+test('restores the history saved by an earlier process, and ignores invalid data', async () => {
   const first = new Scene();
   for (const peakBytes of [GIB / 8, GIB, GIB]) {
     const pods = somePods().map((pod) => ({ ...pod, peakBytes }));
@@ -93,6 +93,6 @@ test('continues from the values of an earlier process, and ignores invalid ones'
     expect(next.lender.save()).toBe(learned);
   }
   next.lender.learn(ANSWER);
-  // An owner that once rose by 900 MiB may do so again.
+  // An owner whose usage once grew by 900 MiB may do so again.
   expect(next.lends()).toEqual({ isLending: false, limitedBy: 'slack' });
 });

@@ -28,7 +28,10 @@ export class MemoryLender {
   #state = EMPTY_MEMORY_STATE;
   #shares: MemoryShares | undefined;
   #learnedMs = -Infinity;
-  /** Wall clock at the start of the monotonic one: a step of the wall clock must not age what was learned. */
+  /**
+   * Wall clock time at which the monotonic clock started. Timestamps derive from it, so that a wall
+   * clock jump does not age the history.
+   */
   readonly #epochMs: number;
 
   constructor(options: MemoryLenderOptions) {
@@ -36,13 +39,16 @@ export class MemoryLender {
     this.#epochMs = options.clock.nowMs() - options.clock.monotonicMs();
   }
 
-  /** Receives the operator's reply to a usage report; an empty one forbids lending. */
+  /** Stores the operator's reply to a usage report. An empty reply forbids lending. */
   learn(answer: string): void {
     this.#shares = sharesIn(answer);
     this.#learnedMs = this.#options.clock.monotonicMs();
   }
 
-  /** `refusal`: why the actuator forbids lending. Reads the node's memory only if some may be lent. */
+  /**
+   * Estimates the lendable memory. `refusal` is the reason why the actuator forbids lending, if
+   * any. Reads the node's memory only if there is a sample and a current report from the operator.
+   */
   estimate(sample: UsageSample | undefined, refusal: string | undefined): MemoryEstimate {
     const { files, clock, paths, cgroupRoot, config } = this.#options;
     const monotonicMs = clock.monotonicMs();
@@ -62,12 +68,12 @@ export class MemoryLender {
     return estimate;
   }
 
-  /** The learned rises as text, for the next process. */
+  /** Serializes the history of usage increases for the next process. */
   save(): string {
     return textOfHistogram(this.#state.rises);
   }
 
-  /** Restores what an earlier process learned; ignores an invalid text. */
+  /** Restores the history saved by an earlier process. Invalid text is ignored. */
   restore(text: string | undefined): void {
     const rises = histogramOf(text);
     if (rises !== undefined) this.#state = { ...this.#state, rises };
@@ -79,7 +85,10 @@ function refusalOf(isRefused: boolean, isPressed: boolean): MemoryInput['refusal
   return isPressed ? 'pressure' : undefined;
 }
 
-/** Undefined for a reply without them: this node may lend no memory, or the operator is too old. */
+/**
+ * Parses the memory shares from the operator's reply. Returns undefined if it has none, because
+ * this node may not lend memory or the operator's version is too old.
+ */
 function sharesIn(answer: string): MemoryShares | undefined {
   if (answer === '') return undefined;
   try {

@@ -1,37 +1,46 @@
 import type { Histogram } from '../../../common/model/histogram.ts';
 
-/** Percentages are whole; times are of the monotonic clock. */
+/** Percentages are integers. Times use the monotonic clock. */
 export interface EstimatorConfig {
-  /** The warm-up: samples of the node, and of each Pod, before it lends. Until then a Pod counts with its request. */
+  /**
+   * Number of samples needed before the node, and each Pod, lends CPU. Until then a Pod is assumed
+   * to use its full request.
+   */
   readonly warmupSamples: number;
   /** After this time without a usable sample nothing is revocable. */
   readonly staleAfterMs: number;
-  /** The time after which a rise of use counts half as much. */
+  /** Half-life of a recorded increase in CPU usage. */
   readonly halfLifeMs: number;
-  /** The share of rises, in thousandths, for which the owners' room is large enough. */
+  /** Fraction of usage increases that the owners' headroom must cover, in thousandths. */
   readonly risePermille: number;
-  /** The room is at least this many standard deviations of the rises. */
+  /** The headroom is at least this many standard deviations of the usage increases. */
   readonly sigmas: number;
-  /** Added to that room. */
+  /** Safety margin added to the headroom. */
   readonly marginPercent: number;
   /**
-   * The least room for rises, in percent of the machine's CPUs; less where owners use little: half a CPU and a third of
-   * their use.
+   * Minimum headroom, as a percentage of the machine's CPUs. This minimum is capped at half a CPU
+   * plus a third of the owners' usage.
    */
   readonly roomPercent: number;
   /** Share of the machine's CPUs that is never revocable. */
   readonly reservePercent: number;
   /** The largest share of the machine's CPUs that may be revocable. */
   readonly maxPercent: number;
-  /** Growth per step, of the machine's CPUs. */
+  /** Step by which the loan grows, as a percentage of the machine's CPUs. */
   readonly growPercent: number;
-  /** Consecutive samples that must allow more before one step of growth. */
+  /** Number of consecutive samples that must allow a larger loan before it grows by one step. */
   readonly calmSamples: number;
-  /** A Pod waiting for CPU longer than this stops growth; 1000 never does. */
+  /**
+   * The loan does not grow while an owner waits for CPU more than this share of the time. 1000
+   * disables the check.
+   */
   readonly pressureHoldPermille: number;
   /** Whether unused CPU of Guaranteed Pods is revocable. CPUs that the kubelet pins (static CPU manager) never are. */
   readonly lendGuaranteed: boolean;
-  /** 2 with hyper-threading. An idle CPU counts half if an owner uses the other one of its core. */
+  /**
+   * Threads per core: 2 with hyper-threading. An idle thread counts as half a CPU if an owner uses
+   * its sibling.
+   */
   readonly threadsPerCore: number;
 }
 
@@ -54,13 +63,16 @@ export const DEFAULT_ESTIMATOR_CONFIG: EstimatorConfig = {
 
 /** The state between samples. */
 export interface EstimatorState {
-  /** Samples of each live Pod whose unused CPU is revocable, up to the warm-up. */
+  /** Number of samples of each live lending Pod, capped at `warmupSamples`. */
   readonly podSamples: ReadonlyMap<string, number>;
-  /** Samples of the node, up to the warm-up. */
+  /** Number of samples of the node, capped at `warmupSamples`. */
   readonly samples: number;
-  /** What the node used without its revocable Pods, at the last sample. */
+  /** The node's CPU usage at the last sample, excluding revocable Pods. */
   readonly ownUseMillis: number | undefined;
-  /** How far that rose from one sample to the next. Survives a restart. */
+  /**
+   * Histogram of increases in `ownUseMillis` between consecutive samples. Persisted across
+   * restarts.
+   */
   readonly rises: Histogram;
   readonly lastUsableMs: number | undefined;
   readonly revocableMillis: number;
@@ -68,8 +80,8 @@ export interface EstimatorState {
 }
 
 /**
- * A new agent starts as if it had this many samples without a rise, so that the start of one Pod does not dominate for
- * hours.
+ * A new agent starts as if it had seen this many samples without an increase, so that one Pod's
+ * startup does not dominate the estimate for hours.
  */
 const CALM_SAMPLES = 1000;
 
@@ -83,7 +95,7 @@ export const EMPTY_ESTIMATOR_STATE: EstimatorState = {
   calmSamples: 0,
 };
 
-/** What limited the estimate, or why there is none. */
+/** The factor that limited the estimate, or the reason why there is no estimate. */
 export type LimitedBy =
   | 'noData'
   | 'staleData'
@@ -101,6 +113,6 @@ export interface Estimate {
   readonly limitedBy: LimitedBy;
   /** Σ requests of the Pods whose unused CPU is revocable. */
   readonly requestedMillis: number;
-  /** CPU that those Pods keep: their use and the room for a rise. */
+  /** CPU that the lending Pods keep: their usage plus headroom. */
   readonly peakMillis: number;
 }

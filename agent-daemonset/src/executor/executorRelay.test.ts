@@ -20,7 +20,7 @@ import { mesosReads } from '../http/mesosServer.ts';
 import type { OperatorLink } from '../ports/operatorLink.ts';
 import { ExecutorRelay, type RelayEvent } from './executorRelay.ts';
 
-/** The relay behind its real server, over TCP; the operator is this file. */
+/** Tests the relay behind its real server, over TCP, with a fake operator. */
 
 const IDS = { framework_id: { value: 'fw-1' }, executor_id: { value: 'Exec_1' } };
 const UUID = Buffer.alloc(16, 7).toString('base64');
@@ -129,7 +129,7 @@ function post(body: object | Buffer, headers: Record<string, string> = {}): Prom
   });
 }
 
-/** An open stream, record by record. */
+/** Reads an open stream record by record. */
 class Records {
   readonly #reader: ReadableStreamDefaultReader<Uint8Array>;
   #rest = Buffer.alloc(0);
@@ -183,15 +183,15 @@ async function until(what: string, check: () => boolean): Promise<void> {
   }
 }
 
-describe('the server', () => {
-  test('passes a call on with the address and token of the caller', async () => {
+describe('the executor API server', () => {
+  test("forwards a call with the caller's address and token", async () => {
     await (await subscribe({ authorization: 'Bearer secret' })).close();
     expect(link.calls).toMatchObject([
       { node: 'node-1', peer: '127.0.0.1', token: 'secret', call: { type: 'SUBSCRIBE', ...IDS } },
     ]);
   });
 
-  test('speaks protobuf both ways, under the older path too', async () => {
+  test('supports protobuf for calls and events, also on the legacy path', async () => {
     const bytes = EXECUTOR_CALL_CODEC.toProto({ ...IDS, type: 'SUBSCRIBE', subscribe: {} });
     const response = await fetch(url('/slave(1)/api/v1/executor'), {
       method: 'POST',
@@ -235,7 +235,7 @@ describe('the server', () => {
       400,
       'Failed',
     ],
-  ])('refuses %s in words', async (_name, body, headers, expected, words) => {
+  ])('rejects %s with an explanation', async (_name, body, headers, expected, words) => {
     const response = await post(body, headers);
     expect([response.status, await response.text()]).toEqual([
       expected,
@@ -244,13 +244,13 @@ describe('the server', () => {
     expect(link.calls).toEqual([]);
   });
 
-  test('accepts a heartbeat from anybody, and ignores the ids in it', async () => {
+  test('accepts a heartbeat from any caller, and ignores the IDs in it', async () => {
     const unused = { framework_id: { value: 'unused' }, executor_id: { value: 'unused' } };
     expect((await post({ type: 'HEARTBEAT', ...unused })).status).toBe(202);
     expect(link.calls).toEqual([]);
   });
 
-  test('passes a call without a stream on to the operator, which may refuse it', async () => {
+  test('forwards a call from an unsubscribed executor to the operator, and returns its rejection', async () => {
     const message = 'Executor is not subscribed';
     link.answer = () => ({ status: 403, message, events: [] });
     const refused = await post(update);
@@ -258,7 +258,7 @@ describe('the server', () => {
     expect(link.calls).toMatchObject([{ call: { type: 'UPDATE' } }]);
   });
 
-  test('passes the type UNKNOWN on to the operator, which refuses it, with and without a stream', async () => {
+  test('forwards an UNKNOWN call to the operator and returns its 501, whether or not the executor is subscribed', async () => {
     const answer = link.answer;
     link.answer = (call) =>
       call.call['type'] === 'UNKNOWN' ? { status: 501, events: [] } : answer(call);
@@ -268,7 +268,7 @@ describe('the server', () => {
     await records.close();
   });
 
-  test('an executor finds the state of its agent there, with credentials or without', async () => {
+  test('serves /state without credentials, and rejects invalid credentials', async () => {
     for (const path of ['/state', '/slave(1)/state', '/state/']) {
       const response = await fetch(url(path));
       expect(response.status).toBe(200);
@@ -278,13 +278,13 @@ describe('the server', () => {
     expect((await fetch(url('/state'), { headers })).status).toBe(401);
   });
 
-  test('and so does a client that closes its side of the connection after the request', async () => {
+  test('serves /state to a client that half-closes the connection after the request', async () => {
     const socket = connect({ port: server.port, host: '127.0.0.1' });
     socket.end('GET /state HTTP/1.0\r\n\r\n');
     expect(await text(socket)).toMatch(/^HTTP\/1\.1 200 /);
   });
 
-  test('serves nothing else', async () => {
+  test('rejects other paths and methods', async () => {
     expect((await fetch(url('/files/read?path=/etc/passwd'))).status).toBe(404);
     expect((await fetch(url('/api/v1'))).status).toBe(404);
     expect((await fetch(url())).status).toBe(405);
@@ -297,7 +297,7 @@ describe('the relay', () => {
     for (const task of ['one', 'one', 'two']) link.command({ pod: 'pod-1', event: launchOf(task) });
     expect(await first.json()).toMatchObject(launchOf('one'));
     expect(await first.json()).toMatchObject(launchOf('two'));
-    // A new stream starts without state of the old one.
+    // A new stream does not inherit the state of the old stream.
     const second = await subscribe();
     link.command({ pod: 'pod-1', event: launchOf('one') });
     expect(await second.json()).toMatchObject(launchOf('one'));
@@ -305,7 +305,7 @@ describe('the relay', () => {
     await second.close();
   });
 
-  test('keeps events that arrive before the stream is open', async () => {
+  test('buffers events that arrive before the stream is open', async () => {
     const { answer } = link;
     link.answer = (call) => {
       link.command({ pod: 'pod-1', event: launchOf('early') });
@@ -316,7 +316,7 @@ describe('the relay', () => {
     await records.close();
   });
 
-  test('keeps updates while the operator is away, and acknowledges them when it has them', async () => {
+  test('queues updates while the operator is unavailable, and acknowledges them after delivery', async () => {
     const records = await subscribe();
     link.isAway = true;
     expect((await post(update)).status).toBe(202);
@@ -327,14 +327,14 @@ describe('the relay', () => {
     expect(await records.json()).toEqual(acknowledgedOf('one'));
     expect(await records.json()).toEqual(acknowledgedOf('one'));
     const states = link.calls.flatMap(({ call }) => {
-      const { update: one } = call as { update?: { status: { state: string } } };
-      return one === undefined ? [] : [one.status.state];
+      const { update: sentUpdate } = call as { update?: { status: { state: string } } };
+      return sentUpdate === undefined ? [] : [sentUpdate.status.state];
     });
     expect(states).toEqual(['TASK_RUNNING', 'TASK_FINISHED']);
     await records.close();
   });
 
-  test('an agent that is stopped first sends the waiting updates to the operator', async () => {
+  test('delivers queued updates to the operator before shutting down', async () => {
     const records = await subscribe();
     link.isAway = true;
     expect((await post(update)).status).toBe(202);
@@ -346,7 +346,7 @@ describe('the relay', () => {
     expect(link.calls.map(({ call }) => call['type'])).toEqual(['SUBSCRIBE', 'UPDATE']);
   });
 
-  test('reports to a new leader which executors it holds and what they have been sent', async () => {
+  test('reports its connected executors and their launched tasks to a new leader', async () => {
     const records = await subscribe();
     for (const task of ['one', 'two']) link.command({ pod: 'pod-1', event: launchOf(task) });
     await records.json();
@@ -374,7 +374,7 @@ describe('the relay', () => {
     await records.close();
   });
 
-  test('passes refusals on, and ends a stream on command', async () => {
+  test("forwards the operator's rejections, and closes a stream when the operator requests it", async () => {
     const records = await subscribe();
     link.command({ pod: 'pod-1', event: { type: 'SHUTDOWN' }, end: true });
     expect(await records.json()).toEqual({ type: 'SHUTDOWN' });

@@ -14,7 +14,7 @@ export interface ExecutorStream {
 
 export type RelayEvent = NonNullable<RelayCommand['event']>;
 
-/** The caller, as known from its connection. */
+/** The caller's identity, taken from its connection. */
 export interface Caller {
   readonly peer: string;
   readonly token: string | undefined;
@@ -44,26 +44,29 @@ export interface ExecutorRelayOptions {
 interface Session extends Caller {
   readonly pod: string;
   readonly stream: ExecutorStream;
-  /** Tasks that were sent on this stream, until the operator knows that they were received. */
+  /**
+   * IDs of tasks sent on this stream, kept until the operator knows that the executor received
+   * them.
+   */
   readonly launched: Set<string>;
 }
 
 const RETRY: BackOff = { firstMs: 500, longestMs: 2_000 };
-/** After a stream that lasted this long the next one is opened without delay. */
+/** A stream that lasted this long resets the reconnect back-off. */
 const STABLE_MS = 30_000;
 /** How long a stopping agent waits to deliver updates; less than the 30 s grace period of its Pod. */
 const LAST_DELIVERY_MS = 20_000;
 const LAST_DELIVERY_POLL_MS = 50;
-/** Executors of one node. */
+/** Maximum number of executors on one node. */
 const MAX_SESSIONS = 500;
-/** Events for executors whose stream is being opened. */
+/** Maximum number of events buffered for executors whose stream is still being opened. */
 const MAX_EARLY = 1_000;
 
 const UNREACHABLE = 'The operator cannot be reached at the moment; try again';
 
 /**
- * Relays messages between the executors on this node and the operator. The operator makes all decisions and has the state;
- * whatever is lost here is sent again.
+ * Relays messages between the executors on this node and the operator. The operator makes all
+ * decisions and owns the state, so any message that is lost here is resent.
  */
 export class ExecutorRelay {
   readonly #options: ExecutorRelayOptions;
@@ -90,7 +93,10 @@ export class ExecutorRelay {
     for (const queue of this.#queues.values()) queue.stop();
   }
 
-  /** An executor that has ended cannot send its updates again to the next agent. */
+  /**
+   * Waits for queued updates to be delivered. An executor that has exited cannot resend them to the
+   * next agent process.
+   */
   async #deliverWaiting(): Promise<void> {
     const { clock } = this.#options;
     const untilMs = clock.monotonicMs() + LAST_DELIVERY_MS;
@@ -108,14 +114,15 @@ export class ExecutorRelay {
       if (clock.monotonicMs() - startedMs > STABLE_MS) failures = 0;
       failures += 1;
       const delayMs = backOffMs(RETRY, failures);
-      log.warn('no stream to the operator for executors', { reason, delayMs });
+      log.warn('executor stream to the operator is down; reconnecting', { reason, delayMs });
       await sleep(clock, delayMs, signal).catch(() => undefined);
     }
   }
 
   /** Source of status codes and messages: Mesos `src/slave/http.cpp`, `Http::executor`. */
   async handle(made: MadeCall): Promise<CallAnswer> {
-    // Must come before the check of the ids: Mesos's library sends "unused" for both, and aborts when they are refused.
+    // Must come before the ID check: the Mesos library sends "unused" for both IDs, and aborts if
+    // the call is rejected.
     if (made.call.kind === 'HEARTBEAT') return reply(202, '');
     const key = keyOf(made.call);
     if (made.call.kind === 'SUBSCRIBE') return await this.#subscribe(key, made);
@@ -129,7 +136,7 @@ export class ExecutorRelay {
       case 'UPDATE':
         return this.#queueOf(key, session.pod).push(this.#relayed(made))
           ? reply(202, '')
-          : reply(503, 'Too many updates wait for the operator; try again');
+          : reply(503, 'Too many updates are queued for the operator; try again');
       case 'MESSAGE':
       case 'UNKNOWN':
         return await this.#pass(made);
@@ -171,7 +178,10 @@ export class ExecutorRelay {
     };
   }
 
-  /** Ends one SUBSCRIBE. After the last one, buffered events have no receiver. */
+  /**
+   * Finishes one SUBSCRIBE call. When none is left in progress, drops the buffered events, which
+   * have no receiver.
+   */
   #endSubscribe(): void {
     this.#subscribing -= 1;
     if (this.#subscribing === 0) this.#early = [];
@@ -222,7 +232,7 @@ export class ExecutorRelay {
   #take(command: RelayCommand): void {
     const { pod, event, end } = command;
     if (pod === undefined) return;
-    const session = [...this.#sessions.values()].find((one) => one.pod === pod);
+    const session = [...this.#sessions.values()].find((candidate) => candidate.pod === pod);
     if (session === undefined) {
       if (this.#subscribing > 0 && this.#early.length < MAX_EARLY) this.#early.push(command);
       return;
@@ -232,7 +242,10 @@ export class ExecutorRelay {
   }
 }
 
-/** Sends an event only once: the operator repeats a task when it does not know whether it arrived. */
+/**
+ * Sends an event to the executor, skipping duplicate launches. The operator resends a task if it
+ * does not know whether it arrived.
+ */
 function deliver({ stream, launched }: Session, event: RelayEvent): void {
   const task = taskOf(event);
   if (event.type === 'LAUNCH' && task !== undefined) {

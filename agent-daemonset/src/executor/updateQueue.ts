@@ -16,7 +16,9 @@ export interface UpdateQueueOptions {
   readonly onEmpty: () => void;
 }
 
-/** The most waiting updates of one executor; further ones are refused for now. */
+/**
+ * Maximum number of queued updates per executor. Further updates are rejected until there is room.
+ */
 const MAX_WAITING = 1_000;
 const RETRY: BackOff = { firstMs: 200, longestMs: 2_000 };
 /** Status codes after which a retry is useless. */
@@ -35,7 +37,7 @@ export class UpdateQueue {
     this.pod = options.pod;
   }
 
-  /** False when it is full. */
+  /** Queues an update. Returns false if the queue is full. */
   push(update: RelayedCall): boolean {
     if (this.#waiting.length >= MAX_WAITING) return false;
     this.#waiting.push(update);
@@ -71,7 +73,10 @@ export class UpdateQueue {
     this.#options.onEmpty();
   }
 
-  /** "Not subscribed" ends when the operator knows this agent's executors again, so it is retried. */
+  /**
+   * Whether to stop retrying. A 403 ("not subscribed") is retried while the executor is connected,
+   * because it clears once the operator relearns this agent's executors.
+   */
   #isFinal({ status }: RelayReply): boolean {
     return FINAL.has(status) || (status === 403 && !this.#options.isConnected());
   }

@@ -2,8 +2,8 @@ import type { AgentView } from '../../../common/schema/http/agentView.ts';
 import { MESOS_VERSION } from '../../../common/schema/mesos/version.ts';
 import type { NodeViews } from '../ports/nodeViews.ts';
 
-/** The information for callers without credentials: only that the agent exists. */
-const ALONE: AgentView = {
+/** The view for callers without credentials, which shows only that the agent exists. */
+const ANONYMOUS_VIEW: AgentView = {
   kind: 'principal',
   principal: '',
   version: MESOS_VERSION,
@@ -14,11 +14,14 @@ const ALONE: AgentView = {
 };
 
 /**
- * Views for executors. Some read `/state` of `MESOS_AGENT_ENDPOINT` before they subscribe, without credentials, and exit
- * when they are refused. They see the agent without its tasks. The operator is not asked: it may be unavailable, and a
- * client that half-closes the connection after the request, as `nc` does, gets only an immediate answer.
+ * Wraps `views` so that callers without credentials see the agent without its tasks. Some executors
+ * read `/state` at `MESOS_AGENT_ENDPOINT` without credentials before they subscribe, and exit if
+ * that is rejected.
+ *
+ * The operator is not called for them: it may be unavailable, and a client that half-closes the
+ * connection after its request, as `nc` does, only receives a response that is sent immediately.
  */
 export const agentAtLeast = (views: NodeViews): NodeViews => ({
   viewFor: (authorization) =>
-    authorization === undefined ? Promise.resolve(ALONE) : views.viewFor(authorization),
+    authorization === undefined ? Promise.resolve(ANONYMOUS_VIEW) : views.viewFor(authorization),
 });

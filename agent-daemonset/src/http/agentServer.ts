@@ -1,11 +1,11 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
-/** The served data; read for every request. */
+/** The data that the server exposes. It is read on every request. */
 export interface AgentViews {
-  /** Healthy while samples are taken; the text says why not. */
+  /** The agent is healthy while it takes samples. Otherwise `message` gives the reason. */
   health(): { readonly healthy: boolean; readonly message: string };
-  /** The newest usage and estimate, or undefined before the first. */
+  /** Returns the latest usage and estimate, or undefined before the first sample. */
   usage(): object | undefined;
   metrics(): Promise<string>;
 }

@@ -11,12 +11,15 @@ export interface FileSource {
   readonly sandbox: TaskSandbox;
 }
 
-/** Source: Mesos `src/files/files.cpp`, 16 pages: the most that one read returns. */
+/**
+ * Maximum size of one read.
+ * Source: Mesos `src/files/files.cpp`, 16 pages.
+ */
 const MAX_READ_BYTES = 65_536;
-/** The largest download; longer files are read in pieces. */
+/** Maximum size of a download. Larger files must be read in chunks. */
 const MAX_DOWNLOAD_BYTES = 32 * 1024 * 1024;
-/** The range that asks only for the size. */
-const NOTHING = { offset: 0, length: 0 };
+/** An empty range, used to get only the file size. */
+const EMPTY_RANGE = { offset: 0, length: 0 };
 
 export function browseFiles(
   { node, sandbox }: FileSource,
@@ -29,7 +32,7 @@ export function browseFiles(
   if (entries === undefined) return NOT_FOUND;
   const path = (query.get('path') ?? '').replace(/\/+$/, '');
   const isFile = entries.length === 1 && entries[0]?.name === place.parts.at(-1);
-  return json(entries.map((one) => fileInfo(isFile ? path : `${path}/${one.name}`, one)));
+  return json(entries.map((entry) => fileInfo(isFile ? path : `${path}/${entry.name}`, entry)));
 }
 
 export function readFile(
@@ -44,7 +47,7 @@ export function readFile(
   if (offset === undefined) return plain(400, "'offset' must be a whole number, at least -1");
   if (length === undefined) return plain(400, "'length' must be a whole number, at least -1");
   const wanted = length < 0 ? MAX_READ_BYTES : Math.min(length, MAX_READ_BYTES);
-  const contents = sandbox.read(place, offset < 0 ? NOTHING : { offset, length: wanted });
+  const contents = sandbox.read(place, offset < 0 ? EMPTY_RANGE : { offset, length: wanted });
   if (contents === undefined) return NOT_FOUND;
   if (contents.kind === 'directory') return plain(400, 'Cannot read a directory');
   // A request without an offset asks for the size of the file.
@@ -86,13 +89,16 @@ function placeIn(node: string, view: AgentView, query: URLSearchParams): TaskPla
   return placeOf(path, node, view.tasks) ?? NOT_FOUND;
 }
 
-/** -1 when absent; undefined unless it is an integer of at least -1. */
+/**
+ * Parses an integer query parameter. Returns -1 if it is absent, and undefined if it is not an
+ * integer of at least -1.
+ */
 function integerOf(query: URLSearchParams, name: string): number | undefined {
   const text = query.get(name) ?? '-1';
   return /^(-1|[0-9]{1,15})$/.test(text) ? Number(text) : undefined;
 }
 
-/** A character that is cut off at the end of a piece belongs to the next one. */
+/** Decodes a chunk as UTF-8. A character that is cut off at the end is left for the next chunk. */
 function textOf(bytes: Buffer, isWhole: boolean): string {
   if (isWhole) return bytes.toString('utf8');
   let end = bytes.length;

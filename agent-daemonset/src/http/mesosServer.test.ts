@@ -105,7 +105,7 @@ const get = (path: string, init: RequestInit = {}): Promise<Response> =>
 const files = (what: string, path: string, more = ''): Promise<Response> =>
   get(`/files/${what}?path=${encodeURIComponent(path)}${more}`);
 
-describe('who may ask', () => {
+describe('authentication and routing', () => {
   test.each([
     [{ kind: 'rejected', message: 'send a token' } as const, 401],
     [{ kind: 'unavailable', message: 'away' } as const, 503],
@@ -117,7 +117,7 @@ describe('who may ask', () => {
     expect((await get('/slave(1)/health')).status).toBe(200);
   });
 
-  test('the header of the caller is passed on as it came', async () => {
+  test("forwards the caller's Authorization header unchanged", async () => {
     let seen: string | undefined;
     replies = (authorization) => {
       seen = authorization;
@@ -127,7 +127,7 @@ describe('who may ask', () => {
     expect(seen).toBe('Basic eDp5');
   });
 
-  test('unknown paths and other methods', async () => {
+  test('returns 404 for unknown paths and 405 for unsupported methods', async () => {
     expect((await get('/nope')).status).toBe(404);
     expect((await get('/toString')).status).toBe(404);
     expect((await get('/state', { method: 'POST' })).status).toBe(405);
@@ -163,7 +163,7 @@ describe('the endpoints of a Mesos agent', () => {
     });
   });
 
-  test('/monitor/statistics has what was measured, and nothing that was not', async () => {
+  test('/monitor/statistics contains only values that were measured', async () => {
     expect(await (await get('/monitor/statistics')).json()).toEqual([]);
     const pod = { uid: 'uid-1', memoryBytes: 4096 };
     sample = {
@@ -189,7 +189,7 @@ describe('the endpoints of a Mesos agent', () => {
     ]);
   });
 
-  test('/metrics/snapshot', async () => {
+  test('/metrics/snapshot reports resources, tasks, uptime and system load', async () => {
     expect(await (await get('/metrics/snapshot')).json()).toMatchObject({
       'slave/cpus_total': 4,
       'slave/cpus_used': 1,
@@ -209,15 +209,15 @@ describe('files', () => {
       size: number;
       mode: string;
     }[];
-    expect(entries.map((one) => [one.path.slice(DIRECTORY.length), one.size, one.mode[0]])).toEqual(
-      [
-        ['/stdout', 13, '-'],
-        ['/stderr', 4, '-'],
-        ['/fetch', expect.any(Number), 'd'],
-        ['/data', expect.any(Number), 'd'],
-        ['/result.txt', 5, '-'],
-      ],
-    );
+    expect(
+      entries.map((entry) => [entry.path.slice(DIRECTORY.length), entry.size, entry.mode[0]]),
+    ).toEqual([
+      ['/stdout', 13, '-'],
+      ['/stderr', 4, '-'],
+      ['/fetch', expect.any(Number), 'd'],
+      ['/data', expect.any(Number), 'd'],
+      ['/result.txt', 5, '-'],
+    ]);
     expect(entries[0]).toMatchObject({
       nlink: 1,
       mtime: expect.any(Number),
@@ -233,14 +233,14 @@ describe('files', () => {
     ['/stderr', '&offset=0&length=-1', { offset: 0, data: 'bad\n' }],
     ['/fetch/stdout', '&offset=0', { offset: 0, data: 'fetched\n' }],
     ['/result.txt', '&offset=0', { offset: 0, data: 'fünf' }],
-    // The second half of the character comes with the next piece.
+    // The cut-off character is returned with the next chunk.
     ['/result.txt', '&offset=0&length=2', { offset: 0, data: 'f' }],
     ['/data/x', '&offset=0', { offset: 0, data: 'y' }],
   ])('read %s%s', async (path, more, expected) => {
     expect(await (await files('read', DIRECTORY + path, more)).json()).toEqual(expected);
   });
 
-  test('download gives the whole file', async () => {
+  test('download returns the whole file', async () => {
     const response = await files('download', `${DIRECTORY}/result.txt`);
     expect(await response.text()).toBe('fünf');
     expect(response.headers.get('content-disposition')).toContain("filename*=UTF-8''result.txt");
@@ -261,17 +261,17 @@ describe('files', () => {
   });
 
   test.each(['&offset=x', '&offset=-2', '&offset=0&length=1.5'])(
-    'read with %s: 400',
+    'read with %s returns 400',
     async (more) => {
       expect((await files('read', `${DIRECTORY}/stdout`, more)).status).toBe(400);
     },
   );
 
-  test('logs and files each need their own right', async () => {
+  test('logs and files require separate permissions', async () => {
     replies = () => ({ ...VIEW, tasks: [{ ...TASK, mayReadFiles: false }] });
     const names = async (): Promise<string[]> =>
-      ((await (await files('browse', DIRECTORY)).json()) as { path: string }[]).map((one) =>
-        one.path.slice(DIRECTORY.length),
+      ((await (await files('browse', DIRECTORY)).json()) as { path: string }[]).map((entry) =>
+        entry.path.slice(DIRECTORY.length),
       );
     expect(await names()).toEqual(['/stdout', '/stderr', '/fetch']);
     expect((await files('read', `${DIRECTORY}/result.txt`, '&offset=0')).status).toBe(404);
@@ -282,7 +282,7 @@ describe('files', () => {
     expect((await files('browse', DIRECTORY)).status).toBe(404);
   });
 
-  test('a task of a group has the logs and files of its own container', async () => {
+  test('a task in a task group gets the logs and files of its own container', async () => {
     const logs = join(home, 'logs/apps_pod-1_uid-1/task-1');
     const sandbox = join(home, 'pods/uid-1/volumes/kubernetes.io~empty-dir/sandbox-1');
     mkdirSync(logs);

@@ -21,16 +21,16 @@ export interface MesosReadsOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly views: NodeViews;
-  /** Absent: no files are served. */
+  /** If omitted, no files are served. */
   readonly sandbox?: TaskSandbox | undefined;
   readonly newestSample: () => UsageSample | undefined;
-  /** Figures of the node, by the keys of `/metrics/snapshot`. */
+  /** Returns the node's system metrics, keyed as in `/metrics/snapshot`. */
   readonly system?: () => { readonly [key: string]: number };
 }
 
 export interface MesosServerOptions extends MesosReadsOptions {
   readonly host: string;
-  /** 0 lets the system choose. */
+  /** Port to listen on; 0 picks a free port. */
   readonly port: number;
 }
 
@@ -39,7 +39,7 @@ const TIMEOUT_MS = 30_000;
 /** Old clients put the agent's process name in the path. */
 const PREFIX = /^\/slave\(1\)(?=\/)/;
 
-interface Asked {
+interface RouteContext {
   readonly options: MesosReadsOptions;
   readonly view: AgentView;
   readonly query: URLSearchParams;
@@ -47,7 +47,7 @@ interface Asked {
 }
 
 /** The handler of each path, also under `/slave(1)`. */
-const ROUTES: { readonly [path: string]: (asked: Asked) => Answer | undefined } = {
+const ROUTES: { readonly [path: string]: (asked: RouteContext) => Answer | undefined } = {
   '/state': ({ options, view, startedMs }) => json(agentState(view, options.node, startedMs)),
   '/monitor/statistics': ({ options, view }) => json(statisticsOf(view, options.newestSample())),
   '/metrics/snapshot': ({ options, view, startedMs }) =>
@@ -60,18 +60,18 @@ const ROUTES: { readonly [path: string]: (asked: Asked) => Answer | undefined } 
 
 function withFiles(
   read: (files: FileSource, view: AgentView, query: URLSearchParams) => Answer,
-): (asked: Asked) => Answer | undefined {
+): (asked: RouteContext) => Answer | undefined {
   return ({ options: { node, sandbox }, view, query }) =>
     sandbox && read({ node, sandbox }, view, query);
 }
 
-/** Handles the requests of old clients, on any server. */
+/** Returns a request handler for legacy Mesos clients that can be mounted on any server. */
 export function mesosReads(options: MesosReadsOptions): RequestListener {
   const startedMs = options.clock.nowMs();
   return (request, response) => {
     answer(options, request, startedMs)
       .catch((error: unknown): Answer => {
-        options.log.error('request failed by a bug', { url: request.url, error });
+        options.log.error('request failed with an internal error', { url: request.url, error });
         return plain(500, 'Internal error');
       })
       .then((result) => send(request, response, result))
@@ -79,7 +79,10 @@ export function mesosReads(options: MesosReadsOptions): RequestListener {
   };
 }
 
-/** Serves what old UIs read from a Mesos agent. The operator decides what each caller may see. */
+/**
+ * Serves the Mesos agent endpoints that legacy UIs read. The operator decides what each caller may
+ * see.
+ */
 export async function startMesosServer(
   options: MesosServerOptions,
 ): Promise<{ readonly port: number; close(): Promise<void> }> {
@@ -138,7 +141,7 @@ async function answer(
   }
 }
 
-/** Lists which path of a client is which path on the node. */
+/** Maps each path that clients use to the real path on the node. */
 function debug({ node, sandbox }: FileSource, view: AgentView): Answer {
   if (!view.mayDebug) return plain(403, 'Missing: get /files/debug');
   const attached = view.tasks.map((task) => [

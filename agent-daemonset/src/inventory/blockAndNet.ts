@@ -4,10 +4,16 @@ import { cleanText, parseInteger } from './hostText.ts';
 import { readDriver, readNumaNode } from './pciDevices.ts';
 import type { DiskInventory, HostPaths, NicInventory } from './types.ts';
 
-/** sysfs counts in 512 byte sectors whatever the disk's own sector is. Source: Linux ABI `sys/block/size`. */
+/**
+ * sysfs counts 512-byte sectors regardless of the disk's real sector size. Source: Linux ABI
+ * `sys/block/size`.
+ */
 const SECTOR_BYTES = 512;
 
-/** Disks with hardware behind them: loop, zram, device-mapper and md devices have no `device`. */
+/**
+ * Lists physical disks. Loop, zram, device-mapper and md devices have no `device` entry and are
+ * skipped.
+ */
 export function inspectDisks(files: HostFiles, paths: HostPaths): readonly DiskInventory[] {
   const found: DiskInventory[] = [];
   for (const name of files.list(`${paths.sys}/block`)) {
@@ -27,13 +33,17 @@ export function inspectDisks(files: HostFiles, paths: HostPaths): readonly DiskI
   return found;
 }
 
-/** Network interfaces with hardware behind them: lo, veth, bridges, bonds and tunnels have no `device`. */
+/**
+ * Lists physical network interfaces. lo, veth, bridges, bonds and tunnels have no `device` entry
+ * and are skipped.
+ */
 export function inspectNics(files: HostFiles, paths: HostPaths): readonly NicInventory[] {
   const found: NicInventory[] = [];
   for (const name of files.list(`${paths.sys}/class/net`)) {
     const path = `${paths.sys}/class/net/${name}`;
     if (!hasDevice(files, path)) continue;
-    // For a virtual or unplugged interface the file contains -1, which is not accepted here, or cannot be read.
+    // For a virtual or unplugged interface the file is unreadable or contains -1. Both give
+    // undefined.
     const speedMbps = parseInteger(files.readText(`${path}/speed`));
     const driver = readDriver(files, `${path}/device`);
     const numaNode = readNumaNode(files, `${path}/device`);

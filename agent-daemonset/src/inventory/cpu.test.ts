@@ -6,7 +6,7 @@ import type { CpuInventory } from './types.ts';
 const PATHS = { proc: '/proc', sys: '/sys' };
 const ROOT = '/sys/devices/system/cpu';
 
-/** Files of one CPU, below its folder. */
+/** Files of one CPU, relative to its sysfs directory. */
 type CpuFiles = { readonly [path: string]: string };
 
 const inspect = (cpuinfo: string, cpus: readonly CpuFiles[]): CpuInventory | undefined =>
@@ -29,8 +29,8 @@ const blocks = (...each: readonly string[]): string =>
 const mask = (...cpus: readonly number[]): string =>
   `${cpus.reduce((bits, cpu) => bits + 2 ** cpu, 0).toString(16)}\n`;
 
-describe('cores and sockets are counted by the CPUs they consist of', () => {
-  test('though the ids of cores start anew in each cluster', () => {
+describe('counts cores and sockets', () => {
+  test('by their CPU sets when core IDs restart in each cluster', () => {
     const cpus = [0, 1, 2, 3].map((cpu) => ({
       'topology/core_id': `${cpu % 2}\n`,
       'topology/physical_package_id': '0\n',
@@ -40,7 +40,7 @@ describe('cores and sockets are counted by the CPUs they consist of', () => {
     expect(inspect(blocks('', '', '', ''), cpus)).toMatchObject({ sockets: 1, cores: 4 });
   });
 
-  test('though every socket has the id -1, and under the names of old kernels', () => {
+  test('by their CPU sets when every socket has ID -1 and the files have old kernel names', () => {
     const cpus = [0, 1, 2, 3].map((cpu) => ({
       'topology/physical_package_id': '-1\n',
       'topology/thread_siblings': cpu < 2 ? mask(0, 1) : mask(2, 3),
@@ -49,7 +49,7 @@ describe('cores and sockets are counted by the CPUs they consist of', () => {
     expect(inspect('', cpus)).toMatchObject({ sockets: 2, cores: 2, threads: 4 });
   });
 
-  test('and by /proc/cpuinfo without sysfs', () => {
+  test('from /proc/cpuinfo when sysfs is missing', () => {
     const cpuinfo = blocks(
       ...['0/0', '0/1', '1/0', '1/1'].map((id) => {
         const [socket, core] = id.split('/');
@@ -61,7 +61,7 @@ describe('cores and sockets are counted by the CPUs they consist of', () => {
   });
 });
 
-describe('an ARM board whose clusters pass for sockets', () => {
+describe('an ARM board that reports its clusters as sockets', () => {
   const cpus = [0, 1, 2].map((cpu) => ({
     'topology/core_cpus': mask(cpu),
     'topology/package_cpus': cpu < 2 ? mask(0, 1) : mask(2),
@@ -72,11 +72,11 @@ describe('an ARM board whose clusters pass for sockets', () => {
   const large = 'CPU implementer\t: 0x41\nCPU part\t: 0xd4e\nFeatures\t: fp asimd';
   const cpu = inspect(blocks(small, small, large), cpus);
 
-  test('is one socket, since they share a cache', () => {
+  test('counts as one socket, because the clusters share a cache', () => {
     expect(cpu).toMatchObject({ sockets: 1, cores: 3 });
   });
 
-  test('has the frequency of its fastest core, both models, and the flags of all', () => {
+  test('reports the frequency of its fastest core, both models, and the flags common to all cores', () => {
     expect(cpu).toMatchObject({
       vendor: 'ARM',
       model: 'Cortex-A510 + Cortex-X3',
@@ -86,7 +86,7 @@ describe('an ARM board whose clusters pass for sockets', () => {
   });
 });
 
-test('a cache whose sharers are unknown counts once per core', () => {
+test('counts a cache once per core if it is unknown which CPUs share it', () => {
   const cache = { level: '3\n', type: 'Unified\n', size: '9216K\n', shared_cpu_map: '00000000\n' };
   const files = Object.fromEntries(
     Object.entries(cache).map(([name, text]) => [`cache/index0/${name}`, text]),
@@ -122,7 +122,7 @@ test.each([
     cpuinfo: blocks('CPU implementer\t: 0xc0\nCPU part\t: 0xfff'),
     names: { vendor: 'Ampere' },
   },
-])('$machine names itself', ({ cpuinfo, names }) => {
+])('reads the CPU vendor and model of $machine', ({ cpuinfo, names }) => {
   const { vendor, model } = inspect(cpuinfo, [{}]) ?? {};
   expect({ ...(vendor && { vendor }), ...(model && { model }) }).toEqual(names);
 });

@@ -7,8 +7,11 @@ import { inspectTopology } from './cpuTopology.ts';
 import { cleanText, parseIndexList, parseInteger } from './hostText.ts';
 import type { CpuInventory, HostPaths } from './types.ts';
 
-/** Extensions that decide where a program can run or how fast: vectors, matrices, crypto, virtualisation. */
-const FLAGS_THAT_MATTER: readonly string[] = (
+/**
+ * CPU extensions that affect where or how fast a program can run: vector, matrix, crypto and
+ * virtualisation.
+ */
+const RELEVANT_FLAGS: readonly string[] = (
   'aes amx_bf16 amx_fp16 amx_int8 amx_tile avx avx2 avx512_bf16 avx512_fp16 avx512_vnni avx512bw avx512cd ' +
   'avx512dq avx512f avx512ifma avx512vbmi avx512vl avx_vnni bmi1 bmi2 constant_tsc f16c fma gfni hypervisor ' +
   'pclmulqdq pdpe1gb popcnt rdrand rdseed sgx sha_ni sse4_1 sse4_2 svm vaes vmx vpclmulqdq ' +
@@ -18,8 +21,8 @@ const FLAGS_THAT_MATTER: readonly string[] = (
   .sort();
 
 /**
- * CPUs from sysfs topology, with /proc/cpuinfo for names and flags and as the fallback for counts.
- * Undefined when neither names a CPU.
+ * Reads the CPU topology from sysfs, and names and flags from /proc/cpuinfo, which is also the
+ * fallback for counts. Returns undefined if neither lists a CPU.
  */
 export function inspectCpu(files: HostFiles, paths: HostPaths): CpuInventory | undefined {
   const cpuinfo = parseCpuinfo(files.readText(`${paths.proc}/cpuinfo`) ?? '');
@@ -43,14 +46,16 @@ export function inspectCpu(files: HostFiles, paths: HostPaths): CpuInventory | u
     threads: cpus.length,
     ...(maxFrequencyMhz !== undefined && { maxFrequencyMhz }),
     caches: inspectCaches(files, root, cores),
-    flags: FLAGS_THAT_MATTER.filter((flag) => flags.has(flag)).slice(0, INVENTORY_BOUNDS.cpuFlags),
+    flags: RELEVANT_FLAGS.filter((flag) => flags.has(flag)).slice(0, INVENTORY_BOUNDS.cpuFlags),
   };
 }
 
-/** The flags of all CPUs: where they differ, a program may run on any of them. */
+/** Returns the flags that all CPUs have in common, because a program may run on any CPU. */
 function flagsOf(cpuinfo: Cpuinfo): ReadonlySet<string> {
   const texts = new Set(
-    cpuinfo.processors.map((one) => one.get('flags') ?? one.get('Features') ?? ''),
+    cpuinfo.processors.map(
+      (processor) => processor.get('flags') ?? processor.get('Features') ?? '',
+    ),
   );
   const [first = new Set<string>(), ...others] = [...texts].map(
     (text) => new Set(text.split(/\s+/)),
@@ -61,7 +66,7 @@ function flagsOf(cpuinfo: Cpuinfo): ReadonlySet<string> {
   );
 }
 
-/** Cores of a hybrid processor differ; the highest counts. */
+/** Returns the highest maximum frequency of any core. The cores of a hybrid processor differ. */
 function highestMhz(files: HostFiles, root: string, cores: readonly number[]): number | undefined {
   let highestKhz = 0;
   for (const cpu of cores) {
@@ -72,8 +77,8 @@ function highestMhz(files: HostFiles, root: string, cores: readonly number[]): n
 }
 
 /**
- * Without cpufreq only sources that do not change while the machine runs: the model's name, and in a virtual machine the
- * measured "cpu MHz", which is constant there.
+ * Fallback when cpufreq is missing. Uses only sources that are constant while the machine runs: the
+ * model name, and in a virtual machine the measured "cpu MHz".
  */
 function namedMhz(cpuinfo: Cpuinfo, isVirtual: boolean): number | undefined {
   const named = /@\s*([0-9]+\.[0-9]+)\s*GHz/i.exec(cpuinfo.first('model name') ?? '');

@@ -12,7 +12,10 @@ const KINDS: { readonly [type: string]: Caches[number]['kind'] } = {
 };
 const ORDER = Object.values(KINDS);
 
-/** Counts caches by level, kind and size. `cpus` holds one CPU of each core, since its threads share all caches. */
+/**
+ * Counts caches by level, kind and size. `cpus` has one CPU per core, because the threads of a core
+ * share all caches.
+ */
 export function inspectCaches(files: HostFiles, root: string, cpus: readonly number[]): Caches {
   const seen = new Set<string>();
   const groups = new Map<string, Caches[number]>();
@@ -26,7 +29,7 @@ export function inspectCaches(files: HostFiles, root: string, cpus: readonly num
       if (level === undefined || level < 1 || level > 8) continue;
       if (kind === undefined || sizeBytes === undefined) continue;
       const key = `${level}/${kind}/${sizeBytes}`;
-      // CPUs that share one cache name the same CPUs here.
+      // CPUs that share a cache report the same mask, so the mask identifies the cache.
       const sharers = cpuMask(files.readText(`${path}/shared_cpu_map`)) ?? `cpu${cpu}`;
       if (seen.has(`${key}/${sharers}`)) continue;
       seen.add(`${key}/${sharers}`);

@@ -6,7 +6,10 @@ interface Implementer {
   readonly parts: { readonly [part: string]: string };
 }
 
-/** ARM kernels publish numbers only. Source: Linux `arch/arm64/include/asm/cputype.h`. */
+/**
+ * Names of ARM implementers and parts, which the kernel reports only as numbers. Source: Linux
+ * `arch/arm64/include/asm/cputype.h`.
+ */
 const ARM_IMPLEMENTERS: { readonly [code: string]: Implementer } = {
   '0x41': {
     name: 'ARM',
@@ -60,19 +63,22 @@ const ARM_IMPLEMENTERS: { readonly [code: string]: Implementer } = {
   '0xc0': { name: 'Ampere', parts: { '0xac3': 'AmpereOne', '0xac4': 'AmpereOne-A' } },
 };
 
-/** The names the CPUs give themselves; a machine with several kinds of them has several models. */
+/**
+ * Returns the vendor and model that the CPUs report. A machine with several kinds of CPU has
+ * several models.
+ */
 export function cpuNames(cpuinfo: Cpuinfo): {
   readonly vendor: string | undefined;
   readonly model: string | undefined;
 } {
   const arm = ARM_IMPLEMENTERS[cpuinfo.first('CPU implementer') ?? ''];
-  // x86, LoongArch, MIPS; POWER and SPARC; RISC-V.
+  // Field names on x86, LoongArch, MIPS, POWER and SPARC, and RISC-V, in that order.
   const model =
     armModels(cpuinfo) ?? cpuinfo.first('model name', 'Model Name', 'cpu model', 'cpu', 'uarch');
   return {
     vendor:
       arm?.name ??
-      // x86 and s390; IA-64; RISC-V has a number only.
+      // Field names on x86 and s390, IA-64, and RISC-V (which reports only a number).
       cpuinfo.first('vendor_id', 'vendor', 'mvendorid') ??
       (model?.startsWith('POWER') ? 'IBM' : undefined),
     model: model ?? machineType(cpuinfo),

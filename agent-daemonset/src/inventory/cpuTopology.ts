@@ -8,13 +8,16 @@ export interface CpuTopology {
   readonly cores: readonly number[];
 }
 
-/** What the kernel calls the CPUs that share a core or a socket, now and before Linux 5.3. */
-const OF_CORE = ['core_cpus', 'thread_siblings'];
-const OF_SOCKET = ['package_cpus', 'core_siblings'];
+/**
+ * Names of the sysfs files that list the CPUs of a core or socket: the current name, then the name
+ * before Linux 5.3.
+ */
+const CORE_MASK_FILES = ['core_cpus', 'thread_siblings'];
+const SOCKET_MASK_FILES = ['package_cpus', 'core_siblings'];
 
 /**
- * Counts cores and sockets by the sets of CPUs they consist of. Ids do not serve: those of cores start anew in each
- * cluster, die or book, and virtual machines have -1 for each socket.
+ * Counts cores and sockets by their sets of CPUs. IDs are unreliable: core IDs restart in each
+ * cluster, die or book, and virtual machines report -1 for every socket.
  */
 export function inspectTopology(
   files: HostFiles,
@@ -22,7 +25,9 @@ export function inspectTopology(
   cpus: readonly number[],
   cpuinfo: Cpuinfo,
 ): CpuTopology {
-  const byNumber = new Map(cpuinfo.processors.map((one) => [one.get('processor'), one]));
+  const byNumber = new Map(
+    cpuinfo.processors.map((processor) => [processor.get('processor'), processor]),
+  );
   const isArm = cpuinfo.first('CPU implementer') !== undefined;
   const sockets = new Set<string>();
   const cores = new Map<string, number>();
@@ -31,11 +36,11 @@ export function inspectTopology(
     const block = byNumber.get(String(cpu));
     const socketId = block?.get('physical id') ?? '0';
     const core =
-      readMask(files, `${path}/topology`, OF_CORE) ??
+      readMask(files, `${path}/topology`, CORE_MASK_FILES) ??
       `${socketId}/${block?.get('core id') ?? `cpu${cpu}`}`;
     if (cores.has(core)) continue;
     cores.set(core, cpu);
-    const socket = readMask(files, `${path}/topology`, OF_SOCKET) ?? socketId;
+    const socket = readMask(files, `${path}/topology`, SOCKET_MASK_FILES) ?? socketId;
     sockets.add(isArm ? widestMask([socket, ...cacheMasks(files, `${path}/cache`)]) : socket);
   }
   return { sockets: sockets.size, cores: [...cores.values()] };
@@ -54,8 +59,9 @@ function readMask(
 }
 
 /**
- * Before Linux 6.0 the clusters of an ARM board counted as sockets. No cache spans sockets there, so CPUs that share one
- * are in the same.
+ * Returns the CPU masks of a CPU's caches. Before Linux 6.0, the clusters of an ARM board were
+ * reported as sockets. No cache spans sockets on ARM, so CPUs that share a cache are in the same
+ * socket.
  */
 function cacheMasks(files: HostFiles, directory: string): readonly string[] {
   return files

@@ -2,11 +2,14 @@ import { parseFields, parseInteger } from './hostText.ts';
 
 type Fields = ReadonlyMap<string, string>;
 
-/** /proc/cpuinfo: every architecture has its own names, and its own order of what all processors share. */
+/**
+ * Parsed /proc/cpuinfo. Each architecture has its own field names, and its own place for the fields
+ * that all processors share.
+ */
 export interface Cpuinfo {
-  /** One per logical CPU; none on s390, which lists its CPUs in one block. */
+  /** One entry per logical CPU. Empty on s390, which lists its CPUs in a single block. */
   readonly processors: readonly Fields[];
-  /** The value of the first of these names that any block has. */
+  /** Tries the field names in order, and returns the first value found in any block. */
   first(...names: readonly string[]): string | undefined;
 }
 

@@ -37,14 +37,14 @@ describe('parseInteger', () => {
   });
 });
 
-test('meminfo of machine and NUMA node read alike, in bytes', () => {
+test('parses the meminfo of the machine and of a NUMA node into bytes', () => {
   expect(parseMeminfo('MemTotal:  16 kB\nHugePages_Total:  3\n').get('MemTotal')).toBe(16_384);
   expect(parseMeminfo('MemTotal:  16 kB\nHugePages_Total:  3\n').get('HugePages_Total')).toBe(3);
   expect(parseMeminfo('\nNode 1 MemTotal:  16 kB\n').get('MemTotal')).toBe(16_384);
   expect(parseMeminfo('MemTotal: many kB\n').size).toBe(0);
 });
 
-test('of a field that occurs twice the first counts', () => {
+test('uses the first value of a duplicated field', () => {
   expect(parseFields('a 1\na 2\n\nb 3', ' ')).toEqual(
     new Map([
       ['a', '1'],
@@ -63,7 +63,7 @@ test.each([
   expect(parseSize(text)).toBe(expected);
 });
 
-test('text from devices is cut to printable ASCII of bounded length', () => {
+test('sanitizes device text to printable ASCII and truncates it', () => {
   expect(cleanText(' Disk\u0000 \u001b[31mEvil   9 \n', 128)).toBe('Disk [31mEvil 9');
   expect(cleanText('x'.repeat(500), 128)).toHaveLength(128);
   expect(cleanText(' \n', 128)).toBeUndefined();

@@ -1,9 +1,12 @@
 /** Parsers of the small text forms that procfs and sysfs share. */
 
-/** The most CPUs or nodes a kernel list is expanded to; the largest Linux machines have 8192 CPUs. */
+/**
+ * Maximum number of CPUs or nodes that a kernel list is expanded to. The largest Linux machines
+ * have 8192 CPUs.
+ */
 const MAX_LIST = 8192;
 
-/** A non-negative integer that is the whole text, or undefined. */
+/** Parses the whole text as a non-negative integer, or returns undefined. */
 export function parseInteger(text: string | undefined): number | undefined {
   const trimmed = text?.trim();
   if (trimmed === undefined || !/^[0-9]{1,16}$/.test(trimmed)) return undefined;
@@ -26,7 +29,10 @@ export function parseIndexList(text: string | undefined): readonly number[] {
   return [...indices].sort((left, right) => left - right);
 }
 
-/** A set of CPUs as the kernel writes it, `00000000,0000000f`; undefined when it names none, as where it is unknown. */
+/**
+ * Returns a kernel CPU mask such as `00000000,0000000f`, or undefined if it is empty, which is how
+ * the kernel reports an unknown set.
+ */
 export function cpuMask(text: string | undefined): string | undefined {
   const mask = text?.trim() ?? '';
   return /[1-9a-f]/.test(mask) ? mask : undefined;
@@ -55,7 +61,7 @@ export function parseMeminfo(text: string | undefined): ReadonlyMap<string, numb
   return bytes;
 }
 
-/** Sizes as sysfs writes those of caches: `48K`, `2M`, `512`. In bytes. */
+/** Parses a sysfs cache size (`48K`, `2M`, `512`) into bytes. */
 export function parseSize(text: string | undefined): number | undefined {
   const match = /^([0-9]{1,12})([KMG]?)$/.exec(text?.trim() ?? '');
   if (!match) return undefined;
@@ -63,7 +69,10 @@ export function parseSize(text: string | undefined): number | undefined {
   return Number(match[1]) * unit;
 }
 
-/** Cuts device-given text to printable ASCII of bounded length; undefined when nothing is left. */
+/**
+ * Sanitizes text from a device to printable ASCII and truncates it. Returns undefined if nothing is
+ * left.
+ */
 export function cleanText(text: string | undefined, maxLength: number): string | undefined {
   const clean = (text ?? '')
     .replace(/[^\x20-\x7e]+/g, ' ')

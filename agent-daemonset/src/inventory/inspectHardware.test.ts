@@ -10,7 +10,7 @@ const inspect = (files: MemoryHostFiles) => inspectHardware(files, BARE_METAL_PA
 describe('a two-socket server', () => {
   const inventory = inspect(bareMetalNode());
 
-  test('CPUs: sockets, cores, threads, caches, the flags that matter', () => {
+  test('reports CPU sockets, cores, threads, caches and relevant flags', () => {
     expect(inventory.cpu).toEqual({
       vendor: 'GenuineIntel',
       model: 'Intel(R) Xeon(R) Gold 6426Y CPU @ 2.50GHz',
@@ -42,7 +42,7 @@ describe('a two-socket server', () => {
     });
   });
 
-  test('memory, NUMA nodes and huge pages', () => {
+  test('reports memory, NUMA nodes and huge pages', () => {
     const small = { pageBytes: 2 * 2 ** 20, pages: 1024 };
     const large = { pageBytes: GIB, pages: 4 };
     expect(inventory.memory).toEqual({
@@ -68,7 +68,7 @@ describe('a two-socket server', () => {
     ]);
   });
 
-  test('devices that compute, and the screen adapter distinguished from a GPU', () => {
+  test('reports compute devices, and distinguishes a display adapter from a GPU', () => {
     expect(inventory.pciDevices).toEqual([
       {
         address: '0000:02:00.0',
@@ -121,7 +121,7 @@ describe('a two-socket server', () => {
     ]);
   });
 
-  test('disks with hardware behind them; no loop, device-mapper, optical or empty ones', () => {
+  test('reports physical disks, and skips loop, device-mapper, optical and empty devices', () => {
     expect(inventory.disks).toEqual([
       {
         name: 'nvme0n1',
@@ -133,7 +133,7 @@ describe('a two-socket server', () => {
     ]);
   });
 
-  test('network cards; no virtual interface, no hardware address anywhere', () => {
+  test('reports physical network cards without their MAC addresses, and skips virtual interfaces', () => {
     expect(inventory.nics).toEqual([
       { name: 'ens1f0', speedMbps: 25_000, driver: 'mlx5_core', numaNode: 0 },
       { name: 'ens1f1', driver: 'mlx5_core', numaNode: 0 },
@@ -141,18 +141,18 @@ describe('a two-socket server', () => {
     expect(JSON.stringify(inventory)).not.toContain('b8:ce');
   });
 
-  test('kernel', () => {
+  test('reports the kernel release, cgroup version and PSI support', () => {
     expect(inventory.kernel).toEqual({ release: '6.8.0-60-generic', cgroupVersion: 2, psi: true });
   });
 
-  test('the whole is valid for the schema of the Agent object and small', () => {
+  test('produces an inventory that matches the Agent schema and is under 8 KiB', () => {
     expect(HardwareInventory.parse(inventory)).toEqual(inventory);
     expect(JSON.stringify(inventory).length).toBeLessThan(8192);
   });
 });
 
-describe('the hash', () => {
-  test('is the same while only the load differs', () => {
+describe('the inventory hash', () => {
+  test("does not change with the machine's load", () => {
     const files = bareMetalNode();
     const before = inspect(files).hash;
     const cpuinfo = files.readText('/host/proc/cpuinfo') ?? '';
@@ -172,8 +172,8 @@ describe('the hash', () => {
   });
 });
 
-describe('machines that report less', () => {
-  test('an ARM server without topology in cpuinfo is counted by sysfs', () => {
+describe('machines with incomplete or unusual hardware data', () => {
+  test('counts CPUs from sysfs on an ARM server whose cpuinfo has no topology', () => {
     const root = '/host/sys/devices/system/cpu';
     const files = new MemoryHostFiles({
       '/host/proc/cpuinfo': [0, 1, 2, 3]
@@ -206,7 +206,7 @@ describe('machines that report less', () => {
     expect(inspect(files).cpu).toMatchObject({ sockets: 2, cores: 8, threads: 8 });
   });
 
-  test('NUMA nodes that share their CPUs are one, beside memory without CPUs', () => {
+  test('merges NUMA nodes that have the same CPUs, and keeps nodes without CPUs separate', () => {
     const node = (id: number, cpus: string, gib: number) => {
       const path = `/host/sys/devices/system/node/node${id}`;
       return {
@@ -231,7 +231,7 @@ describe('machines that report less', () => {
     ]);
   });
 
-  test('nothing readable gives an inventory with nothing in it', () => {
+  test('returns an empty inventory if no file is readable', () => {
     const inventory = inspect(new MemoryHostFiles());
     expect(HardwareInventory.parse(inventory)).toEqual(inventory);
     expect(inventory).toEqual({
@@ -243,13 +243,13 @@ describe('machines that report less', () => {
     });
   });
 
-  test('one absurd device is left out, its neighbours stay', () => {
+  test('omits a device with an implausible value, and keeps the other devices', () => {
     const files = bareMetalNode();
     files.write({ '/host/sys/class/net/ens1f1/speed': '4294967295\n' });
     expect(inspect(files).nics?.map((nic) => nic.name)).toEqual(['ens1f0']);
   });
 
-  test('lists stay within their bounds', () => {
+  test('truncates device lists to their maximum length', () => {
     const files = new MemoryHostFiles();
     for (let index = 0; index < 200; index += 1) {
       const path = `/host/sys/bus/pci/devices/0000:${index.toString(16).padStart(2, '0')}:00.0`;

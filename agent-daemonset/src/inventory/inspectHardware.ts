@@ -11,8 +11,9 @@ import type { HardwareInventory, HostPaths, KernelInventory as Kernel } from './
 /**
  * Reads the node's hardware.
  *
- * Guarantees: valid for the schema, so bounded; the same machine gives the same value and the same hash under any load.
- * Parts that cannot be read, or have absurd figures, are absent.
+ * Guarantees: the result matches the schema, so its size is bounded. The same machine gives the
+ * same value and hash under any load. Parts that are unreadable or have implausible values are
+ * omitted.
  */
 export function inspectHardware(files: HostFiles, paths: HostPaths): HardwareInventory {
   const cpu = sane(inspectCpu(files, paths));
@@ -30,7 +31,10 @@ export function inspectHardware(files: HostFiles, paths: HostPaths): HardwareInv
   return { hash: hashOf(found), ...found };
 }
 
-/** One absurd figure of a broken device must not make the API server refuse the whole inventory. */
+/**
+ * Whether all numbers in a part are in range. One implausible value from a broken device must not
+ * make the API server reject the whole inventory.
+ */
 function isSane(part: object): boolean {
   return Object.entries(part).every(([name, value]: [string, unknown]) => {
     if (typeof value === 'object' && value !== null) return isSane(value);
@@ -59,7 +63,10 @@ function inspectKernel(files: HostFiles, paths: HostPaths): Kernel | undefined {
   };
 }
 
-/** 2 when the unified hierarchy is the root; 1 also for the hybrid layout, whose controllers are version 1. */
+/**
+ * Returns 2 if the unified hierarchy is mounted at the root, and 1 for cgroup v1 or the hybrid
+ * layout, whose controllers are v1.
+ */
 export function cgroupVersion(files: HostFiles, paths: Pick<HostPaths, 'sys'>): 1 | 2 | undefined {
   const root = `${paths.sys}/fs/cgroup`;
   if (files.exists(`${root}/cgroup.controllers`)) return 2;
@@ -67,7 +74,10 @@ export function cgroupVersion(files: HostFiles, paths: Pick<HostPaths, 'sys'>): 
   return files.exists(`${root}/cpu,cpuacct`) ? 1 : undefined;
 }
 
-/** Half a SHA-256 of the value; the inspectors above write all keys in a fixed order. */
+/**
+ * Returns the first half of the value's SHA-256. It is stable because the inspectors above write
+ * all keys in a fixed order.
+ */
 function hashOf(value: object): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 32);
 }

@@ -15,7 +15,7 @@ export function inspectMemory(files: HostFiles, paths: HostPaths): MemoryInvento
   };
 }
 
-/** NUMA nodes in the order of their ids; a machine without NUMA shows one, or none on old kernels. */
+/** Lists NUMA nodes by ID. A machine without NUMA reports one node, or none on old kernels. */
 export function inspectNumaNodes(files: HostFiles, paths: HostPaths): readonly NumaNodeInventory[] {
   const root = `${paths.sys}/devices/system/node`;
   const online = parseIndexList(files.readText(`${root}/online`));
@@ -33,15 +33,16 @@ export function inspectNumaNodes(files: HostFiles, paths: HostPaths): readonly N
         .slice(0, INVENTORY_BOUNDS.numaNodes),
     };
   });
-  return joined(nodes);
+  return mergeFakeNodes(nodes);
 }
 
 /**
- * Some kernels split the memory of a machine into nodes that all have the same CPUs; these are one node.
+ * Merges NUMA nodes that have the same CPUs. Some kernels split a machine's memory into such fake
+ * nodes.
  * Source: `numa=fake` in Linux `Documentation/arch/x86/x86_64/fake-numa-for-cpusets.rst`.
  */
-function joined(nodes: readonly NumaNodeInventory[]): readonly NumaNodeInventory[] {
-  // Nodes without CPUs hold memory of another kind.
+function mergeFakeNodes(nodes: readonly NumaNodeInventory[]): readonly NumaNodeInventory[] {
+  // Nodes without CPUs hold a different kind of memory, so they are never merged.
   const keyOf = ({ id, cpus }: NumaNodeInventory): string => (cpus === '' ? `node ${id}` : cpus);
   const groups = Map.groupBy(nodes, keyOf);
   if (groups.size === nodes.length) return nodes;

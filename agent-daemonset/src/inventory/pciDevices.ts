@@ -3,7 +3,10 @@ import type { HostFiles } from '../ports/hostFiles.ts';
 import { cleanText, parseFields, parseInteger } from './hostText.ts';
 import type { HostPaths, PciDeviceInventory } from './types.ts';
 
-/** `display`: a vendor whose class 03 devices only drive a screen. Source: the PCI ID database. */
+/**
+ * PCI vendors by ID. `display` marks a vendor whose class 03 devices only drive a screen. Source:
+ * the PCI ID database.
+ */
 const VENDORS: { readonly [id: string]: { readonly name: string; readonly display?: true } } = {
   '1002': { name: 'AMD' },
   '1013': { name: 'Cirrus Logic', display: true },
@@ -96,7 +99,9 @@ function hexDigits(text: string | undefined, digits: number): string | undefined
   return match?.[1]?.length === digits ? match[1] : undefined;
 }
 
-/** The driver bound to a device, from its uevent, which saves following a link. */
+/**
+ * Returns the driver bound to a device. Reading it from the uevent file avoids following a link.
+ */
 export function readDriver(files: HostFiles, path: string): string | undefined {
   const uevent = parseFields(files.readText(`${path}/uevent`) ?? '', '=');
   return cleanText(uevent.get('DRIVER'), INVENTORY_BOUNDS.text);

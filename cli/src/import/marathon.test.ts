@@ -257,7 +257,7 @@ test('the size of a volume is said, whose data stay behind', () => {
 test('an image that is none is named when another takes its place', () => {
   const app = { id: 'a', ...docker({ image: 'web:prod/latest' }) };
   expect(importMarathon(app, { role: '*', image: 'web:1' })[0]?.notes).toEqual([
-    'web:prod/latest is no image: web:1 runs in its place',
+    'web:prod/latest is not a valid image: web:1 is used instead',
   ]);
 });
 

@@ -1,27 +1,30 @@
 import { API_VERSION } from '../../../common/schema/apiGroup.ts';
 import { withinLimits } from './limits.ts';
 
-/** Options of the import for all jobs of a file. */
+/** Import options that apply to all jobs in a file. */
 export interface Choices {
-  /** Role of jobs whose file names none. */
+  /** Default role for jobs that do not specify one. */
   readonly role?: string | undefined;
-  /** Image of jobs that have none, as most jobs of Mesos. */
+  /** Default image for jobs without one, which includes most Mesos jobs. */
   readonly image?: string | undefined;
   /** Values of `{{names}}` in Aurora files. */
   readonly bind?: { readonly [name: string]: string };
 }
 
-/** What became of one job of the file. */
+/** Result of converting one job in the file. */
 export interface Converted {
-  /** Its name in the file. */
+  /** Name of the job in the source file. */
   readonly source: string;
   /** The object to apply; undefined when none can be written, for the reasons in `problems`. */
   readonly object?: JobManifest | undefined;
-  /** The object of the cluster that it stands for, `deployment/web`: both run until that is deleted. */
+  /**
+   * Cluster object that the job replaces, such as `deployment/web`. Both run until that object is
+   * deleted.
+   */
   readonly replaces?: string | undefined;
-  /** What is missing or wrong, and what to do about it. */
+  /** Errors that prevent the conversion, with advice on fixing them. */
   readonly problems: readonly string[];
-  /** What the old system did and the new job does not. */
+  /** Features of the old job that the new job lacks. */
   readonly notes: readonly string[];
 }
 
@@ -42,17 +45,17 @@ export class Findings {
   readonly notes: string[] = [];
   readonly problems: string[] = [];
 
-  /** The new job does not do this. */
+  /** Records a feature that the new job lacks. */
   note(text: string): void {
     if (!this.notes.includes(text)) this.notes.push(text);
   }
 
-  /** The job cannot be written. */
+  /** Records an error that prevents the job from being written. */
   problem(text: string): void {
     if (!this.problems.includes(text)) this.problems.push(text);
   }
 
-  /** The outcome; no object while there is a problem. */
+  /** Returns the result, which has no object if any problem was recorded. */
   of(source: string, job: Omit<JobManifest, 'apiVersion'>): Converted {
     const { notes, problems } = this;
     const spec = withinLimits(job.kind, job.spec, (text) => this.note(text));

@@ -1,13 +1,15 @@
 import type { Fields } from './fields.ts';
 import type { Findings } from './types.ts';
 
-/** Milli-CPUs as a quantity: 0.1 → `100m`, 2 → `2`. */
+/** Formats CPUs as a quantity, rounded up to milli-CPUs: 0.1 → `100m`, 2 → `2`. */
 export function cpusOf(cpus: number): string {
   const millis = Math.ceil(Number((cpus * 1000).toPrecision(12)));
   return millis % 1000 === 0 ? String(millis / 1000) : `${millis}m`;
 }
 
-/** Amounts as Mesos counts them. What it calls MB is MiB. Zero asks for nothing. */
+/**
+ * Converts Mesos resource amounts to quantities. Mesos's MB means MiB. Zero amounts are omitted.
+ */
 export function resourcesOf(amounts: {
   readonly cpus?: number | undefined;
   readonly memMb?: number | undefined;
@@ -23,10 +25,10 @@ export function resourcesOf(amounts: {
   };
 }
 
-/** Names are at most this long, so that those of tasks and runs made of them fit as well. */
+/** Maximum length of a job name, which leaves room for the task and run names derived from it. */
 const MAX_NAME = { ServiceJob: 40, AdhocJob: 40, CronJob: 29 } as const;
 
-/** The name of a job as Kubernetes wants it: `/Prod/my_app` → `prod-my-app`. */
+/** Converts a job name to a valid Kubernetes name: `/Prod/my_app` → `prod-my-app`. */
 export function jobNameOf(text: string, kind: keyof typeof MAX_NAME, findings: Findings): string {
   const name = dashed(text);
   const most = MAX_NAME[kind];
@@ -48,7 +50,10 @@ export interface Port {
   readonly containerPort: number;
 }
 
-/** The port that a health check names by `field`, its number, or by its place among the ports of the job. */
+/**
+ * Returns the port of a health check, given either by number (in `field`) or by index into the
+ * job's ports.
+ */
 export function checkedPort(
   check: Fields,
   field: string,
@@ -64,9 +69,9 @@ export function checkedPort(
 export const rooted = (path: string): string => (path.startsWith('/') ? path : `/${path}`);
 
 /** First number given to ports that the old system chose at run time. */
-const FIRST_CHOSEN = 8080;
+const FIRST_DYNAMIC_PORT = 8080;
 
-/** Ports with names that are legal and differ; a port without a number gets one that is free. */
+/** Returns ports with valid, unique names. A port without a number is assigned a free one. */
 export function portsOf(
   wanted: readonly { readonly name?: string | undefined; readonly number: number }[],
   findings: Findings,
@@ -76,7 +81,7 @@ export function portsOf(
   const ports = wanted.map(({ name = '', number }) => {
     let containerPort = number;
     if (number === 0)
-      for (containerPort = FIRST_CHOSEN; numbers.has(containerPort); ) containerPort += 1;
+      for (containerPort = FIRST_DYNAMIC_PORT; numbers.has(containerPort); ) containerPort += 1;
     numbers.add(containerPort);
     const asked = dashed(name).slice(0, 15).replace(/-+$/, '');
     const isGood = /[a-z]/.test(asked) && !names.has(asked);
@@ -87,7 +92,7 @@ export function portsOf(
   const fixed = ports.filter((_, index) => wanted[index]?.number === 0);
   if (fixed.length > 0)
     findings.note(
-      `ports that were chosen at the start are now fixed: ${fixed.map(({ containerPort }) => containerPort).join(', ')}`,
+      `dynamically assigned ports are now fixed: ${fixed.map(({ containerPort }) => containerPort).join(', ')}`,
     );
   return ports;
 }
@@ -103,7 +108,10 @@ export const portVariables = (ports: readonly Port[]): { readonly [name: string]
 
 const ENV_NAME = /^[A-Za-z_][A-Za-z0-9_.-]*$/;
 
-/** Variables in the form of Kubernetes; those with an invalid name are noted. */
+/**
+ * Converts environment variables to Kubernetes format. Variables with invalid names are dropped
+ * with a note.
+ */
 export function envOf(
   variables: { readonly [name: string]: string | undefined },
   findings: Findings,
@@ -111,7 +119,7 @@ export function envOf(
   return Object.entries(variables).flatMap(([name, value]) => {
     if (value === undefined) return [];
     if (ENV_NAME.test(name) && !name.startsWith('MEZZO_')) return [{ name, value }];
-    findings.note(`variable ${name} is left out: a variable cannot have this name`);
+    findings.note(`variable ${name} is left out: its name is invalid or reserved`);
     return [];
   });
 }
@@ -120,7 +128,7 @@ const LABEL_KEY =
   /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
 const LABEL_VALUE = /^(([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9])?$/;
 
-/** Those that Kubernetes accepts as labels; the others are noted. */
+/** Returns the labels that are valid in Kubernetes. The rest are dropped with a note. */
 export function labelsOf(
   labels: { readonly [name: string]: string | undefined },
   findings: Findings,
@@ -130,27 +138,30 @@ export function labelsOf(
     if (/^(HAPROXY_|VIP_|traefik)/i.test(name))
       findings.note(`label ${name} has no effect: use spec.discovery and an Ingress`);
     else if (LABEL_KEY.test(name) && LABEL_VALUE.test(value)) kept[name] = value;
-    else findings.note(`label ${name} is left out: its text is no label of Kubernetes`);
+    else findings.note(`label ${name} is left out: it is not a valid Kubernetes label`);
   }
   return kept;
 }
 
-/** Notes the user of the old job. User names are not resolved, since a job takes a number. */
+/**
+ * Adds a note about the user the old job ran as. User names are not resolved, and a job needs a
+ * numeric user ID.
+ */
 export function noteUser(user: string | undefined, findings: Findings): void {
   if (user === undefined || user === '') return;
   findings.note(
     user === 'root' || user === '0'
-      ? 'it ran as root: see whether it works without, or use podTemplate'
+      ? 'it ran as root: check whether it works as non-root, or use podTemplate'
       : `it ran as user ${user}: set template.runAsUser to the number of that user`,
   );
 }
 
-/** Through the shell, in place of the entry point of the image. */
+/** Command that runs `text` in a shell, replacing the image's entry point. */
 export const shell = (text: string): readonly string[] => ['/bin/sh', '-c', text];
 
 /**
- * The image to run, or a problem. `--image` serves jobs that have none.
- * A word after `:` that is followed by `/` must be the port of a registry.
+ * Returns the image to run, or records a problem. `--image` is the fallback for jobs without one.
+ * In a valid image name, text between `:` and `/` must be a registry port.
  */
 export function imageOf(
   image: string | undefined,
@@ -160,13 +171,13 @@ export function imageOf(
   const isPossible = image === undefined || !/:[^/]*[^/0-9][^/]*\//.test(image);
   if (image !== undefined && image !== '' && isPossible) return image;
   if (chosen !== undefined) {
-    if (!isPossible) findings.note(`${image} is no image: ${chosen} runs in its place`);
+    if (!isPossible) findings.note(`${image} is not a valid image: ${chosen} is used instead`);
     return chosen;
   }
   findings.problem(
     isPossible
       ? 'it has no image; name one that has its programs with --image'
-      : `${image} is no image; name another one with --image`,
+      : `${image} is not a valid image; specify another one with --image`,
   );
   return '';
 }

@@ -25,19 +25,19 @@ function patchOf(
   return decide(job, { args, options: { ...options }, now }).patch.spec;
 }
 
-describe('it writes the field that the guides name for kubectl patch', () => {
-  test('scale', () => {
+describe('patches the same field that the guides document for kubectl patch', () => {
+  test('scale sets spec.instances and accepts only non-negative integers', () => {
     expect(patchOf(scale, web(), { args: ['5'] })).toEqual({ instances: 5 });
     expect(patchOf(scale, web(), { args: ['0'] })).toEqual({ instances: 0 });
     for (const wrong of ['-1', 'x', '', '1.5'])
       expect(() => patchOf(scale, web(), { args: [wrong] })).toThrow('whole number');
   });
 
-  test('restart takes a new value each time', () => {
+  test('restart sets spec.update.restart to the current time', () => {
     expect(patchOf(restart, web())).toEqual({ update: { restart: '2026-01-01T00:00:00.000Z' } });
   });
 
-  test('abort names the revision of the update that is under way', () => {
+  test('abort sets the revision of the update in progress, and fails if there is none', () => {
     const update = { state: 'ROLLING_FORWARD', revision: 3, updatedInstances: 1 };
     expect(patchOf(abort, web({ update }))).toEqual({ update: { abort: 3 } });
     const over = { ...update, state: 'ROLLED_FORWARD' };
@@ -54,24 +54,24 @@ describe('rollback', () => {
     expect(patchOf(rollback, job)).toEqual({ update: { revision: 2 } });
   });
 
-  test('goes back one more from the good one', () => {
+  test('goes to the previous revision when the current revision is the last good one', () => {
     const job = web({ templateHash: 'h2', revisions });
     expect(patchOf(rollback, job)).toEqual({ update: { revision: 1 } });
   });
 
-  test('leaves out one that has the same template and other config', () => {
+  test('skips a revision that has the same template and differs only in config', () => {
     const changed = { ...revision(4), hash: 'h3.new' };
     const job = web({ templateHash: 'h3.new', revisions: [changed, revision(3), revision(1)] });
     expect(patchOf(rollback, job)).toEqual({ update: { revision: 1 } });
   });
 
-  test('goes to the requested revision, if that is kept', () => {
+  test('goes to the revision given by --to, and fails if it is not in the history', () => {
     const job = web({ templateHash: 'h4', revisions });
     expect(patchOf(rollback, job, { options: { to: '3' } })).toEqual({ update: { revision: 3 } });
     expect(() => patchOf(rollback, job, { options: { to: '9' } })).toThrow('available: 4 (web:4)');
   });
 
-  test('can be undone, by the command that it names', () => {
+  test('prints the --undo command, which clears spec.update.revision', () => {
     const job = web({ templateHash: 'h4', revisions });
     const { done } = rollback(job, { args: [], options: {}, now: new Date() });
     expect(done).toContain('`mezzo job rollback web --undo`');
@@ -80,7 +80,7 @@ describe('rollback', () => {
     });
   });
 
-  test('says so when there is nowhere to go', () => {
+  test('fails when there is no earlier revision', () => {
     const job = web({ templateHash: 'h1', revisions: [revision(1)] });
     expect(() => patchOf(rollback, job)).toThrow('no such earlier revision');
   });

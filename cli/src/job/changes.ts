@@ -2,7 +2,7 @@ import { isUnderWay, revisionBefore } from '../../../common/model/revisions.ts';
 import { UsageError } from '../command.ts';
 import type { JobObject } from '../objects.ts';
 
-/** A merge patch of a ServiceJob, and its effect in a sentence. */
+/** A merge patch for a ServiceJob, with a one-sentence description of its effect. */
 export interface Change {
   readonly patch: { readonly spec: object };
   readonly done: string;
@@ -14,7 +14,10 @@ export interface ChangeInput {
   readonly now: Date;
 }
 
-/** Decides a change of a job. Errors: the job has nothing to change; the message says what it has. */
+/**
+ * Computes the patch for a job. Errors: the change does not apply to the job; the message lists
+ * what is available.
+ */
 export type DecideChange = (job: JobObject, input: ChangeInput) => Change;
 
 const update = (fields: object): Change['patch'] => ({ spec: { update: fields } });
@@ -67,7 +70,7 @@ export const rollback: DecideChange = ({ metadata, status }, { options }) => {
   return {
     patch: update({ revision: target.revision }),
     done:
-      `rolling back to revision ${target.revision} (${target.image}), which it keeps; ` +
+      `rolling back to revision ${target.revision} (${target.image}) and pinning the job to it; ` +
       `\`mezzo job rollback ${metadata.name} --undo\` makes it follow its template again`,
   };
 };
@@ -75,6 +78,6 @@ export const rollback: DecideChange = ({ metadata, status }, { options }) => {
 function wholeNumber(text: string, least: number): number {
   const value = Number(text);
   if (!/^\d+$/.test(text) || value < least)
-    throw new UsageError(`${text} is not a whole number from ${least}`);
+    throw new UsageError(`${text} is not a whole number of at least ${least}`);
   return value;
 }

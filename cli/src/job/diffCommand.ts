@@ -8,17 +8,17 @@ import { FILE_OPTION, manifestOf } from './manifest.ts';
 
 const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
-/** The parts of an object that people write. */
+/** Returns the user-written parts of an object. */
 function writtenIn(object: KubeObject): object {
   const { labels = {}, annotations = {} } = object.metadata;
   const written = { ...annotations, [LAST_APPLIED]: undefined };
   return { ...object, metadata: { labels, annotations: written }, status: undefined };
 }
 
-/** What applying one object changes, line by line. */
+/** Describes the changes that applying one object would make, one per line. */
 async function changeOf(cluster: Cluster, after: KubeObject): Promise<string> {
   const { kind, metadata, apiVersion = '' } = after;
-  // With its group, as built-in kinds have the same names.
+  // Include the API group, because built-in kinds have the same names.
   const [group = '', version] = apiVersion.split('/');
   const resource = version === undefined ? kind : `${kind}.${version}.${group}`;
   const name = `${resource}/${metadata.name}`;
@@ -26,8 +26,8 @@ async function changeOf(cluster: Cluster, after: KubeObject): Promise<string> {
   const effect = isJob(after) ? `: ${effectOf(before as JobObject | undefined, after)}` : '';
   const title = `${kind} ${metadata.name}${effect}`;
   if (before === undefined) return isJob(after) ? title : `${title}: is new`;
-  const fields = differences(writtenIn(before), writtenIn(after)).map((one) =>
-    kind === 'Secret' ? fieldOf(one) : differenceText(one),
+  const fields = differences(writtenIn(before), writtenIn(after)).map((difference) =>
+    kind === 'Secret' ? fieldOf(difference) : differenceText(difference),
   );
   return [title, ...(fields.length === 0 ? ['nothing changes'] : fields)].join('\n  ');
 }

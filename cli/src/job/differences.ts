@@ -9,7 +9,10 @@ export interface Difference {
 
 type Fields = { readonly [name: string]: unknown };
 
-/** The smallest fields that differ. List items are matched by name, if they have one: `env[PORT]`. */
+/**
+ * Returns the innermost fields that differ. List items are matched by name, if they have one:
+ * `env[PORT]`.
+ */
 export function differences(before: unknown, after: unknown, path = ''): readonly Difference[] {
   if (equalJson(before, after)) return [];
   const [left, right] = [fieldsOf(before), fieldsOf(after)];
@@ -38,12 +41,12 @@ function nameOf(item: unknown): string | undefined {
   return typeof name === 'string' ? name : undefined;
 }
 
-const LONGEST = 120;
+const MAX_VALUE_LENGTH = 120;
 
 function shown(value: unknown): string {
   if (value === undefined) return '(none)';
   const text = typeof value === 'string' ? value : JSON.stringify(value);
-  return text.length > LONGEST ? `${text.slice(0, LONGEST)}…` : text;
+  return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text;
 }
 
 export const fieldOf = ({ path }: Difference): string => path.replace(/^\./, '');

@@ -3,7 +3,10 @@ import type { JobObject } from '../objects.ts';
 
 type Spec = JobObject['spec'] & { readonly [field: string]: unknown };
 
-/** Fields whose change gives every instance a new task. The operator hashes the same ones (`templateHashOf`). */
+/**
+ * Fields that restart every instance when changed. The operator hashes the same fields
+ * (`templateHashOf`).
+ */
 const TEMPLATE = ['template', 'podTemplate', 'tier', 'constraints'] as const;
 
 /** The effect of a change on the instances of a job, in a sentence. `before` is undefined for a new job. */

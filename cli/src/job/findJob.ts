@@ -51,7 +51,7 @@ export function parseJobName(name: string): {
   const kinds = ALL.filter((kind) => (KINDS[kind].names as readonly string[]).includes(prefix));
   if (kinds.length === 0)
     throw new Error(
-      `${name} is no job; write NAME, sj/NAME for a ServiceJob or aj/NAME for an AdhocJob`,
+      `${name} is not a valid job reference; write NAME, sj/NAME for a ServiceJob or aj/NAME for an AdhocJob`,
     );
   return { kinds, plain: name.slice(slash + 1) };
 }

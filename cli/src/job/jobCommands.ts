@@ -30,8 +30,8 @@ const changing = (
 });
 
 const ROLLBACK_OPTIONS: readonly OptionEntry[] = [
-  ['--to <revision>', 'its number; by default that of the last good one before the current one'],
-  ['--undo', 'follows the template of the job again'],
+  ['--to <revision>', 'revision number; defaults to the last good revision before the current one'],
+  ['--undo', 'undoes the rollback, so the job runs its own template again'],
 ];
 
 export const JOB_COMMANDS: readonly CommandEntry[] = [
@@ -48,7 +48,7 @@ export const JOB_COMMANDS: readonly CommandEntry[] = [
   },
   {
     usage: 'job status <job>',
-    does: 'one job: its update, its tasks, its last failures',
+    does: 'shows the update, tasks and recent failures of a job',
     run: async ({ cluster, args: [name = ''], now }) => {
       const job = await findJob(cluster, name);
       return { text: describeJob(job, await podsOf(cluster, job), now), data: job };

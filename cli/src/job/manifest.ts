@@ -7,7 +7,9 @@ export const FILE_OPTION: OptionEntry = [
   'manifest of the job, as for kubectl apply; - reads the standard input',
 ];
 
-/** The manifest that `-f` names, with the text of the standard input, which can be read only once. */
+/**
+ * Returns the manifest given by `-f`. Standard input is buffered, because it can be read only once.
+ */
 export async function manifestOf({ filename }: Options): Promise<Manifest> {
   if (typeof filename !== 'string')
     throw new UsageError('-f FILE is missing: a manifest, or - for the standard input');

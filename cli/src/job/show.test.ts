@@ -27,7 +27,7 @@ test.each([
     'none of 2 agents fits; 2 agents have too little $& free',
     '1 of 3 run; the update failed\n2 wait: none of 2 agents fits; 2 agents have too little $& free',
   ],
-])('mezzo job why of a job that %s', (_what, message, summary, text) => {
+])('mezzo job why explains a job that %s', (_what, message, summary, text) => {
   expect(explainJob(job(message, summary))).toBe(text);
 });
 

@@ -5,17 +5,21 @@ import { type Column, formatTable, since } from '../table.ts';
 export const conditionOf = ({ status }: JobObject): Condition | undefined =>
   status?.conditions?.find(({ type }) => type === 'Ready' || type === 'Succeeded');
 
-/** The message of that condition. */
+/** Returns the message of the job's summary condition. */
 export const whyOf = (job: JobObject): string =>
   conditionOf(job)?.message ??
   'the operator has not observed the job yet; if this does not change, check that it runs: kubectl get pods -A -l app.kubernetes.io/name=mezzo';
 
-/** Follows the reason in `status.pending`, but not in the condition, which changes only with the state. */
+/**
+ * Suffix of the reason in `status.pending`. The condition omits it, because the condition changes
+ * only when the state does.
+ */
 const NEXT_TRY = '; next try at ';
 
 /**
- * The same message, in which the reason why instances wait is that of `status.pending`, as in the console. The condition of a
- * job whose update has failed or waits does not have it.
+ * Returns the job's condition message with the pending reason from `status.pending`, as the console
+ * does. The reason is appended when the condition lacks it, as it does for a failed or waiting
+ * update.
  */
 export function explainJob(job: JobObject): string {
   const message = whyOf(job);

@@ -9,15 +9,16 @@ import { type UpdateStep, updateStepOf } from './updateStep.ts';
 
 const POLL_MS = 1_000;
 const UNITS = { s: 1_000, m: 60_000, h: 3_600_000 } as const;
-const USUALLY = '15m';
+const DEFAULT_TIMEOUT = '15m';
 
 function millisecondsOf(text: string): number {
   const [, count, unit = ''] = /^(\d+)([smh])$/.exec(text) ?? [];
-  if (count === undefined) throw new UsageError(`--timeout ${text} is no time such as 90s or 15m`);
+  if (count === undefined)
+    throw new UsageError(`--timeout ${text} is not a duration such as 90s or 15m`);
   return Number(count) * UNITS[unit as keyof typeof UNITS];
 }
 
-interface Ended extends UpdateStep {
+interface UpdateResult extends UpdateStep {
   readonly job: JobObject;
 }
 
@@ -32,7 +33,7 @@ export async function follow(
   cluster: Cluster,
   changed: JobObject,
   untilMs: number,
-): Promise<Ended> {
+): Promise<UpdateResult> {
   const { name, namespace, generation = 0 } = changed.metadata;
   let job = changed;
   for (let reported = ''; ; ) {
@@ -48,7 +49,7 @@ export async function follow(
 }
 
 async function update({ cluster, options, now }: Call) {
-  const untilMs = now.getTime() + millisecondsOf(String(options['timeout'] ?? USUALLY));
+  const untilMs = now.getTime() + millisecondsOf(String(options['timeout'] ?? DEFAULT_TIMEOUT));
   const manifest = await manifestWithCause(cluster, await manifestOf(options), { options, now });
   const objects = await cluster.apply(manifest);
   const services = objects.filter(isJob).filter(({ kind }) => kind === 'ServiceJob');
@@ -69,7 +70,7 @@ export const UPDATE_COMMAND: CommandEntry = {
   does: 'applies a manifest, and waits until the update has ended; exit code 1 if it failed',
   options: [
     FILE_OPTION,
-    ['--timeout <duration>', `longest wait, such as 90s or 2h; default ${USUALLY}`],
+    ['--timeout <duration>', `maximum time to wait, such as 90s or 2h; default ${DEFAULT_TIMEOUT}`],
     MESSAGE_OPTION,
   ],
   run: update,

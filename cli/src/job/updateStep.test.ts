@@ -33,7 +33,7 @@ test.each<[string, JobObject, string, string]>([
   ['a new job that runs', job('True'), 'done', '1 of 2 run'],
   ['a roll-back', job('False', { state: 'ROLLING_BACK' }), 'under way', 'ROLLING_BACK: 1 of 2 run'],
   ['new instances', job('False', {}), 'under way', 'ROLLING_FORWARD to revision 3: 1 of 2 run'],
-  // All run the new template, and are watched for a while.
+  // All instances run the new template and are still being monitored.
   ['watched ones', job('True', {}), 'under way', 'ROLLING_FORWARD to revision 3: 1 of 2 run'],
   ['all new', job('True', { state: 'ROLLED_FORWARD', finishedAt: AT }), 'done', '1 of 2 run'],
   [

@@ -1,13 +1,18 @@
 import type { JobObject } from '../objects.ts';
 import { conditionOf, whyOf } from './show.ts';
 
-/** Progress of a change of a job. `text` is for people, and changes only with the progress. */
+/**
+ * Progress of a job update. `text` is shown to users and changes only when the update progresses.
+ */
 export interface UpdateStep {
   readonly state: 'under way' | 'done' | 'failed';
   readonly text: string;
 }
 
-/** `generation` is that of the change; a status of an older generation does not cover it. */
+/**
+ * Returns the progress of the change made in `generation`. A status from an older generation does
+ * not reflect that change.
+ */
 export function updateStepOf(job: JobObject, generation: number): UpdateStep {
   const { observedGeneration = -1, update } = job.status ?? {};
   if (observedGeneration < generation)
@@ -19,11 +24,11 @@ export function updateStepOf(job: JobObject, generation: number): UpdateStep {
   const text = whyOf(job);
   if (state === 'FAILED' || state === 'ERROR' || (state === 'ABORTED' && !isOver))
     return { state: 'failed', text };
-  // The condition too: if the template it rolled back to is applied, the failure is over, but the state is still
-  // ROLLED_BACK.
+  // Check the condition too: applying the rolled-back template clears the failure, but the state
+  // remains ROLLED_BACK.
   if (state === 'ROLLED_BACK' && condition?.reason === 'RolledBack')
     return { state: 'failed', text };
-  // It may end with failed instances, as spec.update.maxFailedInstances allows.
+  // An update may finish with failed instances, up to spec.update.maxFailedInstances.
   const isTolerated = state === 'ROLLED_FORWARD' && update?.failed !== undefined;
   if (isOver && (condition?.status === 'True' || isTolerated)) return { state: 'done', text };
   // In a roll-back `revision` may be the one that failed; the text names the target.

@@ -5,9 +5,9 @@ import { explain } from '../kubectl.ts';
 import type { KubeObject } from '../objects.ts';
 import { homeOf } from '../operator/askOperator.ts';
 
-/** The variable that names the journal of a Pod. */
+/** Environment variable that holds the location of a Pod's journal. */
 export const OWN = 'MEZZO_JOURNAL';
-/** Names the standard input or output as one end of a copy. */
+/** Argument that selects standard input or output as the source or target of a copy. */
 export const LINES = '-';
 
 export interface JournalPod extends KubeObject {
@@ -26,7 +26,8 @@ interface JournalHost {
 }
 
 /**
- * A container that reaches the journal of all operators: that of the Pod that keeps it, or an operator that knows its database.
+ * Finds a container with access to the shared journal: the journal Pod, or an operator connected to
+ * the journal database.
  */
 export function findJournalHost(pods: readonly JournalPod[]): JournalHost | undefined {
   const running = pods.filter(
@@ -43,12 +44,13 @@ export function findJournalHost(pods: readonly JournalPod[]): JournalHost | unde
 
 const PODS = '--selector=app.kubernetes.io/component in (journal, operator)';
 const NO_HOST =
-  'no Pod there has a journal of all operators; the chart values journal.store.enabled and journal.secret make one. ' +
-  'What an operator keeps in a file of its own, as on this machine, is saved by: mezzo journal copy FILE saved.jsonl.gz';
+  'no shared journal found; set the chart value journal.store.enabled or journal.secret. ' +
+  'To back up a local journal file, run: mezzo journal copy FILE saved.jsonl.gz';
 
 /**
- * Runs `journal copy` where the journal is, while `carry` takes the lines to this machine or from it.
- * Resolves with what the program said. Errors: the same, and what `carry` throws.
+ * Runs `journal copy` in the Pod that has the journal, while `carry` streams the lines to or from
+ * this machine. Resolves with the program's stderr. Errors: the program's error message, or any
+ * error from `carry`.
  */
 export async function copyThere(
   call: Call,
@@ -63,13 +65,13 @@ export async function copyThere(
   const args = [...home.argsOf('exec', host.pod, ...flags), '--', ...words];
   const program = spawn('kubectl', args);
   // Wait for both: when the program fails, the transfer breaks off, and the program's message has the reason.
-  const [said, carried] = await Promise.allSettled([wordsOf(program), carry(program)]);
+  const [said, carried] = await Promise.allSettled([stderrOf(program), carry(program)]);
   if (said.status === 'rejected') throw said.reason as Error;
   if (carried.status === 'rejected') throw carried.reason as Error;
   return said.value;
 }
 
-async function wordsOf(program: ChildProcessWithoutNullStreams): Promise<string> {
+async function stderrOf(program: ChildProcessWithoutNullStreams): Promise<string> {
   let said = '';
   program.stderr.on('data', (data: Buffer) => {
     said += data.toString();
@@ -78,7 +80,7 @@ async function wordsOf(program: ChildProcessWithoutNullStreams): Promise<string>
     throw new Error(explain(error), { cause: error });
   });
   if (program.exitCode === 0) return said.trim();
-  // A program that was killed says nothing itself.
+  // A killed program prints no message of its own.
   const own = said.replace(/^command terminated with exit code .*/m, '').trim();
   const code = `kubectl exec ended with exit code ${program.exitCode}`;
   throw new Error(explain({ stderr: own || said || code }));

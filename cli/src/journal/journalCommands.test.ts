@@ -12,7 +12,10 @@ const pod = (name: string, container: string, env: readonly string[]): JournalPo
   kind: 'Pod',
   metadata: { name },
   spec: {
-    containers: [{ name: 'proxy' }, { name: container, env: env.map((one) => ({ name: one })) }],
+    containers: [
+      { name: 'proxy' },
+      { name: container, env: env.map((variable) => ({ name: variable })) },
+    ],
   },
   status: { phase: 'Running' },
 });
@@ -27,11 +30,11 @@ test.each<[string, readonly JournalPod[], string | undefined]>([
   ],
   ['nowhere while that Pod starts', [{ ...STORE, status: { phase: 'Pending' } }], undefined],
   ['nowhere without a journal', [pod('mezzo-operator-1', 'operator', ['POD_IP'])], undefined],
-])('the journal is at hand in %s', (_where, pods, container) => {
+])('finds the container with the journal in %s', (_where, pods, container) => {
   expect(findJournalHost(pods)?.container).toBe(container);
 });
 
-describe('with a program in the place of kubectl', () => {
+describe('with a fake kubectl', () => {
   let folder: string;
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'kubectl-'));
@@ -56,7 +59,7 @@ esac
       env: { ...process.env, PATH: `${folder}${delimiter}${process.env['PATH']}` },
     });
 
-  test('a journal is saved with one command, and put back with another', async () => {
+  test('backup saves the journal to a file and restore loads it back', async () => {
     const file = at('saved.jsonl.gz');
     expect(await journal('backup', file)).toEqual({
       code: 0,
@@ -68,17 +71,17 @@ esac
     expect(await readFile(at('taken'))).toEqual(await readFile(file));
   });
 
-  test('a part of a journal is no backup', async () => {
+  test('backup fails and leaves no file when the download is truncated', async () => {
     await writeFile(at('kept'), gzipSync('{"id":"a"}\n').subarray(0, -9));
     const { code, stderr } = await journal('backup', at('saved.jsonl.gz'));
     expect({ code, stderr }).toEqual({
       code: 1,
-      stderr: 'mezzo: only a part of the journal has come; try again\n',
+      stderr: 'mezzo: the journal download is incomplete; try again\n',
     });
     expect((await readdir(folder)).filter((name) => name.startsWith('saved'))).toEqual([]);
   });
 
-  test('the message of the Pod is shown', async () => {
+  test('shows the error message from the Pod', async () => {
     const said = await journal('backup', at('saved.jsonl.gz'), '--operator-namespace=other');
     expect(said).toMatchObject({ code: 1, stderr: expect.stringContaining('not expected: exec') });
   });
@@ -101,16 +104,16 @@ esac
     [['backup', 'saved.db'], 2, 'end the name of saved.db with .jsonl.gz'],
     [['restore', 'missing.jsonl.gz'], 2, 'there is no file missing.jsonl.gz'],
     [['copy', '-n', 'web', 'a', 'b'], 2, 'mezzo journal copy takes no --namespace'],
-  ])('%j ends with %i and says what is wrong', async (args, code, said) => {
+  ])('%j exits with code %i and explains the error', async (args, code, said) => {
     const result = await journal(...args);
     expect(result.stderr).toContain(said);
     expect(result.code).toBe(code);
   });
 
-  test('without a journal of all operators it says how to have one', async () => {
+  test('explains how to enable a shared journal when there is none', async () => {
     await writeFile(at('pods.json'), '{"items":[]}');
     const { code, stderr } = await journal('backup', at('saved.jsonl.gz'));
     expect(code).toBe(1);
-    expect(stderr).toContain('the chart values journal.store.enabled and journal.secret make one');
+    expect(stderr).toContain('set the chart value journal.store.enabled or journal.secret');
   });
 });

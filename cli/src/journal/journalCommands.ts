@@ -9,7 +9,7 @@ import { copyThere, LINES, OWN } from './copyThere.ts';
 
 const ENDING = '.jsonl.gz';
 
-/** The file is there only once it is whole. */
+/** Saves the journal to a file. The file appears only once it is complete. */
 async function backup(call: Call): Promise<Answer> {
   const [file = ''] = call.args;
   if (!file.endsWith(ENDING))
@@ -32,7 +32,10 @@ async function backup(call: Call): Promise<Answer> {
 
 const NEWLINE = 10;
 
-/** Errors: the end of the file is missing. A connection to the API server may break off without an error. */
+/**
+ * Counts the entries in a backup. Errors: the file is truncated, since a connection to the API
+ * server can drop silently.
+ */
 async function entriesIn(file: string): Promise<number> {
   const text = createGunzip();
   const bytes = createReadStream(file).once('error', (error) => text.destroy(error));
@@ -42,7 +45,7 @@ async function entriesIn(file: string): Promise<number> {
       for (let at = piece.indexOf(NEWLINE); at >= 0; at = piece.indexOf(NEWLINE, at + 1))
         lines += 1;
   } catch (error) {
-    throw new Error('only a part of the journal has come; try again', { cause: error });
+    throw new Error('the journal download is incomplete; try again', { cause: error });
   }
   return lines;
 }
@@ -65,7 +68,7 @@ export const JOURNAL_COMMANDS: readonly CommandEntry[] = [
   },
   {
     usage: 'journal restore <file>',
-    does: 'adds the entries of such a file to the journal of the cluster; existing ones stay',
+    does: 'adds the entries of a backup file to the journal of the cluster; existing entries are kept',
     options: [OPERATOR_NAMESPACE],
     run: restore,
   },

@@ -25,7 +25,7 @@ const url = (): string => `http://127.0.0.1:${(server.address() as AddressInfo).
 const ask = (path: string, body?: object): Promise<unknown> =>
   asking({ url: url(), token: 'secret', absent: 'it keeps none' })(path, body);
 
-test('an operator that is busy is asked again', async () => {
+test('retries a request when the operator responds with 429', async () => {
   answers = [
     [429, {}],
     [200, { entries: [] }],
@@ -35,7 +35,7 @@ test('an operator that is busy is asked again', async () => {
   expect(seen).toEqual([question, question]);
 });
 
-test('an answer that lacks something says so once', async () => {
+test('warns only once about partial responses', async () => {
   const said: string[] = [];
   const write = process.stderr.write.bind(process.stderr);
   process.stderr.write = (text: string | Uint8Array): boolean => said.push(String(text)) > 0;
@@ -60,7 +60,7 @@ test.each([
     'not you; to create a token for MEZZO_TOKEN: kubectl create token ACCOUNT --audience=AUDIENCE',
   ],
   [503, 'not you'],
-])('explains status %i', async (status, said) => {
+])('explains HTTP status %i', async (status, said) => {
   answers = [[status, { error: { status, message: 'not you' } }]];
   await expect(ask('/api/what-if', { kind: 'ServiceJob' })).rejects.toThrow(new Error(said));
   expect(seen).toEqual(['POST /api/what-if Bearer secret']);

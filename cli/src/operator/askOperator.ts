@@ -10,10 +10,10 @@ import { throughTunnel } from './tunnel.ts';
 
 export const OPERATOR_NAMESPACE: OptionEntry = [
   '--operator-namespace <name>',
-  'where Mezzo is installed; mezzo-system when left out',
+  'namespace where Mezzo is installed; default mezzo-system',
 ];
 
-/** The cluster, for objects of that namespace. */
+/** Returns the cluster client scoped to the operator's namespace. */
 export const homeOf = ({ cluster, options }: Pick<Call, 'cluster' | 'options'>): Cluster =>
   cluster.in(String(options['operatorNamespace'] ?? 'mezzo-system'));
 
@@ -22,11 +22,11 @@ export const OPERATOR_OPTIONS: readonly OptionEntry[] = [
   OPERATOR_NAMESPACE,
   [
     '--service-account <name>',
-    'account whose token is sent to the operator: it shows what that account may list, and its own namespace; without it: the token in MEZZO_TOKEN, else for administrators the account of the operator, else the account named default',
+    'service account to authenticate as; results cover its namespace and the objects it may list. Defaults, in order: the token in MEZZO_TOKEN, the account of the operator (administrators only), the account named default',
   ],
 ];
 
-/** Error message if the operator lacks the path of a command. */
+/** Error message for an operator that lacks the endpoint a command needs. */
 export const OLD_OPERATOR = 'this operator version does not support the command; upgrade it';
 
 /** Sends a POST with `body`, or a GET without one, and resolves with the reply. */
@@ -39,8 +39,9 @@ interface Question<T> {
 }
 
 /**
- * Lets `work` call the leading operator, through a port forward, as the API server's proxy removes the caller's
- * credentials. The operator refuses tokens for the API server, so it gets one that is valid for nothing else.
+ * Lets `work` call the leader through a port forward, because the API server's proxy strips the
+ * caller's credentials. The operator rejects API server tokens, so a token with the operator's own
+ * audience is sent.
  */
 export async function withOperator<T>(
   { cluster, options }: Pick<Call, 'cluster' | 'options'>,
@@ -56,8 +57,9 @@ export async function withOperator<T>(
 }
 
 /**
- * The token of the first of these: `--service-account`; `MEZZO_TOKEN`; the operator's own account,
- * for administrators, who may use it; the account `default` of the current namespace.
+ * Returns a token from the first available source: `--service-account`; `MEZZO_TOKEN`; the
+ * operator's own account, if the user may use it (administrators); the `default` account of the
+ * current namespace.
  */
 async function tokenFor(
   { cluster, options }: Pick<Call, 'cluster' | 'options'>,
@@ -113,7 +115,7 @@ export function asking({ url, token, absent }: Target): Ask {
   };
 }
 
-/** An overloaded operator replies with 429, and the request is sent again. */
+/** Maximum number of attempts while an overloaded operator responds with 429. */
 const MAX_TRIES = 30;
 const BUSY_MS = 1_000;
 

@@ -23,7 +23,7 @@ test.each([
   [[], { scheme: 'http', audience: 'mezzo' }],
   [['--tls-dir', '/etc/mezzo/tls', '--impersonate'], { scheme: 'https', audience: 'mezzo' }],
   [['--audience', 'mezzo', '--audience=offers'], { scheme: 'http', audience: 'offers' }],
-])('an operator with %j', (args, expected) => {
+])('derives the connection settings from the operator flags %j', (args, expected) => {
   expect(placeIn(pod(args))).toEqual({
     kind: 'pod',
     pod: 'mezzo-operator-1',

@@ -13,7 +13,7 @@ export type OperatorPlace =
       readonly scheme: 'http' | 'https';
       /** Audience of the tokens it accepts. */
       readonly audience: string;
-      /** Its own service account, which may list everything that it shows. */
+      /** The operator's service account, which may list every object that the operator serves. */
       readonly account: string | undefined;
     };
 
@@ -32,13 +32,13 @@ const LEASE = 'leases.coordination.k8s.io/mezzo-operator';
 const ADDRESS = 'mezzo.dev/leader-address';
 const ON_THIS_MACHINE = /^(127\.[0-9.]+|localhost|\[::1\]):/;
 
-/** `cluster` has the namespace in which Mezzo is installed. */
+/** Locates the leader. `cluster` must be scoped to the namespace where Mezzo is installed. */
 export async function findOperator(cluster: Cluster): Promise<OperatorPlace> {
   const [lease] = await cluster.find<LeaseObject>(LEASE);
   const holder = lease?.spec?.holderIdentity ?? '';
   if (holder === '')
     throw new Error(
-      `no operator leads in namespace ${await cluster.namespace()}; --operator-namespace names another one`,
+      `no operator leads in namespace ${await cluster.namespace()}; use --operator-namespace to select another namespace`,
     );
   const address = lease?.metadata.annotations?.[ADDRESS] ?? '';
   if (ON_THIS_MACHINE.test(address)) return { kind: 'here', url: `http://${address}` };
@@ -67,7 +67,7 @@ export function placeIn({ metadata, spec }: OperatorPod): OperatorPlace {
 
 /** The value of a flag, written as `--flag value` or `--flag=value`; the last one counts. */
 function valueOf(args: readonly string[], flag: string): string | undefined {
-  const at = args.findLastIndex((one) => one === flag || one.startsWith(`${flag}=`));
+  const at = args.findLastIndex((arg) => arg === flag || arg.startsWith(`${flag}=`));
   const found = args[at];
   return found === flag ? args[at + 1] : found?.slice(flag.length + 1);
 }

@@ -4,7 +4,7 @@ import { mezzoWith } from '../../../test/support/fakeKubectl.ts';
 import type { PodObject } from '../objects.ts';
 import { inputFlags, takesCommands } from './taskExec.ts';
 
-/** A task of two containers, of which some run. */
+/** A task with two containers, of which those in `running` are running. */
 const pod = (name: string, running: readonly string[], metadata = {}): PodObject => ({
   kind: 'Pod',
   metadata: { name, ...metadata },
@@ -24,7 +24,7 @@ test.each<[string, PodObject, string | undefined, boolean]>([
   ['is being stopped', pod('a', ['task'], { deletionTimestamp: 'now' }), undefined, false],
   ['runs the container that is named', pod('a', ['proxy']), 'proxy', true],
   ['runs another container', pod('a', ['task']), 'proxy', false],
-])('a task that %s', (_what, task, container, expected) => {
+])('decides whether a command can run in a task that %s', (_what, task, container, expected) => {
   expect(takesCommands(task, container)).toBe(expected);
 });
 
@@ -32,14 +32,17 @@ test.each([
   ['a terminal', [0, 1], ['--stdin', '--tty']],
   ['input from a pipe', [1], ['--stdin']],
   ['output into a file', [0], ['--stdin']],
-])('with %s', (_what, terminals, flags) => {
+])('chooses the kubectl exec flags for %s', (_what, terminals, flags) => {
   expect(inputFlags((descriptor) => terminals.includes(descriptor))).toEqual(flags);
 });
 
 const both = ['proxy', 'task'];
 const PODS = [pod('load-10-0', both), pod('load-2-0', both), pod('load-0-0', [])];
 
-/** Runs `mezzo task exec load`; the words of `kubectl exec` are printed, and it ends with 3. */
+/**
+ * Runs `mezzo task exec load` with a fake kubectl that prints the arguments of `exec` and exits
+ * with code 3.
+ */
 function exec(...args: readonly string[]): Promise<ExecResult> {
   const job = JSON.stringify({ kind: 'AdhocJob', metadata: { name: 'load' }, spec: {} });
   const kubectl = `case "$*" in
@@ -62,14 +65,14 @@ test.each([
     ['-c', 'proxy', '-n', 'shop', '--', 'npm', '-n', '--', '--instance'],
     '<load-2-0><--container=proxy><--stdin><--namespace=shop><--><npm><-n><--><--instance>',
   ],
-])('%s, with its exit code', async (_what, args, words) => {
+])('passes on the exit code of the command: %s', async (_what, args, words) => {
   expect(await exec(...args)).toEqual({ code: 3, stdout: `<exec>${words}`, stderr: '' });
 });
 
 test.each([
   ['4', 1, 'no task of instance 4 of load runs now; mezzo task status load shows its tasks'],
   ['last', 2, '--instance last is not the number of an instance'],
-])('instance %s is refused with what to do', async (instance, code, said) => {
+])('rejects --instance %s with advice', async (instance, code, said) => {
   const refused = { code, stdout: '', stderr: `mezzo: ${said}\n` };
   expect(await exec('--instance', instance, '--', 'ls')).toEqual(refused);
 });

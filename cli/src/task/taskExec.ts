@@ -8,7 +8,10 @@ import type { PodObject } from '../objects.ts';
 import { instanceIn } from './instanceIn.ts';
 import { containersOf } from './taskStatus.ts';
 
-/** Whether a command can run in the task: in the named container, or without a name in any that is no init container. */
+/**
+ * Whether a command can run in the task: in the named container or, if none is named, in any
+ * non-init container.
+ */
 export function takesCommands(task: PodObject, container?: string): boolean {
   const possible =
     container === undefined
@@ -20,7 +23,10 @@ export function takesCommands(task: PodObject, container?: string): boolean {
   );
 }
 
-/** The command reads piped input, as with ssh. A terminal would change output that goes into a file or pipe. */
+/**
+ * Always passes stdin, as ssh does. Allocates a TTY only for interactive use, because a TTY would
+ * alter redirected output.
+ */
 export const inputFlags = (isTerminal: (descriptor: number) => boolean): readonly string[] =>
   isTerminal(0) && isTerminal(1) ? ['--stdin', '--tty'] : ['--stdin'];
 
@@ -30,7 +36,7 @@ async function exec({ cluster, args, options }: Call): Promise<Answer> {
   const container = typeof options['container'] === 'string' ? options['container'] : undefined;
   const job = await findJob(cluster, name);
   const pods = await podsOf(cluster, job, instance);
-  const pod = pods.find((one) => takesCommands(one, container));
+  const pod = pods.find((candidate) => takesCommands(candidate, container));
   if (pod === undefined) {
     const what = container === undefined ? 'task' : `container ${container}`;
     const where = instance === undefined ? name : `instance ${instance} of ${name}`;
@@ -48,8 +54,8 @@ export const EXEC_COMMAND: CommandEntry = {
   usage: 'task exec <job> [command...]',
   does: 'runs the command after -- in one of its tasks, with this terminal; default sh',
   options: [
-    ['--instance <number>', 'in this instance; by default the lowest that runs'],
-    ['-c, --container <name>', 'in this container of the task'],
+    ['--instance <number>', 'instance to run in; defaults to the lowest running instance'],
+    ['-c, --container <name>', 'container to run in'],
   ],
   run: exec,
 };

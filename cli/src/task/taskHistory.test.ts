@@ -11,7 +11,7 @@ const entry = (status: string, details: JournalEntry['details'] = {}): JournalEn
   details: { pod: 'web-1a2b3c-2-0', agent: 'node-1', instance: 2, ...details },
 });
 
-test('ends are a table, with the last lines of a task below it', () => {
+test('formats ended tasks as a table, with the last log lines under each row', () => {
   const ends = [
     entry('FAILED', { reason: 'Error', lastLines: 'no such table\nbye\n' }),
     entry('LOST', { instance: 11, reason: 'NodeUnreachable', lastLines: 'only this\n' }),
@@ -25,7 +25,7 @@ test('ends are a table, with the last lines of a task below it', () => {
   ]);
 });
 
-test('ended tasks are read page by page, until there are enough', async () => {
+test('reads ended tasks page by page until it has enough', async () => {
   const pages = [
     { entries: [entry('RUNNING'), entry('FAILED')], next: '5/task/a' },
     { entries: [entry('KILLED', { instance: 7 }), entry('FINISHED')], next: '3/task/b' },
@@ -44,7 +44,7 @@ test('ended tasks are read page by page, until there are enough', async () => {
   ]);
 });
 
-test('runs of a cron job are those in the journal, and those by hand that are kept', async () => {
+test('lists the runs of a cron job from the journal, plus manual runs whose objects still exist', async () => {
   const started = (run: string, timestamp: string): JournalEntry => ({
     ...entry('RunStarted'),
     timestamp,

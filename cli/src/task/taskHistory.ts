@@ -22,12 +22,12 @@ interface JournalPage {
 }
 
 const ENDS: ReadonlySet<string> = new Set(['FINISHED', 'FAILED', 'KILLED', 'LOST']);
-const USUALLY = 20;
-const MOST = 100_000;
+const DEFAULT_COUNT = 20;
+const MAX_OPTION_VALUE = 100_000;
 const PAGE = 1_000;
-/** Most log lines that are shown of a task; `--output` has all that are recorded. */
+/** Maximum number of log lines shown per task. `--output` includes all recorded lines. */
 const MAX_LINES = 10;
-/** Most runs of a cron job whose tasks are listed. */
+/** Maximum number of cron job runs whose tasks are listed. */
 const MAX_RUNS = 100;
 
 const COLUMNS: readonly Column<JournalEntry>[] = [
@@ -41,7 +41,10 @@ const COLUMNS: readonly Column<JournalEntry>[] = [
 
 const RUN: Column<JournalEntry> = ['RUN', ({ job }) => job.slice(job.lastIndexOf('/') + 1)];
 
-/** A table of tasks that ended, each with its last log lines, unless the message has all of them. */
+/**
+ * Formats ended tasks as a table. Each row is followed by the task's last log lines, unless the
+ * message already contains them.
+ */
 export function formatEnds(ends: readonly JournalEntry[], columns = COLUMNS): string {
   const [titles = '', ...rows] = formatTable(columns, ends).split('\n');
   return [titles, ...rows.flatMap((row, index) => [row, ...lastLinesOf(ends[index])])].join('\n');
@@ -54,7 +57,7 @@ function lastLinesOf(end: JournalEntry | undefined): readonly string[] {
   return lines.length === 1 ? [] : lines.slice(-MAX_LINES).map((line) => `    ${line}`);
 }
 
-interface Wanted {
+interface HistoryFilter {
   readonly count: number;
   readonly instance: number | undefined;
 }
@@ -62,11 +65,11 @@ interface Wanted {
 const isOf = ({ details }: JournalEntry, instance: number | undefined): boolean =>
   instance === undefined || details['instance'] === instance;
 
-/** The tasks of a job that ended last, the newest first. */
+/** Returns the most recently ended tasks of a job, newest first. */
 export async function endsIn(
   ask: Ask,
   job: string,
-  { count, instance }: Wanted,
+  { count, instance }: HistoryFilter,
 ): Promise<readonly JournalEntry[]> {
   const ends: JournalEntry[] = [];
   const query = new URLSearchParams({ kind: 'task', job, limit: String(PAGE) });
@@ -79,7 +82,10 @@ export async function endsIn(
   }
 }
 
-/** Runs of a cron job, the newest first. Runs that people started are found only while their objects exist (`kept`). */
+/**
+ * Returns the runs of a cron job, newest first. Manually started runs are found only while their
+ * objects exist (`kept`).
+ */
 export async function runsIn(
   ask: Ask,
   cron: string,
@@ -94,17 +100,17 @@ export async function runsIn(
   return [...new Set(runs.flatMap(({ name }) => name ?? []))].slice(0, MAX_RUNS);
 }
 
-interface Named {
+interface CronJobRef {
   readonly cluster: Cluster;
   readonly namespace: string;
   readonly name: string;
 }
 
-/** Each run of a cron job is a job of its own. */
+/** Returns the ended tasks of a cron job's runs. Each run is a separate job. */
 async function endsOfRuns(
   ask: Ask,
-  { cluster, namespace, name }: Named,
-  wanted: Wanted,
+  { cluster, namespace, name }: CronJobRef,
+  wanted: HistoryFilter,
 ): Promise<readonly JournalEntry[]> {
   const selector = `--selector=${LABEL.cronJob}=${name}`;
   // A caller who may not list jobs still gets the runs that the schedule started.
@@ -124,15 +130,18 @@ const NO_JOURNAL =
 function numberOf(option: string, text: Options[string], least: number): number | undefined {
   if (typeof text !== 'string') return undefined;
   const value = Number(text);
-  if (/^\d+$/.test(text) && value >= least && value <= MOST) return value;
-  throw new UsageError(`--${option} must be a whole number from ${least} to ${MOST}`);
+  if (/^\d+$/.test(text) && value >= least && value <= MAX_OPTION_VALUE) return value;
+  throw new UsageError(`--${option} must be a whole number from ${least} to ${MAX_OPTION_VALUE}`);
 }
 
-/** Works for deleted jobs too, as it needs only the name. A name without a kind may be that of a cron job. */
+/**
+ * Prints the task history. Needs only the job name, so it also works for deleted jobs. A name
+ * without a kind may refer to a cron job.
+ */
 async function history(call: Call) {
   const { kinds, plain } = parseJobName(call.args[0] ?? '');
   const wanted = {
-    count: numberOf('last', call.options['last'], 1) ?? USUALLY,
+    count: numberOf('last', call.options['last'], 1) ?? DEFAULT_COUNT,
     instance: numberOf('instance', call.options['instance'], 0),
   };
   const namespace = await call.cluster.namespace();
@@ -158,7 +167,7 @@ export const HISTORY_COMMAND: CommandEntry = {
   usage: 'task history <job>',
   does: 'when and why tasks ended, with their last log lines; works for deleted Pods and jobs too, and for all runs of a cron job',
   options: [
-    ['--last <count>', `number of tasks; default ${USUALLY}`],
+    ['--last <count>', `number of tasks; default ${DEFAULT_COUNT}`],
     ['--instance <number>', 'one instance only'],
     ...OPERATOR_OPTIONS,
   ],

@@ -8,17 +8,19 @@ test.each([
   ['[pod/web-1a2b3c-0-0/proxy] GET /', 'web/0 proxy GET /'],
   ['[pod/web-1a2b3c-0-0/task] ', 'web/0 '],
   ['no prefix', 'no prefix'],
-])('a line of an instance: %s', (line, expected) => {
+])('labels a log line with its instance: %s', (line, expected) => {
   expect(labelledLine(line, 'web', false)).toBe(expected);
 });
 
-test('instances differ in colour', () => {
+test('gives each instance a different colour', () => {
   const of = (instance: number) =>
     labelledLine(`[pod/web-x-${instance}-0/task] a`, 'web', true).replace(/web\/\d/, '');
   expect(of(0)).not.toBe(of(1));
 });
 
-/** Runs `mezzo task logs load`; `$n` counts the lists of Pods. */
+/**
+ * Runs `mezzo task logs load`. In the kubectl script, `$n` is the number of Pod list calls so far.
+ */
 function logs(kubectl: string, ...options: readonly string[]): Promise<ExecResult> {
   const job = JSON.stringify({ kind: 'AdhocJob', metadata: { name: 'load' }, spec: {} });
   const script = `n=$(cat lists 2>/dev/null || echo 0)
@@ -30,7 +32,7 @@ ${kubectl}`;
   return mezzoWith(script, { args: ['task', 'logs', 'load', ...options] });
 }
 
-test('a container that started again is followed again', async () => {
+test('follows a container again after it restarts', async () => {
   const pod = (restartCount: number, phase: string): string => {
     const containerStatuses = [{ name: 'task', restartCount }];
     const status = { phase, containerStatuses };
@@ -49,7 +51,7 @@ esac`,
   expect(stdout).toBe(`load/0 ${call} --tail=3\nload/0 ${call}\n`);
 });
 
-test('a container that has not begun has nothing to follow', () => {
+test('does not follow a container that has not started', () => {
   const waiting = { waiting: {} };
   const containerStatuses = [
     { name: 'waits', restartCount: 0, state: waiting },
@@ -64,6 +66,6 @@ test('a container that has not begun has nothing to follow', () => {
 test.each([
   ['cannot reach the cluster', 'echo "error: no route" >&2; exit 1', 1],
   ['finds one that has not begun', 'echo "error: container a in pod b is waiting to start: x"', 0],
-])('where kubectl %s', async (_what, kubectl, code) => {
+])('sets the exit code when kubectl %s', async (_what, kubectl, code) => {
   expect(await logs(kubectl)).toMatchObject({ code });
 });

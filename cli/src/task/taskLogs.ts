@@ -12,14 +12,17 @@ import { containersOf } from './taskStatus.ts';
 
 const POLL_MS = 2_000;
 
-/** Most tasks that are followed at the same time: each container needs a connection to the API server. */
+/**
+ * Maximum number of tasks followed concurrently. Each container needs its own connection to the API
+ * server.
+ */
 const MAX_FOLLOWED = 100;
 
 const COLOURS = [36, 33, 32, 35, 34, 96, 93, 92, 95, 94] as const;
 
 /**
- * A line as `kubectl logs --prefix` writes it, with the number of the instance instead of names of Pod and container.
- * Lines of sidecars keep the name of the container. Any other line is unchanged.
+ * Replaces the Pod and container prefix written by `kubectl logs --prefix` with the instance
+ * number. Sidecar lines keep the container name. Other lines are returned unchanged.
  */
 export function labelledLine(line: string, job: string, coloured: boolean): string {
   const match = /^\[pod\/\S+-(\d+)-\d+\/(\S+)\] ?(.*)$/.exec(line);
@@ -30,13 +33,19 @@ export function labelledLine(line: string, job: string, coloured: boolean): stri
   return coloured ? `\x1b[${colour}m${label}\x1b[0m ${text}` : `${label} ${text}`;
 }
 
-/** Name of the container of a job with `template`. */
+/** Name of the main container in a job that uses `template`. */
 const MAIN_CONTAINER = 'task';
 
-/** Error that kubectl writes among the logs when it cannot read one; a container that has not started is no failure. */
-const UNREAD = /^error: (?!.* is waiting to start)/;
+/**
+ * Matches the error that kubectl prints inline when it cannot read a log. A container that has not
+ * started is not a failure.
+ */
+const READ_ERROR = /^error: (?!.* is waiting to start)/;
 
-/** Runs `kubectl logs` to its end; false if a log could not be read, for which kubectl has written the reason. */
+/**
+ * Runs `kubectl logs` to completion. Returns false if a log could not be read; kubectl has already
+ * printed the reason.
+ */
 async function stream(cluster: Cluster, job: string, args: readonly string[]): Promise<boolean> {
   const child = spawn('kubectl', cluster.argsOf('logs', '--prefix', '--ignore-errors', ...args), {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -45,7 +54,7 @@ async function stream(cluster: Cluster, job: string, args: readonly string[]): P
   const coloured = process.stdout.isTTY && process.env['NO_COLOR'] === undefined;
   let isRead = true;
   for await (const line of createInterface({ input: child.stdout })) {
-    const isUnread = UNREAD.test(line);
+    const isUnread = READ_ERROR.test(line);
     if (isUnread) isRead = false;
     const output = isUnread ? process.stderr : process.stdout;
     output.write(`${labelledLine(line, job, coloured)}\n`);
@@ -55,14 +64,14 @@ async function stream(cluster: Cluster, job: string, args: readonly string[]): P
 }
 
 /** One run of a container: `kubectl logs --follow` ends when the container restarts. */
-interface Life {
+interface ContainerRun {
   readonly id: string;
   readonly pod: string;
   readonly container: string;
 }
 
 /** The latest run of each container of a task, if it has started. */
-export const livesOf = (task: PodObject): readonly Life[] =>
+export const livesOf = (task: PodObject): readonly ContainerRun[] =>
   containersOf(task)
     .filter(({ state, restartCount }) => state?.waiting === undefined || restartCount > 0)
     .map(({ name, restartCount }) => ({
@@ -80,10 +89,10 @@ async function follow(
 ): Promise<boolean> {
   const { name } = job.metadata;
   const seen = new Set<string>();
-  const open = new Set<Life>();
+  const open = new Set<ContainerRun>();
   let chosen = flags;
   let isRead = true;
-  const print = async (life: Life, more: readonly string[]): Promise<void> => {
+  const print = async (life: ContainerRun, more: readonly string[]): Promise<void> => {
     const args = [life.pod, `--container=${life.container}`, '--follow', ...more];
     if (!(await stream(cluster, name, args))) isRead = false;
     open.delete(life);
@@ -101,7 +110,7 @@ async function follow(
       open.add(life);
       void print(life, chosen);
     }
-    // --tail and --since apply only to containers that ran before.
+    // --tail and --since apply only to containers that had started before the first poll.
     chosen = [];
     if (open.size === 0 && pods.every(({ status }) => isOver(status?.phase))) {
       if ((await cluster.find(`${job.kind}.mezzo.dev/${name}`)).length === 0) return true;
@@ -132,11 +141,11 @@ async function logs({ cluster, args: [name = ''], options }: Call): Promise<unde
 
 export const LOGS_COMMAND: CommandEntry = {
   usage: 'task logs <job>',
-  does: 'what all instances of a job print, in one stream',
+  does: 'logs of all instances of a job, in one stream',
   options: [
-    ['-f, --follow', 'waits for new lines, also of instances that start later'],
+    ['-f, --follow', 'streams new lines, including those from instances that start later'],
     ['--instance <number>', 'one instance only'],
-    ['--tail <lines>', 'only this many last lines of each task'],
+    ['--tail <lines>', 'number of recent lines to show per task'],
     ['--since <duration>', 'lines newer than 5s, 2m or 3h'],
   ],
   run: logs,

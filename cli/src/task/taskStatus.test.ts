@@ -56,7 +56,7 @@ test.each<[string, PodObject, string, number | undefined]>([
     undefined,
   ],
   ['was evicted', pod({ phase: 'Failed', reason: 'Evicted' }), 'Evicted', undefined],
-])('a task that %s', (_what, task, state, exitCode) => {
+])('reports the state and exit code of a task that %s', (_what, task, state, exitCode) => {
   expect(stateOf(task)).toBe(state);
   expect(exitCodeOf(task)).toBe(exitCode);
 });

@@ -11,18 +11,23 @@ export const containersOf = ({ status }: PodObject): readonly ContainerObject[] 
   ...(status?.containerStatuses ?? []),
 ];
 
-/** The fault of a container, as kubectl names it: `CrashLoopBackOff`. */
-function troubleOf({ state }: ContainerObject): string | undefined {
+/** Returns the container's error reason as kubectl shows it, such as `CrashLoopBackOff`. */
+function errorReasonOf({ state }: ContainerObject): string | undefined {
   const { exitCode = 0, reason } = state?.terminated ?? {};
   return state?.waiting?.reason ?? (exitCode === 0 ? undefined : reason);
 }
 
-/** The fault of its first faulty container; without one the phase of the Pod. */
+/** Returns the error reason of the first failing container, or else the Pod's phase. */
 export function stateOf(pod: PodObject): string {
   const { metadata, status } = pod;
   if (metadata.deletionTimestamp !== undefined) return 'Stopping';
-  const trouble = containersOf(pod).map(troubleOf);
-  return trouble.find((one) => one !== undefined) ?? status?.reason ?? status?.phase ?? 'Pending';
+  const errorReasons = containersOf(pod).map(errorReasonOf);
+  return (
+    errorReasons.find((reason) => reason !== undefined) ??
+    status?.reason ??
+    status?.phase ??
+    'Pending'
+  );
 }
 
 /** Exit code of the container that ended last, even if it was restarted. */
@@ -47,7 +52,7 @@ const columns = (now: Date): readonly Column<PodObject>[] => [
 
 export const STATUS_COMMAND: CommandEntry = {
   usage: 'task status <job>',
-  does: 'its tasks, instance by instance; one that ended is shown for two minutes',
+  does: 'tasks of a job by instance; ended tasks are shown for two minutes',
   run: async ({ cluster, args: [name = ''], now }) => {
     const job = await findJob(cluster, name);
     const pods = await podsOf(cluster, job);

@@ -35,7 +35,7 @@ const VIEWS: { readonly [path: string]: object } = {
 let folder: string;
 let operator: Server;
 
-/** An operator on this machine, and a kubectl that knows where. */
+/** Starts a local fake operator and a fake kubectl that returns its address. */
 beforeAll(async () => {
   operator = createServer(({ url = '' }, response) => {
     response.end(JSON.stringify(VIEWS[url] ?? VIEWS[url.split('?')[0] ?? '']));
@@ -72,7 +72,7 @@ test.each([
 test.each([
   [['-n', 'closed'], 'no job has tasks here'],
   [['agents', '-n', 'apps'], 'no agents'],
-])('%j reports that the account sees only a part', async (args, none) => {
+])('%j reports that the service account can list only some of the objects', async (args, none) => {
   expect(await top(...args)).toMatchObject({
     code: 0,
     stdout: `${none}, as far as this service account may list them\n`,
@@ -83,7 +83,7 @@ test.each([
 test.each([
   [['web'], 'the tasks of a job: mezzo top tasks web'],
   [['roles', 'web'], 'mezzo top roles takes no name'],
-  [['--sort', 'name'], '--sort name is unknown; cpu, mem and unused are possible'],
-])('%j is refused with what to write', async (args, said) => {
+  [['--sort', 'name'], '--sort name is unknown; use cpu, mem or unused'],
+])('rejects %j and suggests the correct command', async (args, said) => {
   expect(await top(...args)).toMatchObject({ code: 2, stderr: expect.stringContaining(said) });
 });

@@ -3,17 +3,17 @@ import { parseJobName } from '../job/findJob.ts';
 import type { RoleObject } from '../objects.ts';
 import { OLD_OPERATOR, OPERATOR_OPTIONS, withOperator } from '../operator/askOperator.ts';
 import type { Column } from '../table.ts';
-import { formatUses, type Held, isOrder, type Order, usesOf } from './use.ts';
+import { formatUses, isOrder, type Order, type ResourceUsage, usesOf } from './use.ts';
 
-/** Rows of the operator's views: the fields that are read here. */
-interface JobUse extends Held {
+/** Rows of the operator's views, limited to the fields used here. */
+interface JobUse extends ResourceUsage {
   readonly namespace: string;
   readonly job: string;
   readonly kind: string;
   readonly tasks: number;
 }
 
-interface TaskUse extends Held {
+interface TaskUse extends ResourceUsage {
   readonly namespace: string;
   readonly name: string;
   /** `kind/namespace/name`; absent for a task of a framework. */
@@ -21,7 +21,7 @@ interface TaskUse extends Held {
   readonly agent: string;
 }
 
-interface AgentUse extends Held {
+interface AgentUse extends ResourceUsage {
   readonly agent: string;
   readonly tasks: number;
   readonly capacity: { readonly [resource: string]: string };
@@ -52,7 +52,7 @@ const ROLE_COLUMNS: readonly Column<RoleObject>[] = [
   ['TASKS', ({ status }) => status?.tasks],
 ];
 
-interface Wanted {
+interface TopRequest {
   readonly call: Call;
   readonly order: Order;
   /** Name of a job. */
@@ -61,7 +61,7 @@ interface Wanted {
 
 interface View<T> {
   readonly rows: readonly T[];
-  /** Ends the sentence about an empty result, which may be empty only for this account. */
+  /** Suffix for the empty-result message when the account's permissions may hide rows. */
   readonly proviso: string;
 }
 
@@ -84,9 +84,9 @@ const inNamespace =
   ({ namespace }: { readonly namespace: string }): boolean =>
     options['namespace'] === undefined || options['namespace'] === namespace;
 
-const itself = (row: Held): Held => row;
+const itself = (row: ResourceUsage): ResourceUsage => row;
 
-async function topJobs({ call, order }: Wanted): Promise<Answer> {
+async function topJobs({ call, order }: TopRequest): Promise<Answer> {
   const { rows, proviso } = await viewOf<JobUse>(call, 'jobs');
   const uses = usesOf(rows.filter(inNamespace(call)), itself, order);
   const text =
@@ -94,7 +94,7 @@ async function topJobs({ call, order }: Wanted): Promise<Answer> {
   return { text, data: uses.map(({ of }) => of) };
 }
 
-async function topTasks({ call, order, name }: Wanted): Promise<Answer> {
+async function topTasks({ call, order, name }: TopRequest): Promise<Answer> {
   const isWanted = name === undefined ? () => true : isOfJob(name);
   const { rows, proviso } = await viewOf<TaskUse>(call, 'tasks');
   const uses = usesOf(rows.filter(inNamespace(call)).filter(isWanted), itself, order);
@@ -108,21 +108,21 @@ function isOfJob(name: string): (task: Pick<TaskUse, 'namespace' | 'job'>) => bo
   return ({ namespace, job }) => kinds.some((kind) => job === `${kind}/${namespace}/${plain}`);
 }
 
-async function topAgents({ call, order }: Wanted): Promise<Answer> {
+async function topAgents({ call, order }: TopRequest): Promise<Answer> {
   const { rows, proviso } = await viewOf<AgentUse>(call, 'agents');
   const uses = usesOf(rows, itself, order);
   const text = uses.length === 0 ? `no agents${proviso}` : formatUses(AGENT_COLUMNS, uses);
   return { text, data: uses.map(({ of }) => of) };
 }
 
-const IN_STEPS = 'the status of a role has rounded use, so that low use shows as 0';
+const ROUNDING_NOTE = 'role usage is rounded, so low usage shows as 0';
 
-/** Read from the Role objects, without a call to the operator. */
-async function topRoles({ call, order }: Wanted): Promise<Answer> {
+/** Shows role usage from the Role objects, without calling the operator. */
+async function topRoles({ call, order }: TopRequest): Promise<Answer> {
   const roles = await call.cluster.list<RoleObject>('roles.mezzo.dev');
   const uses = usesOf(roles, ({ status }) => status ?? {}, order);
   const text =
-    uses.length === 0 ? 'no roles but *' : `${formatUses(ROLE_COLUMNS, uses)}\n\n${IN_STEPS}`;
+    uses.length === 0 ? 'no roles but *' : `${formatUses(ROLE_COLUMNS, uses)}\n\n${ROUNDING_NOTE}`;
   return { text, data: listOf(uses.map(({ of }) => of)) };
 }
 
@@ -133,19 +133,19 @@ async function top(call: Call): Promise<Answer> {
   const [view = 'jobs', name] = call.args;
   const order = call.options['sort'] ?? 'cpu';
   if (!isOrder(order))
-    throw new UsageError(`--sort ${String(order)} is unknown; cpu, mem and unused are possible`);
+    throw new UsageError(`--sort ${String(order)} is unknown; use cpu, mem or unused`);
   if (!isView(view))
     throw new UsageError(
       `mezzo top shows jobs, tasks, roles or agents; the tasks of a job: mezzo top tasks ${view}`,
     );
   if (name !== undefined && view !== 'tasks')
-    throw new UsageError(`mezzo top ${view} takes no name; mezzo top tasks takes that of a job`);
+    throw new UsageError(`mezzo top ${view} takes no name; only mezzo top tasks takes a job name`);
   return await VIEWS[view]({ call, order, name });
 }
 
 export const TOP_COMMAND: CommandEntry = {
   usage: 'top [jobs|tasks|roles|agents] [job]',
-  does: 'current use, compared with requests; by default of jobs; without -n in all namespaces that the service account may list',
+  does: 'current usage compared with requests (default: jobs); without -n, covers all namespaces that the service account may list',
   options: [
     [
       '--sort <by>',

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { formatUses, type Held, type Order, usesOf } from './use.ts';
+import { formatUses, type Order, type ResourceUsage, usesOf } from './use.ts';
 
-interface Row extends Held {
+interface Row extends ResourceUsage {
   readonly name: string;
 }
 
@@ -18,7 +18,7 @@ test.each<[Order, readonly string[]]>([
   ['cpu', ['lent', 'busy', 'idle', 'new']],
   ['mem', ['idle', 'lent', 'busy', 'new']],
   ['unused', ['idle', 'busy', 'lent', 'new']],
-])('by %s the most comes first, and what is not measured last', (order, names) => {
+])('sorts by %s in descending order, with unmeasured rows last', (order, names) => {
   expect(uses(order).map(({ of }) => of.name)).toEqual(names);
 });
 
@@ -34,6 +34,6 @@ test('shows use beside requests, borrowed capacity included, and explains missin
   ]);
 });
 
-test('where all is measured there is nothing to explain', () => {
+test('omits the "not measured" note when every row is measured', () => {
   expect(formatUses([], uses('cpu', ROWS.slice(1)))).not.toContain('not measured');
 });

@@ -4,8 +4,8 @@ import { type Column, formatTable } from '../table.ts';
 
 type Amounts = { readonly [resource: string]: string };
 
-/** What tasks hold and use: a row of the operator's views, or the status of a role. */
-export interface Held {
+/** Allocation and usage of a set of tasks: a row of an operator view, or a role's status. */
+export interface ResourceUsage {
   readonly allocated?: Amounts;
   /** Borrowed capacity, which `allocated` does not include. */
   readonly revocable?: Amounts;
@@ -19,7 +19,7 @@ interface Use<T> {
   readonly used: Resources | undefined;
 }
 
-/** Sort keys by the value of `--sort`; the largest comes first. */
+/** Sort key for each value of `--sort`. Rows are sorted in descending order. */
 const ORDERS = {
   cpu: (used, _request) => amountOf(used, 'cpus'),
   mem: (used, _request) => amountOf(used, 'mem'),
@@ -30,13 +30,15 @@ export type Order = keyof typeof ORDERS;
 export const isOrder = (text: unknown): text is Order =>
   typeof text === 'string' && Object.hasOwn(ORDERS, text);
 
-/** Sorts the largest first. Rows without measurements come last, by what they request. */
+/**
+ * Sorts rows in descending order. Rows without measurements come last, sorted by their requests.
+ */
 export function usesOf<T>(
   rows: readonly T[],
-  heldBy: (row: T) => Held,
+  heldBy: (row: T) => ResourceUsage,
   order: Order,
 ): readonly Use<T>[] {
-  const most = ({ request, used }: Use<T>): number => ORDERS[order](used ?? request, request);
+  const sortKey = ({ request, used }: Use<T>): number => ORDERS[order](used ?? request, request);
   return rows
     .map((row): Use<T> => {
       const { allocated, revocable, used } = heldBy(row);
@@ -44,12 +46,13 @@ export function usesOf<T>(
       return { of: row, request, used: used && parseResources(used) };
     })
     .toSorted(
-      (a, b) => Number(a.used === undefined) - Number(b.used === undefined) || most(b) - most(a),
+      (a, b) =>
+        Number(a.used === undefined) - Number(b.used === undefined) || sortKey(b) - sortKey(a),
     );
 }
 
 const NOT_MEASURED = 'not measured';
-const WHY_NOT =
+const NOT_MEASURED_NOTE =
   'not measured: no node agent has reported their use in the last minute; this is normal right after a start, or where no node agent runs';
 
 const columnsFor = <T>(title: string, name: string): readonly Column<Use<T>>[] => [
@@ -72,12 +75,12 @@ function textOf(name: string, amounts: Resources): string {
   return formatQuantity(name, name === 'mem' ? Math.ceil(amount / MIB) * MIB : amount);
 }
 
-/** `columns` identify the rows. */
+/** Formats the usage table. `columns` are the leading columns that identify each row. */
 export function formatUses<T>(columns: readonly Column<T>[], uses: readonly Use<T>[]): string {
   const whose = columns.map(([title, cell]): Column<Use<T>> => [title, ({ of }) => cell(of)]);
   const table = formatTable(
     [...whose, ...columnsFor<T>('CPU', 'cpus'), ...columnsFor<T>('MEM', 'mem')],
     uses,
   );
-  return uses.some(({ used }) => used === undefined) ? `${table}\n\n${WHY_NOT}` : table;
+  return uses.some(({ used }) => used === undefined) ? `${table}\n\n${NOT_MEASURED_NOTE}` : table;
 }

@@ -57,7 +57,9 @@ export const AdhocJobSpec = z
       .min(1)
       .max(100_000)
       .optional()
-      .describe('Most instances that run at the same time; all of them when left out.'),
+      .describe(
+        'Maximum number of instances that run at the same time. Defaults to all instances.',
+      ),
     tier: jobTier,
     priority: instancePriority,
     ...templateFields,
@@ -81,13 +83,13 @@ export const AdhocJobSpec = z
     maxRunSeconds: seconds(
       1,
       31_536_000,
-      'Time after which the job fails, counted from the start of its program or, while that has not started, from ' +
-        'its placement on an agent; no limit when left out.',
+      'Time limit after which the job fails. It counts from the start of the program or, until the program starts, from ' +
+        'placement on an agent. If omitted, there is no limit.',
     ).optional(),
     ttlSecondsAfterFinished: seconds(
       0,
       31_536_000,
-      'Time after its end when the job is deleted; it is kept when left out.',
+      'Time after which a finished job is deleted. If omitted, the job is kept.',
     ).optional(),
   })
   .refine(...hasOneTemplate)
@@ -96,9 +98,11 @@ export const AdhocJobSpec = z
 export const AdhocJobStatus = StatusBase.extend({
   counts: InstanceCounts.optional(),
   finished: text(65536, 'Instances that finished, as ranges: 0-3,5.').optional(),
-  failed: text(65536, 'Instances that failed for good, as ranges.').optional(),
+  failed: text(65536, 'Instances that failed permanently, as ranges.').optional(),
   failures: count('Failed attempts of all instances so far.').optional(),
-  settledFailures: count('Failed attempts of the instances in finished or failed.').optional(),
+  settledFailures: count(
+    'Failed attempts of the instances listed in the finished and failed fields.',
+  ).optional(),
   placedAt: time('When the first instance was placed on an agent.').optional(),
   startedAt: time('When the first instance started.').optional(),
   finishedAt: time('When the job ended.').optional(),
@@ -111,7 +115,10 @@ export const AdhocJobStatus = StatusBase.extend({
 
 const REMEDY = 'delete the job and create another';
 
-/** An AdhocJob has no updates, so what it runs is immutable. The template of a CronJob is not. */
+/**
+ * An AdhocJob cannot be updated, so the fields that define its workload are immutable. The job
+ * template of a CronJob stays mutable.
+ */
 const ImmutableSpec = AdhocJobSpec.meta(
   kube({
     rules: [
@@ -133,8 +140,8 @@ const ImmutableSpec = AdhocJobSpec.meta(
 );
 
 /**
- * Parameters and tier may be corrected until the first task is created: the change then reaches all instances. An
- * instance that neither lives nor has ended counts as pending.
+ * Parameters and tier may be changed until the first task is created, because the change then still
+ * applies to all instances. An instance that has no live task and has not ended counts as pending.
  */
 const NOT_BEGUN =
   '!has(self.status) || !has(self.status.counts) || !has(self.status.counts.pending) || ' +

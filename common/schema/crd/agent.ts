@@ -9,7 +9,12 @@ const Overcommit = z.object({
   enabled: z
     .boolean()
     .optional()
-    .meta(kube({ description: 'True lends CPU that tasks hold but do not use.', default: true })),
+    .meta(
+      kube({
+        description: 'If true, CPU that tasks reserve but do not use is lent.',
+        default: true,
+      }),
+    ),
   maxRevocableCpuPercent: z
     .int()
     .min(0)
@@ -17,7 +22,7 @@ const Overcommit = z.object({
     .optional()
     .meta(
       kube({
-        description: "Most CPU that is lent, in percent of the agent's capacity.",
+        description: "Maximum CPU to lend, as a percentage of the agent's capacity.",
         default: 50,
       }),
     ),
@@ -27,7 +32,7 @@ const Overcommit = z.object({
     .meta(
       kube({
         description:
-          'True lends memory too, where the node agent may (chart value agent.actuator.lendMemory).',
+          'If true, memory is lent too, provided that the node agent is allowed to lend it (chart value agent.actuator.lendMemory).',
         default: false,
       }),
     ),
@@ -50,7 +55,7 @@ export const AgentSpec = z
       .optional()
       .meta(
         kube({
-          description: 'True stops offers of this agent; its tasks continue.',
+          description: 'If true, this agent is not offered. Its tasks keep running.',
           default: false,
         }),
       ),
@@ -72,11 +77,11 @@ export const AgentSpec = z
 export const AgentStatus = StatusBase.extend({
   hardware: HardwareInventory.optional(),
   capacity: ResourceAmounts.optional().describe(
-    'What Mezzo may offer: allocatable of the node, less foreign.',
+    'Resources that Mezzo may offer: the allocatable resources of the node minus status.foreign.',
   ),
   foreign: ResourceAmounts.optional().describe('Requests of Pods that are not tasks.'),
-  allocated: ResourceAmounts.optional().describe('Allocated to tasks.'),
-  offered: ResourceAmounts.optional().describe('In offers that are not answered yet.'),
+  allocated: ResourceAmounts.optional().describe('Resources allocated to tasks.'),
+  offered: ResourceAmounts.optional().describe('Resources in outstanding offers.'),
   revocable: z
     .object({
       cpuMillis: count('Milli-CPUs that may be lent.'),
@@ -84,13 +89,13 @@ export const AgentStatus = StatusBase.extend({
       observedAt: time('When this was estimated; an estimate older than 2 minutes counts as 0.'),
       limitedBy: text(
         32,
-        'What limits the CPU, or why none is lent; the condition Lending explains it.',
+        'The factor that limits or prevents CPU lending. The Lending condition has the details.',
       ).optional(),
     })
     .optional()
     .describe('Allocated but unused capacity, as the node agent estimates it.'),
   revocablePublished: ResourceAmounts.optional().describe(
-    'Revocable capacity that the node publishes: the estimate, or what tasks have borrowed if that is more.',
+    'Revocable capacity that the node publishes: the estimate, or the amount that tasks have borrowed if that is larger.',
   ),
   cpuRises: z
     .string()
@@ -104,7 +109,7 @@ export const AgentStatus = StatusBase.extend({
     .max(1024)
     .optional()
     .describe(
-      'How far Pods rose above the most memory they had ever needed, as the node agent learned it; only where memory may be lent.',
+      'How far the memory usage of Pods rose above their previous peak, as observed by the node agent. Set only where memory may be lent.',
     ),
   agentHeartbeat: time('When the node agent last reported.').optional(),
   tasks: count('Live tasks on the agent.').optional(),
@@ -112,4 +117,4 @@ export const AgentStatus = StatusBase.extend({
 
 export const Agent = z
   .object({ spec: AgentSpec.optional(), status: bornUnobserved(AgentStatus) })
-  .describe('A node under Mezzo; it has the name of the node.');
+  .describe('A node managed by Mezzo. The Agent has the same name as the node.');

@@ -7,7 +7,10 @@ import { KIND_TABLE, type KindEntry } from '../kindTable.ts';
 
 const POLICY = join(import.meta.dirname, '../../../charts/mezzo/files/fractions.yaml');
 
-/** JSON pointers to the maps of amounts below a field, with every index that a list may have. */
+/**
+ * Returns JSON pointers to all maps of resource amounts below a field, with one pointer for each
+ * possible list index.
+ */
 function mapsIn(schema: StructuralSchema, at: string): readonly string[] {
   if (schema.additionalProperties?.['x-kubernetes-int-or-string'] === true) return [at];
   const { items, maxItems = 0, properties = {} } = schema;
@@ -18,7 +21,7 @@ function mapsIn(schema: StructuralSchema, at: string): readonly string[] {
   ];
 }
 
-test('a fraction is taken wherever a user writes amounts', () => {
+test('the fractions policy covers every field in which a user writes resource amounts', () => {
   const kinds: readonly KindEntry[] = KIND_TABLE;
   const wanted = kinds.flatMap((kind) => {
     const maps = mapsIn(rootSchemaOf(kind).properties?.['spec'] ?? {}, '/spec');
@@ -27,12 +30,12 @@ test('a fraction is taken wherever a user writes amounts', () => {
   const policy = readFileSync(POLICY, 'utf8');
   const [, resources = ''] = /resources: \[(.*)\]/.exec(policy) ?? [];
   const places = [...policy.matchAll(/'(\/spec\/[^']+)': ([^,\n]+)/g)];
-  const untaken = wanted.filter((one) => {
-    const [plural = '', at] = one.split(' ');
+  const untaken = wanted.filter((entry) => {
+    const [plural = '', at] = entry.split(' ');
     return !resources.split(', ').includes(plural) || !places.some(([, place]) => place === at);
   });
   expect(untaken).toEqual([]);
-  expect(new Set(wanted.map((one) => one.split(' ')[1]))).toEqual(
+  expect(new Set(wanted.map((entry) => entry.split(' ')[1]))).toEqual(
     new Set(places.map(([, place]) => place)),
   );
   // The policy's own condition must include each of them too.

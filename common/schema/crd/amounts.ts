@@ -3,17 +3,23 @@ import { celString } from './fields.ts';
 import { intOrMatchRule, isIntOrMatch, withValue } from './intOrString.ts';
 import { type CelRule, kube } from './kubeMeta.ts';
 
-/** Amounts of resources: as users write them (checked) and as the operator reports them. */
+/**
+ * Schemas for resource amounts, both those written by users (validated) and those reported by the
+ * operator.
+ */
 
 const QUANTITY = /^[0-9]+(\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$/;
 const QUANTITY_MUST = 'must be a quantity that is not negative, such as 500m, 2, "1.5" or 512Mi';
 
-/** Most entries of one map of amounts: four of Mesos's names and the extended resources of a node. */
+/**
+ * Maximum number of entries in a map of amounts: the four Mesos resource names plus a node's
+ * extended resources.
+ */
 const MAX_NAMES = 16;
 
 /**
- * Amounts the operator reports, by name: `cpus`, `mem`, `disk`, `gpus`, or an extended resource.
- * Written by `schema/quantity.ts`, so only bounded here.
+ * Amounts reported by the operator, keyed by `cpus`, `mem`, `disk`, `gpus`, or an extended resource
+ * name. `schema/quantity.ts` formats them, so only their size is validated here.
  */
 export const ResourceAmounts = z
   .record(z.string().max(317), z.string().max(32).describe('Quantity: 500m, 2, 1Gi.'))
@@ -37,7 +43,7 @@ export const RequestedQuantity = z
     'x-kubernetes-int-or-string': true,
   });
 
-/** A rule for an object: its `field` is a well-formed quantity. */
+/** Returns a CEL rule that requires an object's `field` to be a well-formed quantity. */
 export const quantityRule = (field: string): CelRule =>
   intOrMatchRule(field, QUANTITY, QUANTITY_MUST);
 
@@ -55,7 +61,7 @@ const formRule: CelRule = {
   messageExpression: `${celString(`%s ${QUANTITY_MUST}`)}.format([self.filter(k, !${isWellFormed})[0]])`,
 };
 
-/** Largest amounts that make sense in one place; more is a slip of the unit. */
+/** Largest plausible amounts. A larger value is most likely a mistake in the unit. */
 interface AmountLimits {
   readonly cpus: string;
   readonly mem: string;
@@ -63,9 +69,9 @@ interface AmountLimits {
   readonly gpus: string;
 }
 
-/** One task or one reservation: it must fit on one agent. */
+/** Limits for a task or a reservation, which must fit on one agent. */
 const ON_ONE_AGENT: AmountLimits = { cpus: '100000', mem: '1Pi', disk: '1Pi', gpus: '10000' };
-/** A whole role: bounded so that byte counts stay exact integers in JavaScript. */
+/** Limits for a whole role, chosen so that byte counts stay exact integers in JavaScript. */
 const IN_ONE_CLUSTER: AmountLimits = {
   cpus: '100000000',
   mem: '4Pi',
@@ -93,7 +99,10 @@ const nameRules: readonly CelRule[] = [
   },
 ];
 
-/** CEL for the amount of `name`, which must be present; malformed ones are another rule's to report. */
+/**
+ * Returns CEL for the amount of `name`, which must be present. Another rule reports malformed
+ * amounts.
+ */
 const amountOf = (name: string): string => `quantity(string(self['${name}']))`;
 const unlessPresent = (name: string): string =>
   `!('${name}' in self) || !isQuantity(string(self['${name}']))`;
@@ -104,7 +113,7 @@ const limitRules = (limits: AmountLimits): readonly CelRule[] =>
     message: `${name} must be at most ${limits[name]}; check the unit`,
   }));
 
-/** `mem: 512m` is half a byte: the classic slip of a unit. */
+/** Catches a common unit mistake: `mem: 512m` means half a byte. */
 const byteRules: readonly CelRule[] = (['mem', 'disk'] as const).map((name) => ({
   rule:
     `${unlessPresent(name)} || ${amountOf(name)}.compareTo(quantity('0')) == 0 || ` +
@@ -142,9 +151,9 @@ const requested = (limits: AmountLimits, extra: readonly CelRule[], description:
 export const agentAmounts = (description: string) =>
   requested(ON_ONE_AGENT, [somethingToRunOn, ...positiveRules], description);
 
-/** Amounts kept on one agent: of disk or devices alone, too. */
+/** Amounts reserved on one agent. They may consist of only disk or devices. */
 export const reservedAmounts = (description: string) =>
   requested(ON_ONE_AGENT, positiveRules, description);
 
-/** Amounts of a whole role; zero is meaningful there: "none of it". */
+/** Amounts for a whole role. Zero is allowed and means none of that resource. */
 export const roleAmounts = (description: string) => requested(IN_ONE_CLUSTER, [], description);

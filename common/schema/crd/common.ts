@@ -17,10 +17,10 @@ export const Tier = z
 export const Condition = z.object({
   type: text(316, 'What the condition is about, such as Ready.'),
   status: z.enum(['True', 'False', 'Unknown']).describe('Whether the condition holds.'),
-  observedGeneration: count('Generation of the object this was decided for.').optional(),
+  observedGeneration: count('Generation of the object that this condition is based on.').optional(),
   lastTransitionTime: time('When the status last changed.'),
-  reason: z.string().min(1).max(1024).describe('The reason for programs, in CamelCase.'),
-  message: text(32768, 'Why, for people, and what to do about it.'),
+  reason: z.string().min(1).max(1024).describe('Machine-readable reason, in CamelCase.'),
+  message: text(32768, 'Human-readable explanation, with advice on what to do.'),
 });
 
 export const StatusBase = z.object({
@@ -44,11 +44,14 @@ export const StatusBase = z.object({
     ),
 });
 
-/** A kind's status, born with an impossible generation so that no tool takes a new object for a finished one. */
+/**
+ * Wraps a status schema so that it defaults to `observedGeneration: -1`. This keeps tools from
+ * treating a new object as already reconciled.
+ */
 export const bornUnobserved = <T extends z.ZodType>(status: T) =>
   status.optional().meta(
     kube({
-      description: 'What the operator observed; written by the operator only.',
+      description: 'Observed state. Only the operator writes it.',
       default: { observedGeneration: -1 },
     }),
   );
@@ -73,7 +76,7 @@ export const HealthCheck = z
       .object({
         path: patterned(
           { maxLength: 1024, pattern: /^\/\S*$/, must: 'must start with / and hold no space' },
-          'Path to ask for.',
+          'HTTP path to request.',
         ),
         port: portName,
       })
@@ -127,7 +130,10 @@ export const HealthCheck = z
     }),
   );
 
-/** A check must name a port that exists; a number would need a port of its own beside the named ones. */
+/**
+ * A health check must refer to a declared port by name. A port number would require an extra port
+ * in addition to the named ports.
+ */
 const healthPortRule = (check: 'http' | 'tcp'): CelRule => ({
   rule:
     `!has(self.health) || !has(self.health.${check}) || ` +
@@ -143,7 +149,7 @@ const words = (description: string) =>
     .optional()
     .meta(kube({ description, list: 'atomic' }));
 
-/** What one task runs and needs. The first version runs one container; processes and pod templates follow. */
+/** The program and resources of one task, as a single container. */
 export const TaskTemplate = z
   .object({
     image: imageReference('Container image.'),
@@ -161,7 +167,7 @@ export const TaskTemplate = z
       .boolean()
       .optional()
       .describe(
-        'True borrows the memory too: it counts in no quota but the limit of tier revocable, and the task has 2 seconds ' +
+        'If true, memory is borrowed too. It counts only against the quota limit of the revocable tier, and the task has 2 seconds ' +
           'to end when its node runs short of memory. It starts only where agents lend memory.',
       ),
     labels: labels(32, 'Labels of the Pods of the job.').optional(),
@@ -233,7 +239,9 @@ export const Constraint = z
       .min(1)
       .max(10000)
       .optional()
-      .describe('Most instances of the job on agents that share a value, for MaxPerValue.'),
+      .describe(
+        'For MaxPerValue: maximum number of instances of the job on agents with the same attribute value.',
+      ),
   })
   .meta(
     kube({
@@ -271,8 +279,8 @@ export const PreemptionRecord = z.object({
     ),
   preemptor: text(512, 'Job the capacity is freed for: kind/namespace/name.'),
   instance: count('Instance of the job that will run on the freed capacity.'),
-  rule: text(128, 'Rule that allowed it.'),
-  agent: text(253, 'Agent it happens on.'),
+  rule: text(128, 'Rule that allowed the preemption.'),
+  agent: text(253, 'Agent on which the preemption takes place.'),
   victims: z
     .array(
       z.object({
@@ -288,24 +296,24 @@ export const PreemptionRecord = z.object({
   graceDeadline: time('When the grace period of the last victim ends.'),
   startedAt: time('When it was decided.'),
   finishedAt: time('When it was completed or abandoned.').optional(),
-  shareBefore: text(32, "Dominant share of the preemptor's role before.").optional(),
-  shareAfter: text(32, "Dominant share of the preemptor's role after.").optional(),
-  message: text(1024, 'Details for people.').optional(),
+  shareBefore: text(32, "Dominant share of the preemptor's role before the preemption.").optional(),
+  shareAfter: text(32, "Dominant share of the preemptor's role after the preemption.").optional(),
+  message: text(1024, 'Human-readable details.').optional(),
 });
 
 export const PreemptedRecord = z.object({
   id: text(253, 'Id of the preemption, as in the status of the preempting job.'),
   pod: text(512, 'Pod that was evicted: namespace/name.'),
-  by: text(
-    512,
-    'What it was evicted for: the kind/namespace/name of a job or a Pod, or Agent/name.',
-  ),
-  rule: text(128, 'Rule that allowed it.'),
+  by: text(512, 'Cause of the eviction: the kind/namespace/name of a job or a Pod, or Agent/name.'),
+  rule: text(128, 'Rule that allowed the preemption.'),
   at: time('When the Pod was evicted.'),
-  message: text(1024, 'Details for people.').optional(),
+  message: text(1024, 'Human-readable details.').optional(),
 });
 
-/** The newest preemptions from both ends; older ones are in the history. */
+/**
+ * The most recent preemptions, recorded on both the preempting job and the victim's job. Older
+ * preemptions are in the history.
+ */
 export const Preemptions = z
   .array(PreemptionRecord)
   .max(10)
@@ -317,7 +325,7 @@ export const Preempted = z
   .optional()
   .meta(kube({ description: 'The newest preemptions of tasks of this job.', list: 'atomic' }));
 
-/** What outlives the Pods of tasks that failed. */
+/** Details of failed tasks, which remain after their Pods are deleted. */
 export const RecentFailures = z
   .array(
     z.object({
@@ -325,7 +333,7 @@ export const RecentFailures = z
       agent: text(253, 'Agent it ran on.'),
       at: time('When it ended.'),
       reason: text(253, 'The reason in CamelCase.'),
-      message: text(1024, 'Why, in a sentence.'),
+      message: text(1024, 'Human-readable cause of the failure.'),
       lastWords: text(
         1024,
         'The end of its termination message, or of its log when it wrote none.',
@@ -334,27 +342,28 @@ export const RecentFailures = z
   )
   .max(5)
   .optional()
-  .meta(kube({ description: 'The tasks that failed last, the newest first.', list: 'atomic' }));
+  .meta(kube({ description: 'The most recently failed tasks, newest first.', list: 'atomic' }));
 
 export const PendingExplanation = z
   .object({
-    instances: count('Instances that wait.'),
-    since: time('Since when the first of them has waited.').optional(),
-    summary: text(2048, 'Why they wait, and what to do about it.'),
+    instances: count('Number of pending instances.'),
+    since: time('When the longest-pending instance began to wait.').optional(),
+    summary: text(2048, 'Why the instances are pending, and what to do about it.'),
     heldBack: z
       .array(
         z.object({
           check: text(64, 'Check that failed.'),
           agents: count('Agents on which it failed.'),
-          nearestAgent: text(253, 'Agent that lacks the least.').optional(),
-          shortfall: ResourceAmounts.optional().describe('What that agent lacks.'),
+          nearestAgent: text(253, 'Agent with the smallest shortfall.').optional(),
+          shortfall: ResourceAmounts.optional().describe('Resources that this agent lacks.'),
         }),
       )
       .max(16)
       .optional()
       .meta(
         kube({
-          description: 'Agents that cannot take an instance, by the first check that failed.',
+          description:
+            'Agents that cannot run an instance, grouped by the first check that failed.',
           list: 'atomic',
         }),
       ),

@@ -1,4 +1,7 @@
-/** What the API server takes as a schedule. It stands apart from the schemas, as the command reads it too, without zod. */
+/**
+ * The schedule syntax that the API server accepts. It is separate from the schemas because the CLI,
+ * which has no zod, also uses it.
+ */
 
 export const SHORTHANDS = '^@(yearly|annually|monthly|weekly|daily|hourly)$';
 
@@ -18,7 +21,7 @@ const MONTHS = 'JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC';
 const DAYS = 'SUN|MON|TUE|WED|THU|FRI|SAT';
 
 interface CronField {
-  /** Of RE2. */
+  /** Regular expression in RE2 syntax. */
   readonly pattern: string;
   readonly must: string;
 }

@@ -81,7 +81,8 @@ export const CronJobSpec = z
       .optional()
       .meta(
         kube({
-          description: 'Most missed runs that catchUp All starts late; older ones are skipped.',
+          description:
+            'Maximum number of missed runs to start when catchUp is All. Older runs are skipped.',
           default: 10,
         }),
       ),
@@ -89,7 +90,10 @@ export const CronJobSpec = z
       .boolean()
       .optional()
       .meta(
-        kube({ description: 'True starts no more runs; running ones continue.', default: false }),
+        kube({
+          description: 'If true, no new runs are started. Active runs continue.',
+          default: false,
+        }),
       ),
     historyLimits: z
       .object({
@@ -144,7 +148,7 @@ export const CronJobStatus = StatusBase.extend({
   nextScheduleTime: time('The next scheduled start.').optional(),
   missed: count('Scheduled starts that never happened.').optional(),
   skipped: count(
-    'Scheduled starts that never happened although it was not suspended: too late, or dropped because an earlier run was still active.',
+    'Scheduled starts that were skipped while the CronJob was not suspended, because they were too late or an earlier run was still active.',
   ).optional(),
   active: z
     .array(text(253, 'Name of an AdhocJob.'))

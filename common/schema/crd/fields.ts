@@ -1,26 +1,32 @@
 import { z } from 'zod';
 import { type CelRule, immutable, kube } from './kubeMeta.ts';
 
-/** Small field types that many kinds use. All are bounded: the API server prices CEL rules by the bounds. */
+/**
+ * Small field types shared by many kinds. All have bounds, because the API server estimates the
+ * cost of CEL rules from them.
+ */
 
-/** Counters and sizes of lists never come near this. */
+/** Upper bound for counters and list sizes, far above any real value. */
 const MAX_COUNT = 2_147_483_647;
 
 /** A count that the operator reports. */
 export const count = (description: string) => z.int().min(0).max(MAX_COUNT).describe(description);
 
 /** A length of time in whole seconds. */
-export const seconds = (least: number, most: number, description: string) =>
-  z.int().min(least).max(most).describe(description);
+export const seconds = (min: number, max: number, description: string) =>
+  z.int().min(min).max(max).describe(description);
 
 /** Text the operator reports. */
 export const text = (maxLength: number, description: string) =>
   z.string().max(maxLength).describe(description);
 
-/** A moment the operator reports. */
+/** A timestamp that the operator reports. */
 export const time = (description: string) => z.string().max(64).describe(description);
 
-/** Text that must match `pattern`; the same expression guards zod's parse and the API server. RE2 syntax only. */
+/**
+ * A string that must match `pattern`. Both zod and the API server check the pattern, so it must use
+ * RE2 syntax only.
+ */
 export const patterned = (
   shape: { readonly maxLength: number; readonly pattern: RegExp; readonly must: string },
   description: string,
@@ -37,7 +43,7 @@ export const patterned = (
       }),
     );
 
-/** A CEL string literal that holds `value` as it is. */
+/** Returns `value` as an escaped CEL string literal. */
 export const celString = (value: string): string =>
   `'${value.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`;
 
@@ -63,16 +69,17 @@ const ROLE_PATH_RULE: CelRule = {
     'joined by single slashes, none starting with . or - and none being *; a lone * is the default role',
 };
 
-/** The rule that keeps a role where it is; see `immutable`. */
+/** Returns the CEL rules for a role path that cannot be changed. See `immutable`. */
 export const roleIsImmutable = (field: string, remedy: string): readonly CelRule[] => [
   ROLE_PATH_RULE,
   immutable(field, remedy),
 ];
 
 /**
- * Path of a role in the role tree: `eng/web`; `*` is the default role.
- * Source: Mesos `docs/roles.md` (no empty, `.`, `..`, `*` components, no leading dash). Narrower in one point:
- * letters, digits, `_ . -` only, as a path must also make a label value.
+ * Path of a role in the role tree, such as `eng/web`. `*` is the default role.
+ * Source: Mesos `docs/roles.md` (no empty, `.`, `..` or `*` components, no leading dash). Mezzo is
+ * stricter: it allows only letters, digits and `_ . -`, because a path must also be usable as a
+ * label value.
  */
 export const RolePathField = z
   .string()
@@ -102,8 +109,11 @@ export const labels = (maxProperties: number, description: string) =>
     }),
   );
 
-/** Rule on the name of a job: its tasks, runs and Service are named after it and must stay within 63 characters. */
-export const jobName = (most: number, suffix: string): CelRule => ({
-  rule: `self.metadata.name.size() <= ${most} && !self.metadata.name.contains('.')`,
-  message: `metadata.name must be at most ${most} characters and hold no dot, so that ${suffix}`,
+/**
+ * Returns the CEL rule for a job's name. Tasks, runs and the Service are named after the job, and
+ * their names must fit in 63 characters.
+ */
+export const jobName = (max: number, suffix: string): CelRule => ({
+  rule: `self.metadata.name.size() <= ${max} && !self.metadata.name.contains('.')`,
+  message: `metadata.name must be at most ${max} characters and hold no dot, so that ${suffix}`,
 });

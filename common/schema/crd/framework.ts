@@ -36,7 +36,7 @@ const Toleration = z
 
 const PodTemplate = z
   .object({
-    image: imageReference('Image of tasks that name none.').optional(),
+    image: imageReference('Default image for tasks that do not specify one.').optional(),
     serviceAccountName: objectName(
       'Service account the tasks run as; its token is not mounted.',
     ).optional(),
@@ -62,7 +62,7 @@ export const FrameworkSpec = z
   .object({
     principal: text(
       253,
-      'Identity the scheduler subscribes with; nobody else may use this framework.',
+      'Principal that the scheduler subscribes with. No other principal may use this framework.',
     ).optional(),
     roles: z
       .array(RolePathField)
@@ -77,15 +77,18 @@ export const FrameworkSpec = z
     failoverTimeoutSeconds: seconds(
       0,
       31_536_000,
-      'How long tasks survive a lost connection; then the framework and its tasks are removed. The framework sets it when it subscribes; an edit holds until the framework sends another value.',
+      'How long tasks survive a lost connection; then the framework and its tasks are removed. The framework sets it when it subscribes; a manual edit applies until the framework sends another value.',
     )
       .optional()
       .meta(kube({ default: 0 })),
     frameworkName: text(255, 'Name the framework gave itself.').optional(),
     frameworkId: text(255, 'Framework id, given when it first subscribed.').optional(),
-    user: text(255, 'User of tasks that name none, as in FrameworkInfo.').optional(),
-    hostname: text(255, 'Host its scheduler says it runs on, as in FrameworkInfo.').optional(),
-    webuiUrl: text(2048, 'Address of its own web pages, as in FrameworkInfo.').optional(),
+    user: text(
+      255,
+      'Default user for tasks that do not specify one, as in FrameworkInfo.',
+    ).optional(),
+    hostname: text(255, 'Hostname reported by the scheduler, as in FrameworkInfo.').optional(),
+    webuiUrl: text(2048, 'URL of the web UI of the framework, as in FrameworkInfo.').optional(),
     podTemplate: PodTemplate.optional(),
   })
   .describe('Identity and settings of the framework.');
@@ -114,13 +117,15 @@ export const FrameworkStatus = StatusBase.extend({
     .record(z.string().max(32), count('Tasks in this state.'))
     .optional()
     .meta(kube({ description: 'Its tasks by state, such as TASK_RUNNING.', maxProperties: 32 })),
-  allocated: ResourceAmounts.optional().describe('What its tasks hold.'),
+  allocated: ResourceAmounts.optional().describe(
+    'Resources allocated to the tasks of the framework.',
+  ),
   failedOperations: z
     .array(
       z.object({
         id: text(255, 'Id the framework gave the operation.'),
         operation: text(255, 'Offer of the operation, and its position in the call.'),
-        agent: text(253, 'Agent it was for.'),
+        agent: text(253, 'Agent that the operation targeted.'),
         message: text(500, 'Why it failed.').optional(),
       }),
     )

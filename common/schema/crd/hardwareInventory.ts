@@ -4,16 +4,17 @@ import { INVENTORY_BOUNDS, type InventoryNumber, NUMBER_BOUNDS } from './invento
 import { kube } from './kubeMeta.ts';
 
 /**
- * What the node agent found on its node. Every list is bounded, so that the object stays far below
- * the size limit of etcd; nothing in it changes while the machine stays the same (no free amounts, no usage).
+ * The hardware that the node agent found on its node. Every list is bounded, so the object stays
+ * far below the size limit of etcd. It contains no free amounts or usage, so it changes only when
+ * the machine does.
  */
 
 const text = (description: string) => limitedText(INVENTORY_BOUNDS.text, description);
 const bytes = (description: string) =>
   z.int().min(0).max(Number.MAX_SAFE_INTEGER).describe(description);
 const number = (name: InventoryNumber, description: string) => {
-  const [least, most] = NUMBER_BOUNDS[name];
-  return z.int().min(least).max(most).describe(description);
+  const [min, max] = NUMBER_BOUNDS[name];
+  return z.int().min(min).max(max).describe(description);
 };
 const hexId = (description: string) =>
   z
@@ -21,23 +22,23 @@ const hexId = (description: string) =>
     .max(4)
     .regex(/^[0-9a-f]{4}$/)
     .describe(description);
-/** The agent writes every list whole. */
-const listOf = <T extends z.ZodType>(item: T, most: number, description: string) =>
+/** Lists are atomic, because the node agent always writes the whole list. */
+const listOf = <T extends z.ZodType>(item: T, max: number, description: string) =>
   z
     .array(item)
-    .max(most)
+    .max(max)
     .meta(kube({ description, list: 'atomic' }));
 
 export const HugePages = z.strictObject({
   pageBytes: bytes('Size of one page.'),
-  pages: number('pages', 'Pages the kernel holds ready.'),
+  pages: number('pages', 'Number of pages that the kernel has preallocated.'),
 });
 const hugePages = listOf(HugePages, INVENTORY_BOUNDS.hugePageSizes, 'Huge pages, by size.');
 
 export const CpuInventory = z
   .strictObject({
-    vendor: text('Vendor, as the CPU names itself.').optional(),
-    model: text('Model, as the CPU names itself.').optional(),
+    vendor: text('Vendor, as reported by the CPU.').optional(),
+    model: text('Model, as reported by the CPU.').optional(),
     sockets: number('sockets', 'Sockets that hold a CPU.'),
     cores: number('cores', 'Physical cores of all sockets.'),
     threads: number('threads', 'Logical CPUs that are online.'),
@@ -45,9 +46,9 @@ export const CpuInventory = z
     caches: listOf(
       z.strictObject({
         level: number('level', 'Level of the cache: 1 is next to the core.'),
-        kind: z.enum(['data', 'instruction', 'unified']).describe('What it holds.'),
-        sizeBytes: bytes('Size of one of them.'),
-        count: number('count', 'How many of them there are.'),
+        kind: z.enum(['data', 'instruction', 'unified']).describe('Type of the cache.'),
+        sizeBytes: bytes('Size of one such cache.'),
+        count: number('count', 'Number of such caches.'),
       }),
       INVENTORY_BOUNDS.caches,
       'Caches, by level and kind.',
@@ -85,7 +86,7 @@ export const PciDeviceInventory = z.strictObject({
   kind: z
     .enum(['gpu', 'accelerator', 'coprocessor', 'display'])
     .describe(
-      "What it is for; display is a screen adapter without a use for computing, such as a server's management VGA.",
+      "Type of the device. display is a graphics adapter that cannot be used for computing, such as a server's management VGA.",
     ),
   vendor: text('Vendor, where known by name.').optional(),
   classId: hexId(
@@ -93,7 +94,7 @@ export const PciDeviceInventory = z.strictObject({
   ).optional(),
   vendorId: hexId('Vendor id, four hexadecimal digits.'),
   deviceId: hexId('Device id, four hexadecimal digits.'),
-  driver: text('Driver that holds it.').optional(),
+  driver: text('Driver bound to the device.').optional(),
   numaNode: number('numaNode', 'NUMA node it is attached to.').optional(),
 });
 
@@ -101,10 +102,12 @@ export const DiskInventory = z.strictObject({
   name: text('Name of the block device.'),
   sizeBytes: bytes('Size of the disk.'),
   rotational: z.boolean().describe('True for spinning disks.'),
-  model: text('Model, as the disk names itself.').optional(),
+  model: text('Model, as reported by the disk.').optional(),
 });
 
-/** Hardware addresses are left out on purpose: they identify a machine and nobody places work by them. */
+/**
+ * MAC addresses are omitted on purpose: they identify a machine and are not useful for placement.
+ */
 export const NicInventory = z.strictObject({
   name: text('Name of the interface.'),
   speedMbps: number('speedMbps', 'Speed of the link, in megabits per second.').optional(),
@@ -123,7 +126,7 @@ export const KernelInventory = z
   })
   .describe('The kernel.');
 
-/** What the agent found on the node; written by the agent only when its hash changes. */
+/** The hardware inventory of a node. The node agent writes it only when its hash changes. */
 export const HardwareInventory = z
   .strictObject({
     hash: z.string().max(64).describe('Hash of the inventory.'),
@@ -137,12 +140,12 @@ export const HardwareInventory = z
     pciDevices: listOf(
       PciDeviceInventory,
       INVENTORY_BOUNDS.pciDevices,
-      'GPUs and other devices that compute, by address.',
+      'GPUs and other compute devices, by address.',
     ).optional(),
     disks: listOf(DiskInventory, INVENTORY_BOUNDS.disks, 'Disks, by name.').optional(),
     nics: listOf(NicInventory, INVENTORY_BOUNDS.nics, 'Network interfaces, by name.').optional(),
     kernel: KernelInventory.optional(),
   })
   .describe(
-    'What the node agent found on the node; it does not change while the machine stays the same.',
+    'Hardware that the node agent found on the node. It changes only when the machine does.',
   );

@@ -14,7 +14,7 @@ test.each([
   `app@${SHA256}`,
   `registry.example/app:1@${SHA256}`,
   `app@sha512:${'0a'.repeat(64)}`,
-])('a node can pull %s', (image) => {
+])('accepts %s as a pullable image reference', (image) => {
   expect(PULLABLE.test(image)).toBe(true);
 });
 
@@ -32,6 +32,6 @@ test.each([
   'a___b',
   'busybox@sha256:12',
   `app@${SHA256.toUpperCase()}`,
-])('no node can pull %s', (image) => {
+])('rejects %s as an image reference', (image) => {
   expect(PULLABLE.test(image)).toBe(false);
 });

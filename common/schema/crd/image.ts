@@ -9,7 +9,8 @@ const TAG = '[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}';
 const DIGEST = 'sha256:[0-9a-f]{64}|sha384:[0-9a-f]{96}|sha512:[0-9a-f]{128}';
 
 /**
- * References that a node can pull; the registry alone may have capitals before the tag.
+ * Matches image references that a node can pull. Before the tag, only the registry may contain
+ * upper-case letters.
  * Source: github.com/distribution/reference, `regexp.go` and `ParseNormalizedNamed`.
  */
 export const PULLABLE = new RegExp(
@@ -22,7 +23,7 @@ export const PULLABLE_MUST =
 /** The older, looser rule: stored objects may still have such images, and must stay readable. */
 const STORED = /^[A-Za-z0-9][A-Za-z0-9._:@/-]*$/;
 
-/** An image that a user names. */
+/** Schema of an image reference written by a user. */
 export const imageReference = (description: string) =>
   z
     .string()

@@ -22,7 +22,10 @@ export const withValue = (variable: string, value: string, condition: string): s
 export const isIntOrMatch = (value: string, pattern: RegExp): string =>
   withValue('v', value, `type(v) == int || v.matches(${celString(pattern.source)})`);
 
-/** A rule for an object: its `field`, if present, is an integer or a string that matches. */
+/**
+ * Returns a CEL rule that requires an object's `field`, if present, to be an integer or a string
+ * that matches `pattern`.
+ */
 export const intOrMatchRule = (field: string, pattern: RegExp, message: string): CelRule => ({
   rule: `!has(self.${field}) || ${isIntOrMatch(`self.${field}`, pattern)}`,
   message,

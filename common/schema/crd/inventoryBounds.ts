@@ -1,6 +1,9 @@
-/** Bounds of the hardware inventory, apart from its schema: the node agent keeps them without loading zod. */
+/**
+ * Bounds of the hardware inventory. They are separate from its schema so that the node agent can
+ * apply them without loading zod.
+ */
 
-/** The most entries a list of the inventory may hold; the agent leaves out what exceeds them. */
+/** Maximum number of entries in each inventory list. The node agent drops any further entries. */
 export const INVENTORY_BOUNDS = {
   numaNodes: 64,
   pciDevices: 64,
@@ -12,7 +15,7 @@ export const INVENTORY_BOUNDS = {
   text: 128,
 } as const;
 
-/** The least and the most that a figure of the inventory may be, by the name of its field. */
+/** Minimum and maximum of each numeric inventory field, by field name. */
 export const NUMBER_BOUNDS = {
   sockets: [1, 1024],
   cores: [1, 65_536],

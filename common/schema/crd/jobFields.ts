@@ -14,12 +14,13 @@ export const instancePriority = z
   .optional()
   .meta(
     kube({
-      description: 'Order within the role: higher goes first, and may preempt lower.',
+      description:
+        'Priority within the role. Jobs with a higher priority are placed first and may preempt jobs with a lower priority.',
       default: 0,
     }),
   );
 
-/** What the instances of a job run: a short template, or any Pod. */
+/** The two ways to define a job's instances: a short template or a full Pod template. */
 export const templateFields = {
   template: TaskTemplate.optional(),
   podTemplate: PodTemplate.optional(),
@@ -34,7 +35,10 @@ export const hasOneTemplate = [
   ONE_TEMPLATE,
 ] as const;
 
-/** Rules on `spec`: it has one template, and only CPU and memory are ever lent. */
+/**
+ * CEL rules on `spec`: it has exactly one template, and revocable jobs may request only CPU and
+ * memory.
+ */
 export const templateRules: readonly CelRule[] = [
   {
     rule: 'has(self.template) != has(self.podTemplate)',

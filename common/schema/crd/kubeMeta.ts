@@ -10,7 +10,10 @@ export interface CelRule {
   readonly fieldPath?: string;
 }
 
-/** What Kubernetes must know of a field beyond its zod type; becomes `x-kubernetes-*` in the CRD. */
+/**
+ * Kubernetes-specific metadata of a field that its zod type cannot express. It becomes
+ * `x-kubernetes-*` in the CRD.
+ */
 export interface KubeMeta {
   readonly description?: string;
   /** Filled in by the API server. The zod type stays optional: objects older than the default lack it. */
@@ -20,7 +23,10 @@ export interface KubeMeta {
   readonly minProperties?: number;
   /** Server-side apply merges a list by these fields (`map`), by value (`set`), or replaces it (`atomic`). */
   readonly list?: 'atomic' | 'set' | { readonly keys: readonly string[] };
-  /** Fields that the schema does not name are kept as they are. Only inside such an object may fields be null. */
+  /**
+   * Preserves fields that the schema does not declare. Fields may be null only inside such an
+   * object.
+   */
   readonly keepsUnknown?: true;
 }
 
@@ -44,7 +50,7 @@ function listMeta(list: NonNullable<KubeMeta['list']>): z.GlobalMeta {
     : { 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': list.keys };
 }
 
-/** The rule that a field keeps the value it was created with. */
+/** Returns a CEL rule that forbids changing a field after creation. */
 export function immutable(field: string, remedy: string): CelRule {
   return { rule: 'self == oldSelf', message: `${field} may not be changed; ${remedy}` };
 }

@@ -53,7 +53,7 @@ export const MaintenanceWindowSpec = z
       .meta(
         kube({
           description:
-            'Honour takes no ready instance from a ServiceJob that is at its spec.sla.minAvailable, until the deadline; ' +
+            'Honour does not move a ready instance of a ServiceJob that is at its spec.sla.minAvailable, until the deadline; ' +
             'Ignore moves all tasks.',
           default: 'Honour',
         }),
@@ -72,7 +72,7 @@ export const MaintenanceWindowSpec = z
   })
   .meta(
     kube({
-      description: 'Which agents, when, and how.',
+      description: 'The agents, time and mode of the maintenance.',
       rules: [
         {
           rule: 'has(self.agents) != has(self.selector)',
@@ -86,7 +86,7 @@ export const MaintenanceWindowStatus = StatusBase.extend({
   phase: z
     .enum(['Scheduled', 'Active', 'Done'])
     .optional()
-    .describe('Whether the window is ahead, open or over.'),
+    .describe('Whether the window is upcoming, open or finished.'),
   agents: z
     .array(
       z.object({
@@ -97,12 +97,12 @@ export const MaintenanceWindowStatus = StatusBase.extend({
         tasksLeft: count('Tasks still on it.'),
         answers: z
           .object({
-            accepted: count('Frameworks that agreed to leave it.'),
-            declined: count('Frameworks that would rather stay.'),
+            accepted: count('Frameworks that agreed to vacate the agent.'),
+            declined: count('Frameworks that declined to vacate the agent.'),
             unknown: count('Frameworks that have not answered.'),
           })
           .optional()
-          .describe('What frameworks answered to the inverse offers for it.'),
+          .describe('Responses of frameworks to the inverse offers for the agent.'),
       }),
     )
     .max(1000)

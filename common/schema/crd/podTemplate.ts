@@ -3,8 +3,9 @@ import { text } from './fields.ts';
 import { kube } from './kubeMeta.ts';
 
 /**
- * A Kubernetes PodTemplateSpec, as a Deployment has it. The API server validates it when Mezzo creates a Pod, so only
- * what Mezzo reads is typed here. Rendered charts leave fields empty, which makes them null.
+ * A Kubernetes PodTemplateSpec, as in a Deployment. The API server validates it when Mezzo creates
+ * a Pod, so only the fields that Mezzo reads are typed here. Fields may be null, because rendered
+ * Helm charts leave some empty.
  */
 
 const open = (description: string) => kube({ description, keepsUnknown: true });
@@ -13,10 +14,10 @@ const amounts = (description: string) =>
   z
     .looseObject({})
     .nullish()
-    .meta(open(`${description}, by the names of Kubernetes.`));
+    .meta(open(`${description}, by Kubernetes resource name.`));
 
 const Resources = z
-  .looseObject({ requests: amounts('What is set aside'), limits: amounts('The most it may use') })
+  .looseObject({ requests: amounts('Resource requests'), limits: amounts('Resource limits') })
   .nullish()
   .meta(open('Requests and limits.'));
 
@@ -50,10 +51,13 @@ const Container = z
     resources: Resources,
     lifecycle: z
       .looseObject({
-        preStop: z.looseObject({}).nullish().meta(open('What is done before the signal to stop.')),
+        preStop: z
+          .looseObject({})
+          .nullish()
+          .meta(open('Hook that runs before the stop signal is sent.')),
       })
       .nullish()
-      .meta(open('What is done after the start and before the end.')),
+      .meta(open('Hooks that run after the container starts and before it stops.')),
   })
   .meta(open('A container.'));
 
@@ -109,7 +113,7 @@ const Spec = z
       .nullish()
       .meta(kube({ description: 'Volumes of the Pod.', list: { keys: ['name'] } })),
     resources: Resources,
-    overhead: amounts('What the runtime takes'),
+    overhead: amounts('Overhead of the container runtime'),
     restartPolicy: text(
       16,
       'Whether the node restarts containers that end: Always, OnFailure or Never. An AdhocJob runs each Pod once; use its ' +
@@ -125,7 +129,7 @@ const Spec = z
     schedulerName: text(253, 'May only be default-scheduler.').nullish(),
     ephemeralContainers: list(
       z.looseObject({}).meta(open('A container.')),
-      'Must be left out: they are added to Pods that run.',
+      'Must be left out: ephemeral containers can only be added to running Pods.',
     ),
     schedulingGates: list(
       z.looseObject({}).meta(open('A gate.')),
@@ -166,6 +170,6 @@ export const PodTemplate = z
   .looseObject({ metadata: Metadata, spec: Spec })
   .meta(
     open(
-      'What one task runs and needs, written like the template of a Deployment; for tasks that template cannot describe.',
+      'Pod template of a task, as in a Deployment. Use it for tasks that the template field cannot describe.',
     ),
   );

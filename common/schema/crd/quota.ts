@@ -5,13 +5,19 @@ import { count, RolePathField, roleIsImmutable } from './fields.ts';
 import { withValue } from './intOrString.ts';
 import { type CelRule, kube } from './kubeMeta.ts';
 
-/** True in CEL when both amounts of `key` are there and readable, and the guarantee is the larger. */
+/**
+ * Returns CEL that is true if the guarantee and the limit for `key` are both present and valid, and
+ * the guarantee is larger.
+ */
 const exceeds = (key: string): string =>
   `${key} in self.guarantees && ${key} in self.limits && isQuantity(string(self.guarantees[${key}])) && ` +
   `isQuantity(string(self.limits[${key}])) && ` +
   `quantity(string(self.guarantees[${key}])).isGreaterThan(quantity(string(self.limits[${key}])))`;
 
-/** True in CEL unless the guarantee of `k` exceeds its limit; in the form that a loop needs. */
+/**
+ * CEL that is true unless the guarantee of `k` exceeds its limit. It uses `withValue` so that it
+ * can run inside a loop.
+ */
 const isWithinLimit = withValue(
   'limit',
   'self.limits[k]',
@@ -38,24 +44,26 @@ export const QuotaSpec = z
   .object({
     role: RolePathField.meta(
       kube({
-        description: 'Path of the role the quota binds, with all roles below it.',
+        description: 'Path of the role that the quota applies to, including all roles below it.',
         rules: roleIsImmutable(
           'role',
           'create another Quota for the other role and delete this one',
         ),
       }),
     ),
-    guarantees: roleAmounts('Kept free for the role, whatever others ask for.').optional(),
+    guarantees: roleAmounts(
+      'Resources kept available for the role, regardless of demand from other roles.',
+    ).optional(),
     limits: roleAmounts(
-      'The most the role and all roles below it may hold together; a resource that is left out is not limited.',
+      'Maximum resources that the role and all roles below it may hold together. An omitted resource is unlimited.',
     ).optional(),
     tierLimits: z
       .array(
         z.object({
           tier: Tier,
           limits: roleAmounts(
-            'The most that tasks of this tier may hold, of the role and all roles below it: reserved and revocable ' +
-              'amounts count too. Checked when a task is launched; an offer is cut to what tasks of all tiers may still take.',
+            'Maximum resources that tasks of this tier may hold in the role and all roles below it. Reserved and revocable ' +
+              'amounts count too. Checked when a task is launched; offers are reduced to the amount that tasks of all tiers may still use.',
           ),
         }),
       )
@@ -69,7 +77,7 @@ export const QuotaSpec = z
       .meta(
         kube({
           description:
-            'True accepts the quota even if its limit is below what the role consumes, or its guarantees exceed what ' +
+            'If true, the quota is accepted even if its limit is below what the role consumes, or its guarantees exceed what ' +
             'the agents or the parent role have; the condition OverCommitted has the figures.',
           default: false,
         }),
@@ -105,21 +113,26 @@ export const QuotaStatus = StatusBase.extend({
       'Amounts in effect. They differ from the spec while it is refused; the condition Ready says why.',
     ),
   consumed: ResourceAmounts.optional().describe(
-    'Counted against the quota: what tasks hold, and what is reserved, used or not. Offers are not counted here.',
+    'Resources counted against the quota: allocations of tasks, and reservations whether used or not. Offers are not counted here.',
   ),
-  headroom: ResourceAmounts.optional().describe('Left below the limit.'),
+  headroom: ResourceAmounts.optional().describe('Resources remaining until the limit is reached.'),
   tiers: z
     .array(
       z.object({
         tier: Tier,
-        consumed: ResourceAmounts.describe('What tasks of the tier hold.'),
-        headroom: ResourceAmounts.describe('Left below the limit of the tier.'),
+        consumed: ResourceAmounts.describe('Resources allocated to tasks of the tier.'),
+        headroom: ResourceAmounts.describe(
+          'Resources remaining until the limit of the tier is reached.',
+        ),
       }),
     )
     .max(3)
     .optional()
     .meta(
-      kube({ description: 'The same by tier, for tiers with limits.', list: { keys: ['tier'] } }),
+      kube({
+        description: 'Consumption and headroom of each tier that has limits.',
+        list: { keys: ['tier'] },
+      }),
     ),
 });
 

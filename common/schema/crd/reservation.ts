@@ -25,9 +25,12 @@ const VolumeSpec = z
       },
       'Persistence id, unique among the volumes of the role on the agent.',
     ),
-    principal: text(253, 'Who made the volume.').optional(),
+    principal: text(253, 'Principal that created the volume.').optional(),
     containerPath: text(4096, 'Default path of the volume in tasks.'),
-    shared: z.boolean().optional().describe('True lets several tasks use it at once.'),
+    shared: z
+      .boolean()
+      .optional()
+      .describe('If true, several tasks may use the volume concurrently.'),
     from: z
       .array(
         z
@@ -70,9 +73,9 @@ export const ReservationSpec = z
         ],
       }),
     ),
-    resources: reservedAmounts('What is reserved on each agent.'),
+    resources: reservedAmounts('Resources to reserve on each agent.'),
     agent: objectName('The agent to reserve on.').optional(),
-    selector: labels(16, 'Attributes the agents to reserve on must have.').optional(),
+    selector: labels(16, 'Attributes that select the agents to reserve on.').optional(),
     count: z
       .int()
       .min(1)
@@ -80,18 +83,23 @@ export const ReservationSpec = z
       .optional()
       .describe('Number of selected agents to reserve on; 1 when left out.'),
     labels: labels(16, 'Labels frameworks see on the reserved resources.').optional(),
-    principal: text(253, 'Who may release the reservation, besides administrators.').optional(),
+    principal: text(
+      253,
+      'Principal that may release the reservation, besides administrators.',
+    ).optional(),
     ttlSeconds: seconds(
       1,
       31_536_000,
       'Time after which the reservation expires; never when left out.',
     ).optional(),
-    parent: objectName('Reservation this one refines: a part of it, for a role below.').optional(),
+    parent: objectName(
+      'Parent reservation. This reservation refines part of it for a descendant role.',
+    ).optional(),
     volume: VolumeSpec.optional(),
   })
   .meta(
     kube({
-      description: 'What is kept, for whom, and where.',
+      description: 'The resources, role and agents of the reservation.',
       rules: [
         {
           rule: 'has(self.agent) != has(self.selector)',
@@ -126,14 +134,15 @@ export const ReservationStatus = StatusBase.extend({
     .array(
       z.object({
         name: text(253, 'Name of the agent.'),
-        since: time('Since when it is gone.'),
+        since: time('When the agent disappeared.'),
       }),
     )
     .max(1000)
     .optional()
     .meta(
       kube({
-        description: 'Agents it is bound on that are gone; their place is kept for ten minutes.',
+        description:
+          'Bound agents that have disappeared. The reservation waits ten minutes for each of them.',
         list: 'atomic',
       }),
     ),

@@ -4,12 +4,12 @@ import { bornUnobserved, StatusBase, Tier } from './common.ts';
 import { count, patterned, RolePathField, roleIsImmutable, seconds, text } from './fields.ts';
 import { kube } from './kubeMeta.ts';
 
-/** Bounds of a weight; Mesos knows none, but thousandths must stay exact. */
+/** Bounds of a role's weight. Mesos has no bounds, but Mezzo needs thousandths to stay exact. */
 export const MIN_WEIGHT = 0.001;
 export const MAX_WEIGHT = 1_000_000;
 const WEIGHT_MUST = 'weight must have at most three decimal places, such as 2, 1.5 or 0.125';
 
-/** True when a weight can be kept in thousandths without rounding. */
+/** True if a weight can be stored in thousandths without rounding. */
 export const isWholeThousandths = (weight: number): boolean =>
   Math.round(weight * 1000) / 1000 === weight;
 
@@ -34,12 +34,14 @@ export const RoleSpec = z
         kube({
           description:
             'Share of the role among its siblings, whole or with up to three decimal places; a role of weight ' +
-            '1.5 gets half as much again as one of weight 1.',
+            '1.5 gets 50 % more than a role of weight 1.',
           default: 1,
           rules: [
-            // The API server compares a whole number with the bound cut to a whole one, so 0 would pass.
+            // The API server truncates the minimum to an integer when the value is an integer, so 0
+            // would pass without this rule.
             { rule: 'self >= 0.001', message: 'weight must be above zero: at least 0.001' },
-            // The division is what reads `1.001`: anything else than the nearest double has more places.
+            // Dividing by 1000 gives the same double as parsing a value like `1.001`. Any other
+            // double has more than three decimal places.
             { rule: 'double(int(self * 1000.0 + 0.5)) / 1000.0 == self', message: WEIGHT_MUST },
           ],
         }),
@@ -109,30 +111,34 @@ export const RoleSpec = z
         }),
       ),
   })
-  .describe('What the role may do.');
+  .describe('Settings and permissions of the role.');
 
 export const RoleStatus = StatusBase.extend({
   dominantShare: text(
     32,
     'The largest of its shares of the cluster, over all resources.',
   ).optional(),
-  guaranteed: ResourceAmounts.optional().describe('Kept for the role by quota.'),
-  limit: ResourceAmounts.optional().describe('The role may hold at most this, by its own quota.'),
-  consumed: ResourceAmounts.optional().describe(
-    'Counted against its quota: what tasks hold, and what is reserved, used or not.',
+  guaranteed: ResourceAmounts.optional().describe('Resources guaranteed to the role by quota.'),
+  limit: ResourceAmounts.optional().describe(
+    'Maximum resources that the role may hold under its own quota.',
   ),
-  headroom: ResourceAmounts.optional().describe('Left below its own limit.'),
+  consumed: ResourceAmounts.optional().describe(
+    'Resources counted against the quota: allocations of tasks, and reservations whether used or not.',
+  ),
+  headroom: ResourceAmounts.optional().describe(
+    'Resources remaining until the role reaches its own limit.',
+  ),
   reserved: ResourceAmounts.optional().describe('Reserved to the role and to the roles below.'),
   allocated: ResourceAmounts.optional().describe(
     'Allocated to tasks of the role and of the roles below.',
   ),
-  offered: ResourceAmounts.optional().describe('In offers that are not answered yet.'),
+  offered: ResourceAmounts.optional().describe('Resources in outstanding offers.'),
   used: ResourceAmounts.optional().describe(
-    'What those tasks use, as measured by the node agents.',
+    'Usage of the tasks of the role and of the roles below, as measured by the node agents.',
   ),
-  revocable: ResourceAmounts.optional().describe('Revocable part of what is allocated.'),
+  revocable: ResourceAmounts.optional().describe('Revocable part of the allocated resources.'),
   saves: ResourceAmounts.optional().describe(
-    'What those tasks would free if their jobs requested only what they need; see status.sizing of the jobs.',
+    'Resources that would be freed if the jobs of the role and of the roles below requested only what they need; see status.sizing of the jobs.',
   ),
   tasks: count('Live tasks of the role and of the roles below.').optional(),
 });

@@ -39,7 +39,7 @@ export const ServiceJobSpec = z
       .boolean()
       .optional()
       .describe(
-        'True keeps the numbers of the instances (MEZZO_INSTANCE) at 0 to instances - 1, for programs that divide work ' +
+        'If true, instance numbers (MEZZO_INSTANCE) always range from 0 to instances - 1, for programs that divide work ' +
           'by number: scaling down then stops the highest numbers. Otherwise it stops instances that do not work ' +
           'first, and numbers may have gaps.',
       ),
@@ -51,7 +51,7 @@ export const ServiceJobSpec = z
       .boolean()
       .optional()
       .describe(
-        'Instances go to the agents, then the zones, that have fewest of them, where there is a choice. ' +
+        'Spreads instances where possible: first across agents, then across zones. ' +
           'False fills one agent after the other, which leaves room for large tasks.',
       ),
     update: Update.optional().meta(
@@ -63,17 +63,17 @@ export const ServiceJobSpec = z
           .int()
           .min(0)
           .max(100_000)
-          .describe('Instances that a drain or an update leaves working.'),
+          .describe('Minimum number of instances that stay available during a drain or an update.'),
       })
       .optional()
-      .describe('What updates and planned maintenance must respect.'),
+      .describe('Availability that updates and planned maintenance must preserve.'),
     discovery: z
       .object({
         enabled: z
           .boolean()
           .optional()
           .describe(
-            'True keeps a Service for the healthy instances, named like the job, and a DNS name for each instance: ' +
+            'If true, Mezzo maintains a Service for the healthy instances, named like the job, and a DNS name for each instance: ' +
               'web-0.web-instances. Instances that already run get theirs when they are replaced.',
           ),
         port: text(
@@ -82,7 +82,7 @@ export const ServiceJobSpec = z
         ).optional(),
       })
       .optional()
-      .describe('How others find the instances.'),
+      .describe('Service discovery for the instances.'),
   })
   .refine(...hasOneTemplate)
   .meta(
@@ -104,7 +104,10 @@ export const ServiceJobSpec = z
     }),
   );
 
-/** Instances by state; never one entry per instance (an etcd object is bounded, a job is not). */
+/**
+ * Instance counts by state. There is no entry per instance, because a job can be larger than an
+ * etcd object allows.
+ */
 export const InstanceCounts = z
   .object({
     desired: count('Requested instances.').optional(),
@@ -115,12 +118,12 @@ export const InstanceCounts = z
     killing: count('Instances that are being stopped.').optional(),
     throttled: count('Instances that wait because they failed too often.').optional(),
     updated: count('Instances of the newest template.').optional(),
-    failed: count('Instances that failed for good.').optional(),
+    failed: count('Instances that failed permanently.').optional(),
     finished: count('Instances that succeeded.').optional(),
   })
   .describe('Instances by state.');
 
-/** Every other one of 100,000 instances. */
+/** Long enough for the worst case: a range list that names every second instance out of 100,000. */
 const MAX_RANGES_LENGTH = 400_000;
 
 const UpdateState = z
@@ -143,7 +146,7 @@ export const UpdateStatus = z
     revision: z.int().min(1).optional().describe('Revision it rolls out.'),
     cause: text(
       1024,
-      'Annotation kubernetes.io/change-cause of the job then, or config that has changed.',
+      'Cause of the change: the kubernetes.io/change-cause annotation of the job at the time, or the config that changed.',
     ).optional(),
     targetHash: text(63, 'Hash of the new template.'),
     previousHash: text(63, 'Hash of the former template.').optional(),
@@ -151,10 +154,10 @@ export const UpdateStatus = z
     step: count('Completed steps of spec.update.steps.').optional(),
     asks: text(1024, 'Webhook whose answer the update waits for.').optional(),
     stalledAt: time(
-      'Since when it waits for room or a webhook, if maxWaitSeconds limits that.',
+      'When the update began to wait for capacity or a webhook. Set only if maxWaitSeconds limits the wait.',
     ).optional(),
     held: ResourceAmounts.optional().describe(
-      'What its tasks held when it began; the limits of its role keep this much free for a rollback.',
+      'Resources that the tasks held when the update began. This amount is kept free within the limits of the role for a rollback.',
     ),
     pulse: text(253, 'The last spec.update.pulse that was seen.').optional(),
     pulsedAt: time('When that value was first seen.').optional(),
@@ -212,13 +215,13 @@ export const ServiceJobStatus = StatusBase.extend({
         image: text(512, 'Image it runs.'),
         cause: text(
           1024,
-          'Annotation kubernetes.io/change-cause of the job then, or config that has changed.',
+          'Cause of the change: the kubernetes.io/change-cause annotation of the job at the time, or the config that changed.',
         ).optional(),
         good: z
           .boolean()
           .optional()
           .describe(
-            'True for the newest one that all instances ran: a failed update rolls back to it.',
+            'True for the newest revision that all instances ran: a failed update rolls back to it.',
           ),
         ran: z
           .array(text(640, 'Such as app:latest@sha256:…'))
@@ -244,11 +247,11 @@ export const ServiceJobStatus = StatusBase.extend({
   config: z
     .array(
       z.object({
-        kind: z.enum(['ConfigMap', 'Secret']).describe('What it is.'),
+        kind: z.enum(['ConfigMap', 'Secret']).describe('Kind of the object.'),
         name: text(253, 'Its name.'),
         first: text(32, 'Hash of its content when the job began to follow it.'),
         hash: text(32, 'Hash of its content.'),
-        changedAt: time('When a change of it was last noticed.').optional(),
+        changedAt: time('When a change to the object was last detected.').optional(),
       }),
     )
     .max(64)

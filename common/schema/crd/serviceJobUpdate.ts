@@ -28,7 +28,7 @@ const UpdateStep = z.object({
   approval: z
     .boolean()
     .optional()
-    .describe('True waits after the step until update.approved names it.'),
+    .describe('If true, the update waits after this step until update.approved includes it.'),
   webhook: patterned(
     {
       maxLength: 1024,
@@ -56,8 +56,8 @@ export const Update = z.object({
     .boolean()
     .optional()
     .describe(
-      'True replaces the next instances only once all of the last batch have been healthy for watchSeconds. Otherwise each ' +
-        'healthy one lets the next begin.',
+      'If true, the next batch starts only after all instances of the previous batch have been healthy for watchSeconds. Otherwise each ' +
+        'healthy instance allows the next replacement to begin.',
     ),
   maxSurge: z
     .int()
@@ -66,8 +66,8 @@ export const Update = z.object({
     .optional()
     .describe(
       'Extra instances during an update, so that new ones are ready before old ones stop; if no agent has room for them within ' +
-        '30 seconds, old ones stop first. Left out: 1 with a podTemplate, or if sla.minAvailable lets none stop; else 0. ' +
-        'A drain starts them too if sla.minAvailable lets none stop.',
+        '30 seconds, old ones stop first. Defaults to 1 with a podTemplate or if sla.minAvailable allows no instance to stop, and to 0 otherwise. ' +
+        'A drain also starts extra instances if sla.minAvailable allows no instance to stop.',
     ),
   watchSeconds: seconds(
     0,
@@ -96,7 +96,7 @@ export const Update = z.object({
     .meta(
       kube({
         description:
-          'Failed instances that are tolerated; one more fails the update, and so does a failure of all.',
+          'Number of failed instances to tolerate. The update fails if more instances fail, or if all of them fail.',
         default: 0,
       }),
     ),
@@ -106,7 +106,7 @@ export const Update = z.object({
     .meta(
       kube({
         description:
-          'True rolls a failed update back to the last template that all instances ran; false leaves every instance as it is.',
+          'If true, a failed update rolls back to the last template that all instances ran. If false, instances are left as they are.',
         default: true,
       }),
     ),
@@ -115,7 +115,7 @@ export const Update = z.object({
     .optional()
     .meta(
       kube({
-        description: 'True pauses the update.',
+        description: 'If true, the update is paused.',
         default: false,
       }),
     ),
@@ -144,7 +144,7 @@ export const Update = z.object({
     .min(1)
     .optional()
     .describe(
-      'Ends the update to this revision: instances keep the template they have, and extra ones stop.',
+      'Revision whose update is to be aborted: instances keep the template they have, and extra ones stop.',
     ),
   pulseSeconds: seconds(
     1,
@@ -166,7 +166,9 @@ export const Update = z.object({
   followConfig: z
     .boolean()
     .optional()
-    .describe('True replaces all instances when a config map or secret of the template changes.'),
+    .describe(
+      'If true, all instances are replaced when a config map or secret of the template changes.',
+    ),
   progressDeadlineSeconds: seconds(
     1,
     86400,
@@ -177,6 +179,6 @@ export const Update = z.object({
   maxWaitSeconds: seconds(
     0,
     WEEK_SECONDS,
-    'The update fails if it has stood still this long for lack of room. Left out: 3600. With 0 it waits without a limit.',
+    'The update fails if it is stalled for this long by a lack of capacity. Defaults to 3600. With 0 it waits without a limit.',
   ).optional(),
 });

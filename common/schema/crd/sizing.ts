@@ -3,11 +3,11 @@ import { ResourceAmounts } from './amounts.ts';
 import { count, text } from './fields.ts';
 import { kube } from './kubeMeta.ts';
 
-/** What the instances of a job used, compared with what they request. */
+/** Measured resource usage of a job's instances, compared with their requests. */
 export const Sizing = z
   .object({
     measuredSeconds: count(
-      'Time it was measured, up to a week and a day; time without measurements does not count.',
+      'How long usage has been measured, up to eight days; time without measurements does not count.',
     ),
     peaks: z
       .array(
@@ -40,13 +40,17 @@ export const Sizing = z
           list: 'atomic',
         }),
       ),
-    requested: ResourceAmounts.describe('What one instance requested at that time.'),
+    requested: ResourceAmounts.describe(
+      'Resources that one instance requested when usage was measured.',
+    ),
     usual: ResourceAmounts.optional().describe(
-      'What an instance does not exceed 95 % of the time, without its first minutes.',
+      '95th percentile of the usage of an instance, excluding its first minutes.',
     ),
     suggested: ResourceAmounts.optional().describe(
-      'What one instance should request: never less than it used in a whole week. Memory is lowered once the CPU fits. Known earlier if it ran out of memory.',
+      'Suggested request for one instance, never below its usage over a whole week. Memory is lowered only once the CPU request fits. Available earlier if an instance ran out of memory.',
     ),
-    saves: ResourceAmounts.optional().describe('What all instances together would free.'),
+    saves: ResourceAmounts.optional().describe(
+      'Resources that the suggested request would free across all instances.',
+    ),
   })
   .describe('Use of the instances, measured by the node agents, compared with what they request.');

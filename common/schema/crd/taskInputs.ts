@@ -3,13 +3,10 @@ import { quantityPasses, quantityRule, RequestedQuantity } from './amounts.ts';
 import { celString, objectName, patterned, text } from './fields.ts';
 import { type CelRule, kube } from './kubeMeta.ts';
 
-/** What a task is given from outside its image: environment and volumes, in the shapes of a Kubernetes Pod. */
+/** A task's environment variables and volumes, in the same shapes as in a Kubernetes Pod. */
 
 const optional = (what: string) =>
-  z
-    .boolean()
-    .optional()
-    .describe(`True starts the task without it when the ${what} does not exist.`);
+  z.boolean().optional().describe(`If true, the task starts even if the ${what} does not exist.`);
 
 const dataKey = patterned(
   { maxLength: 253, pattern: /^[-._a-zA-Z0-9]+$/, must: 'must be letters, digits, - _ and .' },
@@ -95,7 +92,7 @@ export const TaskEnvFrom = z
   .meta(
     kube({
       description:
-        'Secrets and config maps whose keys all become variables. env overrides them, and a later source an earlier one.',
+        'Secrets and config maps whose keys all become variables. env takes precedence, and later sources override earlier sources.',
       list: 'atomic',
     }),
   );
@@ -162,7 +159,7 @@ const TaskVolume = z
     subPath: pathInside(
       'File or folder of the volume to mount; all of it when omitted.',
     ).optional(),
-    readOnly: z.boolean().optional().describe('True mounts it read-only.'),
+    readOnly: z.boolean().optional().describe('If true, the volume is mounted read-only.'),
     secret: z
       .object({
         secretName: objectName('Name of the secret, in the namespace of the job.'),

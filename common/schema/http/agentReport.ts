@@ -4,7 +4,10 @@ import { MAX_REPORTED_PODS } from './reportBounds.ts';
 /** Path on the operator where agents post their usage reports. */
 export const AGENT_REPORT_PATH = '/agent/v1/report';
 
-/** Far above any machine: it refuses absurd values only. The receiver clamps them to the capacity of the Node. */
+/**
+ * The maximum is far above any real machine and rejects only absurd values. The receiver clamps
+ * values to the capacity of the Node.
+ */
 const CpuMillis = z.int().min(0).max(10_000_000);
 const MemoryBytes = z
   .int()
@@ -17,11 +20,13 @@ const PodUid = z.string().regex(/^[0-9a-f][0-9a-f-]{7,63}$/);
 const PodUsage = z.strictObject({ uid: PodUid, cpuMillis: CpuMillis, memoryBytes: MemoryBytes });
 
 /**
- * What a node and its Pods used in the last interval, measured by the node agent.
+ * Resource usage of a node and its Pods in the last interval, measured by the node agent.
  *
- * Guarantees: a Pod whose usage is not known yet (the first interval of the agent) is absent, never zero.
- * Assumes: the receiver checks that the bearer token belongs to `node`, bounds the age of `atMs`
- * and clamps every figure to the capacity of the Node object: a lying agent must not create capacity.
+ * Guarantees: a Pod whose usage is not known yet (in the agent's first interval) is omitted, never
+ * reported as zero.
+ * Assumes: the receiver checks that the bearer token belongs to `node`, limits the age of `atMs`,
+ * and clamps every value to the capacity of the Node object, so that false reports cannot create
+ * capacity.
  */
 export const AgentReport = z.strictObject({
   node: z.string().min(1).max(253),
@@ -33,15 +38,21 @@ export const AgentReport = z.strictObject({
 
 export type AgentReport = z.infer<typeof AgentReport>;
 
-/** Who owns the memory of a node. The node agent needs this, as cgroups do not show memory requests. */
+/**
+ * How a node's memory is divided among Pods. The node agent needs this because cgroups do not show
+ * memory requests.
+ */
 export const MemoryShares = z.object({
-  /** Requested by no Pod: it stays free for new ones. */
+  /** Memory that no Pod has requested. It stays free for new Pods. */
   freeBytes: MemoryBytes,
   owners: z.array(
     z.object({
       uid: z.string(),
       ownsBytes: MemoryBytes,
-      /** The least that is never lent, whatever the node agent measures: all it owns until its use is known well enough. */
+      /**
+       * Memory that is never lent, regardless of measurements. It equals `ownsBytes` until the
+       * Pod's usage is known well enough.
+       */
       keepsBytes: MemoryBytes,
     }),
   ),

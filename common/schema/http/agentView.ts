@@ -1,15 +1,19 @@
 import { z } from 'zod';
 
-/** Path on the operator where an agent asks what one of its callers may see of its node. */
+/**
+ * Path on the operator where a node agent asks which data about its node a caller is allowed to
+ * see.
+ */
 export const AGENT_VIEW_PATH = '/agent/v1/view';
 
 /**
- * An agent passes on the `Authorization` header of a caller. The operator authenticates and authorizes the caller by the
- * rules of its own endpoints, so the agent needs no rights for that.
+ * A node agent forwards a caller's `Authorization` header. The operator authenticates and
+ * authorizes the caller as it does for its own endpoints, so the node agent needs no permissions
+ * for that.
  */
 export const AgentViewRequest = z.strictObject({
   node: z.string().min(1).max(253),
-  /** Absent: the caller sent none. */
+  /** Absent if the caller sent no `Authorization` header. */
   authorization: z.string().max(20_000).optional(),
 });
 export type AgentViewRequest = z.infer<typeof AgentViewRequest>;
@@ -29,13 +33,13 @@ const AgentViewTask = z.object({
   state: z.string(),
   completed: z.boolean(),
   resources: Scalars,
-  /** As Mesos writes ranges: `[31000-31001]`. */
+  /** Port ranges in Mesos notation, such as `[31000-31001]`. */
   ports: z.string().optional(),
-  /** The id that its framework has been sent. */
+  /** The container id that was sent to the task's framework. */
   containerId: z.string().optional(),
-  /** The caller may read what it wrote to stdout and stderr. */
+  /** True if the caller may read the task's stdout and stderr. */
   mayReadLogs: z.boolean(),
-  /** The caller may read the files it works on. */
+  /** True if the caller may read the task's working files. */
   mayReadFiles: z.boolean(),
 });
 export type AgentViewTask = z.infer<typeof AgentViewTask>;
@@ -50,7 +54,7 @@ const AgentViewFramework = z.object({
   failoverTimeoutSeconds: z.number(),
 });
 
-/** What the caller may see of the node. */
+/** The data about the node that the caller is allowed to see. */
 export const AgentView = z.object({
   kind: z.literal('principal'),
   principal: z.string(),
@@ -58,7 +62,7 @@ export const AgentView = z.object({
   masterHostname: z.string(),
   /** The caller may see the mapping of virtual paths to paths of the node. */
   mayDebug: z.boolean(),
-  /** The agent as `/slaves` of the master shows it; absent while its node is unknown. */
+  /** The agent as shown by the master's `/slaves` endpoint. Absent while its node is unknown. */
   agent: z.record(z.string(), z.unknown()).optional(),
   frameworks: z.array(AgentViewFramework),
   tasks: z.array(AgentViewTask),

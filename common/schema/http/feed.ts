@@ -1,73 +1,79 @@
 import type { Resources } from '../../model/resources.ts';
 
-/** Path on the operator where the console reads all rows, and then each change of them. */
+/** Path on the operator where the console reads all rows, followed by a stream of changes. */
 export const FEED_PATH = '/console/feed';
 
-/** What live tasks hold; for a role with the roles below. Amounts are integers, as in `Resources`. */
+/**
+ * Resource totals of live tasks. The totals of a role include its descendant roles. Amounts are
+ * integers, as in `Resources`.
+ */
 export interface FeedSums {
   readonly tasks: number;
   readonly allocated: Resources;
   readonly revocable: Resources;
-  /** Rounded by up to 2 %. Absent while none of the tasks is measured. */
+  /** Measured usage, rounded by up to 2 %. Absent while no task is measured. */
   readonly used?: Resources | undefined;
-  /** In offers that are not answered yet. */
+  /** Resources in outstanding offers. */
   readonly offered: Resources;
 }
 
-interface OfObject {
-  /** Resource version of its object: a page that shows more of the object reads it again when this changes. */
+interface VersionedRow {
+  /**
+   * Resource version of the row's object. A page that shows more of the object reloads it when this
+   * changes.
+   */
   readonly version?: string | undefined;
 }
 
-interface RoleRow extends FeedSums, OfObject {
+interface RoleRow extends FeedSums, VersionedRow {
   readonly role: string;
   readonly weight: number;
   readonly guaranteed: Resources;
-  /** An absent name is unlimited; 0 forbids. */
+  /** Quota limits. An absent resource is unlimited, and 0 forbids the resource. */
   readonly limit: Resources;
   readonly reserved: Resources;
   readonly consumed: Resources;
-  /** As in the status of the Role. */
+  /** Dominant share, as in the status of the Role. */
   readonly share?: string | undefined;
 }
 
-interface JobRow extends Omit<FeedSums, 'offered'>, OfObject {
+interface JobRow extends Omit<FeedSums, 'offered'>, VersionedRow {
   /** `kind/namespace/name`. */
   readonly job: string;
   readonly role: string;
   readonly tier: string;
   readonly priority: number;
-  /** Its instances by state, as in its status. */
+  /** Instance counts by state, as in the job's status. */
   readonly counts?: { readonly [state: string]: number | undefined } | undefined;
-  /** Of its last update. */
+  /** State of the job's last update. */
   readonly update?: string | undefined;
-  /** Its update is paused, or its schedule suspended. */
+  /** True if the job's update is paused or its schedule is suspended. */
   readonly paused: boolean;
-  /** Since when instances wait. */
+  /** When the job's instances became pending. */
   readonly waitingSince?: number | undefined;
-  /** Why they wait, for people. */
+  /** Human-readable reason why instances are pending. */
   readonly why?: string | undefined;
-  /** How it ended. */
+  /** Result of a job that has ended. */
   readonly result?: string | undefined;
-  /** Its next scheduled start. */
+  /** Time of the next scheduled run. */
   readonly next?: number | undefined;
 }
 
 interface AgentRow extends FeedSums {
   readonly agent: string;
-  /** Where it stands, by the labels of its node and its own attributes. */
+  /** Location of the agent, taken from its node's labels and its own attributes. */
   readonly zone?: string | undefined;
   readonly rack?: string | undefined;
   readonly capacity: Resources;
   /** Capacity that may be lent. */
   readonly lent: Resources;
-  /** Why it is not offered; absent while it is. */
+  /** Reason why the agent is not offered. Absent while it is offered. */
   readonly closed?: string | undefined;
-  /** When its tasks are declared lost and replaced, unless the node answers before. */
+  /** When the agent's tasks will be declared lost and replaced, unless the node responds first. */
   readonly lostAt?: number | undefined;
 }
 
-interface FrameworkRow extends FeedSums, OfObject {
+interface FrameworkRow extends FeedSums, VersionedRow {
   readonly framework: string;
   /** Absent for the job scheduler of Mezzo itself, which has no object. */
   readonly namespace?: string | undefined;
@@ -76,7 +82,7 @@ interface FrameworkRow extends FeedSums, OfObject {
   readonly roles: readonly string[];
   readonly connected: boolean;
   readonly completed: boolean;
-  /** Its offers so far by outcome, as in its status. */
+  /** Number of offers so far by outcome, as in the Framework's status. */
   readonly offers?: { readonly [outcome: string]: number } | undefined;
 }
 
@@ -91,14 +97,14 @@ interface OfferRow {
 }
 
 interface TaskRow {
-  /** `namespace/name` of its Pod. */
+  /** `namespace/name` of the task's Pod. */
   readonly task: string;
   readonly framework: string;
   readonly role: string;
   readonly job?: string | undefined;
   readonly instance: number;
   readonly generation: number;
-  /** Hash of the template it was made from, as in the status of its job. */
+  /** Hash of the template that the task was created from, as in its job's status. */
   readonly template?: string | undefined;
   readonly agent: string;
   readonly tier: string;
@@ -196,13 +202,16 @@ export const FEED_TABLES = Object.keys(FEED_COLUMNS) as readonly FeedTable[];
 
 /** One record of the feed. */
 export type FeedRecord =
-  /** All rows follow: the reader must discard what it has. */
+  /** Starts a full snapshot. The reader must discard all rows that it has. */
   | { readonly columns: typeof FEED_COLUMNS }
-  /** Rows that are new or changed, and the keys of those that are gone. An unknown value is null. */
+  /** New or changed rows, and the keys of deleted rows. Unknown values are null. */
   | {
       readonly table: FeedTable;
       readonly rows: readonly (readonly unknown[])[];
       readonly gone: readonly string[];
     }
-  /** The records so far are one consistent state. After an interruption the reader continues here, with `?since=`. */
+  /**
+   * Marks that the records so far form a consistent state. After an interruption, the reader
+   * resumes from this position with `?since=`.
+   */
   | { readonly position: string };

@@ -4,7 +4,7 @@ import { JOURNAL_KINDS, type JournalKind } from '../../ports/journal.ts';
 /** Path at which `operator journal serve` receives the calls of operators. */
 export const JOURNAL_CALL_PATH = '/journal/v1';
 
-/** An entry as it is sent. Its kind may be one that only newer operators know. */
+/** A journal entry as sent over HTTP. Its kind may be known only to newer operators. */
 export const SentEntry = z.object({
   id: z.string(),
   timestampMs: z.int(),

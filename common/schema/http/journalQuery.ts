@@ -17,7 +17,10 @@ const Position = z
     return { timestampMs: Number(text.slice(0, end)), id: text.slice(end + 1) };
   });
 
-/** Parameters of `GET /api/journal`. An unknown one is refused: a filter with a typing error would match everything. */
+/**
+ * Parameters of `GET /api/journal`. Unknown parameters are rejected, because a misspelled filter
+ * would match everything.
+ */
 export const JournalParameters = z
   .strictObject({
     kind: z.enum(JOURNAL_KINDS).optional(),

@@ -1,7 +1,9 @@
 import { z } from 'zod';
 import { MAX_REPORTED_PODS } from './reportBounds.ts';
 
-/** Path on the operator where the actuators of nodes ask which Pods borrow CPU, and request the eviction of one. */
+/**
+ * Path on the operator where a node's actuator asks which Pods borrow CPU and requests an eviction.
+ */
 export const LENDING_REPORT_PATH = '/agent/v1/lending';
 
 const Uid = z.string().regex(/^[0-9a-f][0-9a-f-]{7,63}$/);
@@ -11,7 +13,10 @@ const LendingNeed = z.discriminatedUnion('kind', [
     kind: z.literal('cpu'),
     /** The Pod that waits for CPU. */
     ownerUid: Uid.optional(),
-    /** What it requested and does not get; 0 when it only needs more than that. */
+    /**
+     * CPU that the Pod requested but does not get. It is 0 if the Pod only needs more than its
+     * request.
+     */
     wantedMillis: z.int().min(0).max(10_000_000),
   }),
   z.object({
@@ -24,13 +29,15 @@ const LendingNeed = z.discriminatedUnion('kind', [
 ]);
 
 /**
- * What a node lacks for the Pods that own its CPU, after its revocable Pods have been throttled.
+ * Reports the resources that a node still lacks for the Pods that own its CPU, after its revocable
+ * Pods have been throttled.
  *
- * Assumes: the receiver checks that the bearer token belongs to `node`, and chooses which Pod is evicted.
+ * Assumes: the receiver checks that the bearer token belongs to `node`, and chooses which Pod is
+ * evicted.
  */
 export const LendingReport = z.object({
   node: z.string().min(1).max(253),
-  /** The revocable Pods of the node are limited to little CPU now. */
+  /** True while the node's revocable Pods are throttled to a small amount of CPU. */
   isLimiting: z.boolean().optional(),
   need: LendingNeed.optional(),
 });

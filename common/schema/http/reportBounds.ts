@@ -1,2 +1,5 @@
-/** The most Pods one usage report may carry; more than any node runs. Here, as the node agent does not load zod. */
+/**
+ * Maximum number of Pods in a usage report, more than any node runs. It is in its own file because
+ * the node agent does not load zod.
+ */
 export const MAX_REPORTED_PODS = 1000;

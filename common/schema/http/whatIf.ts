@@ -3,7 +3,7 @@ import { ADHOC_JOBS, API_VERSION, SERVICE_JOBS } from '../mezzoKinds.ts';
 
 export const WHAT_IF_PATH = '/api/what-if';
 
-/** The jobs that can be asked about, by kind. */
+/** The job kinds that a what-if request supports. */
 export const IMAGINED_KINDS = { ServiceJob: SERVICE_JOBS, AdhocJob: ADHOC_JOBS } as const;
 
 const Name = z.string().min(1).max(253);

@@ -14,7 +14,7 @@ const refusal = (json: unknown): string => {
   return parsed.ok ? 'accepted' : parsed.refusal;
 };
 
-describe('parseCall reads what stout reads', () => {
+describe("parseCall accepts the same JSON as Mesos's stout parser", () => {
   test.each([
     {
       name: 'null means unset',
@@ -27,7 +27,7 @@ describe('parseCall reads what stout reads', () => {
       expected: undefined,
     },
     {
-      name: 'a numeric string is a number',
+      name: 'a numeric string is parsed as a number',
       json: {
         type: 'SUBSCRIBE',
         subscribe: { framework_info: { ...INFO, failover_timeout: '6.5e2' } },
@@ -36,7 +36,7 @@ describe('parseCall reads what stout reads', () => {
       expected: 650,
     },
     {
-      name: 'a lone object is a list of one',
+      name: 'a single object is parsed as a one-element list',
       json: { type: 'DECLINE', framework_id: ID, decline: { offer_ids: { value: 'o1' } } },
       path: ['body', 'offer_ids'],
       expected: [{ value: 'o1' }],
@@ -74,14 +74,14 @@ describe('parseCall reads what stout reads', () => {
     expect(value).toEqual(expected);
   });
 
-  test('a __proto__ field lends no fields', () => {
+  test('does not inherit fields from a __proto__ field', () => {
     expect(
       refusal(JSON.parse('{"framework_id":{"value":"f"},"__proto__":{"type":"REVIVE"}}')),
     ).toMatch(/'type'/);
   });
 });
 
-describe('parseCall refuses, naming the field', () => {
+describe('parseCall rejects an invalid call and names the field', () => {
   test.each([
     ['a list', [], /call/],
     ['a text', 'SUBSCRIBE', /call/],
@@ -142,7 +142,7 @@ describe('refuseMsOf', () => {
   });
 });
 
-test('a UUID survives base64', () => {
+test('a UUID round-trips through base64', () => {
   const uuid = '6ccd8dd2-1e64-4b2c-9c7f-0123456789ab';
   expect(uuidFromBase64(uuidToBase64(uuid))).toBe(uuid);
 });

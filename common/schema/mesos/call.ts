@@ -9,9 +9,10 @@ import { CALL_CODEC } from './schedulerCodec.ts';
 import { KillPolicy } from './task.ts';
 
 /**
- * Mesos v1 scheduler calls. `parseCall` and `parseProtoCall` validate them without regard to the framework, as Mesos does
- * first: they read a call, then check what the proto cannot express. Source: Mesos `src/master/validation.cpp`,
- * `scheduler::call::validate`.
+ * Mesos v1 scheduler calls. `parseCall` and `parseProtoCall` perform Mesos's first validation step,
+ * which is independent of the framework: they parse a call, then check the rules that the proto
+ * cannot express.
+ * Source: Mesos `src/master/validation.cpp`, `scheduler::call::validate`.
  */
 
 const Filters = z.object({ refuse_seconds: Double.optional() });
@@ -23,7 +24,7 @@ const InverseOfferList = z.object({
   inverse_offer_ids: listOf(IdValue),
   filters: Filters.optional(),
 });
-/** What SUBSCRIBE and UPDATE_FRAMEWORK have in common. */
+/** Fields shared by SUBSCRIBE and UPDATE_FRAMEWORK. */
 const Framework = z.object({
   framework_info: FrameworkInfo,
   suppressed_roles: listOf(z.string()),
@@ -122,15 +123,15 @@ export type Call = {
 export type CallOf<Type extends CallType> = Extract<Call, { readonly kind: Type }>;
 
 /**
- * Reads one call. Input: parsed JSON of bounded depth.
- * Errors: a text that names the field, for a 400.
+ * Parses one call from already parsed JSON of bounded depth.
+ * Errors: returns a message that names the field, for use in a 400 response.
  */
 export function parseCall(json: unknown): Result<Call, string> {
   const wire = CALL_CODEC.fromJson(json);
   return wire.ok ? callOf(wire.value) : wire;
 }
 
-/** Reads one call from protobuf; from there on it is the same as one from JSON. Errors: as `parseCall`. */
+/** Parses one call from protobuf, with the same validation and errors as `parseCall`. */
 export function parseProtoCall(bytes: Uint8Array): Result<Call, string> {
   const wire = CALL_CODEC.fromProto(bytes);
   return wire.ok ? callOf(wire.value) : wire;
@@ -142,7 +143,7 @@ interface Envelope {
 }
 
 function callOf(wire: WireObject): Result<Call, string> {
-  // The codec has checked the types of both.
+  // The codec has already checked the types of both fields.
   const { type, framework_id } = wire as Envelope;
   if (type === undefined || !Object.hasOwn(BODIES, type))
     return refuse("Expecting 'type' to be present and a known call type");
@@ -185,7 +186,9 @@ const uuidFault = (field: string, base64: string): string | undefined =>
     ? `'${field}' is not a UUID: expected 16 bytes in base64`
     : undefined;
 
-/** A UUID of 16 bytes in base64 as lower-case text; undefined when it is none. */
+/**
+ * Converts a base64-encoded UUID to lower-case text. Returns undefined if it is not 16 bytes long.
+ */
 export function uuidFromBase64(base64: string): string | undefined {
   const bytes = Buffer.from(base64, 'base64');
   if (bytes.length !== UUID_BYTES) return undefined;
@@ -197,11 +200,17 @@ export function uuidToBase64(uuid: string): string {
   return Buffer.from(uuid.replaceAll('-', ''), 'hex').toString('base64');
 }
 
-/** Default and longest filter of declined resources. Source: Mesos `src/master/constants.hpp`, proto default of `refuse_seconds`. */
+/**
+ * Default and maximum duration of a filter on declined resources.
+ * Source: Mesos `src/master/constants.hpp`, and the proto default of `refuse_seconds`.
+ */
 const DEFAULT_REFUSE_SECONDS = 5;
 const MAX_REFUSE_SECONDS = 31_536_000;
 
-/** How long refused resources stay refused, in ms; 0 sets no filter. Negative and absurd values mean the default. */
+/**
+ * Returns how long declined resources are filtered, in ms. 0 sets no filter. Negative values and
+ * NaN give the default, and large values are capped.
+ */
 export function refuseMsOf(
   filters: { readonly refuse_seconds?: number | undefined } | undefined,
 ): number {

@@ -3,7 +3,7 @@ import { Base64, listOf, optionalEnum } from './lenient.ts';
 
 /** Mesos `CommandInfo` and the messages in it. Source: Mesos `include/mesos/v1/mesos.proto`. */
 
-/** A secret value, sent along (`value`) or named (`reference`). */
+/** A secret, given either inline (`value`) or by name (`reference`). */
 export const Secret = z.object({
   type: optionalEnum(['REFERENCE', 'VALUE']),
   reference: z.object({ name: z.string(), key: z.string().optional() }).optional(),
@@ -23,7 +23,7 @@ const Environment = z.object({
 });
 export type EnvironmentVariable = z.infer<typeof Environment>['variables'][number];
 
-/** A file the task finds in its sandbox when it starts. */
+/** A file that is fetched into the task's sandbox before the task starts. */
 const CommandUri = z.object({
   value: z.string(),
   executable: z.boolean().optional(),

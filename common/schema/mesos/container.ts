@@ -4,7 +4,7 @@ import { Integer, listOf, optionalEnum } from './lenient.ts';
 
 /** Mesos `ContainerInfo` and the messages in it. Source: Mesos `include/mesos/v1/mesos.proto`. */
 
-/** A message of which only the presence matters. */
+/** A message whose content is ignored. Only its presence matters. */
 const Present = z.object({});
 
 const PortMapping = z.object({
@@ -57,7 +57,7 @@ const NetworkInfo = z.object({
   port_mappings: listOf(PortMapping),
 });
 
-/** Names only: `NET_ADMIN`, as the kernel has them without their `CAP_`. */
+/** Linux capability names without the `CAP_` prefix, such as `NET_ADMIN`. */
 const CapabilityInfo = z.object({ capabilities: listOf(z.string()) });
 
 const LinuxInfo = z.object({

@@ -47,7 +47,7 @@ export type MesosReason =
 
 export type MesosStatusSource = 'SOURCE_MASTER' | 'SOURCE_AGENT' | 'SOURCE_EXECUTOR';
 
-/** An empty body: there is no result, or none that is known. */
+/** Result of a check. An empty `command`, `http` or `tcp` object means that no result is known. */
 export interface WireCheckStatus {
   readonly type: 'COMMAND' | 'HTTP' | 'TCP';
   readonly command?: { readonly exit_code?: number };
@@ -71,7 +71,7 @@ export interface WireTaskStatus {
   readonly check_status?: WireCheckStatus;
   /** The resources whose limit the task exceeded. */
   readonly limitation?: { readonly resources: readonly WireResource[] };
-  /** Since when the agent has not answered, in nanoseconds since the epoch. */
+  /** When the agent became unreachable, in nanoseconds since the epoch. */
   readonly unreachable_time?: { readonly nanoseconds: number };
   readonly container_status?: {
     readonly container_id?: WireId;
@@ -93,7 +93,7 @@ export interface WireUrl {
 
 export interface WireUnavailability {
   readonly start: { readonly nanoseconds: number };
-  /** Absent: for ever. */
+  /** If absent, the agent is unavailable indefinitely. */
   readonly duration?: { readonly nanoseconds: number };
 }
 
@@ -156,7 +156,7 @@ export interface WireOperationStatus {
   readonly operation_id?: WireId;
   readonly state: MesosOperationState;
   readonly message?: string;
-  /** Only on updates that must be acknowledged. */
+  /** Set only on updates that must be acknowledged. */
   readonly uuid?: { readonly value: string };
   readonly agent_id?: WireId;
 }
@@ -188,7 +188,9 @@ export type SchedulerEvent =
     }
   | {
       readonly type: 'FAILURE';
-      /** Of an agent, or, with `executor_id`, of an executor that exited with `status`. */
+      /**
+       * Failure of an agent or, if `executor_id` is set, of an executor that exited with `status`.
+       */
       readonly failure: {
         readonly agent_id: WireId;
         readonly executor_id?: WireId;
@@ -206,10 +208,15 @@ export type SchedulerEvent =
   | { readonly type: 'ERROR'; readonly error: { readonly message: string } }
   | { readonly type: 'HEARTBEAT' };
 
-/** An IPv4 address as Mesos's `MasterInfo.ip`; 0 for anything else. */
+/**
+ * Converts an IPv4 address to the format of Mesos's `MasterInfo.ip`. Returns 0 for any other input.
+ */
 export function ipToMesosInt(address: string): number {
   const octets = address.split('.').map(Number);
-  if (octets.length !== 4 || octets.some((one) => !Number.isInteger(one) || one < 0 || one > 255))
+  if (
+    octets.length !== 4 ||
+    octets.some((octet) => !Number.isInteger(octet) || octet < 0 || octet > 255)
+  )
     return 0;
   return octets.reduceRight((value, octet) => value * 256 + octet, 0);
 }

@@ -15,7 +15,10 @@ import { type ExecutorInfo, TaskInfo } from './task.ts';
 const codec = createCodecs(MESOS_TABLES, EXECUTOR_TABLES);
 export const EXECUTOR_EVENT_CODEC = codec('executor.Event');
 
-/** Longest status of one update, as JSON: it is kept in the API server until its framework has acknowledged it. */
+/**
+ * Maximum JSON size of the status in an update. The status is stored in the API server until the
+ * framework acknowledges it.
+ */
 export const MAX_STATUS_BYTES = 32_768;
 
 /** All other fields of a status are passed on unchanged. */
@@ -41,7 +44,7 @@ const Call = z.object({
   message: z.object({ data: Base64 }).optional(),
 });
 
-/** A status as its executor wrote it, with its uuid. */
+/** A task status as sent by the executor, including its uuid. */
 export interface ExecutorStatus {
   readonly task_id: WireId;
   readonly state: MesosTaskState;
@@ -53,26 +56,29 @@ export interface ExecutorStatus {
   readonly [field: string]: unknown;
 }
 
-interface From {
+interface CallSender {
   readonly framework: string;
   readonly executor: string;
 }
 
 export type ExecutorCall =
-  | (From & {
+  | (CallSender & {
       readonly kind: 'SUBSCRIBE';
-      /** Ids of tasks it was sent and for which no update of it has been acknowledged. */
+      /** Ids of tasks that were sent to the executor and have no acknowledged update yet. */
       readonly unacknowledgedTasks: readonly string[];
       readonly unacknowledgedUpdates: readonly ExecutorStatus[];
     })
-  | (From & { readonly kind: 'UPDATE'; readonly status: ExecutorStatus })
-  | (From & { readonly kind: 'MESSAGE' /** Base64. */; readonly data: string })
-  | (From & { readonly kind: 'HEARTBEAT' | 'UNKNOWN' });
+  | (CallSender & { readonly kind: 'UPDATE'; readonly status: ExecutorStatus })
+  | (CallSender & { readonly kind: 'MESSAGE' /** Base64. */; readonly data: string })
+  | (CallSender & { readonly kind: 'HEARTBEAT' | 'UNKNOWN' });
 
 /** Reads a call in JSON or protobuf into its JSON form, which `parseExecutorCall` validates. */
 export const EXECUTOR_CALL_CODEC = codec('executor.Call');
 
-/** Reads one call of an executor. Errors: a text that names the field, for a 400. */
+/**
+ * Parses one executor call.
+ * Errors: returns a message that names the field, for use in a 400 response.
+ */
 export function parseExecutorCall(json: unknown): Result<ExecutorCall, string> {
   const wire = EXECUTOR_CALL_CODEC.fromJson(json);
   return wire.ok ? callOf(wire.value) : wire;
@@ -93,8 +99,8 @@ function callOf(wire: WireObject): Result<ExecutorCall, string> {
     case 'SUBSCRIBE': {
       if (subscribe === undefined) return refuse("Expecting 'subscribe' to be present");
       const updates: ExecutorStatus[] = [];
-      for (const one of subscribe.unacknowledged_updates) {
-        const status = statusOf(one.status, from.executor);
+      for (const unacknowledgedUpdate of subscribe.unacknowledged_updates) {
+        const status = statusOf(unacknowledgedUpdate.status, from.executor);
         if (!status.ok) return refuse(`subscribe.unacknowledged_updates: ${status.refusal}`);
         updates.push(status.value);
       }

@@ -24,26 +24,26 @@ describe('roles of a framework', () => {
     ['a bad role', info({ role: 'a//b' }), /empty component/],
     ['an id with a slash', info({ id: { value: 'a/b' } }), /'FrameworkInfo.id'/],
     ['an infinite failover_timeout', info({ failover_timeout: 'Infinity' }), /failover_timeout/],
-  ])('refuses %s', (_name, framework, message) => {
+  ])('rejects %s', (_name, framework, message) => {
     expect(frameworkInfoFault(framework)).toMatch(message);
   });
 });
 
 test.each(['', '/a', 'a/', 'a//b', 'a/./b', '..', 'a/*', '-a', 'a b', 'a\u007f', 'a\u0000'])(
-  'role %j is refused',
+  'role %j is rejected',
   (role) => {
     expect(roleFault(role)).toBeDefined();
   },
 );
 
-test.each(['', '.', '..', 'a/b', 'a\\b', 'a\nb', 'x'.repeat(256)])('id %j is refused', (id) => {
+test.each(['', '.', '..', 'a/b', 'a\\b', 'a\nb', 'x'.repeat(256)])('id %j is rejected', (id) => {
   expect(idFault(id)).toBeDefined();
 });
 test.each(['A_b.c-1', 'x'.repeat(255), 'ünï'])('id %j is accepted', (id) => {
   expect(idFault(id)).toBeUndefined();
 });
 
-test('MasterInfo.ip has its first octet lowest', () => {
+test('MasterInfo.ip stores the first octet in the lowest byte', () => {
   expect(ipToMesosInt('127.0.0.1')).toBe(16_777_343);
   expect(ipToMesosInt('::1')).toBe(0);
 });

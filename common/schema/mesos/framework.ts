@@ -40,11 +40,17 @@ export type FrameworkInfo = z.infer<typeof FrameworkInfo>;
 export const DEFAULT_ROLE: RolePath = rolePath('*');
 
 const MAX_NAME_LENGTH = 255;
-/** A longer failover time-out than a century is a mistake; Mesos refuses what its `Duration` cannot hold (292 years). */
+/**
+ * Maximum failover timeout. Mesos rejects values that its `Duration` type cannot hold (292 years).
+ */
 const MAX_FAILOVER_SECONDS = 9_223_372_036;
 
 export function capabilitiesOf(info: FrameworkInfo): ReadonlySet<MesosCapability> {
-  return new Set(info.capabilities.flatMap((one) => (one.type === undefined ? [] : [one.type])));
+  return new Set(
+    info.capabilities.flatMap((capability) =>
+      capability.type === undefined ? [] : [capability.type],
+    ),
+  );
 }
 
 /** The roles a framework subscribes to: `roles` with MULTI_ROLE, else `role`, by default `*`. */
@@ -54,7 +60,8 @@ export function rolesOf(info: FrameworkInfo): readonly RolePath[] {
 }
 
 /**
- * Why the framework may not subscribe, naming the field; undefined when nothing is wrong.
+ * Returns the reason why the framework may not subscribe, naming the field, or undefined if it is
+ * valid.
  * Source: Mesos `src/master/validation.cpp`, `framework::validate`.
  */
 export function frameworkInfoFault(info: FrameworkInfo): string | undefined {
@@ -82,10 +89,16 @@ export function frameworkInfoFault(info: FrameworkInfo): string | undefined {
   return undefined;
 }
 
-/** Longest id of Mesos, in characters. Source: Mesos `src/common/validation.cpp`, `validateID`. */
+/**
+ * Maximum length of a Mesos id, in characters.
+ * Source: Mesos `src/common/validation.cpp`, `validateID`.
+ */
 export const MAX_ID_LENGTH = 255;
 
-/** Why a text is no Mesos id (framework, task, executor); undefined when it is one. */
+/**
+ * Returns the reason why a string is not a valid Mesos id (framework, task or executor), or
+ * undefined if it is valid.
+ */
 export function idFault(id: string): string | undefined {
   if (id === '') return 'it must not be empty';
   if (id.length > MAX_ID_LENGTH) return `it must not have more than ${MAX_ID_LENGTH} characters`;
@@ -98,7 +111,10 @@ export function idFault(id: string): string | undefined {
   return undefined;
 }
 
-/** Why a text is no role; undefined when it is one. Source: Mesos `src/common/roles.cpp`. */
+/**
+ * Returns the reason why a string is not a valid role, or undefined if it is valid.
+ * Source: Mesos `src/common/roles.cpp`.
+ */
 export function roleFault(role: string): string | undefined {
   if (role === DEFAULT_ROLE) return undefined;
   if (role === '') return 'it must not be empty';
@@ -116,7 +132,9 @@ export function roleFault(role: string): string | undefined {
   return undefined;
 }
 
-/** Input quoted in a message: control characters shown, length bounded. */
+/**
+ * Makes input safe to quote in a message: truncates it and replaces control characters with `?`.
+ */
 export function printable(text: string): string {
   // oxlint-disable-next-line no-control-regex
   return text.slice(0, 128).replaceAll(/[\u0000-\u001f\u007f]/gu, '?');

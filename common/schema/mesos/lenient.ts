@@ -5,14 +5,14 @@ import { z } from 'zod';
  * rules for converting types; 64-bit integers may still be text here.
  */
 
-/** Removes all nulls from objects and lists. The caller has bounded the depth. */
+/** Removes all nulls from objects and lists. The caller must have limited the nesting depth. */
 export function withoutNulls(value: unknown): unknown {
-  if (Array.isArray(value)) return value.filter((one) => one !== null).map(withoutNulls);
+  if (Array.isArray(value)) return value.filter((item) => item !== null).map(withoutNulls);
   if (value === null || typeof value !== 'object') return value;
   const kept: { [key: string]: unknown } = {};
-  for (const [key, one] of Object.entries(value)) {
+  for (const [key, fieldValue] of Object.entries(value)) {
     // An own `__proto__` would change the prototype of the copy; Mesos has no such field.
-    if (one !== null && key !== '__proto__') kept[key] = withoutNulls(one);
+    if (fieldValue !== null && key !== '__proto__') kept[key] = withoutNulls(fieldValue);
   }
   return kept;
 }
@@ -38,10 +38,16 @@ export const Double = z.preprocess(
   z.custom<number>(isNumber, { error: 'expected a number' }),
 );
 
-/** A proto integer: a whole number or the text of one, within what a double holds exactly. */
+/**
+ * A proto integer: a whole number or its decimal string, within the range that a double represents
+ * exactly.
+ */
 export const Integer = z.preprocess(numberOf, z.int());
 
-/** A proto `repeated` field: absent is empty, a lone value is a list of one. */
+/**
+ * A proto `repeated` field. An absent field becomes an empty list, and a single value becomes a
+ * one-element list.
+ */
 export function listOf<Item extends z.ZodType>(item: Item) {
   return z.preprocess((value) => {
     if (value === undefined) return [];
@@ -61,7 +67,7 @@ export const IdValue = z.object({ value: z.string() });
 /** A proto `bytes` field in JSON: base64, standard alphabet. */
 export const Base64 = z.string().regex(/^[A-Za-z0-9+/]*={0,2}$/, { error: 'expected base64' });
 
-/** The first fault of a refused value as `path: what was wrong`. */
+/** Formats the first issue of a zod error as `path: message`. */
 export function faultOf(error: z.ZodError, root = ''): string {
   const issue = error.issues[0];
   if (issue === undefined) return `${root}: malformed`;

@@ -12,7 +12,7 @@ import { MesosResource } from './resource.ts';
  * Source: Mesos `src/master/validation.cpp`, `master::call::validate`.
  */
 
-/** A list; the codec leaves out an empty one. */
+/** A list that defaults to empty, because the codec omits empty lists. */
 const many = <Item extends z.ZodType>(item: Item) => z.array(item).default([]);
 /** 64-bit numbers that a double cannot hold exactly arrive as text. */
 const Long = z.union([z.number(), z.string()]).transform(Number);
@@ -58,14 +58,14 @@ const ScalarMap = z.record(z.string(), z.object({ value: z.number() })).default(
 const QuotaConfig = z.object({ role: z.string(), guarantees: ScalarMap, limits: ScalarMap });
 export type QuotaConfig = z.infer<typeof QuotaConfig>;
 
-const OfAgent = z.object({ agent_id: IdValue });
-/** Volumes of a resource provider need none. */
-const MaybeOfAgent = z.object({ agent_id: IdValue.optional() });
-const Volumes = OfAgent.extend({ volumes: many(MesosResource) });
+const AgentBody = z.object({ agent_id: IdValue });
+/** The agent id is optional, because volumes of a resource provider do not need it. */
+const OptionalAgentBody = z.object({ agent_id: IdValue.optional() });
+const Volumes = AgentBody.extend({ volumes: many(MesosResource) });
 const Machines = z.object({ machines: many(Machine) });
 const AnyBody = z.object({});
 
-/** Body of each call: the field that carries it, and its schema; none for calls without one. */
+/** The field name and schema of each call's body, or undefined for calls that have no body. */
 const BODIES = {
   UNKNOWN: undefined,
   GET_HEALTH: undefined,
@@ -92,21 +92,21 @@ const BODIES = {
   SUBSCRIBE: undefined,
   RESERVE_RESOURCES: {
     field: 'reserve_resources',
-    schema: OfAgent.extend({ source: many(OperatorResource), resources: many(OperatorResource) }),
+    schema: AgentBody.extend({ source: many(OperatorResource), resources: many(OperatorResource) }),
   },
   UNRESERVE_RESOURCES: {
     field: 'unreserve_resources',
-    schema: OfAgent.extend({ resources: many(OperatorResource) }),
+    schema: AgentBody.extend({ resources: many(OperatorResource) }),
   },
   CREATE_VOLUMES: { field: 'create_volumes', schema: Volumes },
   DESTROY_VOLUMES: { field: 'destroy_volumes', schema: Volumes },
   GROW_VOLUME: {
     field: 'grow_volume',
-    schema: MaybeOfAgent.extend({ volume: MesosResource, addition: MesosResource }),
+    schema: OptionalAgentBody.extend({ volume: MesosResource, addition: MesosResource }),
   },
   SHRINK_VOLUME: {
     field: 'shrink_volume',
-    schema: MaybeOfAgent.extend({
+    schema: OptionalAgentBody.extend({
       volume: MesosResource,
       subtract: z.object({ value: z.number() }),
     }),
@@ -121,13 +121,13 @@ const BODIES = {
   STOP_MAINTENANCE: { field: 'stop_maintenance', schema: Machines },
   DRAIN_AGENT: {
     field: 'drain_agent',
-    schema: OfAgent.extend({
+    schema: AgentBody.extend({
       max_grace_period: z.object({ seconds: Long.optional() }).optional(),
       mark_gone: z.boolean().optional(),
     }),
   },
-  DEACTIVATE_AGENT: { field: 'deactivate_agent', schema: OfAgent },
-  REACTIVATE_AGENT: { field: 'reactivate_agent', schema: OfAgent },
+  DEACTIVATE_AGENT: { field: 'deactivate_agent', schema: AgentBody },
+  REACTIVATE_AGENT: { field: 'reactivate_agent', schema: AgentBody },
   GET_QUOTA: undefined,
   UPDATE_QUOTA: {
     field: 'update_quota',
@@ -145,7 +145,7 @@ const BODIES = {
   },
   REMOVE_QUOTA: { field: 'remove_quota', schema: z.object({ role: z.string() }) },
   TEARDOWN: { field: 'teardown', schema: z.object({ framework_id: IdValue }) },
-  MARK_AGENT_GONE: { field: 'mark_agent_gone', schema: OfAgent },
+  MARK_AGENT_GONE: { field: 'mark_agent_gone', schema: AgentBody },
 } as const satisfies Record<
   keyof (typeof MASTER_TABLES)['enums']['master.Call.Type'],
   { readonly field: string; readonly schema: z.ZodType } | undefined
@@ -167,13 +167,16 @@ export type OperatorCallOf<Type extends OperatorCallType> = Extract<
   { readonly kind: Type }
 >;
 
-/** Reads one call from parsed JSON of bounded depth. Errors: a text that names the field, for a 400. */
+/**
+ * Parses one call from already parsed JSON of bounded depth.
+ * Errors: returns a message that names the field, for use in a 400 response.
+ */
 export function parseOperatorCall(json: unknown): Result<OperatorCall, string> {
   const wire = OPERATOR_CALL_CODEC.fromJson(json);
   return wire.ok ? callOf(wire.value) : wire;
 }
 
-/** Reads one call from protobuf. Errors: as `parseOperatorCall`. */
+/** Parses one call from protobuf, with the same errors as `parseOperatorCall`. */
 export function parseOperatorProtoCall(bytes: Uint8Array): Result<OperatorCall, string> {
   const wire = OPERATOR_CALL_CODEC.fromProto(bytes);
   return wire.ok ? callOf(wire.value) : wire;

@@ -16,11 +16,11 @@ const MB = 1_048_576;
 describe('amountsFromMesos', () => {
   test.each([
     ['three decimals of cpus', [scalar('cpus', 0.1001)], { cpus: 100 }],
-    ['mem in MB is bytes', [scalar('mem', 32)], { mem: 32 * MB }],
+    ['mem is converted from MB to bytes', [scalar('mem', 32)], { mem: 32 * MB }],
     ['entries of one name add up', [scalar('cpus', 0.1), scalar('cpus', '0.2')], { cpus: 300 }],
-    ['a zero amount is no error and no entry', [scalar('disk', 0)], {}],
+    ['a zero amount is accepted and omitted', [scalar('disk', 0)], {}],
     [
-      'an empty range is no error',
+      'an empty range is accepted',
       [MesosResource.parse({ name: 'ports', type: 'RANGES', ranges: { range: [] } })],
       {},
     ],
@@ -31,7 +31,7 @@ describe('amountsFromMesos', () => {
     });
   });
 
-  test('revocable entries are kept apart', () => {
+  test('returns revocable entries separately', () => {
     expect(amountsFromMesos([scalar('cpus', 1, { revocable: {} }), scalar('mem', 1)])).toEqual({
       ok: true,
       value: { resources: { mem: MB }, revocable: { cpus: 1000 } },
@@ -59,13 +59,13 @@ describe('amountsFromMesos', () => {
       /revocable/,
     ],
     ['a name that is none', [scalar('__proto__', 1)], /__proto__/],
-  ])('refuses %s, naming the resource', (_name, list, message) => {
+  ])('rejects %s, naming the resource', (_name, list, message) => {
     const read = amountsFromMesos(list);
     expect(read.ok ? 'accepted' : read.refusal).toMatch(message);
   });
 });
 
-test('a framework that takes all of an offer never asks for more than was offered', () => {
+test('converting an amount to a Mesos scalar and back never increases it, so a framework can accept a whole offer', () => {
   fc.assert(
     fc.property(
       fc.constantFrom('cpus', 'mem', 'disk', 'gpus'),
@@ -100,7 +100,7 @@ describe('resourcesToMesos', () => {
   };
   const level = offered.reserved[0]?.levels[0];
 
-  test('without capabilities: role fields, no allocation_info', () => {
+  test('writes role fields and no allocation_info for a framework without capabilities', () => {
     expect(resourcesToMesos(offered, { allocationInfo: false, reservations: false })).toEqual([
       { name: 'cpus', type: 'SCALAR', scalar: { value: 1 }, role: '*' },
       { name: 'mem', type: 'SCALAR', scalar: { value: 64 }, role: '*' },
@@ -115,7 +115,7 @@ describe('resourcesToMesos', () => {
     ]);
   });
 
-  test('with MULTI_ROLE and RESERVATION_REFINEMENT: allocation_info and reservations', () => {
+  test('writes allocation_info and reservations for a framework with MULTI_ROLE and RESERVATION_REFINEMENT', () => {
     expect(resourcesToMesos(offered, { allocationInfo: true, reservations: true })).toEqual([
       { name: 'cpus', type: 'SCALAR', scalar: { value: 1 }, allocation_info: { role: 'eng' } },
       { name: 'mem', type: 'SCALAR', scalar: { value: 64 }, allocation_info: { role: 'eng' } },
@@ -136,7 +136,7 @@ describe('resourcesToMesos', () => {
     ]);
   });
 
-  test('refined reservations are for those who know them; static ones are their role alone', () => {
+  test('sends refined reservations only to frameworks that support them, and others get a static reservation as just its role', () => {
     const parts = {
       resources: resources({ cpus: 1000 }),
       revocable: resources({}),
@@ -156,6 +156,9 @@ describe('resourcesToMesos', () => {
       { name: 'cpus', type: 'SCALAR', scalar: { value: 0.4 }, role: 'eng' },
     ]);
     const [, refined] = resourcesToMesos(parts, { allocationInfo: false, reservations: true });
-    expect(refined?.reservations?.map((one) => one.role)).toEqual(['eng', 'eng/web']);
+    expect(refined?.reservations?.map((reservation) => reservation.role)).toEqual([
+      'eng',
+      'eng/web',
+    ]);
   });
 });

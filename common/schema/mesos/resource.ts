@@ -72,7 +72,7 @@ export interface WireReservation {
   };
 }
 
-/** One resource of an offer as it is written. */
+/** One resource of an offer in its wire format. */
 export interface WireResource {
   readonly name: string;
   readonly type: 'SCALAR';
@@ -90,7 +90,7 @@ export interface WireResource {
   readonly shared?: Record<string, never>;
 }
 
-/** The form in which a framework reads resources; follows from its capabilities. */
+/** The resource format that a framework understands, as determined by its capabilities. */
 export interface ResourceForm {
   /** MULTI_ROLE: each resource names the role it is allocated to. */
   readonly allocationInfo: boolean;
@@ -103,8 +103,9 @@ const BYTES_PER_MB = 1_048_576;
 const COUNTED_IN_MB: ReadonlySet<string> = new Set(['mem', 'disk']);
 
 /**
- * A Mesos scalar in the integer unit of `name` (see `model/resources.ts`), rounded to three decimals as Mesos does.
- * Undefined when negative, not finite or beyond exact integers.
+ * Converts a Mesos scalar to the integer unit of `name` (see `model/resources.ts`), rounding to
+ * three decimals as Mesos does. Returns undefined if the result is negative, not finite, or not a
+ * safe integer.
  */
 export function amountFromScalar(name: string, value: number): number | undefined {
   const thousandths = Math.round(value * 1000);
@@ -114,7 +115,7 @@ export function amountFromScalar(name: string, value: number): number | undefine
   return Number.isSafeInteger(amount) && amount >= 0 ? amount : undefined;
 }
 
-/** The largest scalar of three decimals that reads back as no more than `amount`. */
+/** Returns the largest scalar with three decimals that converts back to no more than `amount`. */
 export function scalarFromAmount(name: string, amount: number): number {
   if (!COUNTED_IN_MB.has(name)) return amount / 1000;
   const whole = Math.floor(amount / BYTES_PER_MB);
@@ -127,16 +128,17 @@ export interface TaskAmounts {
 }
 
 /**
- * The amounts a task asks for. Several entries of one name add up; zero entries are no error.
- * Errors: a text that names the resource and says what is wrong with it.
+ * Returns the amounts that a task requests. Entries with the same name are summed, and zero amounts
+ * are allowed.
+ * Errors: returns a message that names the resource and the problem.
  */
 export function amountsFromMesos(list: readonly MesosResource[]): Result<TaskAmounts, string> {
   let plain = NO_RESOURCES;
   let revocable = NO_RESOURCES;
-  for (const one of list) {
-    const read = readScalar(one);
+  for (const resource of list) {
+    const read = readScalar(resource);
     if (!read.ok) return read;
-    if (one.revocable === undefined) plain = add(plain, read.value);
+    if (resource.revocable === undefined) plain = add(plain, read.value);
     else revocable = add(revocable, read.value);
   }
   for (const name in revocable) {
@@ -146,20 +148,21 @@ export function amountsFromMesos(list: readonly MesosResource[]): Result<TaskAmo
   return ok({ resources: plain, revocable });
 }
 
-function readScalar(one: MesosResource): Result<Resources, string> {
-  if (one.type === 'RANGES' && (one.ranges?.range.length ?? 0) === 0) return ok(NO_RESOURCES);
-  if (one.type !== 'SCALAR' || one.scalar === undefined) {
+function readScalar(resource: MesosResource): Result<Resources, string> {
+  if (resource.type === 'RANGES' && (resource.ranges?.range.length ?? 0) === 0)
+    return ok(NO_RESOURCES);
+  if (resource.type !== 'SCALAR' || resource.scalar === undefined) {
     return refuse(
-      `resources: '${one.name}' must be of type SCALAR with a scalar value; ranges and sets are not offered`,
+      `resources: '${resource.name}' must be of type SCALAR with a scalar value; ranges and sets are not offered`,
     );
   }
-  const amount = amountFromScalar(one.name, one.scalar.value);
-  if (amount === undefined || !RESOURCE_NAME.test(one.name)) {
+  const amount = amountFromScalar(resource.name, resource.scalar.value);
+  if (amount === undefined || !RESOURCE_NAME.test(resource.name)) {
     return refuse(
-      `resources: '${one.name}' has the amount ${one.scalar.value}; expected a number of at least 0`,
+      `resources: '${resource.name}' has the amount ${resource.scalar.value}; expected a number of at least 0`,
     );
   }
-  return ok(resources({ [one.name]: amount }));
+  return ok(resources({ [resource.name]: amount }));
 }
 
 const RESOURCE_NAME = /^[A-Za-z0-9]([A-Za-z0-9./_-]{0,61}[A-Za-z0-9])?$/;
@@ -179,7 +182,7 @@ export interface WireVolume {
   readonly id: string;
   readonly principal?: string | undefined;
   readonly containerPath: string;
-  /** Shared volumes are not counted in the sums beside this. */
+  /** True for a shared volume, whose size is not included in the offer's resource totals. */
   readonly shared: boolean;
 }
 

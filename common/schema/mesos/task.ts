@@ -6,7 +6,8 @@ import { Base64, Double, IdValue, Integer, listOf, optionalEnum } from './lenien
 import { MesosResource } from './resource.ts';
 
 /**
- * Mesos `TaskInfo`. Whatever is not named here is dropped by the parser and can therefore never reach a Pod.
+ * Mesos `TaskInfo`. The parser drops any field that is not listed here, so it can never reach a
+ * Pod.
  * Source: Mesos `include/mesos/v1/mesos.proto`.
  */
 
@@ -21,7 +22,7 @@ export const MesosLabels = z.object({
 
 const VISIBILITIES = ['FRAMEWORK', 'CLUSTER', 'EXTERNAL'] as const;
 
-/** Shown with the task; nothing else uses it. */
+/** Discovery info is only displayed with the task and has no other effect. */
 const DiscoveryInfo = z.object({
   visibility: optionalEnum(VISIBILITIES),
   name: z.string().optional(),

@@ -11,8 +11,8 @@ interface Sources {
 }
 
 /**
- * Reads the state of the leader, once every ten seconds for all pages. Undefined if the operator does not answer soon, or is
- * too old to know it.
+ * Reads the leader's health at most once every ten seconds, shared by all pages. Returns undefined
+ * if the operator is slow to respond or too old to have the endpoint.
  */
 export function healthReader({ operator, clock }: Sources): ReadHealth {
   const reads = new SharedReads<OperatorHealth | undefined>(clock, 1);

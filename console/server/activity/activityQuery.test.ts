@@ -16,13 +16,13 @@ test.each([
   ['limit=7', [0, 1, 2, 3, 4], '7'],
   ['limit=7&only=trouble', [0, 2], '1000'],
   ['limit=7&only=people', [3, 4], '1000'],
-])('%s takes %j of them', (given, taken, limit) => {
+])('the query %s selects the entries %j', (given, taken, limit) => {
   const { isWanted, query, enough } = splitQuery(new URLSearchParams(given));
-  expect(ENTRIES.flatMap((one, index) => (isWanted(one) ? [index] : []))).toEqual(taken);
+  expect(ENTRIES.flatMap((item, index) => (isWanted(item) ? [index] : []))).toEqual(taken);
   // The journal refuses parameters that it does not know.
   expect([query.toString(), enough]).toEqual([`limit=${limit}`, 7]);
 });
 
-test('an unknown field is refused, with the fields there are', () => {
+test('rejects an unknown `only` value and lists the valid ones', () => {
   expect(() => splitQuery(new URLSearchParams('only=constructor'))).toThrow(/trouble, people/);
 });

@@ -13,7 +13,7 @@ const ONLY: { readonly [only: string]: Test } = {
   people: ({ status, details }) => WRITTEN.has(status) && details['object'] !== undefined,
 };
 const ALL: Test = () => true;
-/** The largest page of the journal, since few of its entries may match. */
+/** Maximum journal page size, used because few entries may match. */
 const PAGE = '1000';
 
 export interface ActivityQuery {

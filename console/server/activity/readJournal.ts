@@ -4,21 +4,25 @@ import { OperatorAway, type OperatorClient, OperatorRefusal } from '../feed/oper
 
 export interface JournalRequest {
   readonly operator: Pick<OperatorClient, 'text'>;
-  /** Whether an entry matches, and the person may see it. */
+  /** Whether an entry matches the filter and is visible to the user. */
   readonly takes: (entry: ActivityEntry) => boolean | Promise<boolean>;
   /** Parameters of the operator's `GET /api/journal`. */
   readonly query: URLSearchParams;
-  /** Reading stops after this many entries; absent: after a page. */
+  /** Reading stops after this many entries. Defaults to the page size. */
   readonly enough?: number;
 }
 
 const PATH = '/api/journal';
-/** Bounds the wait of people who may see few entries: they get less than a page. */
+/**
+ * Maximum number of pages to read. Limits the wait for users who can see few entries; they get a
+ * short page.
+ */
 const MAX_PAGES = 5;
 
 /**
- * The entries that a person may see. The operator does not accept the person's token, which is for the API server. So the
- * console reads the journal with its own account, and filters the entries here. Throws `OperatorRefusal`; 404: no journal.
+ * Returns the journal entries that a user may see. The operator does not accept the user's token,
+ * which is for the API server, so the console reads the journal with its own account and filters it
+ * here. Throws `OperatorRefusal`; 404 means there is no journal.
  */
 export async function readJournal({
   operator,
@@ -40,7 +44,10 @@ export async function readJournal({
   }
 }
 
-/** The same; null if the operator has no journal or does not answer, or permissions cannot be checked. */
+/**
+ * Like `readJournal`, but returns null if the operator has no journal or does not respond, or if
+ * permissions cannot be checked.
+ */
 export async function readJournalIfThere(asked: JournalRequest): Promise<Activity | null> {
   return await readJournal(asked).catch((error: unknown) => {
     if (error instanceof OperatorRefusal || error instanceof OperatorAway) return null;

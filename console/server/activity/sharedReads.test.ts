@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { SharedReads } from './sharedReads.ts';
 
-test('those who ask for the same share one read, for ten seconds', async () => {
+test('callers with the same key share one read, which is cached for ten seconds', async () => {
   const clock = new FakeClock();
   const reads = new SharedReads<number>(clock, 8);
   let count = 0;
@@ -14,7 +14,7 @@ test('those who ask for the same share one read, for ten seconds', async () => {
   expect(await reads.read('a', ask)).toBe(2);
 });
 
-test('nobody waits long for a journal that hangs, and its answer is there once it comes', async () => {
+test('readSoon gives up on a slow journal after a second, and a later call gets the result', async () => {
   const clock = new FakeClock();
   const reads = new SharedReads<string>(clock, 8);
   const hanging = Promise.withResolvers<string>();

@@ -1,14 +1,17 @@
 import { type Clock, sleep } from '../../../common/ports/clock.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 
-/** Pages read every few seconds; their data from the journal may be this old. */
-const KEPT_MS = 10_000;
+/**
+ * How long a result is cached. Pages poll every few seconds, so their journal data may be this
+ * stale.
+ */
+const CACHE_TTL_MS = 10_000;
 /** How long a page waits for the journal. */
-const PATIENCE_MS = 1_000;
-/** Longer than any read, as these have deadlines of their own. */
+const MAX_WAIT_MS = 1_000;
+/** Expiry of a read in progress. Longer than any read, because reads have their own deadlines. */
 const MAX_MS = 120_000;
 
-/** Shares reads of the journal among callers that ask for the same at about the same time. */
+/** Shares one journal read among callers that use the same key at about the same time. */
 export class SharedReads<Value> {
   readonly #clock: Clock;
   readonly #reads: ExpiringCache<Promise<Value>>;
@@ -18,7 +21,7 @@ export class SharedReads<Value> {
     this.#reads = new ExpiringCache<Promise<Value>>(clock, maxReads);
   }
 
-  /** Waits until the read has ended. Throws as `ask`. */
+  /** Waits for the read to finish. Throws any error from `ask`. */
   async read(key: string, ask: () => Promise<Value>): Promise<Value> {
     const known = this.#reads.get(key);
     if (known !== undefined) return await known;
@@ -27,16 +30,16 @@ export class SharedReads<Value> {
     try {
       return await reading;
     } finally {
-      this.#reads.set(key, reading, KEPT_MS);
+      this.#reads.set(key, reading, CACHE_TTL_MS);
     }
   }
 
   /**
-   * Waits only for a short time: the rest of the page does not need the journal. Undefined then; a later call gets the
-   * result.
+   * Waits only briefly, because the rest of the page does not need the journal. Returns undefined
+   * on timeout; a later call gets the result.
    */
   async readSoon(key: string, ask: () => Promise<Value>): Promise<Value | undefined> {
-    const patience = sleep(this.#clock, PATIENCE_MS).then(() => undefined);
+    const patience = sleep(this.#clock, MAX_WAIT_MS).then(() => undefined);
     return await Promise.race([this.read(key, ask), patience]);
   }
 }

@@ -2,7 +2,7 @@ import type { About } from '../../wire.ts';
 import { sendJson } from '../http/reply.ts';
 import type { ApiContext, Handler } from './context.ts';
 
-/** The versions, and the state of the leader. */
+/** Serves the versions and the leader's health. */
 export const aboutHandler =
   ({ version, health }: ApiContext): Handler =>
   async ({ request, response }) => {

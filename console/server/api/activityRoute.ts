@@ -6,7 +6,7 @@ import { OperatorRefusal } from '../feed/operatorClient.ts';
 import { Refused, sendJson } from '../http/reply.ts';
 import type { ApiContext, Handler } from './context.ts';
 
-/** Entries of the journal that the person may see. */
+/** Serves the journal entries that the user may see. */
 export const activityHandler =
   ({ operator, visibilities }: ApiContext): Handler =>
   async ({ session, query, request, response }) => {

@@ -11,7 +11,7 @@ import type { ApiContext, Handler } from './context.ts';
 
 export const COOKIE = '__Host-mezzo';
 const LOG_IN = 'you are not logged in, or your session has ended; log in again';
-/** Wrong tokens per second from one address: each needs a call to the API server. */
+/** Invalid tokens allowed per second from one address. Each one costs a call to the API server. */
 const FAILURES_PER_SECOND = 2;
 
 /** Wraps handlers so that they need a login. */
@@ -22,7 +22,7 @@ export function asPerson(context: ApiContext): (handler: Handler) => RequestHand
     if (token === undefined) return context.sessions.find(cookieOf(request) ?? '');
     const { sessions } = context;
     if (!sessions.isNew(token)) return await sessions.ofToken(token);
-    // Behind a proxy all people share one address, so the limit applies to unknown tokens only.
+    // Behind a proxy all users share one address, so the limit applies only to unknown tokens.
     const address = request.socket.remoteAddress ?? '';
     if (!failures.hasRoom(address))
       throw new Refused(429, 'too many wrong tokens from your address; wait some seconds');
@@ -59,7 +59,7 @@ export function answering(
   };
 }
 
-/** Sends the error message; for a bug only a hint to the log. */
+/** Sends the error message. For an internal error, it only refers the user to the log. */
 export function answerFault(
   log: Logger,
   error: unknown,
@@ -67,7 +67,7 @@ export function answerFault(
   response: Response,
 ): void {
   const status = statusOf(error);
-  if (status === 500) log.error('request failed by a bug', { method, path, error });
+  if (status === 500) log.error('request failed with an internal error', { method, path, error });
   const isKnown = status !== 500 && error instanceof Error;
   sendRefusal(
     response,

@@ -23,24 +23,24 @@ export interface ApiContext {
   readonly visibilities: VisibilityCache;
   readonly live: LivePages;
   readonly history: HistoryBook;
-  /** Absent: charts have only what the console measured itself. */
+  /** If absent, charts show only the console's own measurements. */
   readonly prometheus?: Prometheus | undefined;
-  /** The state of the operator that leads. */
+  /** Reads the leader's health. */
   readonly health: ReadHealth;
-  /** Absent: a token is needed. */
+  /** One-time login code. If absent, users must log in with a token. */
   readonly loginCode?: LoginCode | undefined;
-  /** Shown on the pages. */
+  /** Cluster name shown in the UI. */
   readonly clusterName: string;
   readonly version?: string | undefined;
   /** False: the console is read-only. */
   readonly allowsActions: boolean;
 }
 
-/** A request of a person who is logged in. */
-export interface Asked {
+/** A request from a logged-in user. */
+export interface UserRequest {
   readonly session: Session;
   readonly query: URLSearchParams;
   readonly request: Request;
   readonly response: Response;
 }
-export type Handler = (asked: Asked) => Promise<void> | void;
+export type Handler = (asked: UserRequest) => Promise<void> | void;

@@ -12,7 +12,7 @@ import type { ApiContext } from './context.ts';
 import { execHandler } from './execRoute.ts';
 
 let server: Server;
-/** What the person may do, as `create pods/exec`. */
+/** The user's permissions, such as `create pods/exec`. */
 let may: Set<string>;
 let sockets: PassThrough[];
 
@@ -74,7 +74,7 @@ const finish = (socket: PassThrough | undefined): void => {
   socket?.write(Buffer.concat([Buffer.from([0x82, result.length]), Buffer.from(result)]));
 };
 
-test('a person who may only read runs nothing, and learns which right is missing', async () => {
+test('a user without create pods/exec gets a 403 that names the missing permission', async () => {
   serve(true);
   may.delete('create pods/exec');
   const response = await post(LS);
@@ -85,12 +85,12 @@ test('a person who may only read runs nothing, and learns which right is missing
   expect(sockets).toEqual([]);
 });
 
-test('a read-only console runs nothing for anybody', async () => {
+test('a read-only console rejects commands from every user', async () => {
   serve(false);
   expect((await post(LS)).status).toBe(403);
 });
 
-test('each person runs one command at a time', async () => {
+test('each user can run only one command at a time', async () => {
   serve(true);
   const first = await post(LS);
   expect((await post(LS)).status).toBe(409);
@@ -105,7 +105,7 @@ test.each([
   [{ pod: 'web', command: 'ls' }, /^pod: must be NAMESPACE/],
   [{ pod: 'shop/../nodes', command: 'ls' }, /^pod:/],
   [{ pod: 'shop/web', command: '' }, /^command:/],
-])('%j is refused with what is wrong', async (body, said) => {
+])('rejects the body %j with 400 and a reason', async (body, said) => {
   serve(true);
   const response = await post(body);
   expect([response.status, await response.json()]).toEqual([

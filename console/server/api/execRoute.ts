@@ -23,7 +23,7 @@ const Run = z.strictObject({
   command: z.string().min(1).max(16_384),
 });
 
-/** Runs one command at a time for each person, and sends its output. */
+/** Runs a command in a Pod and streams its output. Each user can run one command at a time. */
 export function execHandler({ cluster, clock, allowsActions }: ApiContext): Handler {
   const busy = new WeakSet<Session>();
   return async ({ session, request, response }) => {
@@ -34,7 +34,8 @@ export function execHandler({ cluster, clock, allowsActions }: ApiContext): Hand
     const { pod, container, command } = run.data;
     const { namespace, name } = parseKey(pod);
     const attributes = { group: '', resource: 'pods', subresource: 'exec', namespace, name };
-    // For a WebSocket older API servers check only `get`, which people who may only read often have.
+    // Older API servers check only `get` for a WebSocket, and read-only users often have that
+    // permission.
     if (!(await may(cluster, session.identity, { ...attributes, verb: 'create' })))
       throw new Refused(403, `you may not: create pods/exec "${name}" in namespace "${namespace}"`);
     if (busy.has(session))

@@ -10,7 +10,7 @@ export function historyHandler(context: ApiContext): Handler {
   const readHistory = historyReader(context);
   return async ({ session, query, request, response }) => {
     const of = query.get('of') ?? '';
-    const range = HISTORY_RANGES.find((one) => one === (query.get('range') ?? '1h'));
+    const range = HISTORY_RANGES.find((candidate) => candidate === (query.get('range') ?? '1h'));
     if (range === undefined)
       throw new Refused(400, `range must be one of ${HISTORY_RANGES.join(', ')}`);
     refuseUnseen(of, await visibilities.of(session), feed.tables);

@@ -1,12 +1,15 @@
 import { expect, test } from '@jest/globals';
 import type { Cluster } from '../kube/cluster.ts';
 import type { Session } from '../session/sessions.ts';
-import type { ApiContext, Asked } from './context.ts';
+import type { ApiContext, UserRequest } from './context.ts';
 import { kubeHandler } from './kubeRoute.ts';
 
 const JOB = '/console/api/kube/apis/mezzo.dev/v1alpha1/namespaces/shop/servicejobs/web';
 
-/** A call of somebody who may do everything with kubectl; resolves with what the API server was asked. */
+/**
+ * Sends a request as a user with full permissions. Resolves with the requests that reached the API
+ * server.
+ */
 async function callReadOnly(method: string, path: string): Promise<readonly string[]> {
   const asked: string[] = [];
   const cluster: Cluster = {
@@ -24,11 +27,11 @@ async function callReadOnly(method: string, path: string): Promise<readonly stri
     query: new URLSearchParams(),
     request: { method, originalUrl: path, headers: {} },
     response: { destroyed: true },
-  } as unknown as Asked);
+  } as unknown as UserRequest);
   return asked;
 }
 
-test('a console that was started read-only changes nothing, whoever asks', async () => {
+test('a read-only console rejects writes even from a user with full permissions', async () => {
   const said = /started with --read-only; use kubectl/;
   for (const method of ['PUT', 'PATCH', 'DELETE'])
     await expect(callReadOnly(method, JOB)).rejects.toThrow(said);

@@ -4,7 +4,7 @@ import { ask } from '../kube/cluster.ts';
 import { decideKubeCall } from '../kube/decideKubeCall.ts';
 import type { ApiContext, Handler } from './context.ts';
 
-/** The limit of etcd. */
+/** Maximum request size in etcd. */
 const MAX_BODY_BYTES = 1_572_864;
 const TYPES = [
   'application/json',
@@ -14,7 +14,8 @@ const TYPES = [
 ];
 
 /**
- * Forwards a few kinds of calls to the API server, with the credentials of the person, and returns its replies unchanged.
+ * Forwards an allow-list of calls to the API server with the user's credentials, and returns the
+ * responses unchanged.
  */
 export function kubeHandler({ cluster, allowsActions, sessions }: ApiContext): Handler {
   return async ({ session, query, request, response }) => {

@@ -20,7 +20,7 @@ const MAX_SHARED_READS = 512;
 const MAX_PROBLEMS = 8;
 const MAX_ROLES = 12;
 const MAX_EVENTS = 10;
-/** Page size in which entries are read until enough of them are worth showing. */
+/** Page size for reading the journal until there are enough entries to show. */
 const ENTRIES = '200';
 const FREQUENT: ReadonlySet<string> = new Set(['task', 'use']);
 
@@ -33,7 +33,8 @@ export function overviewHandler(context: ApiContext): Handler {
     session: Session,
     { isWhole }: Visibility,
   ): Promise<Overview['events']> => {
-    // People who see the same rows may still see different entries: those of namespaces without objects.
+    // Users who see the same rows may still see different entries, from namespaces that have no
+    // objects.
     const whose = isWhole ? 'all' : session.id;
     const ask = () => eventsOf(context, isWhole ? undefined : session);
     return (await reads.readSoon(whose, ask)) ?? null;
@@ -52,8 +53,8 @@ export function overviewHandler(context: ApiContext): Handler {
 }
 
 /**
- * The newest entries, without states of tasks and hourly use of roles, which are too frequent. `session` is undefined for
- * people who may see everything.
+ * Returns the newest entries, excluding task states and hourly role usage, which are too frequent.
+ * `session` is undefined for users who may see everything.
  */
 async function eventsOf(
   { operator, visibilities }: ApiContext,
@@ -86,7 +87,7 @@ function overviewOf(
     ...decideProblems({
       state,
       jobs,
-      // All roles: the status of a job names the role whose limit it waits for anyway.
+      // Roles are not filtered: a job's status already names the role whose limit blocks it.
       roles: [...tables.roles.values()],
       agents,
       frameworks,
@@ -102,14 +103,14 @@ function overviewOf(
     problems: problems.slice(0, MAX_PROBLEMS),
     moreProblems: Math.max(0, problems.length - MAX_PROBLEMS),
     isWhole: visibility.isWhole,
-    capacity: decideCapacity(agents).map((one) => ({
-      ...one,
-      lastHour: lastHour === undefined ? null : ofResource(lastHour, one.resource),
+    capacity: decideCapacity(agents).map((entry) => ({
+      ...entry,
+      lastHour: lastHour === undefined ? null : ofResource(lastHour, entry.resource),
     })),
     roles: decideShares({
       roles,
       jobs,
-      total: sumOf([...tables.agents.values()].map((one) => one.capacity)),
+      total: sumOf([...tables.agents.values()].map((agent) => agent.capacity)),
     }).slice(0, MAX_ROLES),
     counts: {
       jobs: countOf('jobs', jobs),

@@ -63,7 +63,7 @@ export function sessionRoutes(context: ApiContext): Router {
 const SPENT =
   'this link was used already: each link logs in once; `npm run status` or `mezzo status` shows a new one';
 
-/** Throws as `Sessions.begin`. */
+/** Logs in with a token or a one-time code. Throws the same errors as `Sessions.begin`. */
 async function loggedIn(
   login: z.infer<typeof Login>,
   { sessions, loginCode }: ApiContext,

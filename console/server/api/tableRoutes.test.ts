@@ -2,7 +2,7 @@ import { beforeEach, expect, test } from '@jest/globals';
 import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import type { Snapshot, TasksPage } from '../../wire.ts';
-import type { ApiContext, Asked } from './context.ts';
+import type { ApiContext, UserRequest } from './context.ts';
 import { tableHandlers } from './tableRoutes.ts';
 
 let agents: Map<string, FeedRows['agents']>;
@@ -33,11 +33,11 @@ async function get<T>(path: string): Promise<T> {
     },
   };
   const request = { headers: {} };
-  await handlers[pathname]?.({ query, request, response } as unknown as Asked);
+  await handlers[pathname]?.({ query, request, response } as unknown as UserRequest);
   return JSON.parse(text) as T;
 }
 
-test('a snapshot has every change that a page may have got already, however soon it is asked for', async () => {
+test('a snapshot includes the latest change, even when requested right after the previous snapshot', async () => {
   const rows = async () => (await get<Snapshot>('/snapshot?of=agents')).tables.agents?.rows;
   expect(await rows()).toEqual([]);
   agents.set('node-1', { agent: 'node-1' } as FeedRows['agents']);
@@ -45,7 +45,7 @@ test('a snapshot has every change that a page may have got already, however soon
   expect(await rows()).toHaveLength(1);
 });
 
-test('so do pages of tasks, each with its own filter', async () => {
+test('task pages include the latest change and are cached separately per filter', async () => {
   const total = async (q: string) => (await get<TasksPage>(`/tasks?q=${q}`)).total;
   const add = (name: string, state: string): void => {
     tasks.set(name, { task: `shop/${name}`, state, created: 1 } as FeedRows['tasks']);

@@ -10,13 +10,16 @@ import { decideTaskList, pageOf, type TaskList } from '../tasks/decideTasksPage.
 import type { Visibility } from '../visibility/visibility.ts';
 import type { ApiContext, Handler } from './context.ts';
 
-/** After a leader change, many pages request the same at once. */
+/**
+ * How long responses are cached. After a leader change, many pages request the same data
+ * concurrently.
+ */
 const SHARED_MS = 1_000;
 const MAX_SHARED = 32;
-/** Each holds all tasks that match a filter. */
+/** Maximum number of cached task lists. Each list holds all tasks that match a filter. */
 const MAX_SHARED_LISTS = 8;
 
-/** The rows of the feed: as a snapshot, as a stream of changes, and in pages. */
+/** Serves the feed's rows as a snapshot, as a stream of changes, and in pages. */
 export function tableHandlers(context: ApiContext): { readonly [path: string]: Handler } {
   const { visibilities, live, feed, clock } = context;
   const shared = new ExpiringCache<string>(clock, MAX_SHARED);
@@ -24,7 +27,8 @@ export function tableHandlers(context: ApiContext): { readonly [path: string]: H
 
   const snapshotOf = (tables: readonly FeedTable[], visibility: Visibility): string => {
     const position = live.positionOf(visibility);
-    // With the position: a page that follows the changes may have a later one than an older snapshot includes.
+    // The key includes the position, because a page that follows changes may be ahead of an older
+    // cached snapshot.
     const key = JSON.stringify([tables, visibility.key, position]);
     const known = shared.get(key);
     if (known !== undefined) return known;
@@ -48,7 +52,10 @@ export function tableHandlers(context: ApiContext): { readonly [path: string]: H
     return text;
   };
 
-  /** A page reads a long list in many parts, and each would have to filter and sort all tasks. */
+  /**
+   * Returns the filtered, sorted task list. Cached, because a page fetches a long list in many
+   * parts.
+   */
   const listOf = (filter: Filter, visibility: Visibility, position: string): TaskList => {
     const key = JSON.stringify([filter, visibility.key, position]);
     const known = lists.get(key);
@@ -74,7 +81,7 @@ export function tableHandlers(context: ApiContext): { readonly [path: string]: H
       const filter = filterIn(query);
       const since = request.headers['last-event-id']?.toString() ?? query.get('since') ?? '';
       const visibility = await visibilities.of(session);
-      // The close event of a connection that is closed already would never come.
+      // The connection is already closed, so its close event would never fire.
       if (response.destroyed) return;
       let close = (): void => undefined;
       const onClose = (): void => close();

@@ -32,7 +32,7 @@ export function taskHandler(context: ApiContext): Handler {
         row?.job === undefined
           ? []
           : [...feed.tables.tasks.values()].filter(
-              (one) => one.job === row.job && one.instance === row.instance,
+              (other) => other.job === row.job && other.instance === row.instance,
             ),
       entries: entries ?? [],
     });

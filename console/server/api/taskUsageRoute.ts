@@ -7,7 +7,10 @@ import type { ApiContext, Handler } from './context.ts';
 const MAX_TASKS = 200;
 const TASK = new RegExp(`^${NAME}/${NAME}$`);
 
-/** Use of the tasks that a page shows, with one call of the operator for all. Tasks that the person may not see are left out. */
+/**
+ * Serves the usage of the tasks on a page with a single operator call. Tasks that the user may not
+ * see are omitted.
+ */
 export const taskUsageHandler =
   ({ operator, visibilities, feed }: ApiContext): Handler =>
   async ({ session, query, request, response }) => {

@@ -8,7 +8,7 @@ import type { ApiContext, Handler } from './context.ts';
 
 const RANGES = { 1: '24h', 7: '7d' } as const;
 const RESOURCES = ['cpus', 'mem'] as const;
-/** Summing up thousands of jobs is expensive, so a result is shared for this long. */
+/** Summing thousands of jobs is expensive, so results are cached for this long. */
 const SHARED_MS = 60_000;
 const MAX_SHARED = 8;
 
@@ -33,8 +33,8 @@ export function wasteHandler({ visibilities, history, clock }: ApiContext): Hand
   };
   return async ({ session, query, request, response }) => {
     const visibility = await visibilities.of(session);
-    const days = ([1, 7] as const).find((one) => String(one) === query.get('days'));
-    const resource = RESOURCES.find((one) => one === (query.get('resource') ?? 'cpus'));
+    const days = ([1, 7] as const).find((candidate) => String(candidate) === query.get('days'));
+    const resource = RESOURCES.find((candidate) => candidate === (query.get('resource') ?? 'cpus'));
     if (days === undefined) throw new Refused(400, 'days must be one of 1, 7');
     if (resource === undefined)
       throw new Refused(400, `resource must be one of ${RESOURCES.join(', ')}`);

@@ -12,7 +12,7 @@ test.each<[string, IncomingHttpHeaders, RegExp | undefined]>([
   ['a script', {}, /has no Sec-Fetch-Site header; in scripts use kubectl/],
   ['a page without TLS', { origin: 'http://10.0.0.7:8090' }, /without TLS.* kubectl port-forward/],
   ['an old browser', { origin: 'https://console.example.com' }, /has no Sec-Fetch-Site/],
-])('a write of %s', (_, headers, refusal) => {
+])('checks the origin of a write from %s', (_, headers, refusal) => {
   const said = whyNoWrite(headers);
   if (refusal === undefined) expect(said).toBeUndefined();
   else expect(said).toMatch(refusal);

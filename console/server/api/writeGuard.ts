@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { RequestHandler } from 'express';
 import { sendRefusal } from '../http/reply.ts';
 
-/** Refuses writes that other sites trigger: browsers name the origin of each request. */
+/** Rejects cross-site writes, using the origin that browsers report with each request. */
 export const writeGuard: RequestHandler = (request, response, next) => {
   const refusal = request.method === 'GET' ? undefined : whyNoWrite(request.headers);
   if (refusal === undefined) next();
@@ -19,7 +19,10 @@ export function whyNoWrite(headers: IncomingHttpHeaders): string | undefined {
   return `the console accepts writes from its own pages only, and this one ${said}; in scripts use kubectl`;
 }
 
-/** Without TLS, browsers keep the cookie and send the origin only for pages on their own machine. */
+/**
+ * Whether the origin is plain HTTP on a remote host. Without TLS, browsers store the cookie and
+ * send Sec-Fetch-Site only for localhost.
+ */
 function isUnsafe(origin = ''): boolean {
   if (!URL.canParse(origin)) return false;
   const { protocol, hostname } = new URL(origin);

@@ -1,4 +1,4 @@
-/** The API server sends the output of a command in messages of some 32 KiB. */
+/** Maximum message size. The API server sends command output in messages of about 32 KiB. */
 const MAX_BYTES = 4 * 1024 * 1024;
 const CLOSE = 8;
 const PING = 9;
@@ -14,7 +14,10 @@ interface Frame {
   readonly bytes: Buffer;
 }
 
-/** Reads the messages of a WebSocket server. Buffers at most one; throws for one that is too large. */
+/**
+ * Parses messages from a WebSocket server. Buffers at most one message, and throws if it is too
+ * large.
+ */
 export class MessageReader {
   #rest: Buffer = Buffer.alloc(0);
   /** The frames of an incomplete message. */
@@ -25,7 +28,7 @@ export class MessageReader {
     const messages: Message[] = [];
     for (let frame = this.#take(); frame !== undefined; frame = this.#take()) {
       const { isLast, code, bytes } = frame;
-      // These may come between the frames of another message.
+      // Control frames may arrive between the frames of another message.
       if (code === CLOSE || code === PING) {
         messages.push({ kind: code === CLOSE ? 'close' : 'ping', bytes });
         continue;
@@ -39,7 +42,9 @@ export class MessageReader {
     return messages;
   }
 
-  /** Undefined until the whole frame has arrived. Frames of servers are not masked. */
+  /**
+   * Returns the next frame, or undefined until it has fully arrived. Server frames are not masked.
+   */
   #take(): Frame | undefined {
     const bytes = this.#rest;
     const [first, second] = bytes;
@@ -65,6 +70,9 @@ function refuseLarge(bytes: number): void {
   if (bytes > MAX_BYTES) throw new Error(`a message of the API server has over ${MAX_BYTES} bytes`);
 }
 
-/** The reply to a ping, which has at most 125 bytes. Clients must mask; with zeros the content stays the same. */
+/**
+ * Builds the pong for a ping, whose payload is at most 125 bytes. Clients must mask frames; an
+ * all-zero mask leaves the payload unchanged.
+ */
 export const pongFor = ({ bytes }: Message): Buffer =>
   Buffer.concat([Buffer.from([0x8a, 0x80 | bytes.length, 0, 0, 0, 0]), bytes]);

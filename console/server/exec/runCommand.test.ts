@@ -8,7 +8,7 @@ import type { RunEvents } from '../../wire.ts';
 import { createClusterClient } from '../kube/clusterClient.ts';
 import { runCommand } from './runCommand.ts';
 
-// As much of an API server as runs commands.
+// A minimal fake API server that supports only exec.
 
 type Answer = (socket: Duplex, query: URLSearchParams) => void;
 
@@ -17,7 +17,7 @@ let cluster: ReturnType<typeof createClusterClient>;
 let answer: Answer;
 let heads: string[];
 
-/** A message of a server, in frames of at most this many bytes. */
+/** Encodes a server message as frames of at most `most` bytes. */
 function sent(channel: number, text: string | Buffer, most = 60_000): Buffer {
   const content = Buffer.concat([Buffer.from([channel]), Buffer.from(text)]);
   const frames: Buffer[] = [];
@@ -42,7 +42,7 @@ beforeAll(async () => {
   });
   server.on('upgrade', (request, socket: Duplex) => {
     const { authorization = '', upgrade, 'sec-websocket-protocol': protocols } = request.headers;
-    // The client closes it while output is on its way.
+    // The client may close the socket while output is still being sent.
     socket.on('error', () => undefined);
     heads.push(`${authorization} ${upgrade} ${String(protocols)}`);
     const { searchParams, pathname } = new URL(request.url ?? '', 'http://api');
@@ -85,18 +85,18 @@ async function run(pod = 'shop/web', closing?: AbortController) {
       cluster,
       identity: { kind: 'token', token: 'ana' },
       signal,
-      onOutput: (one) => {
-        output.push(one);
+      onOutput: (chunk) => {
+        output.push(chunk);
         closing?.abort(new Error('the page was closed'));
       },
     },
   );
   const textOf = (of: string) =>
-    output.flatMap((one) => (one.of === of ? [one.text] : [])).join('');
+    output.flatMap((chunk) => (chunk.of === of ? [chunk.text] : [])).join('');
   return { end, output: textOf('output'), errors: textOf('errors') };
 }
 
-test('a command runs as the person, and its output comes as text', async () => {
+test("runs a command with the user's credentials and decodes its output as text", async () => {
   answer = (socket, query) => {
     const words = query.getAll('command').join(' ');
     socket.write(sent(1, `${words} in ${query.get('container')}\n`));
@@ -116,7 +116,7 @@ test('a command runs as the person, and its output comes as text', async () => {
   expect(heads).toEqual(['Bearer ana websocket v5.channel.k8s.io, v4.channel.k8s.io']);
 });
 
-test('long output arrives whole, however it is cut on the way', async () => {
+test('reassembles long output however it is split into frames and chunks', async () => {
   const text = 'line\n'.repeat(20_000);
   answer = (socket) => {
     const bytes = Buffer.concat([sent(1, text, 5_000), SUCCESS]);
@@ -126,7 +126,7 @@ test('long output arrives whole, however it is cut on the way', async () => {
   expect([output === text, end]).toEqual([true, { code: 0 }]);
 });
 
-test('output without an end is cut', async () => {
+test('stops reading when the output exceeds the size limit', async () => {
   answer = (socket) => {
     for (let count = 0; count < 30; count += 1) socket.write(sent(1, 'y'.repeat(50_000)));
   };
@@ -136,7 +136,7 @@ test('output without an end is cut', async () => {
   });
 });
 
-test('a command that fails has its exit code, one that cannot start a reason', async () => {
+test('reports the exit code of a failed command, or the reason it could not start', async () => {
   const causes = [{ reason: 'ExitCode', message: '3' }];
   answer = (socket) => socket.write(result({ status: 'Failure', details: { causes } }));
   expect((await run()).end).toEqual({ code: 3 });
@@ -145,7 +145,7 @@ test('a command that fails has its exit code, one that cannot start a reason', a
   expect((await run('secret/a')).end).toEqual({ code: null, text: 'pods "a" is forbidden' });
 });
 
-test('who closes the page ends the connection', async () => {
+test('closing the page closes the connection', async () => {
   const closing = new AbortController();
   const closed = new Promise((resolve) => {
     answer = (socket) => {
@@ -158,7 +158,7 @@ test('who closes the page ends the connection', async () => {
   await closed;
 });
 
-test('a node that goes away is told from a command that ended', async () => {
+test('reports a broken connection to the node instead of an exit code', async () => {
   answer = (socket) => socket.destroy();
   expect((await run()).end).toEqual({ code: null, text: 'the connection to its node broke' });
 });

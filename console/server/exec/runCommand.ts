@@ -5,14 +5,14 @@ import type { RunEvents } from '../../wire.ts';
 import type { Identity, Upgrades } from '../kube/cluster.ts';
 import { MessageReader, pongFor } from './messages.ts';
 
-export interface CommandAsked {
+export interface CommandRequest {
   /** `namespace/name`. */
   readonly pod: string;
   readonly container?: string | undefined;
   readonly command: readonly string[];
 }
 
-interface Running {
+interface RunContext {
   readonly cluster: Upgrades;
   readonly identity: Identity;
   /** Aborts to stop the command. */
@@ -28,11 +28,14 @@ const OUTPUT = 1;
 const ERRORS = 2;
 const RESULT = 3;
 
-/** A browser cannot show more. */
+/** Maximum output length; a browser cannot display more. */
 const MAX_CHARS = 1024 * 1024;
 
-/** Runs a command in a container, with the permissions of the person. Resolves when it has ended, or does not start. */
-export async function runCommand(asked: CommandAsked, running: Running): Promise<End> {
+/**
+ * Runs a command in a container with the user's permissions. Resolves when the command ends or
+ * fails to start.
+ */
+export async function runCommand(asked: CommandRequest, running: RunContext): Promise<End> {
   const { cluster, identity, signal } = running;
   const reply = await cluster.upgrade(identity, {
     path: pathOf(asked),
@@ -43,7 +46,7 @@ export async function runCommand(asked: CommandAsked, running: Running): Promise
   return await followOutput(reply.socket, running);
 }
 
-function pathOf({ pod, container, command }: CommandAsked): string {
+function pathOf({ pod, container, command }: CommandRequest): string {
   const { namespace, name } = parseKey(pod);
   const query = new URLSearchParams([
     ...command.map((word) => ['command', word] as [string, string]),
@@ -54,10 +57,10 @@ function pathOf({ pod, container, command }: CommandAsked): string {
   return `/api/v1/namespaces/${namespace}/pods/${name}/exec?${query.toString()}`;
 }
 
-function followOutput(socket: Duplex, { signal, onOutput }: Running): Promise<End> {
+function followOutput(socket: Duplex, { signal, onOutput }: RunContext): Promise<End> {
   return new Promise((resolve) => {
     const reader = new MessageReader();
-    // One for each channel, as a character may be split between two messages.
+    // One decoder per channel, because a character may be split between two messages.
     const decoders = { [OUTPUT]: new TextDecoder(), [ERRORS]: new TextDecoder() };
     let chars = 0;
     const end = (how: End): void => {
@@ -65,11 +68,11 @@ function followOutput(socket: Duplex, { signal, onOutput }: Running): Promise<En
       socket.destroy();
       resolve(how);
     };
-    // Kubernetes ends the connection, not the command.
+    // Closing the connection does not stop the command in Kubernetes.
     const stop = (): void =>
       end({
         code: null,
-        text: `${reasonOf(signal.reason)}; the command may go on in its container`,
+        text: `${reasonOf(signal.reason)}; the command may still be running in its container`,
       });
     const take = (bytes: Buffer): void => {
       const [channel] = bytes;
@@ -107,7 +110,7 @@ interface Status {
   };
 }
 
-/** The result is a `Status` object; that of a command that failed has its exit code. */
+/** Parses the final `Status` object, which includes the exit code if the command failed. */
 function endOf(text: string): End {
   const { status, message, details } = JSON.parse(text) as Status;
   if (status === 'Success') return { code: 0 };

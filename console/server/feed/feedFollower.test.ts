@@ -9,7 +9,7 @@ import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { FeedFollower } from './feedFollower.ts';
 import { OperatorClient } from './operatorClient.ts';
 
-/** An operator whose replies the test writes. */
+/** A fake operator replica whose responses are set by the test. */
 class Replica {
   readonly asked: string[] = [];
   answer: (response: ServerResponse) => void = () => undefined;
@@ -65,7 +65,7 @@ const send = (response: ServerResponse, ...records: readonly FeedRecord[]): void
 };
 const role = (name: string) => ({ table: 'roles' as const, rows: [[name]], gone: [] });
 
-test('it finds the leader, and resumes at its position after a break', async () => {
+test('finds the leader, and resumes from its position after a disconnect', async () => {
   leader.answer = (response) =>
     send(response, { columns: FEED_COLUMNS }, role('eng'), { position: 'a-1-x' });
   expect(feed.isEmpty).toBe(true);
@@ -83,7 +83,7 @@ test('it finds the leader, and resumes at its position after a break', async () 
   expect([...feed.tables.roles.keys()]).toEqual(['eng', 'ops']);
 });
 
-test('while nobody leads it says so, and keeps what it had', async () => {
+test('reports that there is no leader and keeps its rows', async () => {
   leader.answer = (response) =>
     send(response, { columns: FEED_COLUMNS }, role('eng'), { position: 'a-1-x' });
   const states: string[] = [];
@@ -100,7 +100,7 @@ test('while nobody leads it says so, and keeps what it had', async () => {
   expect(feed.tables.roles.has('eng')).toBe(true);
 });
 
-test('however long nobody led, a new leader is found within two seconds', async () => {
+test('finds a new leader within two seconds, however long there was none', async () => {
   const clock = new FakeClock();
   let asked = 0;
   const get = (): Promise<never> => {

@@ -20,9 +20,9 @@ export interface FeedListener {
   readonly onState?: (state: OperatorState) => void;
 }
 
-/** The operator sends something at least every 15 s. */
+/** Idle timeout of the stream. The operator sends data at least every 15 s. */
 const SILENT_MS = 45_000;
-/** One console asks, so the pauses are short: a new leader is there for people at once. */
+/** Retry quickly: there is only one client, and users should see a new leader soon. */
 const RETRY: BackOff = { firstMs: 500, longestMs: 2_000 };
 
 /** Keeps the rows of the operator's feed up to date. Reconnects after an interruption, to the current leader. */
@@ -32,7 +32,7 @@ export class FeedFollower {
   readonly #listeners = new Set<FeedListener>();
   readonly #stopping = new AbortController();
   #state: OperatorState;
-  /** Breaks since the last record. */
+  /** Number of disconnects since the last record. */
   #breaks = 0;
 
   constructor(options: FollowerOptions) {
@@ -108,7 +108,7 @@ export class FeedFollower {
       }
       return 'the operator ended the connection';
     } catch (error) {
-      // The error of Node says only that the request was aborted.
+      // Node's error reports only that the request was aborted, so use the abort reason.
       if (silence.signal.aborted) return reasonOf(silence.signal.reason);
       if ((error as NodeJS.ErrnoException).code === 'ECONNRESET')
         return 'the connection to the operator broke';
@@ -122,7 +122,7 @@ export class FeedFollower {
     const changes = this.#rows.take(record);
     if (changes === undefined) return;
     this.#breaks = 0;
-    if (changes.size > 0) for (const one of this.#listeners) one.onChanges?.(changes);
+    if (changes.size > 0) for (const listener of this.#listeners) listener.onChanges?.(changes);
     if (this.#state.operator === 'away') this.#setState('live');
   }
 
@@ -131,6 +131,6 @@ export class FeedFollower {
       this.#state.operator === operator ? this.#state.since : this.#options.clock.nowMs();
     if (this.#state.operator === operator && this.#state.cause === cause) return;
     this.#state = { operator, since, ...(cause === undefined ? {} : { cause }) };
-    for (const one of this.#listeners) one.onState?.(this.#state);
+    for (const listener of this.#listeners) listener.onState?.(this.#state);
   }
 }

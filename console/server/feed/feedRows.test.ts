@@ -16,7 +16,7 @@ const agent = (name: string, tasks = 0): readonly unknown[] => {
   return FEED_COLUMNS.agents.map((column) => row[column] ?? null);
 };
 const rows = (table: FeedTable, ...all: (readonly unknown[])[]) => ({ table, rows: all, gone: [] });
-/** Table and key of each change, with the tasks that the row had before. */
+/** Formats each change as its table, its key and the row's previous task count. */
 const shown = (changes: RowChanges | undefined) =>
   [...(changes ?? [])].flatMap(([table, all]) =>
     [...all].map(
@@ -30,7 +30,7 @@ const start = (...all: (readonly unknown[])[]) => {
   return feed.take({ position: 'a-1-x' });
 };
 
-test('rows count when the position after them has come', () => {
+test('applies rows only when the following position record arrives', () => {
   feed.take({ columns: FEED_COLUMNS });
   expect(feed.take(rows('agents', agent('node-1')))).toBeUndefined();
   expect([...feed.tables.agents.keys()]).toEqual([]);
@@ -39,7 +39,7 @@ test('rows count when the position after them has come', () => {
   expect(feed.position).toBe('a-1-x');
 });
 
-test('of several changes at once the row before the first counts', () => {
+test('reports the earliest previous value when a row changes several times in one batch', () => {
   start(agent('node-1', 1));
   feed.take(rows('agents', agent('node-1', 2)));
   feed.take(rows('agents', agent('node-1', 3)));
@@ -48,14 +48,14 @@ test('of several changes at once the row before the first counts', () => {
   expect(feed.tables.agents.size).toBe(0);
 });
 
-test('when everything comes again, only what differs is a change', () => {
+test('after a new snapshot, reports only the rows that differ', () => {
   start(agent('same', 1), agent('other', 1), agent('gone', 1));
   const changes = start(agent('same', 1), agent('other', 2), agent('new', 1));
   expect(shown(changes).toSorted()).toEqual(['agents gone 1', 'agents new -', 'agents other 1']);
   expect([...feed.tables.agents.keys()]).toEqual(['same', 'other', 'new']);
 });
 
-test('a snapshot that broke off is forgotten, and the rows before it stay', () => {
+test('discards an interrupted snapshot and keeps the previous rows', () => {
   start(agent('node-1', 1));
   feed.take({ columns: FEED_COLUMNS });
   feed.take(rows('agents', agent('node-2')));
@@ -64,7 +64,7 @@ test('a snapshot that broke off is forgotten, and the rows before it stay', () =
   expect(shown(feed.take({ position: 'a-1-x' }))).toEqual([]);
 });
 
-test('columns of another version are read by name', () => {
+test('matches columns by name when the operator has another version', () => {
   const columns = { ...FEED_COLUMNS, agents: ['tasks', 'colour', 'agent'], racks: ['rack'] };
   feed.take({ columns: columns as unknown as typeof FEED_COLUMNS });
   feed.take(rows('agents', [7, 'red', 'node-1']));
@@ -73,7 +73,7 @@ test('columns of another version are read by name', () => {
   expect(feed.tables.agents.get('node-1')).toEqual({ agent: 'node-1', tasks: 7 });
 });
 
-test('nobody sees half of what belongs together', () => {
+test('never exposes a partly received batch', () => {
   start(agent('node-1', 1));
   feed.take(rows('agents', agent('node-1', 2), agent('node-2')));
   expect(feed.tables.agents.get('node-1')).toMatchObject({ tasks: 1 });
@@ -83,7 +83,7 @@ test('nobody sees half of what belongs together', () => {
   expect([...feed.tables.agents.keys()]).toEqual(['node-1']);
 });
 
-test('what rows have alike is kept once', () => {
+test('equal values are shared between rows', () => {
   start(agent('node-1'), agent('node-2'));
   const [first, second] = feed.tables.agents.values();
   expect(first?.capacity).toEqual({ cpus: 4000 });

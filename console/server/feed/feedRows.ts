@@ -16,7 +16,7 @@ export type RowChanges = ReadonlyMap<FeedTable, ReadonlyMap<string, AnyRow | und
 export type TableMaps = { readonly [Table in FeedTable]: ReadonlyMap<string, Rows[Table]> };
 
 export type ChangingRows = Map<FeedTable, Map<string, AnyRow | undefined>>;
-type Places = { readonly [table: string]: readonly number[] };
+type ColumnIndexes = { readonly [table: string]: readonly number[] };
 type Tables = { readonly [Table in FeedTable]: Map<string, AnyRow> };
 
 type Update = Extract<FeedRecord, { readonly table: FeedTable }>;
@@ -32,16 +32,16 @@ export class FeedRows {
   /** Updates since the last position. */
   #waiting: Update[] = [];
   /** For each table, the index of each known column in the received rows: the operator may have another version. */
-  #places: Places = {};
+  #places: ColumnIndexes = {};
   #position: string | undefined;
   readonly #shared = new SharedValues();
 
-  /** The position from which the operator resumes after an interruption; undefined: from the start. */
+  /** Position from which to resume after an interruption. Undefined means from the start. */
   get position(): string | undefined {
     return this.#position;
   }
 
-  /** As of the last position. Rows are never changed, only replaced. */
+  /** The tables as of the last position. Rows are never mutated, only replaced. */
   get tables(): TableMaps {
     return this.#tables as unknown as TableMaps;
   }
@@ -58,7 +58,9 @@ export class FeedRows {
     return undefined;
   }
 
-  /** Discards what came since the last position, which is sent again after a reconnect. */
+  /**
+   * Discards the records received since the last position. They are sent again after a reconnect.
+   */
   forgetHalf(): void {
     this.#next = undefined;
     this.#waiting = [];
@@ -101,7 +103,7 @@ export class FeedRows {
 export const keyOf = (table: FeedTable, row: AnyRow): string =>
   (row as unknown as { readonly [column: string]: string })[FEED_COLUMNS[table][0]] ?? '';
 
-/** The values in the form that browsers get. */
+/** Converts a row to the array of values that is sent to browsers. */
 export const valuesOf = (table: FeedTable, row: AnyRow): readonly unknown[] =>
   FEED_COLUMNS[table].map(
     (column) => (row as unknown as { readonly [column: string]: unknown })[column] ?? null,
@@ -116,7 +118,7 @@ const emptyTables = (): Tables => ({
   tasks: new Map(),
 });
 
-function placesOf(columns: { readonly [table: string]: readonly string[] }): Places {
+function placesOf(columns: { readonly [table: string]: readonly string[] }): ColumnIndexes {
   return Object.fromEntries(
     FEED_TABLES.flatMap((table) => {
       const theirs = columns[table];
@@ -127,7 +129,7 @@ function placesOf(columns: { readonly [table: string]: readonly string[] }): Pla
   );
 }
 
-/** Columns in which hardly two rows have the same. */
+/** Columns whose values are almost never equal between rows. */
 const UNIQUE: ReadonlySet<string> = new Set(['task', 'offer', 'version', 'used']);
 
 function rowOf(

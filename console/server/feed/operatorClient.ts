@@ -6,7 +6,10 @@ import { messageIn, reasonOf } from '../../../common/http/reasons.ts';
 export interface OperatorClientOptions {
   /** URL of any replica. */
   readonly url: string;
-  /** Token of the console's own account; absent: the operator accepts calls without credentials. */
+  /**
+   * File with the token of the console's service account. Omit it if the operator needs no
+   * credentials.
+   */
   readonly tokenFile?: string | undefined;
   /** CA certificate (PEM) of the operator; absent: the system's CAs. */
   readonly caFile?: string | undefined;
@@ -14,15 +17,15 @@ export interface OperatorClientOptions {
 
 const CONNECTIONS = 8;
 const CONNECT_MS = 5_000;
-/** Bound for replicas that redirect to each other. */
+/** Maximum number of redirects, in case replicas redirect to each other. */
 const MAX_REDIRECTS = 5;
-const SAID_CHARS = 300;
+const MAX_MESSAGE_CHARS = 300;
 const MAX_REFUSAL_BYTES = 64 * 1024;
-/** Deadline of a reply that is no stream. */
+/** Timeout for non-streaming responses. */
 const DEADLINE_MS = 15_000;
 const MAX_TEXT_BYTES = 16 * 1024 * 1024;
 
-/** Reads paths of the operator, with the console's own account. */
+/** Sends GET requests to the operator as the console's service account. */
 export class OperatorClient {
   readonly #url: string;
   readonly #connection: OperatorConnection;
@@ -55,7 +58,7 @@ export class OperatorClient {
     throw new OperatorRefusal(503, 'the replicas of the operator redirect to each other');
   }
 
-  /** The whole body of a short reply. Throws as `get`. */
+  /** Returns the whole body of a short response. Throws the same errors as `get`. */
   async text(path: string): Promise<string> {
     const reply = await this.get(path, AbortSignal.timeout(DEADLINE_MS));
     try {
@@ -93,6 +96,6 @@ export class OperatorRefusal extends Error {
 async function refusalOf(reply: IncomingMessage): Promise<OperatorRefusal> {
   const { statusCode: status = 0 } = reply;
   const text = await textOf(reply, MAX_REFUSAL_BYTES).catch(() => '');
-  const said = messageIn(text, SAID_CHARS);
+  const said = messageIn(text, MAX_MESSAGE_CHARS);
   return new OperatorRefusal(status, `the operator answered ${status}: ${said}`);
 }

@@ -1,15 +1,18 @@
-/** Above the agents, jobs and sizes of the largest cluster; then it starts again. */
+/**
+ * The cache is cleared at this size, which exceeds the number of agents, jobs and task sizes in the
+ * largest cluster.
+ */
 const MAX_VALUES = 50_000;
 
 /**
- * Keeps equal values once. The tasks of a cluster repeat the same few names and amounts, of which `JSON.parse` makes a copy each
- * time.
+ * Interns equal values. A cluster's tasks repeat the same few names and amounts, and `JSON.parse`
+ * allocates a new copy of each.
  */
 export class SharedValues {
   readonly #texts = new Map<string, unknown>();
   readonly #objects = new Map<string, unknown>();
 
-  /** An equal value, which nobody may change. */
+  /** Returns a shared value equal to `value`. Callers must not mutate it. */
   of(value: unknown): unknown {
     if (typeof value === 'string') return shared(this.#texts, value, value);
     if (typeof value === 'object') return shared(this.#objects, JSON.stringify(value), value);

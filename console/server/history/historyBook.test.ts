@@ -17,7 +17,7 @@ const figures = (cpus: number | undefined): Figures => ({
   'allocated.mem': 2 ** 40,
 });
 
-test('the last hour is there in steps of half a minute, with gaps where nothing was measured', () => {
+test('returns the last hour in 30-second steps, with gaps where nothing was measured', () => {
   book.add('cluster', START, figures(1_000));
   book.add('cluster', START + 30 * SECOND, figures(undefined));
   book.add('cluster', START + 90 * SECOND, figures(3_000));
@@ -30,7 +30,7 @@ test('the last hour is there in steps of half a minute, with gaps where nothing 
   expect(series?.['allocated.mem']?.slice(-4)).toEqual([2 ** 40, 2 ** 40, null, 2 ** 40]);
 });
 
-test('longer ranges have the means of longer steps', () => {
+test('longer ranges return averages over longer steps', () => {
   book.add('role:eng', START, figures(1_000));
   book.add('role:eng', START + 60 * SECOND, figures(3_000));
   const day = book.read('role:eng', '24h', START + 60 * SECOND);
@@ -39,21 +39,21 @@ test('longer ranges have the means of longer steps', () => {
   expect(book.read('role:eng', '7d', START)?.stepMs).toBe(HOUR);
 });
 
-test('what is older than the range is written over', () => {
+test('overwrites measurements older than the range', () => {
   for (let minute = 0; minute <= 120; minute += 1)
     book.add('job:ServiceJob/shop/web', START + minute * 60 * SECOND, figures(minute));
   const { series } = book.read('job:ServiceJob/shop/web', '1h', START + 2 * HOUR) ?? {};
   expect(series?.['used.cpus']).toEqual(Array.from({ length: 60 }, (_, index) => 61 + index));
 });
 
-test('an agent has one hour, whatever is asked for', () => {
+test('returns only one hour for an agent, whatever range is requested', () => {
   book.add('agent:node-1', START, figures(1));
   const week = book.read('agent:node-1', '7d', START);
   expect(week?.stepMs).toBe(60 * SECOND);
   expect(week?.series['used.cpus']).toEqual([...Array<null>(59).fill(null), 1]);
 });
 
-test('a clock that was hours ahead leaves no chart empty', () => {
+test('keeps recording after the clock is set back by hours', () => {
   book.add('cluster', START + 5 * HOUR, figures(1_000));
   book.add('cluster', START, figures(2_000));
   book.add('cluster', START + 30 * SECOND, figures(3_000));
@@ -61,7 +61,7 @@ test('a clock that was hours ahead leaves no chart empty', () => {
   expect(series?.['used.cpus']?.slice(-3)).toEqual([null, 2_000, 3_000]);
 });
 
-test('where there is more than can be kept, what is measured first keeps its charts', () => {
+test('at the series limit, keeps the existing series and drops new ones', () => {
   const measure = (timeMs: number, cpus: number): void => {
     book.add('cluster', timeMs, figures(cpus));
     for (let node = 0; node < 20_000; node += 1) book.add(`agent:n-${node}`, timeMs, figures(1));
@@ -71,12 +71,12 @@ test('where there is more than can be kept, what is measured first keeps its cha
   const { series } = book.read('cluster', '1h', START + 30 * SECOND) ?? {};
   expect(series?.['used.cpus']?.slice(-2)).toEqual([1_000, 2_000]);
   expect(book.size).toBe(20_000);
-  // What is gone makes room.
+  // Series that are no longer measured are evicted to make room.
   book.add('role:eng', START + HOUR, figures(1));
   expect(book.read('role:eng', '1h', START + HOUR)).toBeDefined();
 });
 
-test('a run of ten minutes counts for ten minutes of its hour, and only while its use is known', () => {
+test('counts resource-hours only for the minutes in which usage was measured', () => {
   const run = 'job:AdhocJob/shop/nightly-29712345';
   for (let half = 0; half < 20; half += 1)
     book.add(run, START + (3_000 + half * 30) * SECOND, figures(half < 10 ? 1_200 : undefined));
@@ -85,13 +85,13 @@ test('a run of ten minutes counts for ten minutes of its hour, and only while it
   expect(hours('mem')).toEqual({ allocated: 0, used: 0 });
 });
 
-test('what was measured is known by its names', () => {
+test('lists the names of the measured objects of one kind', () => {
   for (const what of ['role:eng', 'cluster', 'role:eng/web', 'job:ServiceJob/shop/web'])
     book.add(what, START, figures(1));
   expect(book.names('role')).toEqual(['eng', 'eng/web']);
 });
 
-test('of what was never measured nothing is known', () => {
+test('has no history for unmeasured objects or unknown kinds', () => {
   expect(book.read('role:eng', '1h', START)).toBeUndefined();
   book.add('colour:red', START, figures(1));
   expect(book.size).toBe(0);

@@ -12,39 +12,43 @@ const HOUR = 60 * MINUTE;
 /** Interval of measurements. */
 export const MEASURED_EVERY_MS = 30 * SECOND;
 
-/** Resolution and length of the history, shortest first: some 12 KiB for each role, 4 for a job, 1 for an agent. */
-const KEPT: { readonly [kind: string]: readonly (readonly [stepMs: number, lengthMs: number])[] } =
-  {
-    cluster: [
-      [30 * SECOND, HOUR],
-      [5 * MINUTE, 24 * HOUR],
-      [HOUR, 7 * 24 * HOUR],
-    ],
-    role: [
-      [30 * SECOND, HOUR],
-      [5 * MINUTE, 24 * HOUR],
-      [HOUR, 7 * 24 * HOUR],
-    ],
-    job: [
-      [MINUTE, HOUR],
-      [HOUR, 7 * 24 * HOUR],
-    ],
-    agent: [[MINUTE, HOUR]],
-  };
-const MAX_KEPT = 20_000;
+/**
+ * Step and retention of the history per kind, shortest first. Needs about 12 KiB per role, 4 KiB
+ * per job and 1 KiB per agent.
+ */
+const RETENTION: {
+  readonly [kind: string]: readonly (readonly [stepMs: number, lengthMs: number])[];
+} = {
+  cluster: [
+    [30 * SECOND, HOUR],
+    [5 * MINUTE, 24 * HOUR],
+    [HOUR, 7 * 24 * HOUR],
+  ],
+  role: [
+    [30 * SECOND, HOUR],
+    [5 * MINUTE, 24 * HOUR],
+    [HOUR, 7 * 24 * HOUR],
+  ],
+  job: [
+    [MINUTE, HOUR],
+    [HOUR, 7 * 24 * HOUR],
+  ],
+  agent: [[MINUTE, HOUR]],
+};
+const MAX_SERIES = 20_000;
 /** A series without measurements for this long may be dropped for new ones. */
 const GONE_MS = 5 * MINUTE;
 
-interface Kept {
+interface ObjectSeries {
   readonly rings: readonly Ring[];
   readonly knownSince: number;
   measuredMs: number;
 }
 
-/** Recent use and allocation, for the charts; in memory, so it starts with the process. */
+/** Recent usage and allocation for the charts. Stored in memory, so it is lost on restart. */
 export class HistoryBook {
-  /** By keys such as `role:eng/web`; the most recently measured is last. */
-  readonly #all = new Map<string, Kept>();
+  /** Series by key, such as `role:eng/web`, with the most recently measured last. */
+  readonly #all = new Map<string, ObjectSeries>();
 
   get size(): number {
     return this.#all.size;
@@ -68,15 +72,18 @@ export class HistoryBook {
     for (const ring of kept.rings) ring.add(timeMs, values);
   }
 
-  /** Undefined if there is no room: the first objects of each round keep their series, instead of replacing each other. */
-  #begin(of: string, nowMs: number): Kept | undefined {
+  /**
+   * Starts a series, or returns undefined at the limit. Series that are still measured are not
+   * evicted, so they do not keep replacing each other.
+   */
+  #begin(of: string, nowMs: number): ObjectSeries | undefined {
     const [oldest] = this.#all;
-    if (this.#all.size >= MAX_KEPT && oldest !== undefined) {
+    if (this.#all.size >= MAX_SERIES && oldest !== undefined) {
       const [name, { measuredMs }] = oldest;
       if (nowMs - measuredMs < GONE_MS) return undefined;
       this.#all.delete(name);
     }
-    return newKept(of, nowMs);
+    return newSeries(of, nowMs);
   }
 
   /** The history up to now; undefined without measurements. */
@@ -95,7 +102,8 @@ export class HistoryBook {
   }
 
   /**
-   * Amounts times hours, counting only measured time: an object that ran for a minute of a long step counts for a minute.
+   * Returns resource-hours, counting only measured time: an object that ran for one minute of a
+   * long step counts for one minute.
    */
   hours(
     of: string,
@@ -115,7 +123,7 @@ export class HistoryBook {
   /** The finest resolution that covers the range, or else the longest history. */
   #find(of: string, range: HistoryRange, nowMs: number) {
     const kept = this.#all.get(of);
-    const shapes = KEPT[kindOf(of)] ?? [];
+    const shapes = RETENTION[kindOf(of)] ?? [];
     const index = shapes.findIndex(([, lengthMs]) => lengthMs >= RANGE_MS[range]);
     const at = index < 0 ? shapes.length - 1 : index;
     const [ring, shape] = [kept?.rings[at], shapes[at]];
@@ -129,8 +137,8 @@ export class HistoryBook {
 
 const kindOf = (of: string): string => of.split(':', 1)[0] ?? '';
 
-function newKept(of: string, nowMs: number): Kept | undefined {
-  const shapes = KEPT[kindOf(of)];
+function newSeries(of: string, nowMs: number): ObjectSeries | undefined {
+  const shapes = RETENTION[kindOf(of)];
   if (shapes === undefined) return undefined;
   const rings = shapes.map(
     ([stepMs, lengthMs]) =>

@@ -3,7 +3,7 @@ export class Ring {
   readonly #stepMs: number;
   readonly #steps: number;
   readonly #width: number;
-  /** 32 bits each: seven digits are enough for a chart. */
+  /** Averages as 32-bit floats; seven digits are enough for a chart. */
   readonly #means: Float32Array;
   /** Number of measurements in each mean. */
   readonly #counts: Uint16Array;
@@ -18,7 +18,8 @@ export class Ring {
   }
 
   /**
-   * Times must not decrease by more than a step. If the clock was set back by more than the whole buffer, it starts again.
+   * Adds a measurement. Times must not decrease by more than one step. If the clock is set back by
+   * more than the buffer's length, the buffer is cleared.
    */
   add(timeMs: number, figures: readonly number[]): void {
     const step = Math.floor(timeMs / this.#stepMs);
@@ -42,7 +43,10 @@ export class Ring {
     return values;
   }
 
-  /** The sum of one figure over these steps, but only for as many measurements as the figure `known` has. */
+  /**
+   * Sums one figure over the range, weighting each step by the number of measurements of the figure
+   * `known`.
+   */
   sum(index: number, known: number, fromMs: number, toMs: number): number {
     let sum = 0;
     for (let step = Math.floor(fromMs / this.#stepMs); step * this.#stepMs <= toMs; step += 1) {

@@ -24,13 +24,14 @@ interface Sums {
 function sample(tables: FeedFollower['tables'], history: HistoryBook, nowMs: number): void {
   const agents = [...tables.agents.values()];
   const cluster = {
-    allocated: sumOf(agents.map((one) => one.allocated)),
+    allocated: sumOf(agents.map((agent) => agent.allocated)),
     used: usedTogether(agents),
   };
   history.add('cluster', nowMs, figuresOf(cluster));
-  for (const one of tables.roles.values()) history.add(`role:${one.role}`, nowMs, figuresOf(one));
-  for (const one of tables.jobs.values()) history.add(`job:${one.job}`, nowMs, figuresOf(one));
-  for (const one of agents) history.add(`agent:${one.agent}`, nowMs, figuresOf(one));
+  for (const role of tables.roles.values())
+    history.add(`role:${role.role}`, nowMs, figuresOf(role));
+  for (const job of tables.jobs.values()) history.add(`job:${job.job}`, nowMs, figuresOf(job));
+  for (const agent of agents) history.add(`agent:${agent.agent}`, nowMs, figuresOf(agent));
 }
 
 const figuresOf = ({ allocated, ...row }: Sums): Figures => ({

@@ -33,20 +33,20 @@ const away = () => {
   throw new Error('Prometheus does not answer');
 };
 
-test('what the console has measured itself needs no Prometheus', async () => {
+test('does not query Prometheus for a range the console has measured itself', async () => {
   const read = historyReader({ clock, history, prometheus: prometheus(full) });
   expect((await read('role:eng', '1h'))?.series['used.cpus']).toContain(1);
   expect(asked).toBe(0);
 });
 
-test('longer times come from Prometheus, once for all who look', async () => {
+test('reads longer ranges from Prometheus and caches the result', async () => {
   const read = historyReader({ clock, history, prometheus: prometheus(full) });
   expect((await read('role:eng', '24h'))?.series['used.cpus']).toContain(5_000);
   await read('role:eng', '24h');
   expect(asked).toBe(4);
 });
 
-test('while Prometheus is away the chart is short, and says why', async () => {
+test("falls back to the console's own history, with the error, while Prometheus is down", async () => {
   const read = historyReader({ clock, history, prometheus: prometheus(away) });
   const shown = await read('role:eng', '30d');
   expect(shown).toMatchObject({ fault: 'Prometheus does not answer' });
@@ -54,7 +54,7 @@ test('while Prometheus is away the chart is short, and says why', async () => {
   await expect(read('role:new', '30d')).rejects.toThrow('Prometheus does not answer');
 });
 
-test('without a Prometheus there is what the console knows', async () => {
+test("uses only the console's own history when Prometheus is not configured", async () => {
   const read = historyReader({ clock, history });
   expect((await read('role:eng', '30d'))?.fault).toBeUndefined();
   expect(await read('role:new', '1h')).toBeUndefined();

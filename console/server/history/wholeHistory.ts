@@ -10,7 +10,7 @@ import type { HistoryBook } from './historyBook.ts';
 interface Sources {
   readonly clock: Clock;
   readonly history: HistoryBook;
-  /** Absent: the console has only what it measured itself. */
+  /** If absent, only the console's own measurements are available. */
   readonly prometheus?: Prometheus | undefined;
 }
 
@@ -19,8 +19,9 @@ const MAX_READ = 256;
 type ReadHistory = (of: string, range: HistoryRange) => Promise<History | undefined>;
 
 /**
- * Reads the history of an object such as `role:eng`. What the console has not measured itself comes from Prometheus; if that
- * does not answer, the history is as long as the console knows it, with the reason. Throws `Refused` without either.
+ * Reads the history of an object such as `role:eng`. Ranges that the console has not fully measured
+ * come from Prometheus. If Prometheus fails, returns the console's shorter history with the error,
+ * or throws `Refused` if there is none.
  */
 export function historyReader({ clock, history, prometheus }: Sources): ReadHistory {
   const reads = new SharedReads<History | undefined>(clock, MAX_READ);
@@ -39,7 +40,10 @@ export function historyReader({ clock, history, prometheus }: Sources): ReadHist
   };
 }
 
-/** The first step and the current one are not complete. */
+/**
+ * Whether the console's own history covers the range. The first and the current step are partial,
+ * so two steps may be missing.
+ */
 const isWhole = (own: History | undefined, range: HistoryRange, nowMs: number): boolean =>
   own !== undefined &&
   own.knownSince <= own.from &&

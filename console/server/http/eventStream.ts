@@ -3,7 +3,10 @@ import { createReaderBound, type ReaderBound } from '../../../common/http/reader
 import { type Clock, repeat } from '../../../common/ports/clock.ts';
 
 const HEARTBEAT_MS = 15_000;
-/** A reader with more unread data for ten seconds is disconnected; it reconnects and continues. */
+/**
+ * A reader whose unread data exceeds this for ten seconds is disconnected. It then reconnects and
+ * resumes.
+ */
 const BUFFER_BYTES = 1024 * 1024;
 
 /** Server-sent events for one browser, with bounded memory even for a slow reader. */

@@ -6,16 +6,18 @@ import type { Result } from '../../../common/model/result.ts';
 import type { Refusal } from '../../wire.ts';
 
 const zipped = promisify(gzip);
-/** Compresses rows almost as well as the highest level, in a fraction of the time. */
+/**
+ * Gzip level that compresses rows almost as well as the highest level, in a fraction of the time.
+ */
 const LEVEL = 4;
 /** Shorter replies fit into one packet without compression. */
-const LEAST_BYTES = 1_400;
+const MIN_GZIP_BYTES = 1_400;
 
 /** A refused request: handlers throw it, and one place sends the reply. */
 export class Refused extends Error {
   readonly status: number;
 
-  /** `message` says what is wrong, where, and what to do. */
+  /** `message` states what is wrong, where, and what to do. */
   constructor(status: number, message: string) {
     super(message);
     this.name = 'Refused';
@@ -23,7 +25,7 @@ export class Refused extends Error {
   }
 }
 
-/** The parsed body of a request. Throws `Refused`. */
+/** Unwraps the result of reading or parsing a request body. Throws `Refused`. */
 export function taken<Value>(read: Result<Value, BodyFault>): Value {
   if (read.ok) return read.value;
   throw new Refused(read.refusal.status, read.refusal.message);
@@ -45,7 +47,7 @@ export async function sendText(
   status = 200,
 ): Promise<void> {
   const plain = Buffer.from(text, 'utf8');
-  const isZipped = plain.length >= LEAST_BYTES && takesGzip(request);
+  const isZipped = plain.length >= MIN_GZIP_BYTES && takesGzip(request);
   const body = isZipped ? await zipped(plain, { level: LEVEL }) : plain;
   if (response.destroyed) return;
   sendBody(response, status, body, {

@@ -7,12 +7,14 @@ export const OBJECT_NAME = '[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?';
 /** The identity of a call to the API server. */
 export type Identity =
   | { readonly kind: 'token'; readonly token: string }
-  /** The user of the console's kubeconfig: only for the person who started the console locally. */
+  /**
+   * The user in the console's kubeconfig. Used only for the person who started the console locally.
+   */
   | { readonly kind: 'own' };
 
 export interface ClusterCall {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
-  /** With its query. */
+  /** Request path, including the query string. */
   readonly path: string;
   readonly body?: string;
   readonly contentType?: string;
@@ -21,26 +23,31 @@ export interface ClusterCall {
   readonly isStream?: boolean;
 }
 
-/** Calls the API server with the credentials of any person. */
+/** Calls the API server with a given user's credentials. */
 export interface Cluster {
   readonly name: string;
   readonly address: string;
-  /** Resolves when the reply is complete. Throws `KubeApiError` if there is none. */
+  /**
+   * Resolves when the response is complete. Throws `KubeApiError` if the server does not respond.
+   */
   send(identity: Identity, call: ClusterCall, reader: ReplyReader): Promise<void>;
 }
 
 /** The reply to a request for a WebSocket. */
-export type Upgraded =
+export type UpgradeResult =
   | { readonly kind: 'open'; readonly socket: Duplex }
   | ({ readonly kind: 'refused' } & ClusterReply);
 
-/** Opens WebSockets to the API server with the credentials of any person. */
+/** Opens WebSockets to the API server with a given user's credentials. */
 export interface Upgrades {
-  /** `protocols` of Kubernetes, the preferred one first. Throws `KubeApiError` if there is no reply. */
+  /**
+   * `protocols` lists Kubernetes subprotocols in order of preference. Throws `KubeApiError` if the
+   * server does not respond.
+   */
   upgrade(
     identity: Identity,
     call: Pick<ClusterCall, 'path' | 'signal'> & { readonly protocols: readonly string[] },
-  ): Promise<Upgraded>;
+  ): Promise<UpgradeResult>;
 }
 
 export interface ClusterReply {
@@ -51,7 +58,10 @@ export interface ClusterReply {
 const DEADLINE_MS = 15_000;
 const MAX_REPLY_BYTES = 16 * 1024 * 1024;
 
-/** One call with a short reply. Throws `KubeApiError` if there is none. */
+/**
+ * Sends one request and buffers its short response. Throws `KubeApiError` if the server does not
+ * respond.
+ */
 export async function ask(
   cluster: Cluster,
   identity: Identity,

@@ -14,7 +14,10 @@ const folder = mkdtempSync(join(tmpdir(), 'mezzo-console-login-'));
 const authority = createAuthority('test');
 const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
-/** Knows its callers as an API server does: a certificate counts before a token, and `expired` is refused. */
+/**
+ * Authenticates like an API server: a certificate takes precedence over a token, and the token
+ * `expired` is rejected.
+ */
 let server: Server;
 beforeAll(async () => {
   const { key, certificate } = issue(authority, { commonName: 'api', hosts: ['127.0.0.1'] });
@@ -80,7 +83,7 @@ test.each<[string, object]>([
     { 'client-certificate-data': base64(certificate), 'client-key-data': base64(key) },
   ],
 ])(
-  'a kubeconfig with %s: its owner is known, and others are who their token says',
+  'with a kubeconfig that has %s, authenticates its owner, and other users by their own tokens',
   async (_what, user) => {
     const cluster = clusterOf(user);
     expect(await whoIs(cluster, { kind: 'own' })).toMatchObject({ user: 'owner' });
@@ -88,14 +91,14 @@ test.each<[string, object]>([
   },
 );
 
-test('an expired token of a login program is replaced, and its owner stays logged in', async () => {
+test('refreshes an expired token from the exec plugin, so the kubeconfig user stays logged in', async () => {
   const path = join(folder, 'token');
   writeFileSync(path, 'expired');
   const cluster = clusterOf(execOf(`${asToken(`$(cat ${path})`)}; printf owner > ${path}`));
   expect(await whoIs(cluster, { kind: 'own' })).toMatchObject({ user: 'owner' });
 });
 
-test('a login program that has nothing new leaves its owner logged out', async () => {
+test('rejects the kubeconfig user when the exec plugin returns the expired token again', async () => {
   const own = whoIs(clusterOf(execOf(asToken('expired'))), { kind: 'own' });
   await expect(own).rejects.toThrow(/does not accept this token/);
 });

@@ -16,7 +16,10 @@ import { upgrade } from './upgrade.ts';
 
 const WRITE_CONNECTIONS = 32;
 
-/** The API server of a kubeconfig. The credentials in it are used only for the identity `own`. */
+/**
+ * Creates a client for the API server of a kubeconfig. The kubeconfig's credentials are used only
+ * for the identity `own`.
+ */
 export function createClusterClient({
   source,
   clock,
@@ -25,21 +28,22 @@ export function createClusterClient({
   readonly clock: Clock;
 }): Cluster & Upgrades & { readonly close: () => Promise<void> } {
   const kubeConfig = loadKubeConfig(source);
-  // Without its user: a client certificate would take precedence over the person's token.
-  const nameless = copyOf(
+  // Strip the kubeconfig's credentials: a client certificate would take precedence over the user's
+  // token.
+  const withoutCredentials = copyOf(
     kubeConfig,
     kubeConfig.getUsers().map(({ name }) => ({ name })),
   );
   const own = new Access(new Credentials(kubeConfig, clock));
-  const anybody = new Access(new Credentials(nameless, clock));
-  const accessOf = ({ kind }: Identity): Access => (kind === 'own' ? own : anybody);
+  const tokenAccess = new Access(new Credentials(withoutCredentials, clock));
+  const accessOf = ({ kind }: Identity): Access => (kind === 'own' ? own : tokenAccess);
   return {
     name: kubeConfig.getCurrentCluster()?.name ?? '',
     address: own.server,
     send: (identity, call, reader) => accessOf(identity).send(identity, call, reader),
     upgrade: (identity, call) => accessOf(identity).upgrade(identity, call),
     close: async () => {
-      await Promise.all([own.close(), anybody.close()]);
+      await Promise.all([own.close(), tokenAccess.close()]);
     },
   };
 }
@@ -78,7 +82,7 @@ class Access {
     const first = new UnlessRefused(reader);
     await this.#exchange(identity, call, first);
     if (!first.isRefused) return;
-    // It may have expired since it was read. Its files and login program are asked for a new one.
+    // The credential may have expired since it was read. Reload it from its files or exec plugin.
     this.#credentials.invalidate();
     await this.#exchange(identity, call, reader);
   }
@@ -128,7 +132,7 @@ class Access {
   }
 }
 
-/** Passes a reply on, unless the API server refuses the credential. */
+/** Forwards a response to the reader, unless its status is 401. */
 class UnlessRefused implements ReplyReader {
   readonly #reader: ReplyReader;
   isRefused = false;

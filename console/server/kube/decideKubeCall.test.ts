@@ -20,7 +20,7 @@ test.each([
   ],
   ['GET', 'apis/mezzo.dev/v1alpha1/roles?fieldSelector=spec.path%3Deng%2Fweb'],
   ['POST', 'apis/authorization.k8s.io/v1/selfsubjectaccessreviews'],
-])('%s %s passes as it is', (method, path) => {
+])('forwards %s %s unchanged', (method, path) => {
   expect(decide(method, path)).toEqual({ ok: true, value: { method, path: `/${path}` } });
 });
 
@@ -39,7 +39,7 @@ test.each([
   expect(decide(method, path)).toEqual({ ok: false, refusal: expect.stringMatching(said) });
 });
 
-test('a Pod is deleted by its uid', () => {
+test('allows deleting a Pod with a uid precondition', () => {
   const body = { preconditions: { uid: 'u-1' } };
   expect(decide('DELETE', 'api/v1/namespaces/shop/pods/web', body).ok).toBe(true);
 });

@@ -69,7 +69,7 @@ const RULES: readonly Rule[] = [
   },
 ];
 
-export interface KubeAsked {
+export interface KubeCallRequest {
   readonly method: string;
   /** Path without the console's own prefix. */
   readonly path: string;
@@ -83,9 +83,11 @@ export function decideKubeCall({
   path,
   query,
   body,
-}: KubeAsked): Result<Pick<ClusterCall, 'method' | 'path'>, string> {
+}: KubeCallRequest): Result<Pick<ClusterCall, 'method' | 'path'>, string> {
   const ofPath = RULES.filter((rule) => rule.path.test(path));
-  const rule = ofPath.find((one) => (one.methods as readonly string[]).includes(method));
+  const rule = ofPath.find((candidate) =>
+    (candidate.methods as readonly string[]).includes(method),
+  );
   if (rule === undefined)
     return refuse(`the console does not forward ${method} /${path}; use kubectl`);
   const unknown = [...query.keys()].find((name) => !rule.query.includes(name));

@@ -21,13 +21,14 @@ const AccessReview = z.object({
   status: z.object({ allowed: z.boolean().default(false) }).default({ allowed: false }),
 });
 
-/** The credentials are not valid (any more). */
+/** The credentials are invalid or have expired. */
 export class SessionEnded extends Error {}
 
 const NOT_ACCEPTED = 'the API server does not accept this token: it is wrong, or has expired';
 
 /**
- * The user, as the API server reports it. Throws `SessionEnded` if it refuses the credentials, else `ReviewUnavailable`.
+ * Returns the user as the API server reports it. Throws `SessionEnded` if the credentials are
+ * rejected, or `ReviewUnavailable` if the review fails.
  */
 export async function whoIs(cluster: Cluster, identity: Identity): Promise<Person> {
   const reply = await post(cluster, identity, 'authentication.k8s.io/v1/selfsubjectreviews', {
@@ -40,7 +41,7 @@ export async function whoIs(cluster: Cluster, identity: Identity): Promise<Perso
   return { user, groups };
 }
 
-/** Whether the person may do this. Throws as `whoIs`. */
+/** Whether the user has this permission. Throws the same errors as `whoIs`. */
 export async function may(
   cluster: Cluster,
   identity: Identity,

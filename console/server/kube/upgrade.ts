@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { Dispatcher } from 'undici';
-import type { ClusterReply, Upgraded } from './cluster.ts';
+import type { ClusterReply, UpgradeResult } from './cluster.ts';
 
 interface UpgradeRequest {
   readonly origin: string;
@@ -9,17 +9,17 @@ interface UpgradeRequest {
   readonly signal: AbortSignal;
 }
 
-/** Refusals are short: `Status` objects. */
+/** Maximum length of an error response. These are short `Status` objects. */
 const MAX_CHARS = 64 * 1024;
 
 /**
- * Asks a server for a WebSocket. Uses undici's handler interface, because its WebSocket hides what a refusal says. Rejects if
- * there is no reply.
+ * Requests a WebSocket upgrade. Uses undici's handler interface, because undici's WebSocket hides
+ * the body of an error response. Rejects if the server does not respond.
  */
 export function upgrade(
   pool: Dispatcher,
   { origin, path, headers, signal }: UpgradeRequest,
-): Promise<Upgraded> {
+): Promise<UpgradeResult> {
   return new Promise((resolve, reject) => {
     const refusal = { status: 0, text: '' } satisfies ClusterReply;
     let stop = (): void => undefined;

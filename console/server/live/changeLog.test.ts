@@ -8,7 +8,7 @@ const changes = (...keys: string[]): RowChanges =>
 const keysOf = (all: RowChanges | undefined) =>
   all && [...(all.get('agents') ?? [])].map(([key]) => key);
 
-test('a page resumes after a break of two minutes, and reads everything again after a longer one', () => {
+test('keeps changes for two minutes; an older revision needs a new snapshot', () => {
   const log = new ChangeLog();
   log.add(changes('a'), 0);
   log.add(changes('b'), 60_000);
@@ -21,7 +21,7 @@ test('a page resumes after a break of two minutes, and reads everything again af
   expect(log.since(4)).toBeUndefined();
 });
 
-test('a row that came and went is known as it was between: somebody may have read it there', () => {
+test('keeps the previous value of a row that was added and then changed, since a client may have read it', () => {
   const log = new ChangeLog();
   log.add(new Map([['agents', new Map([['a', undefined]])]]), 0);
   log.add(changes('a'), 0);
@@ -29,7 +29,7 @@ test('a row that came and went is known as it was between: somebody may have rea
   expect(log.since(1)?.get('agents')?.get('a')).toEqual(row(1));
 });
 
-test('after a flood of changes everything is read again', () => {
+test('drops the oldest changes once there are more than 50,000', () => {
   const log = new ChangeLog();
   log.add(changes('a'), 0);
   log.add(changes(...Array.from({ length: 50_000 }, (_, index) => `agent-${index}`)), 0);

@@ -1,8 +1,8 @@
 import { type ChangingRows, noteChange, type RowChanges } from '../feed/feedRows.ts';
 
 /** Browsers that were disconnected for less than this resume without a new snapshot. */
-const KEPT_MS = 120_000;
-/** Above this a new snapshot is cheaper. */
+const RETENTION_MS = 120_000;
+/** Maximum number of retained changes. With more, a new snapshot is cheaper. */
 const MAX_CHANGES = 50_000;
 
 interface Batch {
@@ -32,7 +32,7 @@ export class ChangeLog {
     for (;;) {
       const [first] = this.#batches;
       if (first === undefined) return;
-      if (this.#size <= MAX_CHANGES && nowMs - first.atMs <= KEPT_MS) return;
+      if (this.#size <= MAX_CHANGES && nowMs - first.atMs <= RETENTION_MS) return;
       this.#batches.shift();
       this.#size -= first.size;
       this.#oldest = first.revision;

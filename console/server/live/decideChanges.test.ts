@@ -25,7 +25,7 @@ const decide = (
     },
   ).map(({ rows, gone }) => [rows.map(([key]) => key), gone]);
 
-test('a page gets the rows that it shows, and all others as gone', () => {
+test("sends the rows that match the page's filter, and reports other changed rows as gone", () => {
   const changes = [
     ['shop/a', undefined],
     ['shop/b', task('b', 'RUNNING')],
@@ -39,7 +39,7 @@ test('a page gets no rows that its user may not read', () => {
   expect(decide([['shop/b', task('b', 'RUNNING')]], { sees: false })).toEqual([]);
 });
 
-test('where nothing changed for a page there is nothing to send', () => {
+test('sends nothing when no change affects the page', () => {
   expect(decide([])).toEqual([]);
   expect(decide([['shop/b', undefined]])).toEqual([]);
 });

@@ -4,15 +4,16 @@ import { type AnyRow, type RowChanges, type TableMaps, valuesOf } from '../feed/
 
 export interface ChangeFilter {
   readonly tables: readonly FeedTable[];
-  /** Whether the person may see a row. */
+  /** Whether the user may see a row. */
   readonly sees: (table: FeedTable, row: AnyRow) => boolean;
   /** Whether a row matches the filter of the page. */
   readonly shows: (table: FeedTable, row: AnyRow) => boolean;
 }
 
 /**
- * The changes for one page. Rows that the person could never see are left out. Other rows that the page does not show are
- * reported as gone, even if it may never have had them: it may have read some rows after its position.
+ * Returns the changes for one page. Rows that were never visible to the user are omitted. Other
+ * rows that the page does not show are reported as gone even if it may never have had them, because
+ * it may have read rows newer than its position.
  */
 export function decideChanges(
   now: TableMaps,

@@ -46,7 +46,7 @@ beforeEach(() => {
   live = new LivePages({ clock: new FakeClock(), feed, visibilities, epoch: 'now' });
 });
 
-/** A task changes while the browser is away, which then comes back. */
+/** Changes a task while the browser is disconnected, then reconnects it. */
 function comeBackTo(message: string): readonly string[] {
   const since = live.positionOf(VISIBILITY);
   const task = 'shop/web-0-0';
@@ -60,11 +60,11 @@ function comeBackTo(message: string): readonly string[] {
   return sent;
 }
 
-test('a browser that comes back gets what changed meanwhile', () => {
+test('a reconnecting browser receives the changes it missed', () => {
   expect(comeBackTo('exit code 3')).toEqual(['state', 'change']);
 });
 
-test('it reads everything again when that is more than it could take at once', () => {
+test('a reconnecting browser gets a reset when the missed changes exceed the size limit', () => {
   expect(comeBackTo('x'.repeat(5 * 1024 * 1024))).toEqual(['state', 'reset', 'end']);
   expect(live.size).toBe(0);
 });

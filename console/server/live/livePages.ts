@@ -20,10 +20,10 @@ export interface LivePagesOptions {
   readonly epoch: string;
 }
 
-/** What a page shows. */
+/** The tables and filter that a page shows. */
 export interface Selection {
   readonly tables: readonly FeedTable[];
-  /** Filter of tasks; absent: all. */
+  /** Task filter. If absent, all tasks are shown. */
   readonly filter?: Filter | undefined;
 }
 
@@ -31,7 +31,7 @@ interface OpenRequest {
   readonly session: Session;
   readonly visibility: Visibility;
   readonly selection: Selection;
-  /** Position that the browser has. */
+  /** Last position that the browser received. */
   readonly since: string;
 }
 
@@ -44,11 +44,14 @@ interface Page extends Selection {
   sent: { readonly revision: number; readonly atMs: number };
 }
 
-/** Least interval of changes on a page. */
+/** Minimum interval between updates sent to a page. */
 const EVERY_MS = 1_000;
 /** Interval in which the permissions of open pages are checked again. */
 const REVIEW_MS = 5_000;
-/** Above this the page reads a new snapshot: a browser with twice as much unread data would be disconnected. */
+/**
+ * Maximum size of one batch of changes; beyond that the page reads a new snapshot. A browser with
+ * twice this much unread data would be disconnected.
+ */
 const MAX_CHARS = 4 * 1024 * 1024;
 /** Without changes the position is still sent this often, so that a browser can resume from it. */
 const QUIET_MS = 30_000;
@@ -81,7 +84,7 @@ export class LivePages {
     return this.#pages.size;
   }
 
-  /** The position of a person who has just read the tables. */
+  /** Returns the position for a user who has just read the tables. */
   positionOf(visibility: Visibility, revision = this.#log.revision): string {
     return `${this.#options.epoch}-${revision}-${shortHash(visibility.key, 8)}`;
   }
@@ -123,7 +126,7 @@ export class LivePages {
     });
   }
 
-  /** Computes the text once for all pages that show the same. */
+  /** Sends pending changes, serializing them once for all pages with the same view. */
   #send(pages: Iterable<Page>): void {
     const { revision } = this.#log;
     const texts = new Map<string, string | undefined>();
@@ -155,7 +158,10 @@ export class LivePages {
     if (isOld && sent.revision !== revision) this.#sendChanges(page, '[]');
   }
 
-  /** Undefined if the changes were dropped or are too many: the page then reads everything again. */
+  /**
+   * Serializes a page's pending changes. Returns undefined if they were dropped or are too large;
+   * the page then reads a new snapshot.
+   */
   #changesFor({ revision, visibility, tables, filter }: Page): string | undefined {
     const changes = this.#log.since(revision);
     if (changes === undefined) return undefined;

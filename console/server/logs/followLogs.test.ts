@@ -8,7 +8,10 @@ import { logsIn } from './logsIn.ts';
 const PODS = new URLSearchParams('pod=shop/fast&pod=shop/late&pod=shop/quiet&tail=5');
 const SECOND = 1_000;
 
-/** Reads logs as a browser does that has got this last; resolves with what was asked for, and the last id of the stream. */
+/**
+ * Follows logs like a browser whose last event id is `lastEventId`. Resolves with the requests made
+ * and the stream's last id.
+ */
 async function followAfter(
   lastEventId: string | undefined,
   logs: { readonly [pod: string]: string },
@@ -43,7 +46,7 @@ async function followAfter(
   return { asked, lastId };
 }
 
-test('after a break each log resumes at its last line, whatever the clocks of the nodes say', async () => {
+test('after a disconnect each log resumes at its own last line, even if node clocks differ', async () => {
   const first = await followAfter(undefined, {
     fast: '1970-01-01T00:05:00Z ready\n',
     late: '1970-01-01T00:01:00Z ready\n',

@@ -5,22 +5,22 @@ import type { EventStream } from '../http/eventStream.ts';
 import type { Cluster, Identity } from '../kube/cluster.ts';
 import { LogLines, type ReadLine } from './logLines.ts';
 
-export interface LogsAsked {
-  /** Without duplicates. */
-  readonly pods: readonly PodAsked[];
+export interface LogsRequest {
+  /** Pods to read, without duplicates. */
+  readonly pods: readonly PodLogRequest[];
   readonly follow: boolean;
 }
 
-export interface PodAsked {
+export interface PodLogRequest {
   /** `namespace/name` or `namespace/name/container`. */
   readonly pod: string;
-  /** Only what was written after this moment. */
+  /** Only lines written after this time are returned. */
   readonly sinceMs?: number | undefined;
-  /** Number of last lines. */
+  /** Number of most recent lines to return. */
   readonly tail?: number | undefined;
 }
 
-interface Following {
+interface FollowContext {
   readonly cluster: Cluster;
   readonly identity: Identity;
   readonly clock: Clock;
@@ -31,23 +31,28 @@ interface Following {
 /** Lines are sent in batches: after this time, or this many characters. */
 const GATHER_MS = 100;
 const GATHERED_CHARS = 256 * 1024;
-/** Longest error message. */
-const SAID_CHARS = 2_000;
+/** Maximum length of an error message. */
+const MAX_MESSAGE_CHARS = 2_000;
 
-/** Sends the logs of several Pods in one stream, with the permissions of the person. Resolves when all have ended. */
-export async function followLogs(asked: LogsAsked, following: Following): Promise<void> {
+/**
+ * Sends the logs of several Pods in one stream, with the user's permissions. Resolves when all logs
+ * have ended.
+ */
+export async function followLogs(asked: LogsRequest, following: FollowContext): Promise<void> {
   const { pods, follow } = asked;
-  const gathered = new Gathered(following, pods);
+  const gathered = new LineBatcher(following, pods);
   await Promise.all(
-    pods.map((one) => followPod(one, { ...following, path: pathOf(one, follow) }, gathered)),
+    pods.map((podRequest) =>
+      followPod(podRequest, { ...following, path: pathOf(podRequest, follow) }, gathered),
+    ),
   );
   gathered.flush();
 }
 
 async function followPod(
-  { pod, sinceMs = 0 }: PodAsked,
-  { cluster, identity, stream, signal, path }: Following & { readonly path: string },
-  gathered: Gathered,
+  { pod, sinceMs = 0 }: PodLogRequest,
+  { cluster, identity, stream, signal, path }: FollowContext & { readonly path: string },
+  gathered: LineBatcher,
 ): Promise<void> {
   const lines = new LogLines();
   const isNew = ({ time }: ReadLine): boolean => (time ?? Infinity) > sinceMs;
@@ -65,7 +70,7 @@ async function followPod(
     },
     onData: (chunk: Buffer): void => {
       if (status === 200) add(lines.push(chunk));
-      else refusal = (refusal + chunk.toString('utf8')).slice(0, SAID_CHARS);
+      else refusal = (refusal + chunk.toString('utf8')).slice(0, MAX_MESSAGE_CHARS);
     },
   };
   const call = { method: 'GET', path, signal, isStream: true } as const;
@@ -79,12 +84,12 @@ async function followPod(
   }
 }
 
-function pathOf({ pod, sinceMs, tail }: PodAsked, follow: boolean): string {
+function pathOf({ pod, sinceMs, tail }: PodLogRequest, follow: boolean): string {
   const [namespace = '', name = '', container] = pod.split('/');
   const query = new URLSearchParams({ timestamps: 'true', follow: String(follow) });
   if (container !== undefined) query.set('container', container);
   if (tail !== undefined) query.set('tailLines', String(tail));
-  // The API has whole seconds; earlier lines of that second are skipped here.
+  // The API accepts only whole seconds, so `followPod` skips the earlier lines of that second.
   if (sinceMs !== undefined)
     query.set('sinceTime', `${new Date(sinceMs).toISOString().slice(0, 19)}Z`);
   return `/api/v1/namespaces/${namespace}/pods/${name}/log?${query.toString()}`;
@@ -96,9 +101,12 @@ function messageIn(text: string): string {
   return message === undefined ? text : (JSON.parse(message) as string);
 }
 
-/** Buffers lines of all Pods for the browser. While it has much unread data, further lines are dropped and counted. */
-class Gathered {
-  readonly #following: Following;
+/**
+ * Batches the lines of all Pods for the browser. While the browser is behind, new lines are dropped
+ * and counted.
+ */
+class LineBatcher {
+  readonly #following: FollowContext;
   readonly #dropped = new Map<string, number>();
   #lines: LogLine[] = [];
   #chars = 0;
@@ -109,7 +117,7 @@ class Gathered {
   readonly #reached: Map<string, number | undefined>;
   #cancel: CancelTimer | undefined;
 
-  constructor(following: Following, pods: readonly PodAsked[]) {
+  constructor(following: FollowContext, pods: readonly PodLogRequest[]) {
     this.#following = following;
     this.#reached = new Map(pods.map(({ pod, sinceMs }) => [pod, sinceMs]));
   }

@@ -3,7 +3,7 @@ import { LogLines } from './logLines.ts';
 
 const TEXT = '2026-01-01T00:00:01.123456789Z Grüße\n2026-01-01T00:00:02Z \nno time\nlast';
 
-test.each([1, 3, 7, 1_000])('lines come out whole from chunks of %i bytes', (size) => {
+test.each([1, 3, 7, 1_000])('reassembles lines from chunks of %i bytes', (size) => {
   const lines = new LogLines();
   const bytes = Buffer.from(TEXT);
   const read = Array.from({ length: Math.ceil(bytes.length / size) }, (_, index) =>
@@ -18,7 +18,7 @@ test.each([1, 3, 7, 1_000])('lines come out whole from chunks of %i bytes', (siz
   expect(lines.end()).toEqual([]);
 });
 
-test('a long line is cut, and says by how much', () => {
+test('truncates a long line and reports the number of bytes removed', () => {
   const lines = new LogLines();
   for (let part = 0; part < 10; part += 1) expect(lines.push(Buffer.alloc(4_096, 'x'))).toEqual([]);
   expect(lines.push(Buffer.from('\nnext\n'))).toEqual([

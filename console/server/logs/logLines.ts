@@ -1,4 +1,4 @@
-/** Longer lines are cut. */
+/** Longer lines are truncated. */
 const MAX_BYTES = 16 * 1024;
 const LINE_FEED = 0x0a;
 
@@ -27,14 +27,14 @@ export class LogLines {
     return lines;
   }
 
-  /** The last line of a log may have no end. */
+  /** Returns the last line, if the log does not end with a newline. */
   end(): readonly ReadLine[] {
     return this.#held === 0 ? [] : [this.#take()];
   }
 
   #keep(bytes: Buffer): void {
     const kept = bytes.subarray(0, MAX_BYTES - this.#held);
-    // A copy: the chunk it is part of may be large.
+    // Copy the bytes, so that a large chunk is not retained.
     if (kept.length > 0) this.#parts.push(Buffer.from(kept));
     this.#held += kept.length;
     this.#cut += bytes.length - kept.length;

@@ -1,25 +1,26 @@
 import { Refused } from '../http/reply.ts';
 import { OBJECT_NAME as NAME } from '../kube/cluster.ts';
-import type { LogsAsked } from './followLogs.ts';
+import type { LogsRequest } from './followLogs.ts';
 
 const MAX_PODS = 20;
-const USUAL_LINES = 1_000;
+const DEFAULT_LINES = 1_000;
 const MAX_LINES = 50_000;
 
 const POD = new RegExp(`^${NAME}/${NAME}(?:/${NAME})?$`);
 
-/** Parses a request for logs; after an interruption it has the id of the last received event. Throws `Refused`. */
-export function logsIn(query: URLSearchParams, lastEventId = ''): LogsAsked {
+/** Parses a log request. `lastEventId` is set when the browser reconnects. Throws `Refused`. */
+export function logsIn(query: URLSearchParams, lastEventId = ''): LogsRequest {
   const pods = [...new Set(query.getAll('pod'))];
   if (pods.length === 0 || pods.length > MAX_PODS)
     throw new Refused(400, `choose 1 to ${MAX_PODS} Pods, not ${pods.length}`);
   const wrong = pods.find((pod) => !POD.test(pod));
   if (wrong !== undefined)
     throw new Refused(400, `pod=${wrong} must be NAMESPACE/NAME or NAMESPACE/NAME/CONTAINER`);
-  // A browser that reconnects has the log of each Pod up to another time, and of some Pods nothing yet.
+  // The event id holds one timestamp per Pod, which is empty if the browser has no lines of that
+  // Pod yet.
   const reached = lastEventId.split(',').map(numberIn);
   const sinceMs = numberIn(query.get('since'));
-  const tail = Math.min(numberIn(query.get('tail')) ?? USUAL_LINES, MAX_LINES);
+  const tail = Math.min(numberIn(query.get('tail')) ?? DEFAULT_LINES, MAX_LINES);
   return {
     pods: pods.map((pod, index) =>
       reached[index] === undefined ? { pod, sinceMs, tail } : { pod, sinceMs: reached[index] },

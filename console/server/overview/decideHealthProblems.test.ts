@@ -4,12 +4,12 @@ import { decideHealthProblems } from './decideHealthProblems.ts';
 const NOW = 10_000_000;
 const MINUTE = 60_000;
 
-test('an operator with fresh data and a right ledger is no problem', () => {
+test('reports no problem when watches are fresh and the ledger has not drifted', () => {
   const watches = { Pod: 70, Node: 3 };
   expect(decideHealthProblems({ watches, drifts: { count: 0 } }, NOW)).toEqual([]);
 });
 
-test('names the kinds of which the operator gets no news, the oldest first', () => {
+test('lists the kinds whose watches are stale, oldest first', () => {
   const watches = { Pod: 180, Node: 3, Role: 300 };
   expect(decideHealthProblems({ watches, drifts: { count: 0 } }, NOW)).toMatchObject([
     {

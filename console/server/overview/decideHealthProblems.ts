@@ -8,7 +8,10 @@ import { durationText } from '../../words/times.ts';
 const DRIFT_SHOWN_MS = 3_600_000;
 const ABOUT = { text: 'About', path: 'about' };
 
-/** Problems of the operator itself. It goes on by itself, but people should know why its decisions were wrong. */
+/**
+ * Returns problems of the operator itself. It recovers on its own, but users should know why its
+ * decisions were wrong.
+ */
 export function decideHealthProblems(
   { watches, drifts }: Pick<OperatorHealth, 'watches' | 'drifts'>,
   nowMs: number,
@@ -26,7 +29,7 @@ export function decideHealthProblems(
             mark: 'lost' as const,
             title: 'Operator has old data',
             about: stale.map(([kind]) => kind).join(', '),
-            text: `no news from the API server for ${durationText(oldest[1] * 1_000)}: it decides by what it knew then`,
+            text: `no updates from the API server for ${durationText(oldest[1] * 1_000)}: decisions are based on stale data`,
             since: nowMs - oldest[1] * 1_000,
             link: ABOUT,
           },

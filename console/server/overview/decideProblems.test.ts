@@ -60,7 +60,7 @@ const problems = (facts: Partial<ProblemFacts>) =>
 const shown = (facts: Partial<ProblemFacts>) =>
   problems(facts).map(({ title, about, text, link }) => [title, about, text, link.path]);
 
-test('when all is well there is nothing', () => {
+test('reports no problems for a healthy cluster', () => {
   expect(
     problems({
       jobs: [
@@ -74,7 +74,7 @@ test('when all is well there is nothing', () => {
   ).toEqual([]);
 });
 
-test('an operator that does not answer', () => {
+test('reports an operator that does not respond', () => {
   const state = { operator: 'away', since: 5, cause: 'connect ECONNREFUSED' } as const;
   expect(problems({ state })).toMatchObject([{ title: 'Operator silent', since: 5, mark: 'lost' }]);
 });
@@ -83,14 +83,14 @@ test.each([
   ['FAILED', 'Update failed'],
   ['ERROR', 'Update failed'],
   ['ROLLED_BACK', 'Update rolled back'],
-])('an update that ended as %s', (update, title) => {
+])('reports an update that ended as %s', (update, title) => {
   const jobs = [job('web', { update, counts: { updated: 3, desired: 40 } })];
   expect(shown({ jobs })).toEqual([
     [title, 'shop/web', expect.stringMatching(/^3 of 40 instances/), 'jobs/ServiceJob/shop/web'],
   ]);
 });
 
-test('agents that are silent, in one line', () => {
+test('reports all unresponsive agents as one problem', () => {
   expect(shown({ agents: [agent('a', 'NodeNotReady', 1)] })).toEqual([
     ['Agent silent', 'a', '1 task there may be lost', 'agents/a'],
   ]);
@@ -100,7 +100,7 @@ test('agents that are silent, in one line', () => {
   ]);
 });
 
-test('tasks of silent agents are replaced after a while', () => {
+test('shows when the tasks on unresponsive agents will be replaced', () => {
   const silent = (minutes: number) => ({
     ...agent('a', 'NodeNotReady', 2),
     lostAt: NOW + minutes * MINUTE,
@@ -111,7 +111,7 @@ test('tasks of silent agents are replaced after a while', () => {
   expect(textOf(silent(-1))).toBe('2 tasks there, being replaced');
 });
 
-test('a job that waits for five minutes, unless it is paused', () => {
+test('reports a job that has been pending for five minutes, unless it is paused', () => {
   const jobs = [waiting('a', 7, 5), waiting('b', 1, 22), waiting('c', 1, 22, { paused: true })];
   expect(shown({ jobs })).toEqual([
     ['Waits', 'shop/b', '1 instance without an offer', 'jobs/ServiceJob/shop/b'],
@@ -119,12 +119,12 @@ test('a job that waits for five minutes, unless it is paused', () => {
   ]);
 });
 
-test('a job that waits says why, in the words of its status', () => {
+test('shows the reason from the status of a pending job', () => {
   const why = 'none of 3 agents has 2 gpus';
   expect(problems({ jobs: [waiting('a', 1, 9, { why })] })).toMatchObject([{ text: why }]);
 });
 
-test('jobs that wait for the limit of one role are one problem', () => {
+test('groups jobs blocked by the same role limit into one problem', () => {
   const jobs = [waiting('a', 7, 6), waiting('b', 1, 9), waiting('c', 1, 7, { role: 'ops' })];
   const full = { limit: { cpus: 1_000, mem: 5 }, consumed: { cpus: 990, mem: 1 } };
   const roles = [role('eng', full), role('eng/web', { limit: { cpus: 900 } }), role('en', full)];
@@ -140,7 +140,7 @@ test('jobs that wait for the limit of one role are one problem', () => {
   ]);
 });
 
-test('a job whose instances fail again and again', () => {
+test('reports a job whose instances fail repeatedly', () => {
   expect(shown({ jobs: [job('web', { counts: { throttled: 2 } })] })).toEqual([
     [
       'Fails repeatedly',
@@ -151,7 +151,7 @@ test('a job whose instances fail again and again', () => {
   ]);
 });
 
-test('a framework that is not connected', () => {
+test('reports a disconnected framework', () => {
   expect(shown({ frameworks: [framework('spark', false, false, 4)] })).toEqual([
     [
       'Framework disconnected',
@@ -162,7 +162,7 @@ test('a framework that is not connected', () => {
   ]);
 });
 
-test('the worst comes first', () => {
+test('sorts the most severe problems first', () => {
   const titles = problems({
     jobs: [
       job('d', { counts: { throttled: 1 } }),

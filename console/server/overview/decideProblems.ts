@@ -6,8 +6,8 @@ import { countText } from '../../words/numbers.ts';
 import { silentText } from './silentText.ts';
 
 /**
- * The rows that one person may see, and all roles: jobs may wait for the limit of a parent role that the person may not
- * list.
+ * The rows visible to one user, plus all roles: a job may be blocked by the limit of a parent role
+ * that the user may not list.
  */
 export interface ProblemFacts {
   readonly state: OperatorState;
@@ -18,20 +18,20 @@ export interface ProblemFacts {
   readonly nowMs: number;
 }
 
-/** Jobs that have been pending for less are no problem yet. */
+/** Minimum time a job must be pending before it is reported. */
 const WAITS_MS = 5 * 60_000;
-/** Part of its limit above which a role can hardly start a task. */
+/** Fraction of its limit at which a role counts as full, since it can hardly start another task. */
 const FULL = 0.95;
 const MAX_NAMES = 3;
 
 type Roles = ReadonlyMap<string, FeedRows['roles']>;
-/** With the roles by path, as each of thousands of jobs may wait for one. */
+/** `ProblemFacts` with roles indexed by path, because thousands of jobs may each look one up. */
 type Facts = Omit<ProblemFacts, 'roles'> & { readonly roles: Roles };
 type Rule = (facts: Facts) => readonly Problem[];
 
 /** Problems that need attention, worst first; within one rule the oldest first. */
 export function decideProblems(given: ProblemFacts): readonly Problem[] {
-  const facts: Facts = { ...given, roles: new Map(given.roles.map((one) => [one.role, one])) };
+  const facts: Facts = { ...given, roles: new Map(given.roles.map((role) => [role.role, role])) };
   return RULES.flatMap((rule) =>
     rule(facts).toSorted(
       (left, right) => (left.since ?? facts.nowMs) - (right.since ?? facts.nowMs),
@@ -70,9 +70,9 @@ const failedUpdates: Rule = ({ jobs }) =>
     ];
   });
 
-/** One problem for all silent agents, as they mostly have one cause. */
+/** Reports all unresponsive agents as one problem, because they usually share a cause. */
 const silentAgents: Rule = ({ agents, nowMs }) => {
-  const silent = agents.filter((one) => one.closed === 'NodeNotReady');
+  const silent = agents.filter((agent) => agent.closed === 'NodeNotReady');
   const [first] = silent;
   if (first === undefined) return [];
   const isOne = silent.length === 1;
@@ -81,7 +81,7 @@ const silentAgents: Rule = ({ agents, nowMs }) => {
     {
       mark: 'lost',
       title: isOne ? 'Agent silent' : `${silent.length} agents silent`,
-      about: namesOf(silent.map((one) => one.agent)),
+      about: namesOf(silent.map((agent) => agent.agent)),
       text: silentText(silent, nowMs),
       since: null,
       link: { text: isOne ? 'Agent' : 'Agents', path },
@@ -138,7 +138,7 @@ const throttledJobs: Rule = ({ jobs }) =>
 
 const disconnectedFrameworks: Rule = ({ frameworks }) =>
   frameworks
-    .filter((one) => !one.connected && !one.completed)
+    .filter((framework) => !framework.connected && !framework.completed)
     .map(({ namespace, object, name, tasks }) => ({
       mark: 'lost',
       title: 'Framework disconnected',
@@ -151,7 +151,7 @@ const disconnectedFrameworks: Rule = ({ frameworks }) =>
       link: { text: 'Framework', path: `frameworks/${namespace}/${object}` },
     }));
 
-/** Worst first. */
+/** The rules, most severe first. */
 const RULES: readonly Rule[] = [
   operatorSilent,
   failedUpdates,

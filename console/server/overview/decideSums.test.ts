@@ -14,7 +14,7 @@ const role = (path: string, more: object) => ({
   ...more,
 });
 
-test('what is neither allocated nor offered is idle; what nobody measured is not 0', () => {
+test('counts capacity that is neither allocated nor offered as idle, and unmeasured usage as null', () => {
   const agents = [
     agent({ capacity: { cpus: 4_000, disk: 9 }, allocated: { cpus: 3_000 }, used: { cpus: 500 } }),
     agent({ capacity: { cpus: 4_000, 'a/b': 2 }, offered: { cpus: 1_000 } }),
@@ -26,7 +26,7 @@ test('what is neither allocated nor offered is idle; what nobody measured is not
   ]);
 });
 
-test('a role is due its weight among those that have or want something', () => {
+test('computes fair shares by weight among roles with tasks or pending instances', () => {
   const roles = [
     role('ops', { tasks: 1, allocated: { cpus: 100, mem: 50 }, limit: { mem: 60 } }),
     role('eng', { weight: 3 }),

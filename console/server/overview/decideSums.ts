@@ -1,7 +1,7 @@
 import { amountOf, type Resources, sumOf } from '../../../common/model/resources.ts';
 import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import { usedOf, usedTogether } from '../../resources.ts';
-import { dominantOf, duesOf, waitsByRole } from '../../roleShares.ts';
+import { dominantOf, fairSharesOf, waitsByRole } from '../../roleShares.ts';
 import type { Capacity, RoleShare } from '../../wire.ts';
 import { orderedResources } from '../../words/amounts.ts';
 
@@ -9,9 +9,9 @@ import { orderedResources } from '../../words/amounts.ts';
 export function decideCapacity(
   agents: readonly FeedRows['agents'][],
 ): readonly Omit<Capacity, 'lastHour'>[] {
-  const total = sumOf(agents.map((one) => one.capacity));
-  const allocated = sumOf(agents.map((one) => one.allocated));
-  const offered = sumOf(agents.map((one) => one.offered));
+  const total = sumOf(agents.map((agent) => agent.capacity));
+  const allocated = sumOf(agents.map((agent) => agent.allocated));
+  const offered = sumOf(agents.map((agent) => agent.offered));
   const used = usedTogether(agents);
   return orderedResources(total).map((resource) => {
     const taken = amountOf(allocated, resource) + amountOf(offered, resource);
@@ -33,11 +33,11 @@ export interface ShareFacts {
   readonly total: Resources;
 }
 
-/** The top-level roles, by their share of the cluster. */
+/** Returns the top-level roles, sorted by their share of the cluster. */
 export function decideShares({ roles, jobs, total }: ShareFacts): readonly RoleShare[] {
   const top = roles.filter(({ role }) => !role.includes('/'));
   const waits = waitsByRole(jobs);
-  const dues = duesOf(top, waits);
+  const dues = fairSharesOf(top, waits);
   return top
     .map((row): RoleShare => {
       const { resource, share } = dominantOf(row.allocated, total);

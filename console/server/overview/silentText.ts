@@ -2,10 +2,12 @@ import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import { countText } from '../../words/numbers.ts';
 import { durationText } from '../../words/times.ts';
 
-/** When the tasks on silent agents are replaced, unless the agents answer before. */
+/**
+ * Describes when the tasks on unresponsive agents will be replaced if the agents do not recover.
+ */
 export function silentText(silent: readonly FeedRows['agents'][], nowMs: number): string {
-  const busy = silent.filter((one) => one.tasks > 0);
-  const tasks = busy.reduce((all, one) => all + one.tasks, 0);
+  const busy = silent.filter((agent) => agent.tasks > 0);
+  const tasks = busy.reduce((all, agent) => all + agent.tasks, 0);
   if (tasks === 0) return 'no task was there';
   const there = `${countText(tasks, 'task')} there`;
   const first = Math.min(...busy.map(({ lostAt = Number.POSITIVE_INFINITY }) => lostAt));

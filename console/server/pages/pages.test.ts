@@ -32,7 +32,7 @@ const get = (path: string, init?: RequestInit) =>
   fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/console${path}`, init);
 
 test.each(['/', '/jobs/ServiceJob/shop/web', '/agents/ip-10-0-0-1.ec2.internal', '/secret.pem'])(
-  '%s is a page',
+  'serves index.html for %s',
   async (path) => {
     const response = await get(path);
     expect(await response.text()).toBe('<title>Mezzo</title>');
@@ -40,7 +40,7 @@ test.each(['/', '/jobs/ServiceJob/shop/web', '/agents/ip-10-0-0-1.ec2.internal',
   },
 );
 
-test('a file is kept for ever if its name has a hash', async () => {
+test('marks a file as immutable only if its name contains a hash', async () => {
   const named = await get('/main-ABCD1234.js');
   expect(await named.text()).toBe('let main;');
   expect(named.headers.get('cache-control')).toMatch(/immutable/);
@@ -49,7 +49,7 @@ test('a file is kept for ever if its name has a hash', async () => {
   expect(other.headers.get('cache-control')).toBe('no-cache');
 });
 
-test('a file that is not there is no page, or old pages would run the new one as a script', async () => {
+test('returns 404 for a missing file, so that an old page never loads index.html as a script', async () => {
   expect((await get('/main-OLD00000.js')).status).toBe(404);
   expect((await get('/', { method: 'POST' })).status).toBe(405);
 });

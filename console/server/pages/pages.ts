@@ -8,7 +8,7 @@ interface Asset {
   readonly type: string;
   readonly plain: Buffer;
   readonly zipped: Buffer;
-  /** Its name has a hash of its content, so browsers may cache it for ever. */
+  /** The file name contains a content hash, so browsers may cache it indefinitely. */
   readonly isForever: boolean;
 }
 
@@ -46,14 +46,14 @@ export function readAssets(folder: string): ReadonlyMap<string, Asset> {
   );
 }
 
-/** Serves the files. Any other path is a page, which the script in `index.html` shows. */
+/** Serves static files. Any other path returns `index.html`, whose script renders the page. */
 export function pagesHandler(assets: ReadonlyMap<string, Asset>): RequestHandler {
   return (request, response) => {
     if (request.method !== 'GET' && request.method !== 'HEAD') {
       sendRefusal(response, 405, `${request.method} is not allowed for ${request.path}`);
       return;
     }
-    // The names of agents may have dots, too.
+    // Check for known extensions, because agent names in paths may contain dots too.
     const isPage = !(extname(request.path) in TYPES);
     const asset = assets.get(isPage ? INDEX : request.path);
     if (asset === undefined) {

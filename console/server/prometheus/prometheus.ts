@@ -2,7 +2,10 @@ import { HttpConnection, textOf } from '../../../common/http/httpConnection.ts';
 import { reasonOf } from '../../../common/http/reasons.ts';
 
 export interface Prometheus {
-  /** The body of a reply. `path` is below the address of Prometheus. Throws if there is none. */
+  /**
+   * Returns the response body for `path`, which is relative to the Prometheus URL. Throws if the
+   * request fails.
+   */
   readonly get: (path: string) => Promise<string>;
 }
 
@@ -10,9 +13,9 @@ const CONNECTIONS = 8;
 const CONNECT_MS = 3_000;
 const DEADLINE_MS = 10_000;
 const MAX_BYTES = 1024 * 1024;
-const SAID_CHARS = 300;
+const MAX_MESSAGE_CHARS = 300;
 
-/** Reads the Prometheus at this address, which may have a path. */
+/** Creates a client for the Prometheus server at this URL, which may include a path prefix. */
 export function createPrometheus(url: string): Prometheus & { readonly close: () => void } {
   const http = new HttpConnection({ connections: CONNECTIONS, connectMs: CONNECT_MS });
   const base = url.endsWith('/') ? url : `${url}/`;
@@ -27,7 +30,9 @@ export function createPrometheus(url: string): Prometheus & { readonly close: ()
           throw new Error(`Prometheus at ${url} does not answer: ${reasonOf(cause)}`, { cause });
         });
       if (status !== 200)
-        throw new Error(`Prometheus at ${url} answered ${status}: ${text.slice(0, SAID_CHARS)}`);
+        throw new Error(
+          `Prometheus at ${url} answered ${status}: ${text.slice(0, MAX_MESSAGE_CHARS)}`,
+        );
       return text;
     },
     close: () => http.close(),

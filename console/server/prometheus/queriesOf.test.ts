@@ -13,11 +13,11 @@ test.each([
     'job:ServiceJob/shop/checkout',
     'mezzo_job_used_cpu_cores{namespace="shop",job="checkout",kind="ServiceJob"}',
   ],
-])('the history of %s comes from its own series', (of, selector) => {
+])('selects the matching series for the history of %s', (of, selector) => {
   expect(sumOf(of)).toBe(selector);
 });
 
-test('a name is never part of the query language', () => {
+test('escapes names so that they cannot inject PromQL', () => {
   expect(sumOf('role:*')).toBe(String.raw`mezzo_role_used_cpu_cores{role=~"\\*(/.+)?"}`);
   expect(sumOf('agent:a"} or up{x="')).toBe(
     String.raw`mezzo_agent_used_cpu_cores{agent="a\"} or up{x=\""}`,
@@ -25,7 +25,7 @@ test('a name is never part of the query language', () => {
   expect(queriesOf('pods')).toEqual([]);
 });
 
-test('every metric is one that the operator has, with these labels', () => {
+test('queries only metrics and labels that the operator exports', () => {
   for (const name of ['agent:a', 'role:r', 'job:k/n/j'])
     for (const { promql } of queriesOf(name)) {
       const [, metric = '', labels = ''] = /\((mezzo_\w+)\{(.*)\}\)/.exec(promql) ?? [];

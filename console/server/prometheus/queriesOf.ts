@@ -1,4 +1,4 @@
-/** Names of the series on the pages, with the end of the metric and how much one unit of it is. */
+/** Chart series, each with its metric name suffix and unit conversion factor. */
 const FIGURES = {
   'used.cpus': { metric: 'used_cpu_cores', unit: 1_000 },
   'used.mem': { metric: 'used_memory_bytes', unit: 1 },
@@ -10,7 +10,7 @@ export interface Query {
   /** Name of the series on the pages. */
   readonly series: string;
   readonly promql: string;
-  /** Converts a value to the integers of the pages. */
+  /** Factor that converts a metric value to the integer units used by the UI. */
   readonly unit: number;
 }
 
@@ -45,8 +45,9 @@ function selectorOf(of: string): readonly [prefix: string, labels: string] | und
 }
 
 /**
- * The queries for the charts of one object. They are fixed: browsers choose only an object that the person may see. Every
- * replica of the operator has the metrics, and those of the leader count.
+ * Returns the chart queries for one object. The queries are fixed; a browser only chooses an object
+ * that its user may see. Every operator replica exports the metrics, but only the leader's are
+ * used.
  */
 export function queriesOf(of: string): readonly Query[] {
   const found = selectorOf(of);

@@ -14,7 +14,7 @@ const withValues = (values: readonly (readonly [number, string])[], asked: strin
 });
 const at = (hoursAgo: number): number => (1_000 - hoursAgo) * 3_600;
 
-test('asks for one value an hour of a week, and keeps gaps', async () => {
+test('requests hourly values for a week, and preserves gaps', async () => {
   const asked: string[] = [];
   const values = [
     [at(2), '1.5'],

@@ -2,11 +2,14 @@ import type { IdSource } from '../../../common/ports/idSource.ts';
 
 export interface LoginCodeOptions {
   readonly ids: IdSource;
-  /** Publishes the current code to the person who may log in with it. */
+  /** Delivers the current code to the user who may log in with it. */
   readonly publish: (code: string) => void;
 }
 
-/** A one-time code for a login without a token, as the user of the console's kubeconfig. A new code follows each use. */
+/**
+ * A one-time code for logging in without a token, as the user of the console's kubeconfig. A new
+ * code is issued after each use.
+ */
 export class LoginCode {
   readonly #options: LoginCodeOptions;
   #code = '';
@@ -16,12 +19,15 @@ export class LoginCode {
     this.#renew();
   }
 
-  /** Whether it is the current code; it stays valid until it is spent, so that a failed login can be retried. */
+  /**
+   * Whether this is the current code. It stays valid until it is spent, so that a failed login can
+   * be retried.
+   */
   isGood(code: string): boolean {
     return code === this.#code;
   }
 
-  /** False if the code was spent in the meantime. */
+  /** Consumes the code. Returns false if it was already spent. */
   spend(code: string): boolean {
     if (!this.isGood(code)) return false;
     this.#renew();

@@ -18,6 +18,9 @@ test.each([
   expect(pastedToken(pasted)).toBe(TOKEN);
 });
 
-test.each([PEM, btoa(PEM), `client-key-data: ${btoa(PEM)}`])('%j is no token', (pasted) => {
-  expect(() => pastedToken(pasted)).toThrow(/is a certificate .* `kubectl create token`/);
-});
+test.each([PEM, btoa(PEM), `client-key-data: ${btoa(PEM)}`])(
+  'rejects the certificate or key %j',
+  (pasted) => {
+    expect(() => pastedToken(pasted)).toThrow(/is a certificate .* `kubectl create token`/);
+  },
+);

@@ -30,7 +30,7 @@ beforeEach(() => {
   sessions = new Sessions({ cluster, clock, ids: { uuid: () => `id-${(count += 1)}` } });
 });
 
-test('a session lasts while it is used, and ends after eight hours without', async () => {
+test('a session stays alive while in use and ends after eight idle hours', async () => {
   const { id, person, signal } = await sessions.begin({ kind: 'token', token: 'ana' });
   expect(person).toEqual({ user: 'ana', groups: [] });
   await clock.advance(7 * HOUR);
@@ -42,12 +42,15 @@ test('a session lasts while it is used, and ends after eight hours without', asy
   expect(sessions.size).toBe(0);
 });
 
-test.each(['bad', 'nobody', 'two words', 'line\nfeed', ''])('%j is no login', async (token) => {
-  await expect(sessions.begin({ kind: 'token', token })).rejects.toThrow(/token/);
-  expect(sessions.size).toBe(0);
-});
+test.each(['bad', 'nobody', 'two words', 'line\nfeed', ''])(
+  'rejects a login with the token %j',
+  async (token) => {
+    await expect(sessions.begin({ kind: 'token', token })).rejects.toThrow(/token/);
+    expect(sessions.size).toBe(0);
+  },
+);
 
-test('a proxy that sends the token each time has one session', async () => {
+test('repeated requests with the same bearer token share one session', async () => {
   const both = await Promise.all([sessions.ofToken('ana'), sessions.ofToken('ana')]);
   expect(both[0]).toBe(both[1]);
   expect(await sessions.ofToken('ana')).toBe(both[0]);
@@ -55,7 +58,7 @@ test('a proxy that sends the token each time has one session', async () => {
   expect(sessions.find('ana')).toBeUndefined();
 });
 
-test('the tokens that a proxy has sent before do not pile up', async () => {
+test('sessions of old proxy tokens expire instead of accumulating', async () => {
   for (let count = 0; count < 24; count += 1) {
     await sessions.ofToken(`ana-${count}`);
     await clock.advance(5 * 60_000);
@@ -63,7 +66,7 @@ test('the tokens that a proxy has sent before do not pile up', async () => {
   expect(sessions.size).toBeLessThan(8);
 });
 
-test('the API server is asked once a minute about a token that it refuses', async () => {
+test('caches a rejected token for a minute', async () => {
   expect(sessions.isNew('bad')).toBe(true);
   await expect(sessions.ofToken('bad')).rejects.toThrow(/does not accept this token/);
   expect(sessions.isNew('bad')).toBe(false);

@@ -19,7 +19,7 @@ export interface SessionsOptions {
   readonly ids: IdSource;
 }
 
-interface Held extends Session {
+interface StoredSession extends Session {
   readonly ending: AbortController;
   /** Time without use after which the session ends. */
   readonly idleMs: number;
@@ -27,7 +27,10 @@ interface Held extends Session {
 }
 
 const IDLE_MS = 8 * 3_600_000;
-/** Shorter for tokens from a proxy, which sends a new one every few minutes: old sessions must not pile up. */
+/**
+ * Idle timeout for tokens sent by a proxy. It is shorter because a proxy sends a new token every
+ * few minutes, and old sessions would accumulate.
+ */
 const SENT_IDLE_MS = 30 * 60_000;
 const SWEEP_MS = 60_000;
 const MAX_SESSIONS = 4_096;
@@ -36,11 +39,11 @@ const MAX_TOKEN_LENGTH = 16_384;
 const REFUSED_MS = 60_000;
 const MAX_REFUSED = 4_096;
 
-/** The sessions of logged-in people. Tokens are in memory only, until their session ends. */
+/** Sessions of logged-in users. Tokens are held only in memory, until their session ends. */
 export class Sessions {
   readonly #options: SessionsOptions;
-  /** Least recently used first. */
-  readonly #all = new Map<string, Held>();
+  /** Sessions by id, least recently used first. */
+  readonly #all = new Map<string, StoredSession>();
   readonly #beginning = new Map<string, Promise<Session>>();
   readonly #refused: ExpiringCache<SessionEnded>;
   readonly #cancelSweep: CancelTimer;
@@ -55,15 +58,25 @@ export class Sessions {
     return this.#all.size;
   }
 
-  /** Throws as `whoIs`. */
+  /** Starts a session. Throws the same errors as `whoIs`. */
   async begin(identity: Identity, id = this.#newId(), idleMs = IDLE_MS): Promise<Session> {
     const { cluster, clock } = this.#options;
     if (identity.kind === 'token' && !isToken(identity.token))
-      throw new SessionEnded('this is no token: a token has only letters, digits, dots, - and _');
+      throw new SessionEnded(
+        'this is not a token: a token has only letters, digits, dots, - and _',
+      );
     const person = await whoIs(cluster, identity);
     const ending = new AbortController();
     const usedMs = clock.monotonicMs();
-    const held: Held = { id, identity, person, signal: ending.signal, ending, idleMs, usedMs };
+    const held: StoredSession = {
+      id,
+      identity,
+      person,
+      signal: ending.signal,
+      ending,
+      idleMs,
+      usedMs,
+    };
     this.#all.set(id, held);
     const [oldest] = this.#all.keys();
     if (this.#all.size > MAX_SESSIONS && oldest !== undefined) this.end(oldest);
@@ -91,14 +104,17 @@ export class Sessions {
     return !this.#all.has(id) && this.#refused.get(id) === undefined;
   }
 
-  /** The session of a token that a proxy sends with each request. Throws as `whoIs`. */
+  /**
+   * Returns the session for a token that a proxy sends with each request. Throws the same errors as
+   * `whoIs`.
+   */
   async ofToken(token: string): Promise<Session> {
     const id = idOf(token);
     const known = this.find(id);
     if (known !== undefined) return known;
     const refused = this.#refused.get(id);
     if (refused !== undefined) throw refused;
-    // A page sends several requests at once.
+    // A page sends several requests concurrently, so they share one login.
     const beginning =
       this.#beginning.get(id) ??
       this.begin({ kind: 'token', token }, id, SENT_IDLE_MS).finally(() =>
@@ -135,7 +151,7 @@ export class Sessions {
   }
 }
 
-/** Session id of a token; differs from those in cookies, which are UUIDs. */
+/** Derives a session id from a token. It cannot collide with cookie ids, which are UUIDs. */
 const idOf = (token: string): string =>
   `token ${createHash('sha256').update(token).digest('base64url')}`;
 

@@ -14,14 +14,14 @@ const task = (index: number): FeedRows['tasks'] => ({
   state: index % 3 === 0 ? 'FAILED' : 'RUNNING',
   reason: '',
   message: '',
-  // Several are of the same moment.
+  // Several tasks share each creation time.
   created: Math.floor(index / 4),
   resources: {},
   revocable: {},
 });
 const all = Array.from({ length: 12_000 }, (_, index) => task(index));
 
-test('pages together have every task that matches once, newest first', () => {
+test('paging returns every matching task exactly once, newest first', () => {
   const matches = ({ state }: { readonly state: string }) => state === 'RUNNING';
   const rows: (readonly unknown[])[] = [];
   let after: string | undefined;
@@ -36,11 +36,11 @@ test('pages together have every task that matches once, newest first', () => {
     all
       .filter(matches)
       .toSorted((a, b) => b.created - a.created || (a.task < b.task ? -1 : 1))
-      .map((one) => one.task),
+      .map((row) => row.task),
   );
 });
 
-test('a task that comes while somebody reads on moves nothing', () => {
+test('a task added between two page reads does not shift the next page', () => {
   const first = decideTasksPage(all, { matches: () => true });
   const grown = [...all, { ...task(1), task: 'shop/new', created: 1e9 }];
   const second = decideTasksPage(grown, { after: first.next ?? '', matches: () => true });

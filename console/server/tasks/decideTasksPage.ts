@@ -6,26 +6,26 @@ type Task = FeedRows['tasks'];
 
 /** All tasks that match a filter. */
 export interface TaskList {
-  /** Newest first. */
+  /** Matching tasks, newest first. */
   readonly tasks: readonly Task[];
   readonly byState: TasksPage['byState'];
 }
 
 const PAGE_ROWS = 5_000;
-/** People cannot use a longer list; they need the filter. */
+/** Maximum length of the list. A longer list is not usable, so users must narrow the filter. */
 const MAX_ROWS = 100_000;
 
-export interface TasksAsked {
+export interface TasksRequest {
   /** Position at which the previous page ended. */
   readonly after?: string | undefined;
-  /** Whether the person may see a task and the filter matches it. */
+  /** Whether a task is visible to the user and matches the filter. */
   readonly matches: (task: Task) => boolean;
 }
 
 /** One page of matching tasks, newest first, with sums over all of them. */
 export const decideTasksPage = (
   all: Iterable<Task>,
-  { after, matches }: TasksAsked,
+  { after, matches }: TasksRequest,
 ): Omit<TasksPage, 'position' | 'missing'> => pageOf(decideTaskList(all, matches), after);
 
 export function decideTaskList(all: Iterable<Task>, matches: (task: Task) => boolean): TaskList {

@@ -17,13 +17,13 @@ const entry = (pod: string, status: string, job = JOB): ActivityEntry => ({
   details: { pod, instance: 0 },
 });
 
-/** An operator whose journal has these, newest first. */
+/** A fake operator whose journal contains the given entries, newest first. */
 const operatorWith = (...all: readonly ActivityEntry[]) => ({
   text: (path: string): Promise<string> => {
     const asked = new URLSearchParams(path.split('?')[1]);
-    const matches = (one: ActivityEntry): boolean =>
-      one.subject === (asked.get('subject') ?? one.subject) &&
-      one.job === (asked.get('job') ?? one.job);
+    const matches = (candidate: ActivityEntry): boolean =>
+      candidate.subject === (asked.get('subject') ?? candidate.subject) &&
+      candidate.job === (asked.get('job') ?? candidate.job);
     const found = all.filter(matches).slice(0, Number(asked.get('limit')));
     return Promise.resolve(JSON.stringify({ entries: found } satisfies Activity));
   },
@@ -34,7 +34,7 @@ const idsOf = async (pod: string, ...all: readonly ActivityEntry[]): Promise<rea
   return (await entriesAbout(operatorWith(...all), asked)).map(({ id }) => id);
 };
 
-test('a task is found however much has happened to its job since', async () => {
+test("finds a task's entries even when its job has many newer entries", async () => {
   const later = Array.from({ length: 1_000 }, (_, index) => entry(`web-${index + 1}-0`, 'FAILED'));
   const own = [entry('web-0-0', 'FAILED'), entry('web-0-0', 'RUNNING')];
   const ids = await idsOf('web-0-0', ...later, ...own);
@@ -42,11 +42,11 @@ test('a task is found however much has happened to its job since', async () => {
   expect(ids).toHaveLength(1_002);
 });
 
-test('each entry is there once', async () => {
+test('returns each entry only once', async () => {
   const all = [entry('web-0-1', 'RUNNING'), entry('web-0-0', 'LOST')];
   expect(await idsOf('web-0-0', ...all)).toEqual(['web-0-0/LOST', 'web-0-1/RUNNING']);
 });
 
-test('a task of a framework is searched among those of its namespace', async () => {
+test('searches the whole namespace for a task of a framework', async () => {
   expect(await idsOf('t-77', entry('my task', 'FAILED', ''))).toEqual(['my task/FAILED']);
 });

@@ -2,24 +2,24 @@ import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import type { ActivityEntry } from '../../wire.ts';
 import { type JournalRequest, readJournalIfThere } from '../activity/readJournal.ts';
 
-export interface TaskAsked {
+export interface TaskLookup {
   readonly namespace: string;
   readonly pod: string;
   readonly row: FeedRows['tasks'] | undefined;
 }
 
-/** Most entries about the task itself: its states, and the starts of its container. */
+/** Maximum number of entries read about the task itself: its state changes and container starts. */
 const OWN_ENTRIES = '100';
-/** Most entries that are searched for other attempts. */
+/** Maximum number of entries searched for other attempts. */
 const ENTRIES = '1000';
 
 /**
- * Journal entries about a task and the other tasks of its job, each newest first; none without a journal. All are of its
- * namespace.
+ * Returns journal entries about a task, then about the other tasks of its job, each newest first
+ * and all from the task's namespace. Returns none if there is no journal.
  */
 export async function entriesAbout(
   operator: JournalRequest['operator'],
-  { namespace, pod, row }: TaskAsked,
+  { namespace, pod, row }: TaskLookup,
 ): Promise<readonly ActivityEntry[]> {
   const ask = async (more: { readonly [parameter: string]: string }) => {
     const query = new URLSearchParams({ kind: 'task', namespace, ...more });

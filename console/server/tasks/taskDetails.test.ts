@@ -52,7 +52,7 @@ const ENTRIES = [
   entry('web-0-0', 5, 'LOST'),
 ];
 
-test('the attempts of an instance are those that live and those that the journal knows', () => {
+test("lists an instance's attempts from both existing Pods and the journal", () => {
   const live = row('web-0-2');
   const facts = { task: 'shop/web-0-2', row: live, siblings: [live], entries: ENTRIES };
   const details = decideTaskDetails(facts);
@@ -64,7 +64,7 @@ test('the attempts of an instance are those that live and those that the journal
   expect(details?.lastWords).toBeNull();
 });
 
-test('a task whose Pod is gone has its last lines from the journal', () => {
+test('takes the last log lines from the journal when the Pod was deleted', () => {
   const facts = { task: 'shop/web-0-1', row: undefined, siblings: [], entries: ENTRIES };
   expect(decideTaskDetails(facts)).toMatchObject({
     row: null,
@@ -77,7 +77,7 @@ test('a task whose Pod is gone has its last lines from the journal', () => {
   });
 });
 
-test('a final state is last, even if its time on the node is earlier', () => {
+test('treats a terminal state as the latest, even if its node timestamp is earlier', () => {
   const end = entry('web-0-1', 8, 'FAILED', { lastLines: 'giving up', message: 'exit code 3' });
   const before = entry('web-0-1', 8.01, 'STARTING', { message: 'no longer ready' });
   const facts = { task: 'shop/web-0-1', row: undefined, siblings: [], entries: [before, end] };
@@ -87,7 +87,7 @@ test('a final state is last, even if its time on the node is earlier', () => {
   });
 });
 
-test('a task of a framework stands alone, whatever the framework calls it', () => {
+test('a framework task has no other attempts, and is matched by Pod name rather than task id', () => {
   const own = { ...entry('t-77', 9, 'FAILED', { job: '', message: 'gone' }), subject: 'my task' };
   const others = entry('t-78', 9, 'FAILED', { job: '' });
   const details = decideTaskDetails({
@@ -100,7 +100,7 @@ test('a task of a framework stands alone, whatever the framework calls it', () =
   expect(details?.lastWords).toBe('gone');
 });
 
-test('of an unknown task nothing is said', () => {
+test('returns undefined for an unknown task', () => {
   const facts = { task: 'shop/x', row: undefined, siblings: [], entries: ENTRIES };
   expect(decideTaskDetails(facts)).toBeUndefined();
 });

@@ -3,7 +3,7 @@ import { TASK_ENDS } from '../../taskEnds.ts';
 import type { ActivityEntry, Attempt, TaskDetails } from '../../wire.ts';
 
 export interface TaskFacts {
-  /** `namespace/name` of its Pod. */
+  /** `namespace/name` of the task's Pod. */
   readonly task: string;
   readonly row: FeedRows['tasks'] | undefined;
   /** Tasks of the same instance whose Pods exist, including this one. */
@@ -19,7 +19,8 @@ export function decideTaskDetails({
   siblings,
   entries: unsorted,
 }: TaskFacts): TaskDetails | undefined {
-  // Ends first: their time is the node's, in whole seconds, so an entry from just before may seem newer.
+  // Sort terminal states first. Their timestamps come from the node in whole seconds, so an earlier
+  // entry may appear newer.
   const entries = unsorted.toSorted((left, right) => Number(isEnd(right)) - Number(isEnd(left)));
   const own = entries.find((entry) => nameOf(entry) === task);
   if (row === undefined && own === undefined) return undefined;
@@ -28,10 +29,10 @@ export function decideTaskDetails({
   const isOfInstance = (entry: ActivityEntry): boolean =>
     Boolean(job) && entry.job === job && entry.details['instance'] === instance;
   const live = row === undefined ? siblings : [row, ...siblings];
-  const attempts = new Map<string, Attempt>(live.map((one) => [one.task, ofRow(one)]));
+  const attempts = new Map<string, Attempt>(live.map((sibling) => [sibling.task, ofRow(sibling)]));
   for (const entry of entries) {
     const name = nameOf(entry);
-    // The first entry of a task has its end; the others are earlier states.
+    // A task's first entry has its latest state; the remaining entries are earlier states.
     if ((name === task || isOfInstance(entry)) && !attempts.has(name))
       attempts.set(name, ofEntry(entry));
   }

@@ -21,7 +21,7 @@ const tables = (): TableMaps => {
   const maps = { roles: new Map(), jobs: new Map(), agents: new Map() };
   const more = { frameworks: new Map(), offers: new Map(), tasks: new Map() };
   const all = { ...maps, ...more } as { readonly [table: string]: Map<string, AnyRow> };
-  for (const [name, [table, one]] of Object.entries(ROWS)) all[table]?.set(name, one);
+  for (const [name, [table, tableRow]] of Object.entries(ROWS)) all[table]?.set(name, tableRow);
   return all as unknown as TableMaps;
 };
 
@@ -31,11 +31,13 @@ const seenWith = async (...rights: readonly string[]) => {
     return Promise.resolve(rights.includes(`${resource} ${namespace}`));
   };
   const visibility = await visibilityOf(tables(), may);
-  const seen = Object.entries(ROWS).filter(([, [table, one]]) => visibility.sees(table, one));
+  const seen = Object.entries(ROWS).filter(([, [table, tableRow]]) =>
+    visibility.sees(table, tableRow),
+  );
   return { ...visibility, seen: seen.map(([name]) => name) };
 };
 
-test('without a right nothing is seen, and each missing one is named', async () => {
+test('a user without permissions sees no rows and is told which permissions are missing', async () => {
   const { seen, missing, isWhole } = await seenWith();
   expect(seen).toEqual([]);
   expect(isWhole).toBe(false);
@@ -45,7 +47,7 @@ test('without a right nothing is seen, and each missing one is named', async () 
   });
 });
 
-test('each sees the kinds and namespaces they may list', async () => {
+test('users see only the kinds and namespaces they may list', async () => {
   expect((await seenWith('pods shop', 'servicejobs *')).seen).toEqual([
     'job in shop',
     'job in ml',
@@ -56,7 +58,7 @@ test('each sees the kinds and namespaces they may list', async () => {
   expect(missing.agents).toBeUndefined();
 });
 
-test('a namespace is seen among hundreds of others', async () => {
+test('finds the one permitted namespace among hundreds', async () => {
   const all = tables();
   const jobs = all.jobs as unknown as Map<string, AnyRow>;
   for (let count = 0; count < 400; count += 1)
@@ -68,17 +70,17 @@ test('a namespace is seen among hundreds of others', async () => {
   expect(sees('jobs', row({ job: 'ServiceJob/team-398/web' }))).toBe(false);
 });
 
-test('people with the same rights share what is sent, others never', async () => {
-  const [one, same, other] = [
+test('users get the same visibility key only if they have the same permissions', async () => {
+  const [first, same, other] = [
     await seenWith('pods shop'),
     await seenWith('pods shop'),
     await seenWith('pods ml'),
   ];
-  expect(one.key).toBe(same.key);
-  expect(one.key).not.toBe(other.key);
+  expect(first.key).toBe(same.key);
+  expect(first.key).not.toBe(other.key);
 });
 
-test('a namespace is new once', () => {
+test('reports a namespace as new only the first time', () => {
   const known = new Set<string>();
   const changes = new Map([['tasks', new Map([['task in shop', undefined]])]] as const);
   expect(newNamespaces(tables(), changes, known)).toBe(true);

@@ -6,13 +6,13 @@ import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { AGENTS, FRAMEWORKS, ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import type { AnyRow, RowChanges, TableMaps } from '../feed/feedRows.ts';
 
-/** The rows that one person may see: those of objects that they may list with kubectl. */
+/** The rows visible to one user: rows of the objects that the user may list with kubectl. */
 export interface Visibility {
-  /** People with the same key see the same rows. */
+  /** Users with the same key see the same rows. */
   readonly key: string;
   readonly sees: (table: FeedTable, row: AnyRow) => boolean;
   readonly isWhole: boolean;
-  /** The missing permissions because of which rows are hidden, by table, such as `list roles.mezzo.dev`. */
+  /** Missing permissions that hide rows, per table, such as `list roles.mezzo.dev`. */
   readonly missing: { readonly [Table in FeedTable]?: string };
 }
 
@@ -31,10 +31,16 @@ const NEEDED: { readonly [Table in FeedTable]: readonly string[] } = {
   tasks: [PODS.plural],
 };
 
-/** Most namespaces that are checked; a person who may list only in further ones sees nothing. */
+/**
+ * Maximum number of namespaces checked. Rows in further namespaces stay hidden, even if the user
+ * may list them.
+ */
 const MAX_NAMESPACES = 1_000;
 
-/** Applies the same rules as the operator's feed and views. Throws if `mayDo` does. */
+/**
+ * Computes a user's visibility by the same rules as the operator's feed and views. Throws if
+ * `mayDo` throws.
+ */
 export async function visibilityOf(
   tables: TableMaps,
   mayDo: (question: AccessQuestion) => Promise<boolean>,
@@ -42,7 +48,7 @@ export async function visibilityOf(
   const scopes = scopesIn(tables);
   const reviewed = await Promise.all(
     KINDS.map(async ({ group, plural }) => {
-      const things = scopes.filter((one) => one.plural === plural);
+      const things = scopes.filter((scope) => scope.plural === plural);
       const { sees, seen } = await namespacesOf(
         group,
         plural,
@@ -53,7 +59,7 @@ export async function visibilityOf(
       return { plural, sees, seen, right: `list ${plural}${group === '' ? '' : `.${group}`}` };
     }),
   );
-  const byPlural = new Map(reviewed.map((one) => [one.plural, one]));
+  const byPlural = new Map(reviewed.map((review) => [review.plural, review]));
   const seesScope = ({ plural, namespace = '' }: Scope): boolean =>
     byPlural.get(plural)?.sees(namespace) === true;
   return {
@@ -71,7 +77,7 @@ export async function visibilityOf(
   };
 }
 
-/** The resource and namespace that a person must be allowed to list to see a row. */
+/** The resource and namespace that a user must be allowed to list to see a row. */
 function scopeOf(table: FeedTable, row: AnyRow): Scope {
   switch (table) {
     case 'roles':
@@ -113,7 +119,10 @@ function scopesIn(tables: TableMaps): readonly Scope[] {
 
 const nameOf = ({ plural, namespace = '' }: Scope): string => `${plural}/${namespace}`;
 
-/** Above this the known namespaces are forgotten, which costs a few additional permission checks. */
+/**
+ * The set of known namespaces is cleared above this size, which costs a few extra permission
+ * checks.
+ */
 const MAX_KNOWN = 10_000;
 
 /** Adds the scopes of changed rows to `known`; true if one was new. */

@@ -5,9 +5,9 @@ import type { Cluster } from '../kube/cluster.ts';
 import type { Session } from '../session/sessions.ts';
 import { VisibilityCache } from './visibilityCache.ts';
 
-/** What the person may list, such as `pods in shop`. */
+/** The user's list permissions, such as `pods in shop`. */
 let rights: string[];
-/** What the API server was asked. */
+/** Access reviews sent to the API server. */
 let asked: string[];
 let visibilities: VisibilityCache;
 let clock: FakeClock;
@@ -64,7 +64,7 @@ beforeEach(() => {
 const sees = (kind: string, namespace: string, job = ''): Promise<boolean> =>
   visibilities.seesEntry(ana, { kind, namespace, job });
 
-test('journal entries are shown to who may list their objects, also after these are deleted', async () => {
+test('shows journal entries to users who may list their objects, even after the objects are deleted', async () => {
   rights = ['pods in shop', 'adhocjobs in shop'];
   expect(await sees('task', 'shop', 'AdhocJob/shop/report')).toBe(true);
   expect(await sees('job', 'shop', 'AdhocJob/shop/report')).toBe(true);
@@ -74,14 +74,14 @@ test('journal entries are shown to who may list their objects, also after these 
   expect(await sees('gap', '')).toBe(true);
 });
 
-test('the API server is asked once about many entries of one namespace', async () => {
+test('reviews permissions once for many entries of the same namespace', async () => {
   rights = ['pods in shop'];
   const all = await Promise.all(Array.from({ length: 100 }, () => sees('task', 'shop')));
   expect(all).toEqual(Array.from({ length: 100 }, () => true));
   expect(asked).toEqual(['pods in all', 'pods in shop']);
 });
 
-test('while the API server does not answer, people see what they saw before, and strangers nothing', async () => {
+test('while the API server is down, known users keep their visibility and new users get an error', async () => {
   rights = ['pods in all'];
   const { key } = await visibilities.of(ana);
   isAway = true;

@@ -17,24 +17,28 @@ export interface VisibilityCacheOptions {
   readonly sessions: Pick<Sessions, 'end'>;
 }
 
-interface Known {
+interface CachedVisibility {
   readonly visibility: Promise<Visibility>;
   readonly atMs: number;
 }
 
-/** How long a result is cached, and a single allowed check in it: a revoked permission expires after both together. */
-const KEPT_MS = 60_000;
+/**
+ * Cache lifetimes of a visibility and of a single allowed check. Revoking a permission takes effect
+ * within their sum.
+ */
+const VISIBILITY_TTL_MS = 60_000;
 const ALLOWED_MS = 30_000;
 /**
- * Longer for denied checks, as most people may list in few of many namespaces. After a new login they are checked again.
+ * Denied checks are cached longer, because most users may list in only a few of many namespaces. A
+ * new login checks them again.
  */
 const DENIED_MS = 300_000;
 const MAX_ANSWERS = 8_192;
 
-/** The visible rows of each person, checked with their own credentials. */
+/** Caches which rows each user may see, as checked with the user's own credentials. */
 export class VisibilityCache {
   readonly #options: VisibilityCacheOptions;
-  readonly #known = new WeakMap<Session, Known>();
+  readonly #known = new WeakMap<Session, CachedVisibility>();
   readonly #answers = new WeakMap<Session, ExpiringCache<Promise<boolean>>>();
   readonly #namespaces = new Set<string>();
   #grownMs = Number.NEGATIVE_INFINITY;
@@ -44,7 +48,7 @@ export class VisibilityCache {
     const { feed, clock } = options;
     feed.listen({
       onChanges: (changes) => {
-        // People who may not list in all namespaces must be checked for the new ones.
+        // Users who may not list in all namespaces must be checked again for the new namespaces.
         if (newNamespaces(feed.tables, changes, this.#namespaces))
           this.#grownMs = clock.monotonicMs();
       },
@@ -52,8 +56,9 @@ export class VisibilityCache {
   }
 
   /**
-   * While the API server does not answer, people see what they saw before. Throws `SessionEnded`; `ReviewUnavailable` if
-   * their permissions were never checked; `Refused` before the first data from the operator.
+   * Returns a user's visibility, or the previous one while the API server is unavailable. Throws
+   * `SessionEnded`; `ReviewUnavailable` if the user's permissions were never checked; `Refused`
+   * before the operator has sent any data.
    */
   async of(session: Session): Promise<Visibility> {
     const { feed } = this.#options;
@@ -61,7 +66,7 @@ export class VisibilityCache {
       throw new Refused(503, `the console has no data from the operator yet: ${feed.state.cause}`);
     const nowMs = this.#options.clock.monotonicMs();
     const known = this.#known.get(session);
-    if (known !== undefined && nowMs - known.atMs < KEPT_MS) {
+    if (known !== undefined && nowMs - known.atMs < VISIBILITY_TTL_MS) {
       const visibility = await known.visibility;
       if (visibility.isWhole || known.atMs > this.#grownMs) return visibility;
     }
@@ -71,8 +76,8 @@ export class VisibilityCache {
   }
 
   /**
-   * Whether the person may see an entry of the journal. Its namespace may have no rows any more, so the permission is
-   * checked separately. Throws `SessionEnded` or `ReviewUnavailable`.
+   * Whether the user may see a journal entry. The permission is checked separately, because the
+   * entry's namespace may no longer have rows. Throws `SessionEnded` or `ReviewUnavailable`.
    */
   async seesEntry(session: Session, entry: EntryScope): Promise<boolean> {
     const kind = kindOfEntry(entry);
@@ -95,7 +100,10 @@ export class VisibilityCache {
     }
   }
 
-  /** Caches each check, so that a new namespace needs only one more; simultaneous equal checks share a call. */
+  /**
+   * Checks one permission. Results are cached, so a new namespace needs only one more check, and
+   * identical concurrent checks share a call.
+   */
   async #may(session: Session, question: AccessQuestion): Promise<boolean> {
     const { cluster, clock, sessions } = this.#options;
     const answers =

@@ -4,7 +4,7 @@ import { ActionForm } from './actionForm.tsx';
 import type { Action } from './plan.ts';
 import { useRefusal } from './rights.ts';
 
-/** A button for an action; without the permission it names the missing one. */
+/** Button for an action. If the user lacks the permission, the button names it. */
 export function ActionButton({ action }: { readonly action: Action }) {
   const refusal = useRefusal(action.right);
   if (session.value?.actions === false) return null;

@@ -62,7 +62,7 @@ const PlanView = ({ plan }: { readonly plan: Plan }) => (
     ))}
     {plan.undo.kind === 'none' ? <p class="muted">No undo: {plan.undo.why}.</p> : null}
     <details>
-      <summary>The same with kubectl</summary>
+      <summary>Equivalent kubectl command</summary>
       <pre>{plan.kubectl}</pre>
       <CopyButton plain text={plan.kubectl} />
     </details>

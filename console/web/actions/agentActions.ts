@@ -17,19 +17,19 @@ const DURATION: Field = {
   ],
 };
 
-interface Occupied {
+interface AgentOccupancy {
   readonly agent: string;
   readonly tasks: number;
-  /** Names of the jobs with tasks there. */
+  /** Names of the jobs that have tasks on the agent. */
   readonly jobs: readonly string[];
   readonly nowMs: number;
 }
 
-/** Creates a window with an end, so that nobody has to reopen the agent. */
-function window(mode: 'Freeze' | 'Drain', of: Occupied, values: Values): Plan {
+/** Plans a maintenance window with a fixed duration, so that the agent reopens automatically. */
+function window(mode: 'Freeze' | 'Drain', of: AgentOccupancy, values: Values): Plan {
   const { agent, tasks, jobs, nowMs } = of;
   const hours = Number(values['hours'] ?? DURATION.value);
-  // Cut, since names of nodes may be as long as those of objects.
+  // Truncate the node name, which may already have the maximum length of an object name.
   const start = agent.slice(0, 200).replace(/[.-]+$/, '');
   const name = `${mode.toLowerCase()}-${start}-${Math.floor(nowMs / 1_000)}`;
   const isDrain = mode === 'Drain';
@@ -68,7 +68,7 @@ function window(mode: 'Freeze' | 'Drain', of: Occupied, values: Values): Plan {
   };
 }
 
-export const agentActions = (of: Occupied): readonly Action[] =>
+export const agentActions = (of: AgentOccupancy): readonly Action[] =>
   (['Freeze', 'Drain'] as const).map((mode) => ({
     name: mode.toLowerCase(),
     title: mode,

@@ -1,27 +1,40 @@
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { ApiError, callKube } from '../data/api.ts';
 
-/** While a job changes, its status is written every second, and a slow line may need as long for one attempt. */
+/**
+ * Maximum number of write attempts. A changing job's status is written every second, so a slow
+ * connection can conflict many times.
+ */
 const ATTEMPTS = 12;
 const TOO_BUSY = 'the status of this object changes faster than it can be written; try again';
 
-export interface Expected {
+export interface ExpectedGeneration {
   readonly path: string;
   readonly generation: number | undefined;
-  /** Error message if somebody else has changed it since. */
+  /** Error message to use if the object's spec has changed in the meantime. */
   readonly ifChanged: string;
 }
 
-/** Reads an object; throws if its spec has changed. Compares generations, as the operator writes the status all the time. */
-export async function unchanged({ path, generation, ifChanged }: Expected): Promise<KubeObject> {
+/**
+ * Reads an object and throws if its spec has changed. Compares generations, because the operator
+ * writes the status constantly.
+ */
+export async function unchanged({
+  path,
+  generation,
+  ifChanged,
+}: ExpectedGeneration): Promise<KubeObject> {
   const found = await callKube(path);
   if (found.metadata.generation !== generation) throw new ApiError(409, ifChanged);
   return found;
 }
 
-/** Writes against the newest version of an unchanged object, and again when the operator wrote its status in between. */
+/**
+ * Writes using the latest resource version, provided the spec is unchanged. Retries on conflicts
+ * with the operator's status writes.
+ */
 export async function writeBesideStatus(
-  expected: Expected,
+  expected: ExpectedGeneration,
   write: (found: KubeObject) => Promise<KubeObject>,
   attempts = ATTEMPTS,
 ): Promise<KubeObject> {

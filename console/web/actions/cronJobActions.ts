@@ -24,7 +24,7 @@ function suspend(job: CronJobObject, target: Target): Action {
   };
 }
 
-/** The same as `mezzo cron run`. */
+/** Action that starts a run immediately, like `mezzo cron run`. */
 function runNow(job: CronJobObject, nowMs: number): Action {
   const run = runByHandOf(job, nowMs);
   const { name, namespace } = run.metadata;

@@ -4,7 +4,7 @@ import { firstLimitAction } from './firstLimitAction.ts';
 const eng = { role: 'eng/web', consumed: { cpus: 4_000 }, allocated: { cpus: 3_000 } };
 const { decide } = firstLimitAction(eng);
 
-test('a role without a quota gets one with the limits that are filled in', () => {
+test('creates a Quota with only the limits that were filled in', () => {
   expect(decide({ cpus: '100', mem: '', gpus: ' ' })).toMatchObject({
     write: {
       method: 'POST',
@@ -15,7 +15,7 @@ test('a role without a quota gets one with the limits that are filled in', () =>
   });
 });
 
-test('the default role has no Role object, and a path that is no name', () => {
+test('works for the default role, which has no Role object and whose path is not a valid object name', () => {
   const { fields, ...action } = firstLimitAction({ ...eng, role: '*', consumed: {} });
   expect(fields?.[0]?.label).toBe('CPU, 3 consumed');
   expect(action.decide({ cpus: '3' })).toMatchObject({
@@ -27,6 +27,6 @@ test.each([
   [{ cpus: '' }, /^fill in/],
   [{ cpus: 'many' }, /^cpus must be an amount/],
   [{ cpus: '3' }, /holds more cpus/],
-])('%j is refused with a reason', (values, reason) => {
+])('rejects %j with a reason', (values, reason) => {
   expect(decide(values)).toMatch(reason);
 });

@@ -37,7 +37,7 @@ export function firstLimitAction({
         const amount = parseQuantity(name, value);
         if (amount === undefined) return notAnAmount(name);
         if (amount < (consumed[name] ?? 0))
-          return `the role holds more ${name} than that; a first limit must be above`;
+          return `the role holds more ${name} than that; the first limit must not be below current consumption`;
         limits[name] = value;
       }
       const names = Object.keys(limits);

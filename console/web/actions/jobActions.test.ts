@@ -20,7 +20,7 @@ const JOB = {
 
 function decide(name: string, values: Values = {}): Plan | string | undefined {
   const { shown, more } = serviceJobActions(JOB, 0);
-  return [...shown, ...more].find((one) => one.name === name)?.decide(values);
+  return [...shown, ...more].find((candidate) => candidate.name === name)?.decide(values);
 }
 const plan = (name: string, values: Values = {}): Plan => {
   const decided = decide(name, values);
@@ -28,7 +28,7 @@ const plan = (name: string, values: Values = {}): Plan => {
   return decided;
 };
 
-test('scaling writes the scale subresource, and kubectl does the same', () => {
+test('scaling patches the scale subresource and shows the equivalent kubectl command', () => {
   const { write, kubectl, typed, undo } = plan('scale', { count: '30' });
   expect(write).toEqual({
     method: 'PATCH',
@@ -40,7 +40,7 @@ test('scaling writes the scale subresource, and kubectl does the same', () => {
   expect(undo).toEqual({ kind: 'patch', patch: { spec: { instances: 24 } } });
 });
 
-test('scaling with a reason writes it into the job, as the subresource has none', () => {
+test('scaling with a reason patches the job itself, because the scale subresource cannot store one', () => {
   const { write } = plan('scale', { count: '30', message: 'sale begins' });
   expect(write).toMatchObject({
     path: 'apis/mezzo.dev/v1alpha1/namespaces/shop/servicejobs/checkout',
@@ -55,7 +55,7 @@ test.each([
   ['14', undefined],
   ['13', '13'],
   ['0', '0'],
-])('scaling 24 to %s asks for %s', (count, typed) => {
+])('scaling from 24 to %s requires the typed confirmation %s', (count, typed) => {
   expect(plan('scale', { count }).typed).toBe(typed);
 });
 
@@ -66,7 +66,7 @@ test.each(['', '-1', '1.5', '24', '1000000'])(
   },
 );
 
-test('a rollback goes to the last revision that ran everywhere', () => {
+test('a rollback defaults to the last revision that ran on all instances', () => {
   const action = serviceJobActions(JOB, 0).shown.find(({ name }) => name === 'rollback');
   expect(action?.fields?.[0]?.value).toBe('1');
   expect(plan('rollback', { revision: '1' }).templates).toMatchObject({ before: 3, after: 1 });
@@ -75,7 +75,7 @@ test('a rollback goes to the last revision that ran everywhere', () => {
   );
 });
 
-test('what was said of the last change does not stand for the next one', () => {
+test('a change without a reason clears the reason of the previous change', () => {
   const annotations = { 'kubernetes.io/change-cause': 'fix #4411' };
   const job = { ...JOB, metadata: { ...JOB.metadata, annotations } };
   const pause = serviceJobActions(job, 0).more.find(({ name }) => name === 'pause');
@@ -84,7 +84,7 @@ test('what was said of the last change does not stand for the next one', () => {
   });
 });
 
-test('a rollback from an earlier revision goes to an even earlier one', () => {
+test('when an older revision is current, a rollback defaults to the revision before it', () => {
   const job = {
     ...JOB,
     status: {
@@ -100,7 +100,7 @@ test('a rollback from an earlier revision goes to an even earlier one', () => {
   expect(action?.fields?.[0]?.value).toBe('1');
 });
 
-test('the first revision has no default target, but others can be chosen', () => {
+test('at the first revision a rollback has no default target, but another revision can be chosen', () => {
   const status = { ...JOB.status, templateHash: 'a' };
   const { shown } = serviceJobActions({ ...JOB, status }, 0);
   const action = shown.find(({ name }) => name === 'rollback');
@@ -111,7 +111,7 @@ test('the first revision has no default target, but others can be chosen', () =>
   });
 });
 
-test('deleting asks for the name and says that it cannot be undone', () => {
+test('deleting requires typing the job name and cannot be undone', () => {
   const { typed, undo } = plan('delete');
   expect([typed, undo.kind]).toEqual(['checkout', 'none']);
 });

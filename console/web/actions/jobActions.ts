@@ -13,8 +13,8 @@ export const targetOf = (kind: Target['kind'], object: KubeObject): Target => ({
   cause: causeOf(object),
 });
 
-/** To stop more instances than this, or half of them, people must type a confirmation. */
-const MANY = 10;
+/** Stopping more instances than this, or at least half of them, requires a typed confirmation. */
+const MAX_UNCONFIRMED_STOPS = 10;
 
 function scale(job: ServiceJobObject): Action {
   const target = targetOf('ServiceJob', job);
@@ -30,12 +30,12 @@ function scale(job: ServiceJobObject): Action {
       if (!/^\d+$/.test(count) || after > 100_000) return 'must be a whole number up to 100,000';
       if (after === before) return 'it already has that many instances';
       const fewer = before - after;
-      const isMuch = fewer > MANY || (fewer > 0 && fewer * 2 >= before);
+      const isMuch = fewer > MAX_UNCONFIRMED_STOPS || (fewer > 0 && fewer * 2 >= before);
       return {
         changes: [{ what: 'instances', before: numberText(before), after: numberText(after) }],
         warnings: fewer > 0 ? [countText(fewer, 'instance stops', 'instances stop')] : [],
         ...(isMuch ? { typed: String(after) } : {}),
-        // The subresource has no place for a reason.
+        // The scale subresource cannot store a reason.
         ...(message.trim() === ''
           ? scaled(target, after)
           : patched(target, { spec: { instances: after } }, message)),
@@ -72,11 +72,11 @@ function rollBack(job: ServiceJobObject): Action {
   const { uid = '', namespace = '' } = job.metadata;
   const { revisions = [], templateHash } = job.status ?? {};
   const current = revisions.find(({ hash }) => hash === templateHash);
-  const others = revisions.filter((one) => one !== current);
+  const others = revisions.filter((candidate) => candidate !== current);
   const last = revisionBefore(revisions, templateHash);
   const pinned = job.spec.update?.revision;
   const name = (revision: number | undefined): string => {
-    const found = revisions.find((one) => one.revision === revision);
+    const found = revisions.find((candidate) => candidate.revision === revision);
     return found === undefined ? 'its template' : `revision ${revision}, ${found.image}`;
   };
   return {
@@ -96,7 +96,7 @@ function rollBack(job: ServiceJobObject): Action {
       },
     ],
     decide: ({ revision = '', [MESSAGE]: message }) => {
-      const to = others.find((one) => String(one.revision) === revision);
+      const to = others.find((candidate) => String(candidate.revision) === revision);
       if (to === undefined) return 'there is no earlier revision; choose one';
       return {
         changes: [
@@ -140,7 +140,7 @@ function restart(job: ServiceJobObject, nowMs: number): Action {
   };
 }
 
-/** Shown only in the menu, apart from the everyday actions. */
+/** The delete action. It appears only in the menu, away from the common actions. */
 export function remove(target: Target, what: string): Action {
   return {
     name: 'delete',
@@ -158,7 +158,7 @@ export function remove(target: Target, what: string): Action {
   };
 }
 
-/** The actions on the page, and those in its menu. */
+/** Actions shown as buttons on the page, and actions in its menu. */
 export interface ActionSet {
   readonly shown: readonly Action[];
   readonly more: readonly Action[];

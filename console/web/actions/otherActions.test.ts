@@ -14,7 +14,7 @@ function planOf(action: Action | undefined, values: Values = {}): Plan {
   return decided;
 }
 
-test('a drain ends by itself, and says which tasks move', () => {
+test('a drain creates a time-limited window and warns which tasks will move', () => {
   const actions = agentActions({ agent: 'node-7', tasks: 41, jobs: ['shop/web'], nowMs: 5_000 });
   const { write, warnings, undo } = planOf(
     actions.find(({ name }) => name === 'drain'),
@@ -36,7 +36,7 @@ const QUOTA = {
   status: { consumed: { cpus: '90' } },
 } as unknown as QuotaObject;
 
-test('a limit is changed alone, and stands against what is consumed', () => {
+test('patches only the changed limit, and warns if consumption exceeds it', () => {
   const { write, undo, warnings } = planOf(limitAction(QUOTA), { cpus: '80', mem: '64Gi' });
   expect(write.body).toEqual({ spec: { limits: { cpus: '80' } } });
   expect(undo).toEqual({ kind: 'patch', patch: { spec: { limits: { cpus: '100' } } } });
@@ -50,7 +50,7 @@ test.each(['0', '-1', '1.0001', 'x', '2'])('the weight "%s" is refused with a re
   expect(typeof weightAction(role).decide({ weight })).toBe('string');
 });
 
-test('a run by hand belongs to its CronJob, and can be stopped', () => {
+test('a manual run is owned by its CronJob and can be undone', () => {
   const job = {
     metadata: { name: 'nightly', namespace: 'data', uid: 'u1' },
     spec: { schedule: '@daily', jobTemplate: { spec: { role: 'data' } } },
@@ -64,14 +64,14 @@ test('a run by hand belongs to its CronJob, and can be stopped', () => {
   expect(undo).toEqual({ kind: 'delete' });
 });
 
-test('a task is replaced by its uid, so that its successor is safe', () => {
+test('replacing a task deletes its Pod by uid, so a successor with the same name is not deleted', () => {
   const task = { task: 'shop/web-1' } as TaskRow;
   const { write } = planOf(replaceAction(task, 'u1'));
   expect(write.body).toEqual({ preconditions: { uid: 'u1' } });
   expect(replaceAction(task, undefined).decide({})).toMatch(/^its Pod was deleted, or you may not/);
 });
 
-test('a missing permission has the same text as from the operator', () => {
+test('formats a missing permission the same way as the operator', () => {
   const right = { verb: 'patch', group: 'mezzo.dev', resource: 'servicejobs' } as const;
   expect(rightText(right)).toBe('patch servicejobs.mezzo.dev');
   expect(rightText({ ...right, subresource: 'scale', namespace: 'shop', name: 'web' })).toBe(

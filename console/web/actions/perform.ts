@@ -33,9 +33,9 @@ const send = ({ method, path, body }: Write): Promise<KubeObject> =>
         ...(method === 'PATCH' ? { contentType: MERGE } : {}),
       });
 
-function takeBack(path: string, patch: object, found: KubeObject): Promise<KubeObject> {
+function revertPatch(path: string, patch: object, found: KubeObject): Promise<KubeObject> {
   const { resourceVersion } = found.metadata;
-  // The reason of the change does not apply to its undoing.
+  // Clear the change cause, which does not describe the undo.
   const annotations = causeOf(found) === undefined ? {} : { annotations: { [CHANGE_CAUSE]: null } };
   const body = { ...patch, metadata: { resourceVersion, ...annotations } };
   return send({ method: 'PATCH', path, body });
@@ -47,13 +47,16 @@ async function undo(
 ): Promise<void> {
   const expected = { path, generation, ifChanged: CHANGED_SINCE };
   if (way.kind === 'patch')
-    await writeBesideStatus(expected, (found) => takeBack(path, way.patch, found));
+    await writeBesideStatus(expected, (found) => revertPatch(path, way.patch, found));
   if (way.kind !== 'delete') return;
   await unchanged(expected);
   await send({ method: 'DELETE', path });
 }
 
-/** Executes a plan, and offers to undo it for half a minute. Errors: `ApiError`, nothing was changed. */
+/**
+ * Executes a plan and offers to undo it for 30 seconds. Errors: `ApiError`, in which case nothing
+ * was changed.
+ */
 export async function perform(plan: Plan): Promise<void> {
   await send(plan.write);
   if (plan.undo.kind === 'none') {

@@ -1,9 +1,9 @@
 import type { Kind } from '../data/kinds.ts';
 
-/** One request to the API server, made with the person's own token. */
+/** One request to the API server, made with the user's own token. */
 export interface Write {
   readonly method: 'PATCH' | 'POST' | 'DELETE';
-  /** Below `api/kube/`. */
+  /** Path relative to `api/kube/`. */
   readonly path: string;
   readonly body?: unknown;
 }
@@ -24,13 +24,13 @@ export interface Change {
   readonly after: string;
 }
 
-/** How to undo a change; refused once somebody else has changed the object. */
+/** How to undo a change. The undo is rejected if the object has been changed again since. */
 export type Undo =
   | { readonly kind: 'patch'; readonly patch: object }
   | { readonly kind: 'delete' }
   | { readonly kind: 'none'; readonly why: string };
 
-/** Two revisions of a job, by its uid. */
+/** Two revisions of the job with this uid. */
 export interface Templates {
   readonly uid: string;
   readonly namespace: string;
@@ -41,11 +41,11 @@ export interface Templates {
 /** The effect of an action, decided before anything is written. */
 export interface Plan {
   readonly changes: readonly Change[];
-  /** Further consequences. */
+  /** Side effects to warn the user about. */
   readonly warnings: readonly string[];
   /** The revisions of a job whose templates the panel compares. */
   readonly templates?: Templates;
-  /** Text that the person must type to confirm an action that cannot be undone or stops much. */
+  /** Text that the user must type to confirm an action that is irreversible or stops many tasks. */
   readonly typed?: string;
   readonly write: Write;
   /** Path of the object that is changed or created. */
@@ -69,14 +69,16 @@ export type Values = { readonly [field: string]: string };
 
 export interface Action {
   readonly name: string;
-  /** Text of its button; with `…` in the menu. */
+  /** Button label. In the menu it is followed by `…`. */
   readonly title: string;
   readonly right: Right;
   readonly fields?: readonly Field[];
-  /** It takes a reason, which is stored in the object. */
+  /** Whether the action accepts a reason, which is stored in the object. */
   readonly takesMessage?: boolean;
   readonly isRisky?: boolean;
-  /** Returns a plan, or a text: what is wrong with the values, or why there is nothing to do. */
+  /**
+   * Returns a plan, or a message explaining why the values are invalid or there is nothing to do.
+   */
   readonly decide: (values: Values) => Plan | string;
 }
 
@@ -84,6 +86,6 @@ export interface Target {
   readonly kind: Kind;
   readonly namespace?: string | undefined;
   readonly name: string;
-  /** The reason of its last change. */
+  /** Reason recorded for the object's last change. */
   readonly cause?: string | undefined;
 }

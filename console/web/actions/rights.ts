@@ -11,8 +11,8 @@ const KNOWN_MS = 60_000;
 const known = new Map<string, { readonly allowed: Promise<boolean>; readonly atMs: number }>();
 
 /**
- * Checks a permission like `kubectl auth can-i`. Without a reply it counts as allowed: the write itself will be refused
- * if not.
+ * Checks a permission like `kubectl auth can-i`. A failed check counts as allowed, because the API
+ * server still authorizes the write itself.
  */
 function may(right: Right): Promise<boolean> {
   const key = rightText(right);
@@ -33,11 +33,11 @@ function may(right: Right): Promise<boolean> {
   return allowed;
 }
 
-/** Why a button cannot be used; undefined while the permission exists or is unknown. */
+/** Returns why a button is disabled, or undefined if the permission is granted or not yet known. */
 export const useRefusal = (right: Right): string | undefined =>
   useRight(right) === false ? `You may not: ${rightText(right)}` : undefined;
 
-/** Whether the person has a permission; undefined until it is known. */
+/** Whether the user has a permission; undefined until it is known. */
 export function useRight(right: Right): boolean | undefined {
   const [allowed, setAllowed] = useState<boolean>();
   useEffect(() => {

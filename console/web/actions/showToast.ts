@@ -11,7 +11,7 @@ export const toasts = signal<readonly Toast[]>([]);
 let lastId = 0;
 
 export const closeToast = (id: number): void => {
-  toasts.value = toasts.value.filter((one) => one.id !== id);
+  toasts.value = toasts.value.filter((toast) => toast.id !== id);
 };
 
 /** Shows a message for half a minute, with a button to undo the change if `undo` is given. */

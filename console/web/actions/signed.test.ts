@@ -6,7 +6,7 @@ afterEach(() => {
   session.value = undefined;
 });
 
-test('a write names the person, as the journal has only the name of the writer', () => {
+test('a write sets fieldManager to the user name, so that the journal shows who made it', () => {
   expect(signed('roles/eng')).toBe('roles/eng');
   session.value = {
     user: 'ana@example.com',
@@ -26,7 +26,7 @@ const AT = 'mezzo.dev/change-cause-at';
 test.each([
   ['fix #4411', '1970-01-01T00:00:05.000Z'],
   [null, null],
-])('the reason %j gets the time %j', (cause, at) => {
+])('the change cause %j is given the timestamp %j', (cause, at) => {
   const patch = { spec: { weight: 2 }, metadata: { annotations: { [CAUSE]: cause } } };
   expect(dated(patch, 5_000)).toEqual({
     spec: { weight: 2 },
@@ -34,7 +34,7 @@ test.each([
   });
 });
 
-test('a change without a reason stays as it is', () => {
+test('leaves a patch without a change cause unmodified', () => {
   const patch = { spec: { weight: 2 } };
   expect(dated(patch, 5_000)).toBe(patch);
   expect(dated(undefined, 5_000)).toBeUndefined();

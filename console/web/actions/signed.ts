@@ -1,27 +1,30 @@
 import { CHANGE_CAUSE, CHANGE_CAUSE_AT } from '../../../common/model/labels.ts';
 import { session } from '../data/api.ts';
 
-/** The limit of Kubernetes. */
-const LONGEST = 128;
+/** Maximum length of a field manager name in Kubernetes. */
+const MAX_FIELD_MANAGER_LENGTH = 128;
 
 /**
- * The path of a write, with the name of the person. Kubernetes records only which program wrote an object, and the journal
- * shows that.
+ * Adds the user name to a write path as `fieldManager`. Kubernetes records only the field manager
+ * of a write, and the journal shows that name.
  */
 export function signed(path: string): string {
   const user = session.peek()?.user;
   if (user === undefined) return path;
-  const name = encodeURIComponent(user.slice(0, LONGEST));
+  const name = encodeURIComponent(user.slice(0, MAX_FIELD_MANAGER_LENGTH));
   return `${path}${path.includes('?') ? '&' : '?'}fieldManager=${name}`;
 }
 
-interface Explained {
+interface AnnotatedBody {
   readonly metadata?: { readonly annotations?: { readonly [name: string]: string | null } };
 }
 
-/** Adds the time to the reason of a change: the journal would ignore the same words as those of the change before. */
+/**
+ * Adds a timestamp to the change cause. Without it, the journal would ignore a reason identical to
+ * the previous one.
+ */
 export function dated<Body>(body: Body, nowMs: number): Body {
-  const { metadata } = (body ?? {}) as Explained;
+  const { metadata } = (body ?? {}) as AnnotatedBody;
   const cause = metadata?.annotations?.[CHANGE_CAUSE];
   if (cause === undefined) return body;
   const at = cause === null ? null : new Date(nowMs).toISOString();

@@ -14,10 +14,10 @@ const warnings = (manager: string): readonly (readonly string[])[] =>
     return typeof decided === 'string' ? [] : decided.warnings;
   });
 
-test('each change of an object that a program manages says that it may be reverted', () => {
+test('warns that a change to a GitOps-managed object may be reverted', () => {
   const [suspend = [], run] = warnings('argocd-controller');
   expect(suspend.at(-1)).toBe('Argo CD manages this object and may revert your change');
-  // A run by hand is another object.
+  // A manual run creates a new object, so it gets no warning.
   expect(run).toEqual([]);
   expect(warnings('kubectl')[0]).toHaveLength(1);
 });

@@ -2,7 +2,10 @@ import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { managerOf } from './managerOf.ts';
 import type { Action } from './plan.ts';
 
-/** Warning about a manual change; undefined if no program manages the object. */
+/**
+ * Returns a warning that a manual change may be reverted, or undefined if no GitOps tool manages
+ * the object.
+ */
 export function managerText(object: KubeObject): string | undefined {
   const manager = managerOf(object);
   return manager === undefined
@@ -10,7 +13,10 @@ export function managerText(object: KubeObject): string | undefined {
     : `${manager} manages this object and may revert your change`;
 }
 
-/** The same action with a warning if a program manages the object. Actions that create another object need none. */
+/**
+ * Adds a warning to the action if a GitOps tool manages the object. Actions that create a new
+ * object need none.
+ */
 export function withManagerWarning(object: KubeObject, action: Action): Action {
   const text = managerText(object);
   if (text === undefined || action.right.verb === 'create') return action;

@@ -11,7 +11,10 @@ const job = (resourceVersion: string, generation = 1): KubeObject => ({
   metadata: { name: 'web', namespace: 'shop', generation, resourceVersion },
 });
 
-/** An API server whose object gets a new status right after each of the first times it was read. */
+/**
+ * A fake API server that updates the object's status right after each of the first `statuses`
+ * reads.
+ */
 function busyServer(generation = 1, statuses = 1): string[] {
   const versions: string[] = [];
   let version = 1;
@@ -31,19 +34,19 @@ function busyServer(generation = 1, statuses = 1): string[] {
   return versions;
 }
 
-test('an edit goes through although the operator writes the status meanwhile', async () => {
+test("retries an edit that conflicts with the operator's status writes", async () => {
   const versions = busyServer(1, 4);
   await writeObject({ kind: 'ServiceJob', object: job('1') }, { spec: {} }, false);
   expect(versions).toEqual(['1', '2', '3', '4', '5']);
 });
 
-test('an edit of an object whose status never rests ends, and says why', async () => {
+test('gives up with an explanation when the status keeps changing', async () => {
   busyServer(1, 1_000);
   const written = writeObject({ kind: 'ServiceJob', object: job('1') }, { spec: {} }, false);
   await expect(written).rejects.toThrow('the status of this object changes faster');
 });
 
-test('an edit does not overwrite what somebody else changed meanwhile', async () => {
+test('does not overwrite a concurrent change to the spec', async () => {
   const versions = busyServer(2);
   const written = writeObject({ kind: 'ServiceJob', object: job('1') }, { spec: {} }, false);
   await expect(written).rejects.toThrow('somebody else has changed this object');

@@ -8,20 +8,23 @@ import { dated, signed } from './signed.ts';
 const queryOf = (isTrial: boolean): string =>
   `fieldValidation=Strict${isTrial ? '&dryRun=All' : ''}`;
 
-interface Edited {
+interface EditTarget {
   readonly kind: Kind;
-  /** The object as it was when the person began to edit. */
+  /** The object as it was when the user started editing. */
   readonly object: KubeObject;
-  /** Error message if somebody else has changed it since. */
+  /** Error message to use if the object's spec has changed in the meantime. */
   readonly ifChanged?: string;
 }
 
 const START_AGAIN =
   'somebody else has changed this object: copy your text, close this and start again';
 
-/** Replaces an object with the text of a person. Hidden fields, such as its owners, are kept. */
+/**
+ * Replaces an object with the user's edited version. Hidden fields, such as owner references, are
+ * preserved.
+ */
 export function writeObject(
-  edited: Edited,
+  edited: EditTarget,
   content: object,
   isTrial: boolean,
 ): Promise<KubeObject> {
@@ -35,7 +38,7 @@ export function writeObject(
       ...rest,
       metadata: { ...metadata, resourceVersion, ownerReferences, finalizers },
     };
-    // The time would be one more difference among those that a trial shows.
+    // Omit the timestamp in a dry run, where it would show up as an extra difference.
     const body = isTrial ? whole : dated(whole, Date.now());
     return callKube(signed(`${path}?${queryOf(isTrial)}`), { method: 'PUT', body });
   });
@@ -44,7 +47,9 @@ export function writeObject(
 const isKind = (kind: string | undefined): kind is Kind =>
   kind !== undefined && Object.hasOwn(KINDS, kind);
 
-/** Creates an object of any kind of Mezzo. Errors: what is wrong with the text, or the refusal of the API server. */
+/**
+ * Creates a Mezzo object of any kind. Errors: invalid content, or a rejection by the API server.
+ */
 export async function createObject(content: object, isTrial: boolean): Promise<KubeObject> {
   const { kind, metadata } = content as Partial<KubeObject>;
   if (!isKind(kind)) throw new Error(`kind must be one of ${Object.keys(KINDS).join(', ')}`);

@@ -4,7 +4,7 @@ import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
 import { KINDS, type Kind, kubectlKind, kubePath } from '../data/kinds.ts';
 import type { Plan, Right, Target, Write } from './plan.ts';
 
-/** The reason of the last change of an object. */
+/** Returns the reason recorded for an object's last change. */
 export const causeOf = ({ metadata }: KubeObject): string | undefined =>
   metadata.annotations?.[CHANGE_CAUSE];
 
@@ -29,13 +29,13 @@ export const rightTo = (
   name,
 });
 
-type Written = Pick<Plan, 'write' | 'object' | 'kubectl'>;
+type WriteParts = Pick<Plan, 'write' | 'object' | 'kubectl'>;
 
 /**
- * A merge patch with the reason of the change, in the annotation that kubectl shows. It replaces that of the previous
- * change.
+ * Builds a merge patch that stores the reason in the change-cause annotation, which kubectl shows.
+ * It replaces the previous reason.
  */
-export function patched(target: Target, patch: object, message = ''): Written {
+export function patched(target: Target, patch: object, message = ''): WriteParts {
   const cause = message.trim() || null;
   const body =
     cause === null && target.cause === undefined
@@ -49,7 +49,7 @@ export function patched(target: Target, patch: object, message = ''): Written {
   };
 }
 
-export function scaled(target: Target, replicas: number): Written {
+export function scaled(target: Target, replicas: number): WriteParts {
   const path = kubePath(target);
   return {
     write: { method: 'PATCH', path: `${path}/scale`, body: { spec: { replicas } } },
@@ -58,7 +58,7 @@ export function scaled(target: Target, replicas: number): Written {
   };
 }
 
-export function deleted(target: Target): Written {
+export function deleted(target: Target): WriteParts {
   const path = kubePath(target);
   return {
     write: { method: 'DELETE', path },
@@ -67,7 +67,7 @@ export function deleted(target: Target): Written {
   };
 }
 
-export function created(target: Target, content: object, message = ''): Written {
+export function created(target: Target, content: object, message = ''): WriteParts {
   const { kind, namespace, name } = target;
   const { metadata, ...rest } = content as { readonly metadata?: object };
   const annotations =

@@ -57,13 +57,13 @@ const PAGES: { readonly [Name in Route['page']]: ComponentType<PageProps> } = {
 };
 
 const OVERVIEW_MS = 5_000;
-/** Interval on other pages, which need only the counts of the navigation. */
+/** Polling interval on other pages, which need only the counts in the navigation. */
 const COUNTS_MS = 60_000;
 
 const titleOf = ({ page, params }: Route): string =>
   params['name'] ?? params['pod'] ?? params['agent'] ?? params['role'] ?? page;
 
-/** Says why rows are not updated; the page keeps its data. */
+/** Notice that explains why rows are not being updated. The page keeps its data. */
 function Away() {
   const { isLive, text } = useLive();
   return isLive ? null : (
@@ -81,7 +81,7 @@ function Shell() {
   const Page = PAGES[shown.page];
   const place = Object.values(shown.params).join('/');
   useEffect(() => {
-    // For pages without live rows.
+    // Update the operator state here too, for pages without live rows.
     if (overview.data) operatorState.value = overview.data.state;
   }, [overview.data]);
   useEffect(() => {
@@ -104,7 +104,7 @@ function Shell() {
   );
 }
 
-/** When a session ends, the login covers the page, which keeps its state. */
+/** Root component. When a session ends, the login form covers the page, which keeps its state. */
 export function App() {
   const [wasHere, setWasHere] = useState(false);
   const who = session.value;

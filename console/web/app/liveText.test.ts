@@ -24,7 +24,7 @@ test.each([
   expect(liveText({ ...LIVE, ...changes }).short).toBe(short);
 });
 
-test('the text has the cause', () => {
+test('includes the reason why the operator is unavailable', () => {
   const operator = { operator: 'away', since: NOW - 5_000, cause: 'no replica leads' } as const;
   expect(liveText({ ...LIVE, operator }).text).toContain('no replica leads');
 });

@@ -4,7 +4,7 @@ import { clockText, durationText } from '../../words/times.ts';
 export interface LiveInput {
   readonly nowMs: number;
   readonly operator: OperatorState | undefined;
-  /** Since when the console does not answer. */
+  /** Time at which the console stopped responding. */
   readonly lostSince: number | undefined;
   readonly failure: string | undefined;
 }
@@ -17,17 +17,17 @@ export interface LiveText {
 }
 
 /** Shorter interruptions are not shown. */
-const PATIENCE_MS = 3_000;
+const MIN_OUTAGE_MS = 3_000;
 
 /** Whether the page is up to date, as text. */
 export function liveText({ nowMs, operator, lostSince, failure }: LiveInput): LiveText {
-  if (lostSince !== undefined && nowMs - lostSince > PATIENCE_MS)
+  if (lostSince !== undefined && nowMs - lostSince > MIN_OUTAGE_MS)
     return {
       isLive: false,
       short: `as of ${clockText(lostSince, nowMs)}`,
       text: `The console has not answered for ${durationText(nowMs - lostSince)}. Data from ${clockText(lostSince, nowMs)}; the page reconnects by itself.`,
     };
-  if (operator?.operator === 'away' && nowMs - operator.since > PATIENCE_MS)
+  if (operator?.operator === 'away' && nowMs - operator.since > MIN_OUTAGE_MS)
     return {
       isLive: false,
       short: `as of ${clockText(operator.since, nowMs)}`,

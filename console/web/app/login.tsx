@@ -5,7 +5,10 @@ import { Fault } from '../parts/states.tsx';
 
 const TOKEN_COMMAND = 'kubectl create token NAME --namespace NAMESPACE --duration 8h';
 
-/** Asks for a token. `isReturn`: the session has ended, and the page is still open behind the form. */
+/**
+ * Login form that asks for a token. `isReturn` means that the session has ended and the page is
+ * still open behind the form.
+ */
 export function Login({ isReturn = false }: { readonly isReturn?: boolean }) {
   const [token, setToken] = useState('');
   const [refusal, setRefusal] = useState('');

@@ -10,7 +10,7 @@ interface Item {
   readonly page: Page;
   readonly title: string;
   readonly count?: keyof Counts;
-  /** A page that belongs to this entry. */
+  /** Detail page that also highlights this entry. */
   readonly with?: Page;
 }
 
@@ -34,7 +34,7 @@ function countOf(data: Overview | undefined, name: keyof Counts | undefined): st
 
 const COUNTED_MS = 60_000;
 
-/** Number of maintenance windows that are open now; nothing for people who may not list them. */
+/** Number of active maintenance windows. Renders nothing for users who may not list them. */
 function OpenWindows() {
   const { data } = useObjects<MaintenanceWindowObject>(
     { kind: 'MaintenanceWindow' },

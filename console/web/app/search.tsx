@@ -1,14 +1,17 @@
 import { useRef, useState } from 'preact/hooks';
 import { useRows } from '../data/live.ts';
 import { hrefOf } from '../route/route.ts';
-import { type Found, searchNames, searchPages } from './searchNames.ts';
+import { type SearchResult, searchNames, searchPages } from './searchNames.ts';
 
-/** A name, or a page with this filter. */
-interface Hit extends Found {
+/** A search result: an object, or a list page with a filter. */
+interface Hit extends SearchResult {
   readonly filter?: string;
 }
 
-/** Names are loaded only when a person begins to search: no page needs all of them. */
+/**
+ * Search results. Names are loaded only when the user starts searching, because no page needs all
+ * of them.
+ */
 function Results(props: {
   readonly text: string;
   readonly chosen: number;
@@ -35,15 +38,15 @@ function Results(props: {
   props.found.current = all;
   return (
     <div class="found" id="found" role="listbox" aria-label="Search results">
-      {all.map((one, index) => (
+      {all.map((hit, index) => (
         <a
-          key={`${one.kind} ${one.path}`}
+          key={`${hit.kind} ${hit.path}`}
           role="option"
           aria-selected={index === Math.min(props.chosen, all.length - 1)}
-          href={hrefOf(one.path, { q: one.filter })}
+          href={hrefOf(hit.path, { q: hit.filter })}
         >
-          {one.name}
-          <span class="where">{one.kind}</span>
+          {hit.name}
+          <span class="where">{hit.kind}</span>
         </a>
       ))}
     </div>
@@ -62,8 +65,8 @@ export function Search() {
     field.current?.blur();
   };
   const press = (event: KeyboardEvent): void => {
-    const most = found.current.length - 1;
-    if (event.key === 'ArrowDown') setChosen(Math.min(most, chosen + 1));
+    const lastIndex = found.current.length - 1;
+    if (event.key === 'ArrowDown') setChosen(Math.min(lastIndex, chosen + 1));
     else if (event.key === 'ArrowUp') setChosen(Math.max(0, chosen - 1));
     else if (event.key === 'Escape') leave();
     else if (event.key === 'Enter' && text.trim() !== '') {

@@ -13,23 +13,23 @@ const NAMES = {
 };
 const names = (text: string): readonly string[] => searchNames(text, NAMES).map(({ name }) => name);
 
-test('a whole name comes before a part of one', () => {
+test('ranks exact matches before partial ones', () => {
   expect(names('checkout')).toEqual(['shop/checkout', 'shop/old-checkout']);
   expect(names('node-7')).toEqual(['node-7', 'node-77']);
   expect(names('web')).toEqual(['eng/web', 'check/web']);
 });
 
-test('every word must be there', () => {
+test('matches only names that contain every word', () => {
   expect(names('shop old')).toEqual(['shop/old-checkout']);
   expect(names('  ')).toEqual([]);
 });
 
-test('a name from a log leads to its page', () => {
+test('finds an object by the id that appears in logs', () => {
   expect(names('7f0c-1')).toEqual(['spark']);
   expect(names('AdhocJob/shop/old-checkout')).toEqual(['shop/old-checkout']);
 });
 
-test('a pasted task leads to its page', () => {
+test("a pasted task name links to the task's page", () => {
   expect(searchNames('shop/checkout-1f3a-131-4', NAMES)[0]?.path).toBe(
     'tasks/shop/checkout-1f3a-131-4',
   );
@@ -41,6 +41,6 @@ test.each([
   ['checkout', ['tasks']],
   ['role:eng checkout', ['tasks', 'jobs', 'roles', 'frameworks']],
   ['zone:eu1-a gpus:8', ['tasks', 'agents']],
-])('"%s" can be searched in %j', (text, pages) => {
+])('offers the search "%s" as a filter on the pages %j', (text, pages) => {
   expect(searchPages(text).map(({ page }) => page)).toEqual(pages);
 });

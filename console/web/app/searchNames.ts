@@ -3,12 +3,12 @@ import { parseFilter } from '../../filter.ts';
 import { FILTER_TABLES } from '../../filterTables.ts';
 import { jobName } from '../../words/jobKey.ts';
 
-export interface Found {
+export interface SearchResult {
   readonly name: string;
   /** Kind of the object: `ServiceJob`, `role`. */
   readonly kind: string;
   readonly path: string;
-  /** Id in logs and programs, so that it can be pasted. */
+  /** Id that appears in logs and API output, so that users can paste it into the search. */
   readonly id?: string;
 }
 
@@ -24,7 +24,7 @@ export interface Names {
   }>;
 }
 
-function* allNames({ jobs, roles, agents, frameworks }: Names): Generator<Found> {
+function* allNames({ jobs, roles, agents, frameworks }: Names): Generator<SearchResult> {
   for (const key of jobs)
     yield { name: jobName(key), kind: parseJobKey(key).kind, path: `jobs/${key}`, id: key };
   for (const role of roles) yield { name: role, kind: 'role', path: `roles/${role}` };
@@ -34,7 +34,7 @@ function* allNames({ jobs, roles, agents, frameworks }: Names): Generator<Found>
       yield { name, kind: 'framework', path: `frameworks/${namespace}/${object}`, id };
 }
 
-/** Rank of a match, the best lowest; undefined without a match. */
+/** Returns the rank of a match (lower is better), or undefined if the name does not match. */
 function rankOf(name: string, words: readonly string[]): number | undefined {
   const text = name.toLowerCase();
   let rank = text.length / 1_000;
@@ -49,20 +49,20 @@ function rankOf(name: string, words: readonly string[]): number | undefined {
 
 /** Name of a task of a job: `shop/checkout-1f3a-131-4`. */
 const TASK = /^[a-z0-9][-a-z0-9]*\/[a-z0-9][-a-z0-9.]*-\d+-\d+$/;
-/** Frameworks name theirs as they like. */
+/** Any Pod name: framework tasks follow no naming pattern. */
 const POD = /^[a-z0-9][-a-z0-9]*\/[a-z0-9][-a-z0-9.]+$/;
 
-const MOST = 12;
+const MAX_RESULTS = 12;
 
 /** The best matches of a search. Tasks are searched by the server, on their own page. */
-export function searchNames(text: string, names: Names): readonly Found[] {
+export function searchNames(text: string, names: Names): readonly SearchResult[] {
   const typed = text.trim();
   const words = typed
     .toLowerCase()
     .split(/\s+/)
     .filter((word) => word !== '');
   if (words.length === 0) return [];
-  const ranked: { readonly found: Found; readonly rank: number }[] = [];
+  const ranked: { readonly found: SearchResult; readonly rank: number }[] = [];
   for (const found of allNames(names)) {
     const rank = found.id === typed ? 0 : rankOf(found.name, words);
     if (rank !== undefined) ranked.push({ found, rank });
@@ -70,7 +70,7 @@ export function searchNames(text: string, names: Names): readonly Found[] {
   ranked.sort((a, b) => a.rank - b.rank || (a.found.name < b.found.name ? -1 : 1));
   const isTask = TASK.test(typed) || (ranked.length === 0 && POD.test(typed));
   const task = isTask ? [{ name: typed, kind: 'task', path: `tasks/${typed}` }] : [];
-  return [...task, ...ranked.slice(0, MOST).map(({ found }) => found)];
+  return [...task, ...ranked.slice(0, MAX_RESULTS).map(({ found }) => found)];
 }
 
 const TITLES = {
@@ -80,14 +80,17 @@ const TITLES = {
   roles: 'Roles',
   frameworks: 'Frameworks',
 } as const;
-type Searched = keyof typeof TITLES;
+type SearchPage = keyof typeof TITLES;
 
-/** Pages whose filter understands a text such as `role:eng state:failed`. Tasks are always among them. */
+/**
+ * Returns the pages whose filter accepts a text such as `role:eng state:failed`. The tasks page is
+ * always included.
+ */
 export function searchPages(
   text: string,
-): readonly { readonly page: Searched; readonly name: string }[] {
+): readonly { readonly page: SearchPage; readonly name: string }[] {
   const hasField = /[a-z]:/i.test(text);
-  return (Object.keys(TITLES) as Searched[])
+  return (Object.keys(TITLES) as SearchPage[])
     .filter(
       (page) =>
         page === 'tasks' ||

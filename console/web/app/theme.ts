@@ -5,7 +5,8 @@ export type Theme = (typeof THEMES)[number];
 
 const KEY = 'mezzo.theme';
 
-const stored = (): Theme => THEMES.find((one) => one === localStorage.getItem(KEY)) ?? 'system';
+const stored = (): Theme =>
+  THEMES.find((candidate) => candidate === localStorage.getItem(KEY)) ?? 'system';
 
 export const theme = signal<Theme>('system');
 

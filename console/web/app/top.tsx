@@ -33,13 +33,13 @@ function Live() {
 }
 
 /** Menu with the user and the settings of this browser. */
-function Who() {
+function UserMenu() {
   const who = session.value;
   if (!who) return null;
   return (
     <PanelButton
       title={<span class="cut">{who.user.replace(/^system:serviceaccount:/, '')}</span>}
-      label="You and this browser"
+      label="User and settings"
       button={{ class: 'button plain who' }}
     >
       {() => (
@@ -55,12 +55,12 @@ function Who() {
               class="field"
               value={theme.value}
               onChange={({ currentTarget }) =>
-                applyTheme(THEMES.find((one) => one === currentTarget.value))
+                applyTheme(THEMES.find((candidate) => candidate === currentTarget.value))
               }
             >
               {THEMES.map((one) => (
                 <option key={one} value={one}>
-                  {one === 'system' ? 'As the system' : capital(one)}
+                  {one === 'system' ? 'System default' : capital(one)}
                 </option>
               ))}
             </select>
@@ -72,7 +72,7 @@ function Who() {
               onChange={({ currentTarget }) => switchKeys(currentTarget.checked)}
             />
             <span>
-              Keys such as <kbd>/</kbd> and <kbd>g</kbd> <kbd>j</kbd>
+              Shortcuts such as <kbd>/</kbd> and <kbd>g</kbd> <kbd>j</kbd>
             </span>
           </label>
           <div class="actions">
@@ -109,6 +109,6 @@ export const Top = ({ toggleMenu }: { readonly toggleMenu: () => void }) => (
     <Search />
     <span class="grow at-600" />
     <Live />
-    <Who />
+    <UserMenu />
   </header>
 );

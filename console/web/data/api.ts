@@ -5,14 +5,14 @@ import { KUBE_PREFIX, type Refusal, type Session, type SessionRequest } from '..
 import { BASE } from '../route/route.ts';
 import { refusalText } from './refusalText.ts';
 
-/** The current session: undefined until it is known, null if nobody is logged in. */
+/** The current session: undefined until it is known, null if no user is logged in. */
 export const session = signal<Session | null | undefined>(undefined);
 /** Error message if the session is unknown or a login link failed. */
 export const loginFault = signal('');
 
 const RETRY_MS = 3_000;
 
-/** A refusal with the message of the server. */
+/** An error response, with the server's message. */
 export class ApiError extends Error {
   readonly status: number;
   constructor(status: number, message: string) {
@@ -39,7 +39,10 @@ export interface Call {
   readonly signal?: AbortSignal;
 }
 
-/** A reply that was no refusal. `path` is below `/console/`. Errors: `ApiError`; without an answer its status is 0. */
+/**
+ * Sends a request and returns the successful response. `path` is relative to `/console/`. Errors:
+ * `ApiError`, with status 0 if there was no response.
+ */
 export async function ask(path: string, options: Call = {}): Promise<Response> {
   const { method = 'GET', body, contentType = 'application/json', signal: stop } = options;
   const response = await fetch(`${BASE}${path}`, {
@@ -61,17 +64,20 @@ export async function ask(path: string, options: Call = {}): Promise<Response> {
   return response;
 }
 
-/** The same, with its JSON. */
+/** Like `ask`, but returns the parsed JSON body. */
 export async function call<T>(path: string, options?: Call): Promise<T> {
   const response = await ask(path, options);
   return (response.status === 204 ? undefined : await response.json()) as T;
 }
 
-/** Calls the API server as the person who is logged in. */
+/** Calls the API server as the logged-in user. */
 export const callKube = <T = KubeObject>(path: string, options?: Call): Promise<T> =>
   call<T>(`${KUBE_PREFIX}${path}`, options);
 
-/** Reads the current session. Without a reply a known session stays; an unknown one is requested until there is a reply. */
+/**
+ * Reads the current session. If the request fails, a known session is kept; otherwise the request
+ * is retried until the server responds.
+ */
 export async function findSession(): Promise<void> {
   try {
     session.value = await call<Session>('api/session');
@@ -88,7 +94,10 @@ export async function findSession(): Promise<void> {
 
 let lastUser: string | undefined;
 
-/** Logs in. For another person the page is reloaded, as they must not see the loaded data. */
+/**
+ * Logs in. Reloads the page if the user has changed, because the new user must not see the loaded
+ * data.
+ */
 export async function logIn(request: SessionRequest): Promise<void> {
   const who = await call<Session>('api/session', { method: 'POST', body: request });
   if (lastUser !== undefined && lastUser !== who.user) location.reload();

@@ -5,17 +5,17 @@ import { FILTER_TABLES } from '../../filterTables.ts';
 import { inQuery } from '../route/navigation.ts';
 import { tableRevision, useRows } from './live.ts';
 
-interface Filtered<Row> {
+interface FilterResult<Row> {
   /** Undefined until the table is loaded. */
   readonly rows: readonly Row[] | undefined;
   readonly all: number;
   readonly faults: readonly string[];
 }
 
-/** The rows of a table that match the filter in the address. */
+/** Returns the rows of a table that match the filter in the URL. */
 export function useFiltered<Name extends 'jobs' | 'agents' | 'frameworks' | 'roles'>(
   name: Name,
-): Filtered<FeedRows[Name]> {
+): FilterResult<FeedRows[Name]> {
   const rows = useRows(name);
   const text = inQuery('q');
   const table = FILTER_TABLES[name];

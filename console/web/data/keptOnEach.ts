@@ -2,7 +2,10 @@ import type { Resources } from '../../../common/model/resources.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
 
-/** What a reservation keeps on each agent. It differs from the spec while a change does not fit. */
+/**
+ * Resources that a reservation holds on each agent. They differ from the spec while a change does
+ * not fit.
+ */
 export const keptOnEach = ({
   spec,
   status,

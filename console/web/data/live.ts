@@ -12,13 +12,13 @@ import { TaskList } from './taskList.ts';
 
 type Table = Exclude<FeedTable, 'tasks'>;
 
-/** Connection states: of the console to the operator, and of the page to the console. */
+/** Connection states: from the console to the operator, and from the page to the console. */
 export const operatorState = signal<OperatorState | undefined>(undefined);
 export const lostSince = signal<number | undefined>(undefined);
 /** Error message if rows cannot be loaded. */
 export const liveFailure = signal<string | undefined>(undefined);
 
-/** The missing permissions because of which rows are hidden, such as `list roles.mezzo.dev`. */
+/** Missing permissions that hide rows, such as `list roles.mezzo.dev`. */
 export const missingRights = signal<Snapshot['missing']>({});
 
 const HIDDEN_MS = 30_000;
@@ -29,7 +29,7 @@ const RETRY: BackOff = { firstMs: FIRST_PAUSE_MS, longestMs: 30_000 };
 
 const tables = new Map<Table, Rows<object>>();
 const revisions = new Map<FeedTable, Signal<number>>();
-/** Followed tables, with the number of page parts that show them. */
+/** Followed tables, each with the number of components that show it. */
 const wanted = new Map<Table, number>();
 /** Tables whose old rows are shown until the new ones are loaded. */
 const outdated = new Set<FeedTable>();
@@ -40,7 +40,7 @@ let stream: { readonly query: string; readonly close: () => void } | undefined;
 let isRunning = false;
 /** True if the tab has been hidden for a while. */
 let isResting = false;
-/** Since the stream was last open. */
+/** Number of retries since the stream was last open. */
 let retries = 0;
 let again: ReturnType<typeof setTimeout> | undefined;
 
@@ -109,12 +109,13 @@ const isBehind = (): boolean =>
   !isResting && (missing().length > 0 || lacksTasks() || stream?.query !== streamQuery());
 
 async function load(): Promise<void> {
-  // Changes that come while rows are loaded have only the tables that were followed before.
+  // Changes received while loading cover only the previously followed tables, so remember the
+  // position.
   const before = position;
   const names = missing();
   if (names.length > 0) {
     const snapshot = await call<Snapshot>(`api/snapshot?of=${names.join(',')}`);
-    // Keeps the older position: some changes are then received twice, which does no harm.
+    // Keep the older position. Some changes are then received twice, which is harmless.
     position ??= snapshot.position;
     missingRights.value = snapshot.missing;
     for (const name of names) {

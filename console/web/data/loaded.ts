@@ -2,7 +2,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import { call, session } from './api.ts';
 
-/** A reply of the server. After an error the last data are kept, with their time. */
+/** A server response. After an error it retains the last data and their timestamp. */
 export interface Loaded<T> {
   readonly data?: T | undefined;
   readonly asOf?: number | undefined;
@@ -10,15 +10,15 @@ export interface Loaded<T> {
   readonly reload: () => void;
 }
 
-interface Known {
+interface CacheEntry {
   readonly data: unknown;
   readonly asOf: number;
 }
 const MAX_KNOWN = 60;
-/** Cache, so that going back shows the previous data at once. */
-const known = new BoundedMap<string, Known>(MAX_KNOWN);
+/** Response cache, so that navigating back shows the previous data immediately. */
+const known = new BoundedMap<string, CacheEntry>(MAX_KNOWN);
 
-function remember(path: string, data: unknown): Known {
+function remember(path: string, data: unknown): CacheEntry {
   const entry = { data, asOf: Date.now() };
   known.set(path, entry);
   return entry;
@@ -31,12 +31,12 @@ export interface When {
   readonly version?: string | number | undefined;
 }
 
-interface State extends Partial<Known> {
+interface State extends Partial<CacheEntry> {
   readonly path: string | undefined;
   readonly error?: Error | undefined;
 }
 
-/** Loads `path` from the server; nothing while it is undefined. */
+/** Loads `path` from the server. Does nothing while `path` is undefined. */
 export function useLoaded<T>(path: string | undefined, { everyMs, version }: When = {}): Loaded<T> {
   const [state, setState] = useState<State>({ path: undefined });
   const ask = useRef((): void => undefined);
@@ -49,7 +49,8 @@ export function useLoaded<T>(path: string | undefined, { everyMs, version }: Whe
     let isAsking = false;
     let isOutdated = false;
     const run = async (): Promise<void> => {
-      // If the version changes during a request, another one follows it, instead of replacing it.
+      // If the version changes during a request, queue another request instead of cancelling this
+      // one.
       isOutdated = isAsking;
       if (isAsking) return;
       isAsking = true;

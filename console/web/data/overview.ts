@@ -3,7 +3,7 @@ import { useContext } from 'preact/hooks';
 import type { Overview } from '../../wire.ts';
 import type { Loaded } from './loaded.ts';
 
-/** The overview for the first page and the counts of the navigation: loaded once, by the shell. */
+/** Overview data for the home page and the navigation counts. The shell loads it once for both. */
 export const OverviewContext = createContext<Loaded<Overview>>({ reload: () => undefined });
 
 export const useOverview = (): Loaded<Overview> => useContext(OverviewContext);

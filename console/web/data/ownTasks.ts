@@ -4,16 +4,19 @@ import { useTasks } from './live.ts';
 import type { TaskRow } from './taskList.ts';
 
 export interface OwnTasks {
-  /** By key; undefined until they are loaded. */
+  /** Tasks by key; undefined until they are loaded. */
   readonly tasks: ReadonlyMap<string, TaskRow> | undefined;
   readonly revision: number;
 }
 
-/** Names of the jobs of tasks. */
+/** Returns the distinct job names of the given tasks. */
 export const jobsOf = (tasks: OwnTasks['tasks']): readonly string[] =>
   [...new Set([...(tasks?.values() ?? [])].flatMap(({ job }) => job ?? []))].map(jobName);
 
-/** The tasks of one job or agent. Removes those that the filter finds because their name only contains this one. */
+/**
+ * Returns the tasks of one job or agent. The server's filter matches substrings, so inexact matches
+ * are removed here.
+ */
 export function useOwnTasks(field: 'job' | 'agent', value: string): OwnTasks {
   const { list, revision } = useTasks(`${field}:"${value}"`);
   const tasks = useMemo(() => {

@@ -2,8 +2,8 @@ const FORBIDDEN =
   /cannot (\w+) resource "([^"]+)" in API group "([^"]*)"(?: in the namespace "([^"]+)")?/;
 
 /**
- * A refusal of the API server as the missing permission, in the form that the pages use: `list roles.mezzo.dev`. Other
- * messages are unchanged.
+ * Rewrites an API server Forbidden message as the missing permission, in the console's format:
+ * `list roles.mezzo.dev`. Other messages are returned unchanged.
  */
 export function refusalText(message: string): string {
   const [, verb, resource, group = '', namespace] = FORBIDDEN.exec(message) ?? [];

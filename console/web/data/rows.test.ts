@@ -7,7 +7,7 @@ interface Job {
   readonly waitingSince?: number;
 }
 
-test('rows are read by their columns, replaced by key, and go', () => {
+test('maps values to columns, replaces rows by key, and removes deleted rows', () => {
   const rows = new Rows<Job>({
     columns: ['job', 'role', 'waitingSince'],
     rows: [

@@ -23,7 +23,10 @@ export class Rows<T extends object> {
     for (const key of gone) this.#rows.delete(key);
   }
 
-  /** All rows have the same fields in the same order, so that the browser stores them compactly. Null is unknown. */
+  /**
+   * Builds a row object. All rows get the same fields in the same order, so that the browser stores
+   * them compactly. Null becomes undefined.
+   */
   #read(row: Row): T {
     const read: { [column: string]: unknown } = {};
     for (const [index, column] of this.#columns.entries()) read[column] = row[index] ?? undefined;

@@ -13,7 +13,7 @@ const page = (rows: readonly Row[], more: Partial<TasksPage> = {}): TasksPage =>
   ...more,
 });
 
-test('a whole list counts itself, after every change', () => {
+test('a fully loaded list recomputes its totals after each change', () => {
   const list = new TaskList('', page([['a', 'RUNNING']]));
   list.apply({ rows: [['b', 'FAILED']], gone: [] });
   expect([list.total, list.byState]).toEqual([2, { RUNNING: 1, FAILED: 1 }]);
@@ -26,7 +26,7 @@ test('a partial list keeps the totals of the server', () => {
   expect([list.total, list.byState]).toEqual([9, { RUNNING: 9 }]);
 });
 
-test('a page that comes late neither revives a task nor takes back a change', () => {
+test('a late page neither restores a deleted task nor overwrites a newer change', () => {
   const list = new TaskList('', page([['a', 'RUNNING']], { total: 3, next: 'x' }));
   list.apply({ rows: [['b', 'FAILED']], gone: ['c'] });
   list.addPage(

@@ -4,7 +4,7 @@ import { Rows } from './rows.ts';
 
 export type TaskRow = FeedRows['tasks'];
 
-/** Tasks that match a filter, from pages that are loaded in turn and changes at any time. */
+/** Tasks that match a filter, merged from sequentially loaded pages and from live changes. */
 export class TaskList {
   readonly filter: string;
   readonly #rows: Rows<TaskRow>;
@@ -24,14 +24,16 @@ export class TaskList {
   get rows(): ReadonlyMap<string, TaskRow> {
     return this.#rows.all;
   }
-  /** Position of the next page; null if all are loaded, or as many as the server sends. */
+  /**
+   * Position of the next page; null once all pages are loaded or the server's row limit is reached.
+   */
   get next(): string | null {
     return this.#next;
   }
   get #isWhole(): boolean {
     return this.#next === null && this.rows.size >= this.#total;
   }
-  /** Exact, even if only some are loaded. */
+  /** Total number of matching tasks, even if only some are loaded. */
   get total(): number {
     return this.#isWhole ? this.rows.size : this.#total;
   }

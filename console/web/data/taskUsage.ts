@@ -5,7 +5,7 @@ import { call } from './api.ts';
 import { VisibleUsage } from './visibleUsage.ts';
 
 async function ask(tasks: readonly string[]): Promise<TaskUsage> {
-  if (document.hidden) throw new Error('nobody looks at the page');
+  if (document.hidden) throw new Error('the page is hidden');
   const query = new URLSearchParams(tasks.map((task) => ['task', task]));
   return await call<TaskUsage>(`api/task-usage?${query.toString()}`);
 }
@@ -18,7 +18,10 @@ const visible = new VisibleUsage({
   },
 });
 
-/** What a task uses, while its row is on the screen; undefined if it is not measured, or not known yet. */
+/**
+ * Returns a task's usage while its row is on screen; undefined if it is not measured or not yet
+ * known.
+ */
 export function useTaskUsage(task: string): Resources | undefined {
   const [used, setUsed] = useState<Resources>();
   useEffect(() => visible.show(task, setUsed), [task]);

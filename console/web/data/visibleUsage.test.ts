@@ -6,7 +6,7 @@ import { VisibleUsage } from './visibleUsage.ts';
 let asked: (readonly string[])[];
 let timers: { readonly afterMs: number; readonly act: () => void }[];
 let answer: TaskUsage | Error;
-/** What the cells show. */
+/** Usage shown in each cell. */
 let shown: { [cell: string]: Resources | undefined };
 let usage: VisibleUsage;
 
@@ -24,7 +24,7 @@ beforeEach(() => {
       const timer = { afterMs, act };
       timers.push(timer);
       return () => {
-        timers = timers.filter((one) => one !== timer);
+        timers = timers.filter((other) => other !== timer);
       };
     },
   });
@@ -43,7 +43,7 @@ async function next(): Promise<number | undefined> {
   return timer?.afterMs;
 }
 
-test('all rows on the screen are asked for together, then every ten seconds', async () => {
+test('fetches usage for all visible rows in one request, then every ten seconds', async () => {
   show('shop/a', 'CPU of a');
   show('shop/a', 'memory of a');
   show('shop/b', 'CPU of b');
@@ -57,7 +57,7 @@ test('all rows on the screen are asked for together, then every ten seconds', as
   expect(timers).toMatchObject([{ afterMs: 10_000 }]);
 });
 
-test('a row that has passed is not asked for, and without rows nothing is', async () => {
+test('skips rows that scrolled out of view, and stops polling when no row is visible', async () => {
   const pass = show('shop/a', 'a');
   const leave = show('shop/b', 'b');
   pass();
@@ -69,7 +69,7 @@ test('a row that has passed is not asked for, and without rows nothing is', asyn
   expect(timers).toEqual([]);
 });
 
-test('the last figures stay while the console does not answer', async () => {
+test('keeps the last values while the console does not respond', async () => {
   show('shop/a', 'a');
   await next();
   answer = new Error('away');

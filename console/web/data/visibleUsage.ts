@@ -2,27 +2,29 @@ import type { Resources } from '../../../common/model/resources.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
 import type { TaskUsage } from '../../wire.ts';
 
-/** Rows that only pass while a person scrolls are not asked for. */
+/** Debounce delay, so that rows are not fetched while the user scrolls past them. */
 const SOON_MS = 300;
 const EVERY_MS = 10_000;
-/** Most tasks in one request. */
-const MOST = 200;
+/** Maximum number of tasks per request. */
+const MAX_TASKS = 200;
 
 interface Tools {
-  /** Rejects without an answer. */
+  /** Fetches the usage of the tasks. Rejects if the request fails. */
   readonly ask: (tasks: readonly string[]) => Promise<TaskUsage>;
   /** Calls a function later; returns a function that cancels that. */
   readonly later: (afterMs: number, act: () => void) => () => void;
 }
 
-/** Called with what a task uses; undefined if it is not measured. */
-type Hear = (used: Resources | undefined) => void;
+/** Receives a task's usage, or undefined if it is not measured. */
+type UsageListener = (used: Resources | undefined) => void;
 
-/** What the tasks on the screen use: one request for all of them, not one for each row. */
+/**
+ * Polls the usage of the tasks on screen, with one request for all of them instead of one per row.
+ */
 export class VisibleUsage {
   readonly #tools: Tools;
-  /** By task, the cells that show it. */
-  readonly #cells = new Map<string, Set<Hear>>();
+  /** Listeners of the cells that show each task. */
+  readonly #cells = new Map<string, Set<UsageListener>>();
   #cancel: (() => void) | undefined;
   #isAsking = false;
 
@@ -30,8 +32,8 @@ export class VisibleUsage {
     this.#tools = tools;
   }
 
-  /** A cell shows this task from now on; returns a function for when it does not any more. */
-  show(task: string, hear: Hear): () => void {
+  /** Subscribes a cell to a task's usage. Returns a function that unsubscribes it. */
+  show(task: string, hear: UsageListener): () => void {
     const cells = this.#cells.get(task) ?? new Set();
     cells.add(hear);
     this.#cells.set(task, cells);
@@ -49,10 +51,10 @@ export class VisibleUsage {
   }
 
   async #read(): Promise<void> {
-    const tasks = [...this.#cells.keys()].slice(0, MOST);
+    const tasks = [...this.#cells.keys()].slice(0, MAX_TASKS);
     if (tasks.length === 0) return;
     this.#isAsking = true;
-    // Without an answer the last figures stay.
+    // If the request fails, the cells keep their last values.
     const answer = await this.#tools.ask(tasks).catch(() => undefined);
     this.#isAsking = false;
     for (const task of answer === undefined ? [] : tasks) {

@@ -1,13 +1,13 @@
 import { expect, test } from '@jest/globals';
 import { decideKey, GO, KEY_HELP } from './decideKey.ts';
 
-test('g leads to a page, and j alone to the next row', () => {
+test('g followed by j opens the jobs page, and j alone moves to the next row', () => {
   expect(decideKey('j', true)).toEqual({ kind: 'go', page: 'jobs' });
   expect(decideKey('j', false)).toEqual({ kind: 'row', by: 1 });
   expect(decideKey('x', true)).toBeUndefined();
 });
 
-test('every way to a page is in the help', () => {
+test('the help lists every navigation shortcut', () => {
   const listed = KEY_HELP.map(([keys]) => keys);
   for (const key of Object.keys(GO)) expect(listed).toContain(`g ${key}`);
 });

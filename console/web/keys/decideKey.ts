@@ -30,7 +30,7 @@ const ACTIONS: { readonly [key: string]: KeyAction } = {
   '?': { kind: 'help' },
 };
 
-/** `isWaiting`: the previous key was `g`. */
+/** Maps a key to its action. `isWaiting` is true if the previous key was `g`. */
 export function decideKey(key: string, isWaiting: boolean): KeyAction | undefined {
   const page = isWaiting ? GO[key] : undefined;
   return page === undefined ? ACTIONS[key] : { kind: 'go', page };

@@ -6,7 +6,10 @@ const KEY = 'mezzo.keys';
 const WAIT_MS = 1_500;
 
 export const isHelpOpen = signal(false);
-/** Can be disabled, as tools such as speech input send keys of their own. */
+/**
+ * Whether keyboard shortcuts are enabled. They can be turned off because tools such as speech input
+ * send their own keystrokes.
+ */
 export const areKeysOn = signal(localStorage.getItem(KEY) !== 'off');
 
 export function switchKeys(on: boolean): void {
@@ -27,8 +30,8 @@ function moveRow(by: 1 | -1): void {
 }
 
 /**
- * Clicks the element that is marked for a key, such as `data-key="edit"`. Pages with few actions have no menu of them: the
- * first one then gets the focus.
+ * Clicks the element marked for a shortcut, such as `data-key="edit"`. On pages without an actions
+ * menu, focuses the first action button instead.
  */
 function press(name: string): void {
   const target = document.querySelector<HTMLElement>(`[data-key="${name}"]`);

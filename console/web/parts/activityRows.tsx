@@ -8,15 +8,15 @@ import { Clock } from './time.tsx';
 /** Journal entries, newest first. */
 export const ActivityRows = (props: {
   readonly entries: readonly ActivityEntry[];
-  /** False shows only the label and the object of an entry. */
+  /** If false, only the label and the object of each entry are shown. */
   readonly withMessage?: boolean;
 }) => (
   <table>
     <thead>
       <tr>
         <th scope="col">Time</th>
-        <th scope="col">What</th>
-        <th scope="col">Whom</th>
+        <th scope="col">Event</th>
+        <th scope="col">Object</th>
         {props.withMessage ? (
           <th scope="col" class="at-600">
             Why

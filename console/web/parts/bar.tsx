@@ -2,7 +2,10 @@ import { type BarAmounts, barText, decideBar } from './decideBar.ts';
 
 const width = (percent: number) => ({ width: `${percent}%` });
 
-/** Used, allocated but unused, offered, idle; marks for guarantee and limit. The same on every page. */
+/**
+ * Resource bar shared by all pages. Shows used, allocated but unused, offered and idle amounts,
+ * with marks for the guarantee and the limit.
+ */
 export function Bar({ resource, ...amounts }: BarAmounts & { readonly resource: string }) {
   const { used, held, offered, guarantee, limit } = decideBar(amounts);
   const text = barText(resource, amounts);
@@ -19,7 +22,7 @@ export function Bar({ resource, ...amounts }: BarAmounts & { readonly resource: 
   );
 }
 
-/** A bar with one part of a whole. */
+/** A bar that shows a single fraction. */
 export const PartBar = (props: {
   readonly part: number;
   readonly of: number;

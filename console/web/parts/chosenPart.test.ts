@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { chosenPart } from './chosenPart.ts';
 
-test('a page shows the part its address names, and its first one when it has no such part', () => {
+test('selects the tab named in the URL, or the first tab if there is no such tab', () => {
   const parts = [{ name: 'tasks' }, { name: 'yaml' }];
   expect(chosenPart(parts, 'yaml')?.name).toBe('yaml');
   expect(chosenPart(parts, '')?.name).toBe('tasks');

@@ -1,4 +1,7 @@
-/** The part that the address names; the first one if the page has no such part, as in a link for another kind. */
+/**
+ * Returns the tab named in the URL, or the first tab if there is no such tab, as in a link made for
+ * another kind of object.
+ */
 export const chosenPart = <Part extends { readonly name: string }>(
   parts: readonly Part[],
   name: string,

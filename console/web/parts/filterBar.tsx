@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { inQuery, setQuery } from '../route/navigation.ts';
 import { withQuery } from '../route/route.ts';
 
-/** The filter of a table, which is stored in the address. */
+/** Filter input of a table. Its value is stored in the URL. */
 export const FilterBar = (props: {
   readonly example: string;
   readonly faults: readonly string[];
@@ -28,7 +28,7 @@ export const FilterBar = (props: {
   </div>
 );
 
-/** An option that is stored in the address; a click on the selected one clears it. */
+/** An option that is stored in the URL. Clicking the selected option clears it. */
 export const Chip = (props: {
   readonly name: string;
   readonly value: string;
@@ -37,7 +37,7 @@ export const Chip = (props: {
 }) => {
   const isChosen = inQuery(props.name, props.usual ?? '') === props.value;
   const next = isChosen || props.value === props.usual ? '' : props.value;
-  // A list with other entries begins with its first page.
+  // Changing the filter returns the list to its first page.
   const query = withQuery(location.search, { [props.name]: next, after: '' });
   return (
     <a href={`${location.pathname}${query}`} aria-current={isChosen ? 'true' : undefined}>

@@ -1,7 +1,7 @@
 import type { Mark as MarkName } from '../../wire.ts';
 import type { Shown } from '../../words/states.ts';
 
-/** Shapes on a field of 10 by 10; those in `LINES` are drawn as lines. */
+/** SVG paths in a 10 by 10 view box. The shapes in `LINES` are stroked rather than filled. */
 const SHAPES: { readonly [Name in MarkName]: string } = {
   running: 'M5 .5a4.5 4.5 0 1 0 0 9a4.5 4.5 0 0 0 0-9z',
   starting: 'M5 .5a4.5 4.5 0 1 0 0 9a4.5 4.5 0 0 0 0-9zM5 1.8a3.2 3.2 0 0 1 0 6.4z',

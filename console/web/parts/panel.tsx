@@ -7,7 +7,10 @@ const FOCUSABLE = 'input, select, textarea, button, a[href]';
 
 const MARGIN = 8;
 
-/** A panel ends where its button does; one of a button near the left edge is moved into the page. */
+/**
+ * Panels are right-aligned with their button. Shifts a panel that would overflow the left edge back
+ * into the page.
+ */
 function moveInside(panel: HTMLElement): void {
   if (getComputedStyle(panel).position === 'fixed') return;
   const edge = panel.closest('.page')?.getBoundingClientRect().left ?? 0;

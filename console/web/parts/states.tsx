@@ -3,10 +3,10 @@ import { ApiError } from '../data/api.ts';
 import type { Loaded } from '../data/loaded.ts';
 import { Clock } from './time.tsx';
 
-/** Says why there is no data, and what to do. */
+/** Empty state: explains why there is no data and what to do. */
 export const Empty = (props: {
   readonly title: string;
-  /** It is the only content of the page. */
+  /** Whether this is the page's only content. */
   readonly isPage?: boolean;
   readonly children?: ComponentChildren;
 }) => (
@@ -16,7 +16,7 @@ export const Empty = (props: {
   </div>
 );
 
-/** Visible only after 300 ms, so that short waits show nothing. */
+/** Loading indicator. It appears only after 300 ms, so that short waits show nothing. */
 export const Loading = ({ what = 'Loading' }: { readonly what?: string }) => (
   <p class="loading" role="status">
     {what} …
@@ -55,8 +55,9 @@ export const Failure = (props: {
 );
 
 /**
- * Shows loaded data, an error above them, and a note while they load. Data that are already shown stay when their object is
- * deleted; `missing` is for pages opened after that. `title` is the heading of a page until it has data.
+ * Renders loaded data, with any error above it, or a loading indicator. Data already shown remain
+ * if their object is deleted; `missing` is rendered if the object was not found in the first place.
+ * `title` is the page heading until data arrive.
  */
 export function Answer<T>(props: {
   readonly of: Loaded<T>;

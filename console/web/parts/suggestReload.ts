@@ -1,7 +1,8 @@
 import { showToast } from '../actions/showToast.ts';
 
-/** Asks for a reload if a part of the page cannot be loaded: after an upgrade the server has other files. */
+/**
+ * Asks the user to reload when a script chunk fails to load, which happens when an upgrade has
+ * replaced the server's files.
+ */
 export const suggestReload = (): void =>
-  showToast(
-    'A part of the page cannot be loaded; reload it, since the console may be of a newer version',
-  );
+  showToast('Part of the page failed to load. Reload the page: the console may have been upgraded');

@@ -4,16 +4,16 @@ import { withQuery } from '../route/route.ts';
 import { chosenPart } from './chosenPart.ts';
 
 export interface Part {
-  /** Its value in the address. */
+  /** Value of the tab in the URL. */
   readonly name: string;
   readonly title: string;
   readonly show: () => ComponentChildren;
 }
 
-/** Tabs. The selected one is stored in the address; the first one is the default. */
+/** Tab bar. The selected tab is stored in the URL; the first tab is the default. */
 export function Tabs(props: {
   readonly of: readonly Part[];
-  /** Content at the end of the line, about the selected tab. */
+  /** Extra content at the end of the tab bar, related to the selected tab. */
   readonly children?: ComponentChildren;
 }) {
   const [first] = props.of;

@@ -5,7 +5,7 @@ interface At {
   readonly at: number;
 }
 
-/** `03:11:02`, with the date if that is not today; UTC on hover. */
+/** Shows a time such as `03:11:02`, with the date if it is not today, and UTC on hover. */
 export const Clock = ({ at, short = false }: At & { readonly short?: boolean }) => (
   <time dateTime={new Date(at).toISOString()} title={utcText(at)}>
     {clockText(at, now.value, !short)}

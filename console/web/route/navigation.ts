@@ -10,10 +10,12 @@ const read = (): void => {
   address.value = { path: location.pathname, search: location.search };
 };
 
-/** A value in the query of the address; `otherwise` if it is absent. */
+/** Returns a query parameter of the current URL, or `otherwise` if it is absent. */
 export const inQuery = (name: string, otherwise = ''): string => query.value.get(name) ?? otherwise;
 
-/** Replaces the history entry, so that typing and sorting add none. */
+/**
+ * Updates the query by replacing the history entry, so that typing and sorting do not add entries.
+ */
 export function setQuery(changes: { readonly [name: string]: string | undefined }): void {
   history.replaceState(null, '', `${location.pathname}${withQuery(location.search, changes)}`);
   read();

@@ -14,17 +14,17 @@ test.each([
   ['/console/agents/node-7/', 'agent', { agent: 'node-7' }],
   ['/console/jobs/ServiceJob', 'unknown', {}],
   ['/console/tasks/shop/%E0%A4', 'task', { namespace: 'shop', pod: '%E0%A4' }],
-])('%s is the page %s', (path, page, params) => {
+])('the path %s routes to the page %s', (path, page, params) => {
   expect(routeOf(path)).toEqual({ page, params });
 });
 
-test('an address leads back to its page', () => {
+test('a generated URL parses back to the same route parameters', () => {
   const href = hrefOf('roles/eng/web & co', { tab: 'jobs' });
   expect(href).toBe('/console/roles/eng/web%20%26%20co?tab=jobs');
   expect(routeOf(href.split('?')[0] ?? '').params).toEqual({ role: 'eng/web & co' });
 });
 
-test('a query keeps what was not changed and drops what is empty', () => {
+test('updating a query preserves unchanged parameters and drops empty ones', () => {
   expect(withQuery('?q=role:eng/web+a%26b&sort=age', { sort: '' })).toBe('?q=role:eng/web+a%26b');
   expect(withQuery('?q=x', { q: undefined })).toBe('');
 });

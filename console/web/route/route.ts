@@ -1,7 +1,10 @@
 /** Base path of all pages, as `/tasks`, `/roles` and other root paths are endpoints of Mesos. */
 export const BASE = '/console/';
 
-/** Addresses below `BASE`. `:name` is one part, `*name` the rest, slashes included. */
+/**
+ * Route patterns below `BASE`. `:name` matches one segment; `*name` matches the rest of the path,
+ * including slashes.
+ */
 const PAGES = {
   overview: '',
   jobs: 'jobs',
@@ -52,7 +55,7 @@ function match(pattern: string, path: string): Route['params'] | undefined {
   return params;
 }
 
-/** The page for a path of the browser. */
+/** Returns the route for a URL path. */
 export function routeOf(pathname: string): Route {
   const path = pathname.slice(BASE.length).replace(/\/$/, '');
   for (const [page, pattern] of Object.entries(PAGES)) {
@@ -67,7 +70,9 @@ const encoded = (text: string): string => encodeURIComponent(text).replaceAll('%
 
 type Query = { readonly [name: string]: string | undefined };
 
-/** `hrefOf('jobs/ServiceJob/shop/checkout', {tab: 'yaml'})`. */
+/**
+ * Builds the URL of a page, for example `hrefOf('jobs/ServiceJob/shop/checkout', {tab: 'yaml'})`.
+ */
 export function hrefOf(path: string, query: Query = {}): string {
   const text = queryText(query);
   return `${BASE}${encoded(path)}${text === '' ? '' : `?${text}`}`;

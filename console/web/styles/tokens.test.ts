@@ -8,7 +8,10 @@ type Matrix = readonly [Triple, Triple, Triple];
 const STATES = ['run', 'wait', 'fail', 'stop', 'done'] as const;
 const GROUNDS = ['bg', 'surface', 'raised'] as const;
 
-/** How people see linear RGB who lack one kind of cone, by Machado, Oliveira and Fernandes (2009). */
+/**
+ * Matrices that simulate colour blindness (one missing cone type) in linear RGB, from Machado,
+ * Oliveira and Fernandes (2009).
+ */
 const SIGHTS: { readonly [sight: string]: Matrix } = {
   normal: [
     [1, 0, 0],
@@ -32,7 +35,7 @@ const SIGHTS: { readonly [sight: string]: Matrix } = {
   ],
 };
 
-/** From linear RGB to the cones of OKLab, and from their cube roots to OKLab. */
+/** OKLab conversion matrices: linear RGB to cone responses, and their cube roots to OKLab. */
 const TO_CONES: Matrix = [
   [0.4122214708, 0.5363325363, 0.0514459929],
   [0.2119034982, 0.6806995451, 0.1073969566],
@@ -44,7 +47,7 @@ const TO_OKLAB: Matrix = [
   [0.0259040371, 0.7827717662, -0.808675766],
 ];
 
-const each = ([a, b, c]: Triple, change: (one: number) => number): Triple => [
+const each = ([a, b, c]: Triple, change: (channel: number) => number): Triple => [
   change(a),
   change(b),
   change(c),
@@ -57,8 +60,8 @@ const times = ([a, b, c]: Matrix, [x, y, z]: Triple): Triple =>
 const oklab = (rgb: Triple): Triple => times(TO_OKLAB, each(times(TO_CONES, rgb), Math.cbrt));
 const luminance = ([r, g, b]: Triple): number => 0.2126 * r + 0.7152 * g + 0.0722 * b;
 
-function contrast(one: Triple, other: Triple): number {
-  const [a, b] = [luminance(one) + 0.05, luminance(other) + 0.05];
+function contrast(first: Triple, other: Triple): number {
+  const [a, b] = [luminance(first) + 0.05, luminance(other) + 0.05];
   return Math.max(a, b) / Math.min(a, b);
 }
 
@@ -81,20 +84,25 @@ describe.each([
     return linear(found?.[place] ?? `no colour ${name}`);
   };
 
-  test.each(Object.entries(SIGHTS))('states are told apart with %s sight', (_sight, seen) => {
-    const shown = STATES.map((state) =>
-      oklab(each(times(seen, colour(state)), (part) => Math.min(1, Math.max(0, part)))),
-    );
-    const distances = shown.flatMap((one, index) =>
-      shown
-        .slice(index + 1)
-        .map((other) => 100 * Math.hypot(...one.map((part, axis) => part - (other[axis] ?? 0)))),
-    );
-    expect(distances).toHaveLength(10);
-    expect(Math.min(...distances)).toBeGreaterThanOrEqual(12);
-  });
+  test.each(Object.entries(SIGHTS))(
+    'state colours are distinguishable with %s vision',
+    (_sight, seen) => {
+      const shown = STATES.map((state) =>
+        oklab(each(times(seen, colour(state)), (part) => Math.min(1, Math.max(0, part)))),
+      );
+      const distances = shown.flatMap((first, index) =>
+        shown
+          .slice(index + 1)
+          .map(
+            (other) => 100 * Math.hypot(...first.map((part, axis) => part - (other[axis] ?? 0))),
+          ),
+      );
+      expect(distances).toHaveLength(10);
+      expect(Math.min(...distances)).toBeGreaterThanOrEqual(12);
+    },
+  );
 
-  test.each(GROUNDS)('marks and text stand out from %s', (ground) => {
+  test.each(GROUNDS)('state marks and text have enough contrast against %s', (ground) => {
     const against = (name: string): number => contrast(colour(name), colour(ground));
     expect(Math.min(...STATES.map(against))).toBeGreaterThanOrEqual(3);
     expect(Math.min(...['text', 'muted', 'accent'].map(against))).toBeGreaterThanOrEqual(4.5);

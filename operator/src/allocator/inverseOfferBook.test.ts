@@ -42,7 +42,7 @@ const answer = (book: InverseOfferBook, id: string, refuseMs = 5_000, framework 
 const first = refresh(emptyInverseOfferBook(7), 0);
 
 describe('inverse offers', () => {
-  test('go once to each holder on each agent that will be away', () => {
+  test('are sent once to each framework that holds resources on an agent that will be unavailable', () => {
     const step = refresh(emptyInverseOfferBook(7), 0, { a: MAY, b: MAY }, [
       ['f', 'a'],
       ['f', 'a'],
@@ -50,32 +50,32 @@ describe('inverse offers', () => {
       ['f', 'b'],
       ['f', 'c'],
     ]);
-    expect(step.issued.map((one) => `${one.id} ${one.framework} ${one.agent}`)).toEqual([
+    expect(step.issued.map((offer) => `${offer.id} ${offer.framework} ${offer.agent}`)).toEqual([
       '7-I1 f a',
       '7-I2 g a',
       '7-I3 f b',
     ]);
     expect(refresh(step.book, 10).issued).toEqual([]);
   });
-  test('are taken back when the window moves, and made for the new one', () => {
+  test('are rescinded and reissued when the maintenance window moves', () => {
     const step = refresh(first.book, 10, { a: JUNE });
-    expect(step.rescinded.map((one) => one.id)).toEqual(['7-I1']);
+    expect(step.rescinded.map((offer) => offer.id)).toEqual(['7-I1']);
     expect(step.issued).toMatchObject([{ id: '7-I2', unavailability: JUNE }]);
   });
-  test('are taken back when the window goes or the framework holds nothing there', () => {
+  test('are rescinded when the window is removed or the framework holds nothing on the agent', () => {
     expect(refresh(first.book, 10, {}).rescinded).toHaveLength(1);
     const left = refresh(first.book, 10, { a: MAY }, []);
     expect(left.rescinded).toHaveLength(1);
     expect(inverseAnswers(left.book)).toEqual([]);
   });
-  test('nobody answers in time are made again', () => {
+  test('are reissued if they are not answered in time', () => {
     const step = refresh(first.book, TIMEOUT_MS);
     expect([step.rescinded.length, step.issued[0]?.id]).toEqual([1, '7-I2']);
   });
 });
 
-describe('an answer', () => {
-  test('is recorded, and asked again only when its time is over', () => {
+describe('an answer to an inverse offer', () => {
+  test('is recorded, and the offer is reissued only after the refusal period', () => {
     expect(inverseAnswers(first.book)).toEqual([
       { framework: 'f', agent: 'a', answer: 'unknown', atMs: 0 },
     ]);
@@ -88,22 +88,22 @@ describe('an answer', () => {
     expect(again.issued).toHaveLength(1);
     expect(inverseAnswers(again.book)).toMatchObject([{ answer: 'declined' }]);
   });
-  test('to a window that moved is forgotten', () => {
+  test('is discarded when the maintenance window moves', () => {
     const moved = refresh(answer(first.book, '7-I1', 9e9), 200, { a: JUNE });
     expect(moved.issued).toHaveLength(1);
     expect(inverseAnswers(moved.book)).toMatchObject([{ answer: 'unknown' }]);
   });
-  test("to somebody else's offer, or to none, changes nothing", () => {
+  test('is ignored if the offer is unknown or belongs to another framework', () => {
     expect(answer(first.book, '7-I1', 0, frameworkId('g'))).toEqual(first.book);
     expect(answer(first.book, '7-I9')).toEqual(first.book);
   });
-  test('goes with its framework', () => {
+  test('is removed together with its framework', () => {
     const book = forgetInverseOffersOf(first.book, F);
     expect([book.offers.size, book.answers.size]).toEqual([0, 0]);
   });
 });
 
-test('the next check is due when an offer runs out or an answer does', () => {
+test('the next check is due when an inverse offer times out or a refusal period ends', () => {
   expect(nextInverseChangeMs(first.book, 0, TIMEOUT_MS)).toBe(TIMEOUT_MS);
   expect(nextInverseChangeMs(answer(first.book, '7-I1'), 100, TIMEOUT_MS)).toBe(5_100);
   expect(nextInverseChangeMs(emptyInverseOfferBook(1), 0, TIMEOUT_MS)).toBe(Infinity);

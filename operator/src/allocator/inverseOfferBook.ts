@@ -18,13 +18,13 @@ export interface InverseOffer {
 /** The last answer of a framework; Mesos's `InverseOfferStatus`. */
 export type InverseAnswer = 'unknown' | 'accepted' | 'declined';
 
-interface Standing {
+interface AnswerRecord {
   readonly answer: InverseAnswer;
   /** The unavailability that was announced. */
   readonly unavailability: Unavailability;
-  /** When it was asked, or when it answered; monotonic. */
+  /** Monotonic time at which the framework was asked or answered. */
   readonly atMs: number;
-  /** Not asked again before. */
+  /** The framework is not asked again before this time. */
   readonly untilMs: number;
 }
 
@@ -33,21 +33,24 @@ export interface InverseOfferBook {
   readonly epoch: number;
   readonly nextSequence: number;
   readonly offers: ReadonlyMap<OfferId, InverseOffer>;
-  readonly answers: ReadonlyMap<string, Standing>;
+  readonly answers: ReadonlyMap<string, AnswerRecord>;
 }
 
 export interface InverseAnswerRow {
   readonly framework: FrameworkId;
   readonly agent: AgentId;
   readonly answer: InverseAnswer;
-  /** When it was asked, or answered. */
+  /** When the framework was asked or answered. */
   readonly atMs: number;
 }
 
 export interface InverseStep {
   readonly book: InverseOfferBook;
   readonly issued: readonly InverseOffer[];
-  /** Rescinded: the schedule changed, or the framework has nothing there any more. */
+  /**
+   * Offers rescinded because they timed out, the schedule changed, or the framework no longer holds
+   * anything on the agent.
+   */
   readonly rescinded: readonly InverseOffer[];
 }
 
@@ -59,27 +62,29 @@ export interface InverseRefresh {
   readonly nowMs: number;
   readonly timeoutMs: number;
   readonly unavailable: ReadonlyMap<string, Unavailability>;
-  /** Frameworks that take inverse offers and have tasks or offers on the agent. */
+  /** Frameworks that support inverse offers and have tasks or offers on the agent. */
   readonly holders: readonly { readonly framework: FrameworkId; readonly agent: AgentId }[];
 }
 
 /**
- * Updates the book: one inverse offer for each holder on each agent that will be unavailable.
+ * Updates the book so that each framework with resources on an agent that will be unavailable gets
+ * an inverse offer.
  *
- * Guarantees: at most one outstanding per framework and agent; a changed schedule rescinds it and removes the answer;
- * ids are never used twice.
- * Source: Mesos `docs/maintenance.md`, "Inverse Offers"; answers are recorded and have no other effect.
+ * Guarantees: at most one inverse offer is outstanding per framework and agent. A changed schedule
+ * rescinds the offer and removes its answer. Ids are never reused.
+ * Source: Mesos `docs/maintenance.md`, "Inverse Offers". Answers are recorded and have no other
+ * effect.
  */
 export function refreshInverseOffers(
   book: InverseOfferBook,
   { nowMs, timeoutMs, unavailable, holders }: InverseRefresh,
 ): InverseStep {
   const wanted = new Map(
-    holders.flatMap((one) => {
-      const unavailability = unavailable.get(one.agent);
+    holders.flatMap((holder) => {
+      const unavailability = unavailable.get(holder.agent);
       return unavailability === undefined
         ? []
-        : [[keyOf(one.framework, one.agent), { ...one, unavailability }] as const];
+        : [[keyOf(holder.framework, holder.agent), { ...holder, unavailability }] as const];
     }),
   );
   const offers = new Map<OfferId, InverseOffer>();
@@ -121,7 +126,10 @@ export function refreshInverseOffers(
   return { book: { ...book, nextSequence, offers, answers }, issued, rescinded };
 }
 
-/** Records answers; ignores unknown and ended ids, and those of other frameworks. */
+/**
+ * Records answers. Ignores offers that are unknown, no longer outstanding, or addressed to another
+ * framework.
+ */
 export function answerInverseOffers(
   book: InverseOfferBook,
   answer: {
@@ -129,7 +137,7 @@ export function answerInverseOffers(
     readonly ids: readonly OfferId[];
     readonly answer: Exclude<InverseAnswer, 'unknown'>;
     readonly nowMs: number;
-    /** Not asked again for this long. */
+    /** The framework is not asked again for this long. */
     readonly refuseMs: number;
   },
 ): InverseOfferBook {
@@ -169,7 +177,7 @@ export function inverseAnswers(book: InverseOfferBook): readonly InverseAnswerRo
   });
 }
 
-/** When the next inverse offer is due or expires; infinite without any. */
+/** Returns when the next inverse offer is due or expires, or infinity if there is none. */
 export function nextInverseChangeMs(
   book: InverseOfferBook,
   nowMs: number,

@@ -38,11 +38,11 @@ function issued(...offers: readonly OfferToIssue[]): OfferBook {
 const id = (sequence: number): OfferId => offerId(`7-${sequence}`);
 
 describe('offer book', () => {
-  test('ids carry the epoch and count up', () => {
+  test('offer ids consist of the epoch and an increasing number', () => {
     expect([...issued(offer(), offer()).offers.keys()]).toEqual(['7-1', '7-2']);
   });
 
-  test('an accepted offer is gone; accepting it again is refused', () => {
+  test('removes an accepted offer and rejects a second accept', () => {
     const book = issued(offer());
     const first = stepOfferBook(book, { kind: 'accept', framework: F1, ids: [id(1)] });
     expect(first.ended).toMatchObject([{ offer: { id: '7-1' }, end: 'accepted' }]);
@@ -56,30 +56,30 @@ describe('offer book', () => {
     { name: 'of another agent', ids: [id(1), id(2)], why: 'OtherAgent' },
     { name: 'of another role', ids: [id(1), id(4)], why: 'OtherRole' },
     { name: 'named twice', ids: [id(1), id(1)], why: 'Repeated' },
-  ])('an accept with an offer $name ends nothing', ({ ids, why }) => {
+  ])('rejects the whole accept if it includes an offer $name', ({ ids, why }) => {
     const book = issued(offer(), offer(F1, 'A2'), offer(F2), offer(F1, 'A1', 'r2'));
     const step = stepOfferBook(book, { kind: 'accept', framework: F1, ids });
     expect(book.offers.size).toBe(4);
     expect(step).toMatchObject({ ended: [], refused: [{ id: ids[1], why }] });
   });
 
-  test('a decline ends what it may and names the rest', () => {
+  test('a decline ends the valid offers and reports the invalid ids', () => {
     const ids = [id(1), id(2), id(9), id(1)];
     const step = stepOfferBook(issued(offer(), offer(F2)), { kind: 'decline', framework: F1, ids });
-    expect(step.ended.map((one) => one.offer.id)).toEqual(['7-1']);
+    expect(step.ended.map((item) => item.offer.id)).toEqual(['7-1']);
     expect(step.refused).toEqual([
       { id: '7-2', why: 'OtherFramework' },
       { id: '7-9', why: 'OfferUnknown' },
     ]);
   });
 
-  test('offers expire when they are as old as the time-out, not earlier', () => {
+  test('offers expire exactly when they reach the timeout', () => {
     const expire = (nowMs: number) =>
       stepOfferBook(issued(offer()), { kind: 'expire', nowMs, timeoutMs: 50 }).ended.length;
     expect([expire(149), expire(150)]).toEqual([0, 1]);
   });
 
-  test('removing a framework or an agent ends its offers alone', () => {
+  test('removing a framework or an agent ends only its own offers', () => {
     const left = (event: OfferEvent): OfferId[] => {
       const book = issued(offer(), offer(F2), offer(F1, 'A2'));
       stepOfferBook(book, event);
@@ -108,7 +108,7 @@ describe('offer book', () => {
     fc.record({ kind: fc.constant('removeAgent' as const), agent: agents.map(agentId) }),
   );
 
-  test('every offer issued is outstanding or ended exactly once, whatever happens', () => {
+  test('after any sequence of events, every issued offer is either outstanding or has ended exactly once', () => {
     fc.assert(
       fc.property(fc.array(events, { maxLength: 20 }), (history) => {
         const book = emptyOfferBook(7);
@@ -119,20 +119,20 @@ describe('offer book', () => {
           // Time never goes back.
           if ('nowMs' in event) nowMs += event.nowMs;
           const step = stepOfferBook(book, { ...event, ...('nowMs' in event ? { nowMs } : {}) });
-          begun.push(...step.issued.map((one) => one.id));
-          ended.push(...step.ended.map((one) => one.offer.id));
+          begun.push(...step.issued.map((item) => item.id));
+          ended.push(...step.ended.map((item) => item.offer.id));
         }
         expect(new Set(begun).size).toBe(begun.length);
         expect([...ended, ...book.offers.keys()].toSorted()).toEqual(begun.toSorted());
         const byAgent = [...book.byAgent].flatMap(([agent, own]) => {
           expect(own.size).toBeGreaterThan(0);
-          return [...own.values()].filter((one) => one.agent === agent);
+          return [...own.values()].filter((item) => item.agent === agent);
         });
         expect(new Set(byAgent)).toEqual(new Set(book.offers.values()));
-        // The index by framework holds the same offers, and nothing that is empty.
+        // The index by framework contains the same offers and has no empty entries.
         const indexed = [...book.byFramework].flatMap(([framework, own]) => {
           expect(own.size).toBeGreaterThan(0);
-          return [...own.values()].filter((one) => one.framework === framework);
+          return [...own.values()].filter((item) => item.framework === framework);
         });
         expect(new Set(indexed)).toEqual(new Set(book.offers.values()));
       }),

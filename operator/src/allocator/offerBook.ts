@@ -17,11 +17,11 @@ export interface OutstandingOffer {
   readonly resources: Resources;
   readonly revocable: Resources;
   readonly reserved: Resources;
-  /** The same part by reservation. */
+  /** The `reserved` resources, broken down by reservation. */
   readonly reservedBy?: readonly ReservedPart[];
   /** The part of `resources` that was held for this framework and role. */
   readonly fromHold: Resources;
-  /** The unavailability of the agent that the offer stated. */
+  /** The agent's planned unavailability, as announced in the offer. */
   readonly unavailability?: Unavailability;
   readonly issuedAtMs: number;
 }
@@ -33,7 +33,7 @@ export interface ReservedPart {
   readonly reservationId: string;
 }
 
-/** A planned absence of an agent. */
+/** A period in which an agent is scheduled to be unavailable. */
 export interface Unavailability {
   /** Wall clock, milliseconds since the epoch. */
   readonly startMs: number;
@@ -41,24 +41,25 @@ export interface Unavailability {
 }
 
 /**
- * All outstanding offers of one leader, and the number of the next one. Only `stepOfferBook` changes it, in place: a
- * copy for each answer of a framework would be too slow.
+ * All outstanding offers of one leader, and the next offer's sequence number. Only `stepOfferBook`
+ * changes it. It does so in place, because copying the book for each framework response would be
+ * too slow.
  */
 export interface OfferBook {
   /** The leader's epoch. Offers of other epochs are unknown, so an accept of a former leader's offer is refused. */
   readonly epoch: number;
   nextSequence: number;
-  /** In the order in which they were issued: the first is the oldest. */
+  /** Offers in the order in which they were issued, oldest first. */
   readonly offers: Map<OfferId, OutstandingOffer>;
-  /** The same offers, by framework; a framework without any is absent. */
+  /** Index of the offers by framework. Frameworks without offers have no entry. */
   readonly byFramework: Map<FrameworkId, Map<OfferId, OutstandingOffer>>;
-  /** The same offers, by agent; an agent without any is absent. */
+  /** Index of the offers by agent. Agents without offers have no entry. */
   readonly byAgent: Map<AgentId, Map<OfferId, OutstandingOffer>>;
 }
 
 export type OfferEvent =
   | { readonly kind: 'issue'; readonly offers: readonly OfferToIssue[]; readonly nowMs: number }
-  /** The framework's ACCEPT: all of `ids` or none. */
+  /** The framework's ACCEPT call. Either all of `ids` are accepted or none. */
   | { readonly kind: 'accept'; readonly framework: FrameworkId; readonly ids: readonly OfferId[] }
   | { readonly kind: 'decline'; readonly framework: FrameworkId; readonly ids: readonly OfferId[] }
   | { readonly kind: 'rescind'; readonly ids: readonly OfferId[] }
@@ -102,10 +103,10 @@ export function emptyOfferBook(epoch: number): OfferBook {
 }
 
 /**
- * Applies an event to the book; returns the offers that were issued and that ended.
+ * Applies an event to the book. Returns the offers that were issued and the offers that ended.
  *
- * Guarantees: ids are `<epoch>-<n>` and never used twice; an offer ends exactly once; an accept is all or nothing, and
- * its offers are of one agent and one role.
+ * Guarantees: ids are `<epoch>-<n>` and are never reused. An offer ends exactly once. An accept is
+ * atomic, and all its offers have the same agent and role.
  * Source: Mesos `docs/scheduler-http-api.md` (ACCEPT, DECLINE) for the rules of accept and decline.
  */
 export function stepOfferBook(book: OfferBook, event: OfferEvent): OfferStep {
@@ -119,7 +120,7 @@ export function stepOfferBook(book: OfferBook, event: OfferEvent): OfferStep {
     }
     case 'decline': {
       const refused = ownershipRefusals(book, event.framework, event.ids);
-      const bad = new Set(refused.map((one) => one.id));
+      const bad = new Set(refused.map((refusal) => refusal.id));
       const good = new Set(event.ids.filter((id) => !bad.has(id)));
       return endAll(book, [...good], 'declined', refused);
     }
@@ -166,7 +167,7 @@ function ownershipRefusals(
   });
 }
 
-/** Why these offers cannot be accepted; empty when they can. */
+/** Returns the reasons why these offers cannot be accepted, or an empty list if they can. */
 export function refusedOffers(
   book: OfferBook,
   framework: FrameworkId,
@@ -186,7 +187,10 @@ export function refusedOffers(
   });
 }
 
-/** Offers are in order of issue, so the first recent one ends the search. */
+/**
+ * Returns the expired offers. Offers are ordered by issue time, so the search stops at the first
+ * unexpired offer.
+ */
 function expiredOf({ offers }: OfferBook, issuedUntilMs: number): readonly OfferId[] {
   const ids: OfferId[] = [];
   for (const { id, issuedAtMs } of offers.values()) {
@@ -240,9 +244,9 @@ export function refusalSentence(refused: RefusedOffer | undefined): string {
     case 'OtherFramework':
       return `offer ${refused.id} was made to another framework`;
     case 'OtherAgent':
-      return `offer ${refused.id} is of another agent than the first`;
+      return `offer ${refused.id} is for a different agent than the first offer`;
     case 'OtherRole':
-      return `offer ${refused.id} is of another role than the first`;
+      return `offer ${refused.id} is for a different role than the first offer`;
     case 'Repeated':
       return `offer ${refused.id} is named twice`;
   }

@@ -4,7 +4,7 @@ import { FakeClock } from '../../../test/support/fakeClock.ts';
 import type { JournalGap } from './journalGap.ts';
 import { UnwrittenNote } from './unwrittenNote.ts';
 
-/** Leaders of one lease, one after the other. */
+/** Sets up successive leaders that share one lease. */
 function setUp() {
   const clock = new FakeClock();
   const annotations = new Map<string, string>();
@@ -28,7 +28,7 @@ function setUp() {
   return { clock, annotations, entries, lead, lost };
 }
 
-test('the next leader records what its predecessor could not write', async () => {
+test('the next leader records a gap for the journal entries that its predecessor could not write', async () => {
   const { clock, annotations, entries, lead, lost } = setUp();
   const first = lead('one', () => lost(12, 'one'));
   await clock.advance(5_000);
@@ -48,7 +48,7 @@ test('the next leader records what its predecessor could not write', async () =>
   expect([...annotations.values()]).toEqual(['']);
 });
 
-test('what two leaders in a row could not write is recorded by the third', async () => {
+test('the third leader records the entries that two successive leaders could not write', async () => {
   const { clock, entries, lead, lost } = setUp();
   for (const name of ['one', 'two']) {
     const note = lead(name, () => lost(5, name));
@@ -59,14 +59,14 @@ test('what two leaders in a row could not write is recorded by the third', async
   expect(entries.map(({ details }) => details['lost'])).toEqual([5, 10]);
 });
 
-test('while the journal takes all, the lease stays as it is', async () => {
+test('does not update the lease while all journal writes succeed', async () => {
   const { clock, annotations, entries, lead } = setUp();
   lead('one', () => undefined);
   await clock.advance(60_000);
   expect([entries, [...annotations]]).toEqual([[], []]);
 });
 
-test('what somebody else wrote there is no gap', () => {
+test('ignores a lease annotation that is not in the expected format', () => {
   const { annotations, entries, lead } = setUp();
   annotations.set('mezzo.dev/journal-unwritten', '5 entries of one from today to tomorrow');
   lead('two', () => undefined);

@@ -3,7 +3,10 @@ import type { JournalEntry } from '../../../common/ports/journal.ts';
 import type { LeaderElection } from '../runtime/leaderElection.ts';
 import { gapEntry, type JournalGap } from './journalGap.ts';
 
-/** On the lease: the entries that the journal would lack if the leader ended now. */
+/**
+ * Lease annotation that describes the journal entries that would be lost if the leader exited at
+ * this moment.
+ */
 const ANNOTATION = 'mezzo.dev/journal-unwritten';
 const CHECK_MS = 5_000;
 
@@ -12,18 +15,18 @@ export interface UnwrittenNoteOptions {
   /** Name of this process. */
   readonly scheduler: string;
   readonly lease: Pick<LeaderElection, 'note' | 'noted'>;
-  /** Must neither throw nor wait. */
+  /** Records a journal entry. Must not throw or block. */
   readonly record: (entry: JournalEntry) => void;
   readonly unwritten: () => JournalGap | undefined;
 }
 
 /**
- * Notes on the lease how many entries of the leader are not written yet. A leader that finds the note of a former one records
- * these as lost.
+ * Writes to the lease how many of the leader's journal entries are still unwritten. A new leader
+ * that finds this annotation records those entries as lost.
  */
 export class UnwrittenNote {
   readonly #options: UnwrittenNoteOptions;
-  /** What a former leader has left, until the journal has the entry about it. */
+  /** The gap left by a previous leader. Cleared once the journal contains the entry about it. */
   #left: JournalGap | undefined;
   #noted = '';
   #cancel: CancelTimer = () => undefined;
@@ -32,7 +35,7 @@ export class UnwrittenNote {
     this.#options = options;
   }
 
-  /** Assumes that this process leads. */
+  /** Must only be called while this process is the leader. */
   start(): void {
     const { clock, scheduler, lease, record } = this.#options;
     this.#noted = lease.noted(ANNOTATION) ?? '';
@@ -48,7 +51,7 @@ export class UnwrittenNote {
     this.#cancel();
   }
 
-  /** Notes it as it is now. */
+  /** Writes the current journal gap to the lease. */
   update(): void {
     const { lease, unwritten } = this.#options;
     const own = unwritten();
@@ -70,7 +73,7 @@ const textOf = ({ lost, scheduler, sinceMs, untilMs }: JournalGap): string =>
 
 const timeOf = (ms: number): string => new Date(ms).toISOString();
 
-/** Undefined for all but such a text. */
+/** Parses the output of `textOf`. Returns undefined for any other text. */
 function gapIn(text: string): JournalGap | undefined {
   const [, lost = '', scheduler = '', since = '', until = ''] =
     /^([0-9]{1,9}) entries of (\S+) from (\S+) to (\S+)$/.exec(text) ?? [];

@@ -58,12 +58,15 @@ class OpenWatch {
   }
 }
 
-/** An API server under the test's hand: lists answer from `answers`, then from `objects`; watches wait for the test. */
+/**
+ * A fake API server that the test controls. Lists return `answers` first, then `objects`; the test
+ * drives each watch.
+ */
 class HandApi {
   readonly listed: ListOptions[] = [];
   readonly watches: OpenWatch[] = [];
   readonly answers: (ListPage<KubeObject> | Error)[] = [];
-  /** Refusals for the next watches, before any opens. */
+  /** Errors with which the next watch requests fail before they open. */
   readonly refusals: Error[] = [];
   objects: readonly KubeObject[] = [];
   version = '10';
@@ -133,7 +136,7 @@ async function start(options: Partial<ReflectorOptions<KubeObject>> = {}): Promi
 const names = (): string[] => cache.list().map(({ metadata }) => metadata.name);
 
 describe('list', () => {
-  test('reads all pages before the cache changes, and watches from the first page on', async () => {
+  test('reads all pages before updating the cache, and watches from the resource version of the first page', async () => {
     api.answers.push(
       { items: [pod('a', '1')], resourceVersion: '10', continueToken: 'p2' },
       { items: [pod('b', '2')], resourceVersion: '10', continueToken: 'p3' },
@@ -163,7 +166,7 @@ describe('list', () => {
     expect(api.listed[2]).not.toHaveProperty('continueToken');
   });
 
-  test('failures are waited out with a growing back-off, and Retry-After is kept', async () => {
+  test('retries failed lists with a growing back-off', async () => {
     for (let index = 0; index < 8; index += 1)
       api.answers.push(new KubeApiError('unavailable', 'down'));
     await start();
@@ -182,7 +185,7 @@ describe('list', () => {
     expect(reflector.stats()).toMatchObject({ lists: 9, failures: 8, state: 'watching' });
   });
 
-  test('Retry-After of a refused list is kept', async () => {
+  test('honours Retry-After when a list is rejected', async () => {
     api.answers.push(new KubeApiError('tooManyRequests', 'slow', { retryAfterMs: 20_000 }));
     await start();
     await clock.advance(19_999);
@@ -193,7 +196,7 @@ describe('list', () => {
 });
 
 describe('watch', () => {
-  test('continues from the newest event or bookmark after an orderly end', async () => {
+  test('resumes from the newest event or bookmark after the watch closes normally', async () => {
     await start();
     api.last.send({ kind: 'added', object: pod('a', '11') });
     api.last.send({ kind: 'bookmark', resourceVersion: '15' });
@@ -218,7 +221,7 @@ describe('watch', () => {
     expect(new Set(seconds).size).toBeGreaterThan(20);
   });
 
-  test('gone lists again and reports the difference, deletions included', async () => {
+  test('lists again after 410 Gone and reports the differences, including deletions', async () => {
     api.objects = [pod('a', '1'), pod('b', '2')];
     await start();
     const events: string[] = [];
@@ -232,7 +235,7 @@ describe('watch', () => {
     expect(api.last.options.resourceVersion).toBe('20');
   });
 
-  test('a server that answers "gone" each time is not asked in a loop', async () => {
+  test('backs off when the server answers every watch with 410 Gone', async () => {
     for (let index = 0; index < 50; index += 1)
       api.refusals.push(new KubeApiError('gone', 'too old'));
     await start();
@@ -253,7 +256,7 @@ describe('watch', () => {
     expect(names()).toEqual(['a']);
   });
 
-  test('a watch that closes at once each time is not opened in a loop', async () => {
+  test('backs off when every watch closes immediately', async () => {
     await start();
     for (let index = 0; index < 100; index += 1) {
       if (api.last.open) api.last.close();
@@ -262,7 +265,7 @@ describe('watch', () => {
     expect(api.watches.length).toBeLessThan(6);
   });
 
-  test('after an outage a server that came back from a backup is noticed, although its watch would be silent', async () => {
+  test('detects after an outage that the server was restored from a backup, although the watch delivers no events', async () => {
     const backward: unknown[] = [];
     api.version = '500';
     api.objects = [pod('a', '400')];
@@ -276,7 +279,7 @@ describe('watch', () => {
     expect(api.last.options.resourceVersion).toBe('90');
   });
 
-  test('an open but silent watch is cut and everything listed again; bookmarks keep it alive', async () => {
+  test('closes a silent watch and lists again; bookmarks keep a watch open', async () => {
     await start({ silentLimitMs: 60_000 });
     for (let minute = 0; minute < 5; minute += 1) {
       await clock.advance(50_000);
@@ -314,7 +317,7 @@ describe('watch', () => {
 });
 
 describe('stop', () => {
-  test('ends an open watch, and later events reach nobody', async () => {
+  test('closes an open watch and ignores later events', async () => {
     await start();
     const watch = api.last;
     await reflector.stop();
@@ -324,7 +327,7 @@ describe('stop', () => {
     expect(reflector.stats().state).toBe('stopped');
   });
 
-  test('during a list keeps the list out of the cache and opens no watch', async () => {
+  test('discards a list that is in progress and opens no watch', async () => {
     const page: PromiseWithResolvers<ListPage<KubeObject>> = Promise.withResolvers();
     api.list = <T extends KubeObject>() => page.promise as Promise<ListPage<T>>;
     await start();
@@ -336,7 +339,7 @@ describe('stop', () => {
     await expect(reflector.whenSynced()).resolves.toBe(false);
   });
 
-  test('during a wait ends it; start after stop does nothing', async () => {
+  test('ends a back-off wait, and a later start does nothing', async () => {
     api.answers.push(new KubeApiError('unavailable', 'down'));
     await start();
     await reflector.stop();
@@ -347,7 +350,7 @@ describe('stop', () => {
 });
 
 describe('reflectorStep', () => {
-  test('after earlier failures it waits on "gone", then lists instead of watching', () => {
+  test('backs off and then lists again when 410 Gone follows earlier failures', () => {
     const state = {
       kind: 'watching',
       failures: 2,
@@ -371,7 +374,7 @@ describe('reflectorStep', () => {
     });
   });
 
-  test('stop wins in every state and is final', () => {
+  test('a stop event leads to the stopped state from every state, and that state is final', () => {
     for (const state of [
       { kind: 'listing', failures: 2 },
       { kind: 'watching', failures: 0, resourceVersion: '1', afterOutage: false },

@@ -32,7 +32,7 @@ export interface ReflectorOptions<T extends KubeObject> {
   readonly onHistoryWentBackwards?: (step: HistoryStep & { readonly kind: 'backward' }) => void;
 }
 
-/** Figures for gauges and for `/livez`. */
+/** Statistics for metrics and for `/livez`. */
 export interface ReflectorStats {
   readonly state: ReflectorState['kind'];
   readonly lists: number;
@@ -44,9 +44,9 @@ export interface ReflectorStats {
 const PAGE_SIZE = 500;
 /** kube-apiserver sends a bookmark about every minute; 1.31 may send none for an unchanged kind. */
 const SILENT_LIMIT_MS = 5 * 60_000;
-/** The longest pause is also how long the operator may stay blind after the API server is back. */
+/** The maximum back-off is also how long the cache may stay stale after the API server recovers. */
 const RETRY: BackOff = { firstMs: 800, longestMs: 10_000, jitter: [1, 2] };
-const SHORTEST_WATCH_SECONDS = 300;
+const MIN_WATCH_SECONDS = 300;
 const WATCH_SPREAD_SECONDS = 301;
 /** A watch that ends sooner without an event counts as a failure; otherwise a broken server would be called in a tight loop. */
 const USEFUL_AFTER_MS = 1_000;
@@ -68,7 +68,10 @@ export class Reflector<T extends KubeObject> {
   #watches = 0;
   #failures = 0;
   #silentWatches = 0;
-  /** The last version of a watch that was cut as silent, until the next list is complete. */
+  /**
+   * Last resource version of a watch that was closed for being silent. Cleared when the next list
+   * completes.
+   */
   #silentAtVersion: string | undefined;
 
   constructor(options: ReflectorOptions<T>) {
@@ -188,7 +191,7 @@ export class Reflector<T extends KubeObject> {
         this.#stopping.signal,
       );
       for (const item of page.items) items.push(item);
-      // All pages show the state at the first one.
+      // All pages belong to the snapshot taken for the first page.
       resourceVersion ??= page.resourceVersion;
       continueToken = page.continueToken;
     } while (continueToken !== undefined);
@@ -200,16 +203,17 @@ export class Reflector<T extends KubeObject> {
     const cut = new AbortController();
     const startMs = clock.monotonicMs();
     let resourceVersion = state.resourceVersion;
-    let brought = false;
+    let hasReceivedEvent = false;
     let cancelSilence: CancelTimer = () => undefined;
     const onEvent = (event: WatchEvent<KubeObject>): void => {
       if (cut.signal.aborted || this.#stopping.signal.aborted) return;
-      brought = true;
+      hasReceivedEvent = true;
       resourceVersion = versionOfEvent(event) ?? resourceVersion;
       this.#touch();
       cache.applyWatch(event);
     };
-    const useful = (): boolean => brought || clock.monotonicMs() - startMs >= USEFUL_AFTER_MS;
+    const useful = (): boolean =>
+      hasReceivedEvent || clock.monotonicMs() - startMs >= USEFUL_AFTER_MS;
     this.#watches += 1;
     try {
       if (state.afterOutage && (await this.#isBehind(resourceVersion)))
@@ -220,7 +224,7 @@ export class Reflector<T extends KubeObject> {
         {
           ...this.#scope(),
           resourceVersion,
-          timeoutSeconds: SHORTEST_WATCH_SECONDS + rng.int(WATCH_SPREAD_SECONDS),
+          timeoutSeconds: MIN_WATCH_SECONDS + rng.int(WATCH_SPREAD_SECONDS),
           isHeld: (...version) => cache.isHeld(...version),
         },
         onEvent,
@@ -231,7 +235,7 @@ export class Reflector<T extends KubeObject> {
     } catch (error) {
       if (cut.signal.aborted) return this.#silent(resourceVersion);
       const failure = this.#failed('watch failed', error);
-      return { kind: 'watchFailed', resourceVersion, useful: brought, ...failure };
+      return { kind: 'watchFailed', resourceVersion, useful: hasReceivedEvent, ...failure };
     } finally {
       cut.abort();
       cancelSilence();

@@ -29,7 +29,7 @@ export type NextAttempt =
 export type ReflectorEvent =
   | { readonly kind: 'listed'; readonly resourceVersion: string }
   | { readonly kind: 'listFailed'; readonly code: KubeErrorCode; readonly retryAfterMs: number }
-  /** `useful`: it delivered an event or stayed open for a while. */
+  /** `useful` is true if the watch delivered an event or stayed open for a while. */
   | { readonly kind: 'watchClosed'; readonly resourceVersion: string; readonly useful: boolean }
   | {
       readonly kind: 'watchFailed';
@@ -38,14 +38,17 @@ export type ReflectorEvent =
       readonly useful: boolean;
       readonly retryAfterMs: number;
     }
-  /** Open, but without an event or bookmark for too long. */
+  /** The watch is open, but has delivered no event or bookmark for too long. */
   | { readonly kind: 'watchSilent' }
   /** The server's newest version is older than ours. */
   | { readonly kind: 'historyBackward' }
   | { readonly kind: 'waited' }
   | { readonly kind: 'stop' };
 
-/** After these events the stored version is useless or may be wrong, so all objects are listed again. */
+/**
+ * Error codes after which the stored resource version is unusable or may be wrong, so all objects
+ * are listed again.
+ */
 const RELIST_AFTER = {
   gone: true,
   badRequest: true,

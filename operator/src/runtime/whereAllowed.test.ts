@@ -9,7 +9,7 @@ import { Cache } from './cache.ts';
 import { Reflector } from './reflector.ts';
 import { whereAllowed } from './whereAllowed.ts';
 
-test('a kind that may not be listed is empty, until it may', async () => {
+test('treats a kind as empty while listing it is forbidden, and lists it once permitted', async () => {
   const clock = new FakeClock();
   const { kube, api } = new OperatorWorld(clock);
   api.create(NAMESPACES, { metadata: { name: 'apps' } });
@@ -39,7 +39,7 @@ test('a kind that may not be listed is empty, until it may', async () => {
   expect((await reading.list(NAMESPACES, {}, signal)).items).toHaveLength(1);
 });
 
-test('a right that is lost between two leaders is no sign of a restored backup', async () => {
+test('does not mistake a permission lost between two leaders for a restored backup', async () => {
   const clock = new FakeClock();
   const { kube, api } = new OperatorWorld(clock);
   api.create(NAMESPACES, { metadata: { name: 'apps' } });

@@ -5,8 +5,9 @@ import type { Cache } from './cache.ts';
 type Reading = Pick<KubeApi, 'list' | 'watch'>;
 
 /**
- * For a kind that the roles of an earlier release do not cover: while listing it is forbidden, it counts as empty, so that
- * nothing waits for it. The reflector lists again later.
+ * Wraps list and watch for a kind that the RBAC roles of an earlier release do not cover. While
+ * listing is forbidden, the kind is treated as empty so that nothing waits for it. The reflector
+ * lists again later.
  */
 export function whereAllowed(
   api: Reading,
@@ -23,7 +24,8 @@ export function whereAllowed(
       } catch (error) {
         if (!isKubeError(error, 'forbidden')) throw error;
         isForbidden = true;
-        // An older version would be taken for a restored API server.
+        // Returning an older resource version would be mistaken for an API server restored from a
+        // backup.
         return { items: [], resourceVersion: cache.beginRelist().highestVersion };
       }
     },

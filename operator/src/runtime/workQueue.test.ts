@@ -43,7 +43,7 @@ class Bench {
         this.mostAtOnce = Math.max(this.mostAtOnce, this.#running.size);
         this.started.push(key);
         this.startedAtMs.push(this.clock.monotonicMs());
-        const run = this.started.filter((one) => one === key).length;
+        const run = this.started.filter((startedKey) => startedKey === key).length;
         await new Promise<void>((resolve) => this.clock.setTimer(workMs, resolve));
         this.#running.delete(key);
         return outcome(key, run);
@@ -54,7 +54,7 @@ class Bench {
 }
 
 describe('add', () => {
-  test('works on a key once however often it was added while it waited', async () => {
+  test('processes a key once even if it was added several times while queued', async () => {
     const { queue, clock, started } = new Bench();
     for (let index = 0; index < 5; index += 1) queue.add('ns/a');
     queue.add('ns/b');
@@ -64,7 +64,7 @@ describe('add', () => {
     expect(started).toEqual(['ns/a', 'ns/b']);
   });
 
-  test('a key added while it runs is worked on once more afterwards, never at the same time', async () => {
+  test('a key added during its processing is processed once more afterwards, never concurrently', async () => {
     const bench = new Bench({ concurrency: 4 });
     bench.queue.start();
     bench.queue.add('ns/a');
@@ -76,7 +76,7 @@ describe('add', () => {
     expect(bench.overlap).toBe(false);
   });
 
-  test('works on as many keys at once as allowed', async () => {
+  test('processes keys concurrently up to the concurrency limit', async () => {
     const bench = new Bench({ concurrency: 3 });
     for (let index = 0; index < 10; index += 1) bench.queue.add(`ns/${index}`);
     bench.queue.start();
@@ -87,7 +87,7 @@ describe('add', () => {
     expect(bench.queue.stats()).toMatchObject({ running: 0, ready: 0, processed: 10 });
   });
 
-  test('namespaces take turns: a busy one does not starve another', async () => {
+  test('serves namespaces round-robin, so a busy namespace does not starve another', async () => {
     const { queue, clock, started } = new Bench();
     for (let index = 0; index < 100; index += 1) queue.add(`busy/${index}`);
     queue.add('calm/a');
@@ -99,7 +99,7 @@ describe('add', () => {
 });
 
 describe('addAfter', () => {
-  test('of several the earliest counts, and an add now takes their place', async () => {
+  test('uses the earliest of several delayed adds, and an immediate add replaces them', async () => {
     const { queue, clock, startedAtMs } = new Bench();
     queue.start();
     queue.addAfter('ns/a', 500);
@@ -113,7 +113,7 @@ describe('addAfter', () => {
     expect(startedAtMs).toEqual([100, 5_000]);
   });
 
-  test('a key rests for as long as its work asked, whatever adds it meanwhile', async () => {
+  test('does not process a key again until restMs has passed, even if it is added meanwhile', async () => {
     const bench = new Bench({ outcome: () => ({ kind: 'awaitChange', restMs: 40 }) });
     bench.queue.start();
     for (let index = 0; index < 100; index += 1) {
@@ -125,7 +125,7 @@ describe('addAfter', () => {
     ]);
   });
 
-  test('the result of the work can ask for another time', async () => {
+  test('requeues a key after the delay returned by the work function', async () => {
     const { queue, clock, startedAtMs } = new Bench({
       outcome: (_key, run) =>
         run < 3 ? { kind: 'requeueAfter', delayMs: 1_000 } : { kind: 'awaitChange' },
@@ -149,7 +149,7 @@ describe('failures', () => {
   const gaps = (atMs: readonly number[]): number[] =>
     atMs.slice(1).map((ms, index) => ms - (atMs[index] ?? 0));
 
-  test('back off exponentially with jitter, and success forgets them', async () => {
+  test('back off exponentially with jitter, and a success resets the back-off', async () => {
     const { queue, clock, startedAtMs } = failing(() => new KubeApiError('unavailable', 'down'), 9);
     queue.start();
     queue.add('ns/a');
@@ -163,7 +163,7 @@ describe('failures', () => {
     expect(queue.stats()).toMatchObject({ failing: 0, failed: 9, processed: 10 });
   });
 
-  test('a conflict is tried again at once, then backs off', async () => {
+  test('a conflict is retried immediately at first, then with back-off', async () => {
     const { queue, clock, startedAtMs } = failing(() => new KubeApiError('conflict', 'stale'), 6);
     queue.start();
     queue.add('ns/a');
@@ -173,7 +173,7 @@ describe('failures', () => {
     expect(waits[3]).toBeGreaterThanOrEqual(30);
   });
 
-  test('Retry-After is kept', async () => {
+  test('Retry-After is honoured', async () => {
     const { queue, clock, startedAtMs } = failing(
       () => new KubeApiError('tooManyRequests', 'slow down', { retryAfterMs: 4_000 }),
       1,
@@ -184,7 +184,7 @@ describe('failures', () => {
     expect(gaps(startedAtMs)).toEqual([4_000]);
   });
 
-  test('no event shortens the wait that the API server asked for', async () => {
+  test('adding a key again does not shorten its Retry-After delay', async () => {
     const { queue, clock, startedAtMs } = new Bench({
       outcome: (_key, run) => {
         if (run > 1) return { kind: 'awaitChange' };
@@ -200,7 +200,7 @@ describe('failures', () => {
     expect(startedAtMs).toEqual([0, 4_010]);
   });
 
-  test('where failed keys keep their delay, no event cuts it short', async () => {
+  test('with keepsDelay, adding a failed key again does not shorten its back-off', async () => {
     const delays = async (keepsDelay: boolean): Promise<readonly number[]> => {
       const { queue, clock, startedAtMs } = new Bench({
         keepsDelay,
@@ -221,7 +221,7 @@ describe('failures', () => {
     expect(await delays(false)).toEqual([0, 500]);
   });
 
-  test('a refusal only a person can fix is checked rarely; not leading drops the key', async () => {
+  test('an error that only a user can fix is retried rarely, and a notLeader error drops the key', async () => {
     const invalid = failing(() => new KubeApiError('invalid', 'spec.instances'), 99);
     invalid.queue.start();
     invalid.queue.add('ns/a');
@@ -235,7 +235,7 @@ describe('failures', () => {
     expect(lost.queue.stats()).toMatchObject({ failing: 0, delayed: 0 });
   });
 
-  test('a policy of the caller is asked instead', async () => {
+  test('a custom onFailure policy replaces the default policy', async () => {
     const seen: string[] = [];
     const bench = new Bench({
       workMs: 0,
@@ -256,7 +256,7 @@ describe('failures', () => {
 });
 
 describe('stop', () => {
-  test('waits for the work under way, starts nothing more, and leaves no timer', async () => {
+  test('waits for work in progress, starts no new work, and cancels all timers', async () => {
     const { queue, clock, started } = new Bench();
     queue.start();
     queue.add('ns/a');
@@ -274,7 +274,7 @@ describe('stop', () => {
     expect(queue.stats()).toMatchObject({ ready: 0, delayed: 0, running: 0 });
   });
 
-  test('stuck work shows in the figures', async () => {
+  test('stuck work is visible in the statistics', async () => {
     const { queue, clock } = new Bench({ workMs: 600_000 });
     queue.start();
     queue.add('ns/a');

@@ -15,7 +15,7 @@ export type WorkResult = (
   | { readonly kind: 'awaitChange' }
   | { readonly kind: 'requeueAfter'; readonly delayMs: number }
 ) & {
-  /** The key is not processed again for this long, whatever adds it. */
+  /** The key is not processed again for this long, even if it is added meanwhile. */
   readonly restMs?: number;
 };
 
@@ -36,7 +36,7 @@ export interface WorkQueueOptions {
   readonly keepsDelay?: boolean;
 }
 
-/** Figures for metrics and for `/livez`. */
+/** Statistics for metrics and for `/livez`. */
 export interface WorkQueueStats {
   readonly ready: number;
   readonly delayed: number;
@@ -51,7 +51,10 @@ export interface WorkQueueStats {
 }
 
 const RETRY: BackOff = { firstMs: 5, longestMs: 5 * 60_000, jitter: [0.75, 1] };
-/** The rule `soon` applies to this many failures in a row; then the normal back-off does. */
+/**
+ * Number of consecutive failures to which the `soon` rule applies. After that, the normal back-off
+ * is used.
+ */
 const SOON_TIMES = 3;
 
 interface Delayed {
@@ -60,11 +63,12 @@ interface Delayed {
 }
 
 /**
- * A queue of keys, each processed at most once at a time.
+ * A work queue of keys. The same key is never processed concurrently.
  *
- * Guarantees: a key that is added while it waits is processed once; one that is added while it runs is processed once more;
- * of several delayed adds the earliest counts; groups (namespaces) take turns, so that a busy one does not block others; a
- * key waits for the delay that the API server or its last result requested, whatever adds it.
+ * Guarantees: a key that is added while queued is processed once. A key that is added during its
+ * processing is processed once more. Of several delayed adds, the earliest applies. Groups
+ * (namespaces) are served round-robin, so a busy group does not block others. A delay requested by
+ * the API server or by the key's last result is honoured even if the key is added again.
  */
 export class WorkQueue {
   readonly #options: WorkQueueOptions;
@@ -74,7 +78,10 @@ export class WorkQueue {
   /** Keys added again while running. */
   readonly #again = new Set<string>();
   readonly #failures = new Map<string, number>();
-  /** Until when keys must wait, whatever adds them: because of `Retry-After`, `keepsDelay` or `restMs`. */
+  /**
+   * Earliest time at which each key may be processed again, even if it is added meanwhile. Set by
+   * `Retry-After`, `keepsDelay` or `restMs`.
+   */
   readonly #barred = new Map<string, number>();
   readonly #idle: (() => void)[] = [];
   #state: 'filling' | 'working' | 'stopped' = 'filling';
@@ -185,7 +192,10 @@ export class WorkQueue {
     this.#pump();
   }
 
-  /** How long to wait before the next attempt; undefined for none. */
+  /**
+   * Records a failure and returns the delay before the retry, or undefined if the key is not
+   * retried.
+   */
   #failedKey(key: string, error: OperatorError): number | undefined {
     const { clock, log, name, rng, onFailure = requeueByCode, retry = RETRY } = this.#options;
     const failures = (this.#failures.get(key) ?? 0) + 1;

@@ -102,7 +102,7 @@ const lines = (text: string): string[] =>
     .split('\n')
     .filter((line) => line !== '' && !line.startsWith('#') && !line.includes('_bucket'));
 
-/** Makes every counter and histogram count once. */
+/** Records one observation for every counter and histogram. */
 function countEverything(): void {
   metrics.allocationCycle(12, 3);
   metrics.offer('sent', 'f', 2);
@@ -124,12 +124,12 @@ function countEverything(): void {
   metrics.illegalTransition('KILLED', 'FINISHED');
 }
 
-describe('the names', () => {
-  test('are exactly those of the table, each with its type, labels and help', async () => {
+describe('metric names', () => {
+  test('match the metric table exactly, including type, labels and help', async () => {
     countEverything();
     expect(servedMetrics(await metrics.render(views()))).toEqual(listedMetrics(OPERATOR_METRICS));
   });
-  test('carry base units, or say what is counted', () => {
+  test('end in a base unit or in the name of the counted thing', () => {
     for (const name of Object.keys(OPERATOR_METRICS))
       expect(name).toMatch(
         /^mezzo_.*(total|seconds|bytes|cores|ratio|tasks|leader|objects|frameworks|streams|agents)$/,
@@ -137,7 +137,7 @@ describe('the names', () => {
   });
 });
 
-describe('the figures', () => {
+describe('metric values', () => {
   test('are in cores, bytes and ratios', async () => {
     const text = lines(await metrics.render(views()));
     expect(text).toEqual(
@@ -167,7 +167,7 @@ describe('the figures', () => {
       ]),
     );
   });
-  test('counters and durations', async () => {
+  test('include counters and durations in seconds', async () => {
     countEverything();
     const text = lines(await metrics.render(views()));
     expect(text).toEqual(
@@ -184,14 +184,14 @@ describe('the figures', () => {
       ]),
     );
   });
-  test('a reconciliation that went well is no error', async () => {
+  test('do not count a successful reconciliation as an error', async () => {
     metrics.reconcile('role', 'ok', 5);
     expect(await metrics.render(views())).not.toMatch(/mezzo_reconcile_errors_total\{/);
   });
 });
 
-describe('what is not there', () => {
-  test('a framework that is gone leaves no series, of offers that end after it neither', async () => {
+describe('absent series', () => {
+  test('a removed framework has no series, even for offers that end after its removal', async () => {
     for (const framework of ['f', 'gone']) {
       metrics.offer('sent', framework, 2);
       metrics.backOff(framework);
@@ -202,22 +202,22 @@ describe('what is not there', () => {
     expect(text).not.toContain('"gone"');
     expect(text).toContain('mezzo_offers_total{event="sent",framework="f"} 2');
   });
-  test('a role, job or agent that is gone leaves no series behind', async () => {
+  test('a removed role, job or agent has no series', async () => {
     await metrics.render(views());
     const text = lines(await metrics.render(views({ roles: [], jobs: [], agents: [] })));
     expect(text.filter((line) => /^mezzo_(role|job|agent)_/.test(line))).toEqual([]);
   });
-  test('an operator that no longer leads serves no count of leaders, rather than zero', async () => {
+  test('a non-leader omits the leader change count instead of reporting zero', async () => {
     expect(await metrics.render(views())).toMatch(/^mezzo_leader_changes_total 4$/m);
     const processHealth = () => ({ ...views().processHealth(), leaderChanges: undefined });
     const text = await metrics.render({ ...views(), processHealth });
     expect(text).not.toMatch(/^mezzo_leader_changes_total /m);
   });
-  test('a role without a limit has no series of it', async () => {
+  test('a role without a limit has no limit series', async () => {
     const text = lines(await metrics.render(views({ roles: [{ ...role, limit: {} }] })));
     expect(text.filter((line) => line.startsWith('mezzo_role_limit'))).toEqual([]);
   });
-  test('use that nobody measured has no series, rather than zero', async () => {
+  test('unmeasured usage is omitted instead of being reported as zero', async () => {
     const unmeasured = { used: undefined };
     const text = lines(
       await metrics.render(
@@ -231,7 +231,7 @@ describe('what is not there', () => {
     expect(text.filter((line) => line.includes('_used_'))).toEqual([]);
     expect(text.filter((line) => line.includes('_allocated_'))).toHaveLength(6);
   });
-  test('of very many jobs only the largest have series', async () => {
+  test('only the 2,000 largest jobs have series', async () => {
     const jobs = Array.from({ length: 2_100 }, (_, index) => ({
       ...job,
       job: `j${index}`,

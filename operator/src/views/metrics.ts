@@ -5,14 +5,17 @@ import { OPERATOR_METRICS, type OperatorMetric } from '../../../common/ports/met
 import { processFigures } from './processFigures.ts';
 import type { JobView, Views } from './types.ts';
 
-/** Most jobs with series of their own, those with the largest allocations first, so that scrapes stay small. */
+/**
+ * Maximum number of jobs with their own series, which keeps scrapes small. Jobs with the largest
+ * allocations are chosen.
+ */
 const JOB_SERIES_LIMIT = 2_000;
 
-/** In seconds; for work of the operator itself. */
+/** Histogram buckets, in seconds, for the operator's own work. */
 const DURATION_BUCKETS = [0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
-/** In seconds; for offers, which wait for frameworks. */
+/** Histogram buckets, in seconds, for how long offers wait for frameworks. */
 const AGE_BUCKETS = [0.01, 0.1, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300, 900];
-/** In seconds; for tasks, which wait for an agent and their image. */
+/** Histogram buckets, in seconds, for how long tasks wait for an agent and their image. */
 const START_BUCKETS = [0.5, 1, 2.5, 5, 10, 30, 60, 120, 300, 900, 3600];
 
 /** The views that a scrape reads. */
@@ -32,15 +35,18 @@ export interface PromMetrics extends Metrics {
   /** Updates the gauges from the current state and renders all metrics as text. */
   render(views: ScrapedViews): Promise<string>;
   readonly contentType: string;
-  /** A stream of this reader was opened (1) or closed (-1). */
+  /** Records that a stream of this reader was opened (1) or closed (-1). */
   stream(reader: string, change: number): void;
-  /** The journal has lost this many entries. */
+  /** Records that the journal has lost `count` entries. */
   journalLost(count: number): void;
-  /** `behindMs`: how long entries have waited for the journal; called at each scrape. */
+  /**
+   * Registers `behindMs`, which is called on each scrape and returns how long entries have waited
+   * to be written to the journal.
+   */
   followJournal(behindMs: () => number): void;
 }
 
-/** Functions that create metrics of the table in this registry. */
+/** Returns factories that create the metrics defined in `OPERATOR_METRICS` in this registry. */
 function makersIn(registry: Registry) {
   const settings = (name: OperatorMetric) => ({
     name,
@@ -157,7 +163,7 @@ class StateFigures {
   read(views: ScrapedViews): void {
     for (const [name, metric] of this.#known) {
       metric.reset();
-      // Reset alone would leave a zero where there are no labels.
+      // `reset` alone would leave a metric without labels at zero instead of removing it.
       if (OPERATOR_METRICS[name].labels.length === 0) metric.remove();
     }
     this.#set('mezzo_leader', {}, views.isLeader() ? 1 : 0);

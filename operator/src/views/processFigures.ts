@@ -9,7 +9,7 @@ let delays: ReturnType<typeof monitorEventLoopDelay> | undefined;
 export interface ProcessFigures {
   readonly memoryBytes: number;
   readonly memoryLimitBytes: number | undefined;
-  /** 99th percentile since the last call; 0 at the first. */
+  /** 99th percentile of the event loop delay since the last call. It is 0 on the first call. */
   readonly loopDelaySeconds: number;
 }
 

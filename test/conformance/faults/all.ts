@@ -5,7 +5,7 @@ import { OFFER_PROOFS } from './offers.ts';
 import { OPERATOR_PROOFS } from './operator.ts';
 import { TASK_PROOFS } from './tasks.ts';
 
-/** How each rule is seen to fail. */
+/** The injected faults that prove that each rule can fail. */
 export const ALL_PROOFS: readonly Proof[] = [
   ...ANSWER_PROOFS,
   ...TASK_PROOFS,

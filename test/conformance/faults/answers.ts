@@ -7,10 +7,12 @@ const isRefusal = (status: number): boolean => status >= 400;
 const emptied = (value: unknown): unknown => {
   if (Array.isArray(value)) return [];
   if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, emptied(one)]));
+  return Object.fromEntries(
+    Object.entries(value).map(([name, fieldValue]) => [name, emptied(fieldValue)]),
+  );
 };
 
-/** §1.1 to §1.4: statuses, headers, framing, and the answers of reads. */
+/** Faults for §1.1 to §1.4: status codes, headers, framing, and the responses of read endpoints. */
 export const ANSWER_PROOFS: readonly Proof[] = [
   {
     wrong: 'what must be refused is accepted',

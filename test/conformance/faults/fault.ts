@@ -1,13 +1,16 @@
 import type { Json } from '../wire/protobuf.ts';
-import type { Fault, Passed } from '../wrongServer.ts';
+import type { Fault, StreamHistory } from '../wrongServer.ts';
 
 /** A fault, the rules that it breaks, and what they report. */
 export interface Proof {
-  /** What the server does, as a sentence. */
+  /** A sentence that describes the server's faulty behaviour. */
   readonly wrong: string;
-  /** Ids of rules; `*` stands for any rest. */
+  /** Ids of the rules that the fault breaks. A trailing `*` matches any suffix. */
   readonly breaks: readonly string[];
-  /** Must match `expected …; got …`: a rule that fails for another reason is not proven. */
+  /**
+   * Pattern that the failure text `expected …; got …` must match. A rule that fails for another
+   * reason is not proven.
+   */
   readonly report: RegExp;
   readonly fault: Fault;
 }
@@ -15,7 +18,7 @@ export interface Proof {
 /** Changes the body of events of one type; an event may become several, or none. */
 export const events = (
   type: string,
-  change: (body: Json, event: Json, passed: Passed) => Json | readonly Json[],
+  change: (body: Json, event: Json, passed: StreamHistory) => Json | readonly Json[],
 ): Fault => ({
   event(event, passed) {
     if (event['type'] !== type) return [event];
@@ -26,32 +29,37 @@ export const events = (
   },
 });
 
-/** Events of one type never come. */
+/** Drops all events of one type. */
 export const silent = (type: string, from = 1): Fault =>
   events(type, (_body, event, { stream }) => (stream < from ? [event] : []));
 
 /** Changes the status in updates of tasks. */
-export const updates = (change: (status: Json, passed: Passed) => Json): Fault =>
+export const updates = (change: (status: Json, passed: StreamHistory) => Json): Fault =>
   events('UPDATE', ({ status }, _event, passed) => ({ status: change(status as Json, passed) }));
 
 export const states = (from: string, to: string): Fault =>
   updates((status) => (status['state'] === from ? { ...status, state: to } : status));
 
 /** Changes every offer. */
-export const offers = (change: (offer: Json, passed: Passed) => Json): Fault =>
+export const offers = (change: (offer: Json, passed: StreamHistory) => Json): Fault =>
   events('OFFERS', ({ offers: all }, _event, passed) => ({
-    offers: (all as readonly Json[]).map((one) => change(one, passed)),
+    offers: (all as readonly Json[]).map((offer) => change(offer, passed)),
   }));
 
 export const resources = (
-  change: (resource: Json, passed: Passed) => Json | readonly Json[],
+  change: (resource: Json, passed: StreamHistory) => Json | readonly Json[],
 ): Fault =>
   offers((offer, passed) => ({
     ...offer,
-    resources: (offer['resources'] as readonly Json[]).flatMap((one) => change(one, passed)),
+    resources: (offer['resources'] as readonly Json[]).flatMap((resource) =>
+      change(resource, passed),
+    ),
   }));
 
-/** The server takes the body of calls of one type for another; undefined: it forgets the call. */
+/**
+ * Rewrites the body of calls of one type before the server sees them. If `change` returns
+ * undefined, the call is dropped.
+ */
 export const calls = (type: string, change: (body: Json) => Json | undefined): Fault => ({
   call(call) {
     if (call['type'] !== type) return call;

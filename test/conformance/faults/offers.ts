@@ -1,23 +1,25 @@
 import type { Json } from '../wire/protobuf.ts';
-import type { Fault, Passed } from '../wrongServer.ts';
+import type { Fault, StreamHistory } from '../wrongServer.ts';
 import { calls, events, offers, type Proof, resources, silent } from './fault.ts';
 
 const offersIn = (event: Json): readonly Json[] =>
   ((event['offers'] as Json | undefined)?.['offers'] as readonly Json[] | undefined) ?? [];
 const resourcesOf = (offer: Json): readonly Json[] =>
   (offer['resources'] as readonly Json[] | undefined) ?? [];
-const isReserved = (one: Json): boolean => one['reservations'] !== undefined;
-const isVolume = (one: Json): boolean => one['disk'] !== undefined;
+const isReserved = (resource: Json): boolean => resource['reservations'] !== undefined;
+const isVolume = (resource: Json): boolean => resource['disk'] !== undefined;
 
-/** The offer with everything of a kind that was ever offered, whoever holds it now. */
+/**
+ * Returns the offer with every matching resource that was ever offered added, even if it is in use.
+ */
 const withAllEver = (
   offer: Json,
-  { events: all }: Passed,
-  isMeant: (one: Json) => boolean,
+  { events: all }: StreamHistory,
+  isMeant: (resource: Json) => boolean,
 ): Json => {
-  const here = new Set(resourcesOf(offer).map((one) => JSON.stringify(one)));
+  const here = new Set(resourcesOf(offer).map((resource) => JSON.stringify(resource)));
   const ever = all.flatMap(offersIn).flatMap(resourcesOf).filter(isMeant);
-  const gone = ever.filter((one) => !here.has(JSON.stringify(one)));
+  const gone = ever.filter((resource) => !here.has(JSON.stringify(resource)));
   return { ...offer, resources: [...resourcesOf(offer), ...gone] };
 };
 
@@ -28,7 +30,10 @@ const withFilter =
     filters: { refuse_seconds },
   });
 
-/** The last constraint of a group is the suite's own: the host that a rule keeps to. */
+/**
+ * Keeps only the last constraint of each group, which the suite adds to restrict a rule to its
+ * host.
+ */
 const onlyTheHost = (body: Json): Json => {
   const constraints = body['offer_constraints'] as
     | { role_constraints: Record<string, { groups: { attribute_constraints: Json[] }[] }> }
@@ -37,8 +42,8 @@ const onlyTheHost = (body: Json): Json => {
     Object.entries(constraints?.role_constraints ?? {}).map(([role, { groups }]) => [
       role,
       {
-        groups: groups.map((one) => ({
-          attribute_constraints: one.attribute_constraints.slice(-1),
+        groups: groups.map((group) => ({
+          attribute_constraints: group.attribute_constraints.slice(-1),
         })),
       },
     ]),
@@ -46,7 +51,7 @@ const onlyTheHost = (body: Json): Json => {
   return { ...body, offer_constraints: { role_constraints } };
 };
 
-/** What was wrong in the update is put right on the way, and refused all the same. */
+/** Corrects an invalid update so that the server applies it, but still reports it as rejected. */
 const refusedAndDone: Fault = {
   ...calls('UPDATE_FRAMEWORK', (body) => ({
     ...body,
@@ -55,13 +60,16 @@ const refusedAndDone: Fault = {
   status: (status, { call }) => (call?.['type'] === 'UPDATE_FRAMEWORK' ? 400 : status),
 };
 
-/** After so many events with offers no more come. */
-const offersOnly = (most: number): Fault =>
+/** Drops OFFERS events after a given number of them. */
+const offersOnly = (limit: number): Fault =>
   events('OFFERS', (_body, event, { events: all }) =>
-    all.filter((one) => one['type'] === 'OFFERS').length >= most ? [] : [event],
+    all.filter((seenEvent) => seenEvent['type'] === 'OFFERS').length >= limit ? [] : [event],
   );
 
-/** §1.5, §1.9, §1.11 and §1.12: what is offered, to whom and when; reservations and volumes. */
+/**
+ * Faults for §1.5, §1.9, §1.11 and §1.12: the content, recipients and timing of offers;
+ * reservations and volumes.
+ */
 export const OFFER_PROOFS: readonly Proof[] = [
   {
     wrong: 'offers do not say where the agent is',
@@ -73,23 +81,25 @@ export const OFFER_PROOFS: readonly Proof[] = [
     wrong: 'resources are in the form the framework does not know',
     breaks: ['1.5/old-form', '1.5/new-form'],
     report: /allocation_info nothing|expected role nothing/,
-    fault: resources((one) => ({
-      ...one,
+    fault: resources((resource) => ({
+      ...resource,
       role: 'x',
-      allocation_info: one['allocation_info'] ?? { role: 'x' },
+      allocation_info: resource['allocation_info'] ?? { role: 'x' },
     })),
   },
   {
     wrong: 'more is offered than there is',
     breaks: ['1.5/once-at-a-time'],
     report: /at most \d+ cpus of/,
-    fault: resources((one) => (one['name'] === 'cpus' ? { ...one, scalar: { value: 1e6 } } : one)),
+    fault: resources((resource) =>
+      resource['name'] === 'cpus' ? { ...resource, scalar: { value: 1e6 } } : resource,
+    ),
   },
   {
     wrong: 'revocable resources are offered to everybody',
     breaks: ['1.6/revocable-only-when-asked'],
     report: /no revocable resource/,
-    fault: resources((one) => [one, { ...one, revocable: {} }]),
+    fault: resources((resource) => [resource, { ...resource, revocable: {} }]),
   },
   {
     wrong: 'offers are for another role',
@@ -275,7 +285,7 @@ export const OFFER_PROOFS: readonly Proof[] = [
     wrong: 'volumes are not shown',
     breaks: ['1.12/create-destroy', '1.12/grow-shrink', '2.13/volumes'],
     report: /an offer within/,
-    fault: resources((one) => (isVolume(one) ? [] : one)),
+    fault: resources((resource) => (isVolume(resource) ? [] : resource)),
   },
   {
     wrong: 'volumes are offered while they are held, or hidden',
@@ -287,6 +297,6 @@ export const OFFER_PROOFS: readonly Proof[] = [
     wrong: 'shared volumes are not marked',
     breaks: ['1.12/shared-volume'],
     report: /the mark of a shared resource/,
-    fault: resources(({ shared: _unmarked, ...one }) => one),
+    fault: resources(({ shared: _unmarked, ...resource }) => resource),
   },
 ];

@@ -1,7 +1,7 @@
 import type { Json } from '../wire/protobuf.ts';
 import { events, type Proof } from './fault.ts';
 
-/** The body of one reply of the operator API is another. */
+/** Rewrites the body of one type of operator API response. */
 const reply = (type: string, change: (body: Json) => Json): Proof['fault'] => ({
   reply(body) {
     const field = type.toLowerCase();
@@ -49,9 +49,12 @@ export const OPERATOR_PROOFS: readonly Proof[] = [
     breaks: ['1.5/inverse-offer'],
     report: /expected duration 3600000000000; got 1/,
     fault: events('INVERSE_OFFERS', ({ inverse_offers }) => ({
-      inverse_offers: (inverse_offers as readonly Json[]).map((one) => ({
-        ...one,
-        unavailability: { ...(one['unavailability'] as Json), duration: { nanoseconds: 1 } },
+      inverse_offers: (inverse_offers as readonly Json[]).map((inverseOffer) => ({
+        ...inverseOffer,
+        unavailability: {
+          ...(inverseOffer['unavailability'] as Json),
+          duration: { nanoseconds: 1 },
+        },
       })),
     })),
   },

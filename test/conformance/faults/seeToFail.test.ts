@@ -13,11 +13,11 @@ afterAll(() => right?.stop());
 const unproven = (rules: readonly Rule[]): ReturnType<typeof seeToFail> =>
   seeToFail(rules, { ...right.suite, rules: [] }, right.hosts);
 
-test('every rule is seen to fail on a server that is wrong about it and right about all else', async () => {
+test('every rule fails on a server with a fault that targets that rule', async () => {
   expect(await unproven(ALL_RULES)).toEqual([]);
 }, 400_000);
 
-test('a rule that no fault breaks is reported, and so is one that cannot fail', async () => {
+test('reports a rule that has no fault, and a rule that passes despite its fault', async () => {
   const blind = { title: 'it checks nothing', run: () => Promise.resolve() };
   const found = await unproven([
     { ...blind, id: '9.9/new' },
@@ -29,6 +29,6 @@ test('a rule that no fault breaks is reported, and so is one that cannot fail', 
   ]);
 });
 
-test('no fault is kept for a rule that is gone', () => {
+test('every fault refers to an existing rule', () => {
   expect(idlePatterns(ALL_RULES)).toEqual([]);
 });

@@ -10,21 +10,25 @@ export interface Unproven {
 }
 
 /**
- * How long rules wait for what a wrong server never sends, as parts of the usual. On a busy machine a rule may run out of
- * patience before it comes to the fault: it is given more then.
+ * Timeout factors, tried in order, for responses that a faulty server never sends. On a busy
+ * machine a rule may time out before it reaches the fault, and is then retried with a longer
+ * timeout.
  */
 const PATIENCE = [0.05, 0.25, 1];
 
 const proofsOf = (rule: Rule): readonly Proof[] =>
   ALL_PROOFS.filter((proof) => proof.breaks.some((pattern) => matches(pattern, rule.id)));
 
-/** Patterns that stand for no rule: of rules that were renamed, or are gone. */
+/** Returns the patterns that match no rule, because the rule was renamed or removed. */
 export const idlePatterns = (rules: readonly Rule[]): readonly string[] =>
   ALL_PROOFS.flatMap((proof) => proof.breaks).filter(
     (pattern) => !rules.some((rule) => matches(pattern, rule.id)),
   );
 
-/** Puts each rule to servers that are wrong about it, each rule on a host of its own; returns those that do not fail. */
+/**
+ * Runs each rule against servers with a fault that should break it, each rule on its own host.
+ * Returns the rules that do not fail.
+ */
 export async function seeToFail(
   rules: readonly Rule[],
   right: SuiteOptions,
@@ -42,7 +46,8 @@ export async function seeToFail(
       if (why !== undefined) unproven.push({ rule: job.rule.id, why });
     }
   };
-  // First, because rules that break leave reservations behind, which count as consumed quota.
+  // Run these first, because failing rules leave reservations behind, which count as consumed
+  // quota.
   await runAt(
     jobs.filter(({ rule }) => rule.everywhere === true),
     undefined,

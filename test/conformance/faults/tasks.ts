@@ -7,7 +7,7 @@ const uuid = (): string => Buffer.from(randomUUID().replaceAll('-', ''), 'hex').
 const stateOf = (event: Json): unknown =>
   ((event['update'] as Json | undefined)?.['status'] as Json | undefined)?.['state'];
 
-/** An update of a task as it would be with another state. */
+/** Returns a copy of a task update with a different state. */
 const withState = (event: Json, state: string): Json => {
   const { status } = event['update'] as { status: Json };
   return { ...event, update: { status: { ...status, state } } };
@@ -72,7 +72,8 @@ export const TASK_PROOFS: readonly Proof[] = [
     report: /no word of a task whose end was acknowledged|to become TASK_RUNNING/,
     fault: {
       call: (call) => {
-        // What was acknowledged before the end must count, or nothing comes at all.
+        // Acknowledgements sent before the task ends must still be forwarded, or no further updates
+        // would arrive.
         const isEnd =
           call['type'] === 'ACKNOWLEDGE' && ended.has(idOf(call['acknowledge'] as Json));
         return isEnd ? undefined : call;

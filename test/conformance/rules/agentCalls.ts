@@ -6,16 +6,23 @@ import type { Json } from '../wire/protobuf.ts';
 import { machineOf, withWindow } from './maintenance.ts';
 import { listOf } from './reads.ts';
 
-/** Tasks that run on an agent, whoever's they are. */
+/** Counts the tasks of all frameworks on an agent. */
 async function tasksOn(c: Context, agent: string): Promise<number> {
   const { tasks } = (await ask(c, 'GET_TASKS'))['get_tasks'] as Json;
-  return listOf(tasks).filter((one) => (one['agent_id'] as Json)['value'] === agent).length;
+  return listOf(tasks).filter((listedTask) => (listedTask['agent_id'] as Json)['value'] === agent)
+    .length;
 }
 
-/** How often an agent without tasks is searched for: those of the previous rule may still be ending. */
+/**
+ * Number of attempts to find an agent without tasks. Tasks of the previous rule may still be
+ * stopping.
+ */
 const TRIES = 10;
 
-/** An offer of an agent on which nobody's tasks run: what these rules do to an agent ends everything on it. */
+/**
+ * Returns an offer from an agent without tasks, because these rules can stop everything on the
+ * agent.
+ */
 async function idleOffer(c: Context, session: Session): Promise<Offer> {
   const offers = [await session.offer()];
   for (let turn = 0; turn < TRIES; turn += 1) {
@@ -29,7 +36,8 @@ async function idleOffer(c: Context, session: Session): Promise<Offer> {
 async function agentOf(c: Context, offer: Offer): Promise<Json> {
   const { agents } = (await ask(c, 'GET_AGENTS'))['get_agents'] as Json;
   const found = listOf(agents).find(
-    (one) => ((one['agent_info'] as Json)['id'] as Json)['value'] === offer.agent_id.value,
+    (listedAgent) =>
+      ((listedAgent['agent_info'] as Json)['id'] as Json)['value'] === offer.agent_id.value,
   );
   expectThat(`${offer.agent_id.value} among the agents`, found !== undefined, agents);
   return found;
@@ -37,10 +45,13 @@ async function agentOf(c: Context, offer: Offer): Promise<Json> {
 
 const ofAgent =
   (offer: Offer) =>
-  (one: Offer): boolean =>
-    one.agent_id.value === offer.agent_id.value;
+  (candidate: Offer): boolean =>
+    candidate.agent_id.value === offer.agent_id.value;
 
-/** Sends a call that closes the agent, and opens it again whatever becomes of the body. */
+/**
+ * Sends a call that deactivates the agent, and reactivates the agent afterwards even if the body
+ * throws.
+ */
 async function closed(
   c: Context,
   offer: Offer,
@@ -53,7 +64,7 @@ async function closed(
   try {
     await body();
   } catch (error) {
-    // An agent that still drains cannot be opened yet.
+    // An agent cannot be reactivated while it is still draining.
     for (let turn = 0; turn < 20; turn += 1) {
       const isOpen = await reopen().then(
         () => true,
@@ -74,12 +85,15 @@ const UNKNOWN_AGENT = [
   ['MARK_AGENT_GONE', 404],
 ] as const;
 
-/** §2.12: calls that close an agent, as frameworks with offers and tasks there feel them. */
+/**
+ * §2.12: calls that take an agent out of service, and their effects on frameworks with offers and
+ * tasks there.
+ */
 export const AGENT_CALL_RULES: readonly Rule[] = [
   ...UNKNOWN_AGENT.map(
     ([type, status]): Rule => ({
       id: `2.13/${type.toLowerCase().replaceAll('_', '-')}-unknown`,
-      title: `${type} of an agent nobody knows is refused with ${status}`,
+      title: `${type} of an unknown agent is refused with ${status}`,
       wires: ['json'],
       async run(c) {
         await ask(c, type, { agent_id: { value: uniqueId('nowhere') } }, status);
@@ -99,7 +113,7 @@ export const AGENT_CALL_RULES: readonly Rule[] = [
   {
     id: '2.13/deactivate-agent',
     title:
-      'DEACTIVATE_AGENT takes back the offers of the agent and leaves its tasks alone; REACTIVATE_AGENT brings offers again',
+      'DEACTIVATE_AGENT rescinds the offers of the agent and keeps its tasks; REACTIVATE_AGENT resumes offers',
     wires: ['json'],
     offers: true,
     async run(c) {
@@ -107,7 +121,10 @@ export const AGENT_CALL_RULES: readonly Rule[] = [
       const { id, offer: first } = await session.runOne('stays');
       const offer = await session.offer({ cpus: 0.1 }, 20_000, ofAgent(first));
       await closed(c, offer, 'DEACTIVATE_AGENT', async () => {
-        await session.next('RESCIND', (one) => one.rescind?.offer_id.value === offer.id.value);
+        await session.next(
+          'RESCIND',
+          (received) => received.rescind?.offer_id.value === offer.id.value,
+        );
         await askAgain(async () =>
           expectEqual('deactivated', (await agentOf(c, offer))['deactivated'], true),
         );
@@ -121,7 +138,7 @@ export const AGENT_CALL_RULES: readonly Rule[] = [
   {
     id: '2.13/drain-agent',
     title:
-      'DRAIN_AGENT ends the tasks of the agent for that reason; when it is drained REACTIVATE_AGENT brings offers again',
+      'DRAIN_AGENT stops the tasks of the agent with a draining reason; REACTIVATE_AGENT resumes offers once it is drained',
     wires: ['json'],
     offers: true,
     everywhere: true,
@@ -184,10 +201,13 @@ export const AGENT_CALL_RULES: readonly Rule[] = [
           await eventually(c, async () => {
             const reply = (await ask(c, 'GET_MAINTENANCE_STATUS'))['get_maintenance_status'];
             const down = listOf(((reply as Json)['status'] as Json)['down_machines']);
-            const names = down.map((one) => one['hostname']);
+            const names = down.map((downMachine) => downMachine['hostname']);
             expectThat(`${offer.hostname} to be down`, names.includes(offer.hostname), names);
           });
-          await session.next('RESCIND', (one) => one.rescind?.offer_id.value === offer.id.value);
+          await session.next(
+            'RESCIND',
+            (received) => received.rescind?.offer_id.value === offer.id.value,
+          );
           await session.collect(500);
           for (const late of session.offers.filter(ofAgent(offer)))
             throw new Mismatch('no offer of a machine that is down', JSON.stringify(late.id));
@@ -213,7 +233,7 @@ export const AGENT_CALL_RULES: readonly Rule[] = [
   },
 ];
 
-/** Puts a question until it holds, for a while. */
+/** Retries a check until it passes or time runs out. */
 async function eventually(c: Context, question: () => Promise<void>): Promise<void> {
   const lastTurn = 60 * (c.target.patience ?? 1);
   for (let turn = 0; ; turn += 1) {

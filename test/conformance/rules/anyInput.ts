@@ -8,10 +8,10 @@ import { CALLS } from './calls.ts';
 
 const RUNS = 300;
 const AT_ONCE = 10;
-/** What a call may be answered with, however it is spoilt; 501 is for the type UNKNOWN. */
+/** Status codes allowed for any corrupted call. 501 is for the call type UNKNOWN. */
 const ALLOWED: readonly number[] = [200, 202, 400, 403, 409, 501];
 
-/** TEARDOWN would end the stream the others are tried on. */
+/** Detects TEARDOWN, which would end the stream on which the other calls are tested. */
 function isTeardown(body: Buffer): boolean {
   try {
     return decode('scheduler.Call', body)['type'] === 'TEARDOWN';
@@ -20,7 +20,7 @@ function isTeardown(body: Buffer): boolean {
   }
 }
 
-/** §1.3: whatever is sent, the answer is one of the contract and nobody else feels it. */
+/** §1.3: any input gets a response that the contract allows, and does not affect other clients. */
 export const ANY_INPUT_RULES: readonly Rule[] = [
   {
     id: '1.3/mutations',

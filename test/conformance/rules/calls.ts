@@ -5,7 +5,10 @@ import { encode, type Json } from '../wire/protobuf.ts';
 const ID = { value: 'conformance-nobody' };
 const UUID_BYTES = Buffer.alloc(16, 7).toString('base64');
 
-/** A well-formed body of every call but SUBSCRIBE and UPDATE_FRAMEWORK, and what it is void without. */
+/**
+ * A well-formed body for every call except SUBSCRIBE and UPDATE_FRAMEWORK, with its required
+ * fields.
+ */
 export const CALLS: Readonly<
   Record<string, { readonly body?: Json; readonly required?: readonly string[] }>
 > = {
@@ -75,12 +78,12 @@ function rulesOf(type: string, { body, required = [] }: (typeof CALLS)[string]):
   return rules;
 }
 
-/** §1.4: every call is known, and void without what it needs. */
+/** §1.4: every call is supported, and is rejected if a required field is missing. */
 export const CALL_RULES: readonly Rule[] = [
   ...Object.entries(CALLS).flatMap(([type, call]) => rulesOf(type, call)),
   {
     id: '1.4/unknown-type',
-    title: 'a call of a type that nobody knows is refused with 400',
+    title: 'a call of an unknown type is refused with 400',
     async run(c) {
       const session = await c.subscribe();
       const call = { type: 'SUPPRESS', framework_id: { value: session.frameworkId } };
@@ -98,7 +101,7 @@ export const CALL_RULES: readonly Rule[] = [
   },
   {
     id: '1.4/acknowledge-bad-uuid',
-    title: 'ACKNOWLEDGE with a uuid that is no UUID is refused with 400',
+    title: 'ACKNOWLEDGE with a malformed uuid is refused with 400',
     async run(c) {
       const body = { agent_id: ID, task_id: ID, uuid: 'AAAA' };
       const { status } = await (await c.subscribe()).send('ACKNOWLEDGE', body);
@@ -107,7 +110,7 @@ export const CALL_RULES: readonly Rule[] = [
   },
   {
     id: '1.4/acknowledge-operation-bad-uuid',
-    title: 'ACKNOWLEDGE_OPERATION_STATUS with a uuid that is no UUID is refused with 400',
+    title: 'ACKNOWLEDGE_OPERATION_STATUS with a malformed uuid is refused with 400',
     async run(c) {
       const body = { agent_id: ID, operation_id: ID, uuid: 'AAAA' };
       const { status } = await (await c.subscribe()).send('ACKNOWLEDGE_OPERATION_STATUS', body);

@@ -3,7 +3,7 @@ import type { Rule } from '../rule.ts';
 import { amountOf } from '../session.ts';
 import { listOf, read } from './reads.ts';
 
-/** §1.5: what each event carries. */
+/** §1.5: the contents of each event. */
 export const EVENT_RULES: readonly Rule[] = [
   {
     id: '1.5/subscribed',
@@ -34,7 +34,7 @@ export const EVENT_RULES: readonly Rule[] = [
   },
   {
     id: '1.5/heartbeat-first',
-    title: 'the first HEARTBEAT follows SUBSCRIBED at once',
+    title: 'the first HEARTBEAT follows SUBSCRIBED immediately',
     async run(c) {
       const session = await c.subscribe();
       await session.next('HEARTBEAT', (event) => event.type === 'HEARTBEAT', 1_000);
@@ -66,8 +66,7 @@ export const EVENT_RULES: readonly Rule[] = [
   },
   {
     id: '1.5/offer',
-    title:
-      'an offer names itself, framework, agent, host and where the agent is, and has cpus and mem',
+    title: 'an offer has an id, a framework, an agent, a hostname, the agent URL, cpus and mem',
     offers: true,
     async run(c) {
       const session = await c.subscribe();
@@ -98,7 +97,8 @@ export const EVENT_RULES: readonly Rule[] = [
   },
   {
     id: '1.5/new-form',
-    title: 'with them: allocation_info everywhere, no role and no reservation field',
+    title:
+      'with MULTI_ROLE and RESERVATION_REFINEMENT: allocation_info everywhere, no role and no reservation field',
     offers: true,
     async run(c) {
       const offer = await (await c.subscribe(c.multiRole())).offer();
@@ -124,8 +124,8 @@ export const EVENT_RULES: readonly Rule[] = [
       expectThat('offers', first.offers.length > 0, offers);
       for (const agent of listOf((await read(c, '/slaves'))['slaves'])) {
         const held = offers
-          .filter((one) => one.agent_id.value === agent['id'])
-          .reduce((sum, one) => sum + amountOf(one, 'cpus'), 0);
+          .filter((candidate) => candidate.agent_id.value === agent['id'])
+          .reduce((sum, candidate) => sum + amountOf(candidate, 'cpus'), 0);
         const all = Number((agent['resources'] as { cpus?: number }).cpus);
         expectThat(`at most ${all} cpus of ${String(agent['id'])} in offers`, held <= all, held);
       }

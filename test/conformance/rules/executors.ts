@@ -24,7 +24,7 @@ const executorTask = (id: string, offer: Offer, executor: Json): Json => ({
   executor,
 });
 
-/** Launches tasks in the executor and waits until it says that they run. */
+/** Launches tasks in the executor and waits until it reports them as running. */
 async function joined(
   session: Session,
   offer: Offer,
@@ -69,11 +69,11 @@ const failureOf =
   (event: Event): boolean =>
     event.failure?.executor_id?.value === executor;
 
-/** §1.14: custom executors, as the framework that brings one sees them. */
+/** §1.14: custom executors, from the point of view of the framework that provides them. */
 export const EXECUTOR_RULES: readonly Rule[] = [
   {
     id: '1.14/tasks',
-    title: 'tasks of a CUSTOM executor run when it says so, and end when it says so',
+    title: 'tasks of a CUSTOM executor start and end as the executor reports',
     offers: true,
     needs: 'execution',
     async run(c) {
@@ -81,7 +81,9 @@ export const EXECUTOR_RULES: readonly Rule[] = [
       const running = await started(c, session, 2);
       const [first = '', second = ''] = running.tasks;
       await say(session, running, `finish ${first}`);
-      const states = (await session.follow(first, 'TASK_FINISHED')).map((one) => one.state);
+      const states = (await session.follow(first, 'TASK_FINISHED')).map(
+        (taskStatus) => taskStatus.state,
+      );
       expectEqual('states', states, ['TASK_FINISHED']);
       await session.ok('RECONCILE', { tasks: [{ task_id: { value: second } }] });
       expectEqual('state', (await session.update(second)).state, 'TASK_RUNNING');
@@ -114,15 +116,16 @@ export const EXECUTOR_RULES: readonly Rule[] = [
     async run(c) {
       const session = await c.subscribe();
       const running = await started(c, session);
-      const onAgent = (one: Offer): boolean => one.agent_id.value === running.offer.agent_id.value;
-      // What was offered while the executor started does not know of it.
+      const onAgent = (candidate: Offer): boolean =>
+        candidate.agent_id.value === running.offer.agent_id.value;
+      // Offers made while the executor was starting do not list it.
       const early = await session.offer({ cpus: 0.1, mem: 32 }, 20_000, onAgent);
       await declineAll(session, early, { refuse_seconds: 0 });
       const offer = await session.offer({ cpus: 0.1, mem: 32 }, 20_000, onAgent);
-      const ids = (offer.executor_ids ?? []).map((one) => one.value);
+      const ids = (offer.executor_ids ?? []).map((executorId) => executorId.value);
       expectThat('the executor in the offer', ids.includes(running.executor), ids);
       const [later = ''] = await joined(session, offer, running.info, 1);
-      // One executor hears of both.
+      // The same executor handles both tasks.
       await say(session, running, `finish ${later}`);
       await session.follow(later, 'TASK_FINISHED');
     },
@@ -144,7 +147,7 @@ export const EXECUTOR_RULES: readonly Rule[] = [
   },
   {
     id: '1.14/exit',
-    title: 'when the executor ends FAILURE has its wait status, and its tasks are FAILED',
+    title: 'when the executor exits, FAILURE carries its wait status, and its tasks are FAILED',
     offers: true,
     needs: 'execution',
     async run(c) {
@@ -153,7 +156,7 @@ export const EXECUTOR_RULES: readonly Rule[] = [
       await say(session, running, 'exit 3');
       const event = await session.next('FAILURE', failureOf(running.executor), 60_000);
       expectEqual('agent_id', event.failure?.agent_id, running.offer.agent_id);
-      // As waitpid gives it: the exit code is in the second byte.
+      // The status is in waitpid format, with the exit code in the second byte.
       expectEqual('status', event.failure?.status, 3 * 256);
       const last = (await session.follow(running.tasks[0] ?? '', 'TASK_FAILED')).at(-1);
       expectEqual('reason', last?.reason, 'REASON_EXECUTOR_TERMINATED');

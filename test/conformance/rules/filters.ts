@@ -6,7 +6,7 @@ import type { Json } from '../wire/protobuf.ts';
 /** Declines everything offered so far. */
 export async function declineAll(session: Session, first: Offer, filters?: Json): Promise<void> {
   await session.collect();
-  const ids = [first.id, ...session.offers.map((one) => one.id)];
+  const ids = [first.id, ...session.offers.map((receivedOffer) => receivedOffer.id)];
   session.offers.length = 0;
   await session.ok('DECLINE', { offer_ids: ids, ...(filters === undefined ? {} : { filters }) });
 }
@@ -25,10 +25,10 @@ function declineRule(
       const session = await c.subscribe();
       const offer = await session.offer();
       await declineAll(session, offer, filters);
-      const same = (one: Offer): boolean => one.agent_id.value === offer.agent_id.value;
-      // More than was declined may come: a task may end meanwhile.
+      const same = (candidate: Offer): boolean => candidate.agent_id.value === offer.agent_id.value;
+      // A larger offer than the declined one is allowed, because a task may end meanwhile.
       if (times.quietMs > 0)
-        await session.noOffer(times.quietMs, (one) => isNoMoreThan(one, offer));
+        await session.noOffer(times.quietMs, (candidate) => isNoMoreThan(candidate, offer));
       await session.offer({ cpus: 0.1 }, times.againMs, same);
     },
   };
@@ -132,7 +132,7 @@ export const FILTER_RULES: readonly Rule[] = [
       const session = await c.subscribe();
       const offer = await session.offer();
       await declineAll(session, offer, { refuse_seconds: 1e18 });
-      await session.noOffer(3_000, (one) => isNoMoreThan(one, offer));
+      await session.noOffer(3_000, (candidate) => isNoMoreThan(candidate, offer));
     },
   },
   {
@@ -142,12 +142,13 @@ export const FILTER_RULES: readonly Rule[] = [
     async run(c) {
       const session = await c.subscribe();
       const { id, offer } = await session.runOne('holds');
-      const onAgent = (one: Offer): boolean => one.agent_id.value === offer.agent_id.value;
+      const onAgent = (candidate: Offer): boolean =>
+        candidate.agent_id.value === offer.agent_id.value;
       const rest = await session.offer({ cpus: 0.1 }, 20_000, onAgent);
       await declineAll(session, rest, { refuse_seconds: 3_600 });
       await session.ok('KILL', { task_id: { value: id } });
       await session.follow(id, 'TASK_KILLED');
-      // Another framework may hold it for a while.
+      // Another framework may hold the agent's offer for a while.
       const later = await session.offer({ cpus: 0.1 }, 70_000, onAgent);
       expectThat('more than was declined', !isNoMoreThan(later, rest), later.resources);
     },
@@ -161,34 +162,37 @@ export const FILTER_RULES: readonly Rule[] = [
   },
   {
     id: '1.11/per-framework',
-    title: 'a filter holds back one framework only',
+    title: 'a filter applies only to the framework that set it',
     offers: true,
     async run(c) {
       const first = await c.subscribe();
       const offer = await first.offer();
-      // Else it would be offered more than it declined, when a task ends there, and keep it from the other.
+      // Without SUPPRESS, this framework would get a larger offer when a task ends, and withhold it
+      // from the other framework.
       await first.ok('SUPPRESS');
       await declineAll(first, offer, { refuse_seconds: 60 });
       const declined = new Set(
         first.events
           .flatMap((event) => event.offers?.offers ?? [])
-          .map((one) => one.agent_id.value),
+          .map((receivedOffer) => receivedOffer.agent_id.value),
       );
       const other = await c.subscribe();
-      // Somebody else may be quicker with one of them.
-      await other.offer({ cpus: 0.1 }, 10_000, (one) => declined.has(one.agent_id.value));
+      // Accept any of the declined agents, because another framework may get one of them first.
+      await other.offer({ cpus: 0.1 }, 10_000, (candidate) =>
+        declined.has(candidate.agent_id.value),
+      );
     },
   },
   {
     id: '1.11/accept-leftovers',
-    title: 'what an ACCEPT leaves is filtered by its filters',
+    title: 'the filters of an ACCEPT apply to the resources it leaves unused',
     offers: true,
     async run(c) {
       const session = await c.subscribe();
       const offer = await session.offer();
-      const same = (one: Offer): boolean => one.agent_id.value === offer.agent_id.value;
+      const same = (candidate: Offer): boolean => candidate.agent_id.value === offer.agent_id.value;
       await session.accept([offer], [], 8);
-      await session.noOffer(6_000, (one) => isNoMoreThan(one, offer));
+      await session.noOffer(6_000, (candidate) => isNoMoreThan(candidate, offer));
       await session.offer({ cpus: 0.1 }, 12_000, same);
     },
   },
@@ -203,7 +207,7 @@ export const FILTER_RULES: readonly Rule[] = [
       await session.offer(
         { cpus: 0.1 },
         4_000,
-        (one) => one.agent_id.value === offer.agent_id.value,
+        (candidate) => candidate.agent_id.value === offer.agent_id.value,
       );
     },
   },
@@ -238,7 +242,7 @@ export const FILTER_RULES: readonly Rule[] = [
   ),
   {
     id: '1.11/constraint-groups',
-    title: 'groups are alternatives: one that holds is enough',
+    title: 'an agent is offered if it meets any one constraint group',
     offers: true,
     async run(c) {
       const groups = [
@@ -251,7 +255,7 @@ export const FILTER_RULES: readonly Rule[] = [
   },
   {
     id: '1.11/constraint-one-host',
-    title: 'with HOSTNAME equal to that of one agent only its offers come',
+    title: 'a HOSTNAME equality constraint restricts offers to that agent',
     offers: true,
     async run(c) {
       const first = await c.subscribe();
@@ -262,7 +266,8 @@ export const FILTER_RULES: readonly Rule[] = [
         constraintsOf(c.role, hostname({ text_equals: { value } })),
       );
       const offer = await session.offer();
-      for (const one of [offer, ...session.offers]) expectEqual('hostname', one.hostname, value);
+      for (const receivedOffer of [offer, ...session.offers])
+        expectEqual('hostname', receivedOffer.hostname, value);
     },
   },
   ...BAD_CONSTRAINTS.map(

@@ -30,7 +30,10 @@ const BAD_IDS = [
   ['long', 'x'.repeat(256)],
 ] as const;
 
-/** What is refused with an ERROR event, and a word the message must hold. */
+/**
+ * FrameworkInfos that must be rejected with an ERROR event, each with a rule name and a
+ * description.
+ */
 const REFUSALS: readonly (readonly [string, string, (c: Context) => Json])[] = [
   [
     'multi-role-with-role',
@@ -76,7 +79,7 @@ export const FRAMEWORK_INFO_RULES: readonly Rule[] = [
   ),
   {
     id: '1.6/suppressed-stranger',
-    title: 'a suppressed role that is none of the roles is refused with an ERROR event',
+    title: 'suppressing a role that the framework does not have is refused with an ERROR event',
     async run(c) {
       await c.refused(c.info(), { suppressed_roles: ['not-mine'] });
     },
@@ -99,7 +102,7 @@ export const FRAMEWORK_INFO_RULES: readonly Rule[] = [
   },
   {
     id: '1.6/any-id',
-    title: 'ids with upper case, underscores, dots and 255 characters are taken and echoed',
+    title: 'ids with upper case, underscores, dots and 255 characters are accepted and echoed',
     async run(c) {
       const mark = String(c.unknownId()['value']);
       for (const value of [`Up_${mark}.9`, `${mark}${'x'.repeat(255 - mark.length)}`]) {
@@ -110,7 +113,7 @@ export const FRAMEWORK_INFO_RULES: readonly Rule[] = [
   },
   {
     id: '1.6/all-capabilities',
-    title: 'every capability of Mesos 1.11 is taken',
+    title: 'every capability of Mesos 1.11 is accepted',
     async run(c) {
       await c.subscribe(
         c.multiRole(
@@ -134,7 +137,9 @@ export const FRAMEWORK_INFO_RULES: readonly Rule[] = [
     offers: true,
     async run(c) {
       const offer = await (await c.subscribe()).offer();
-      const revocable = (offer.resources ?? []).filter((one) => one.revocable !== undefined);
+      const revocable = (offer.resources ?? []).filter(
+        (resource) => resource.revocable !== undefined,
+      );
       expectThat('no revocable resource', revocable.length === 0, revocable);
     },
   },

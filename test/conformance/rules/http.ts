@@ -48,9 +48,9 @@ export const HTTP_RULES: readonly Rule[] = [
       title: `GET ${path} answers JSON, also under /master`,
       wires: ['json'],
       async run(c) {
-        for (const one of [path, `/master${path}`]) {
-          const { status, body } = await c.post({ method: 'GET', path: one });
-          expectEqual(`${one} status`, status, 200);
+        for (const fullPath of [path, `/master${path}`]) {
+          const { status, body } = await c.post({ method: 'GET', path: fullPath });
+          expectEqual(`${fullPath} status`, status, 200);
           const value: unknown = JSON.parse(body.toString('utf8'));
           expectThat('an object', typeof value === 'object' && value !== null, value);
         }
@@ -167,7 +167,8 @@ export const HTTP_RULES: readonly Rule[] = [
   },
   {
     id: '1.2/idle-connection',
-    title: 'a connection that was idle for 7 s takes the next call, or was said to close',
+    title:
+      'a connection that was idle for 7 s accepts the next call, unless the server announced that it closes',
     wires: ['json'],
     async run(c) {
       const answers = await twice(c.target.url, '/version', 7_000);
@@ -184,7 +185,7 @@ export const HTTP_RULES: readonly Rule[] = [
       const session = await Session.open(c.target, c.wire, call);
       c.sessions.push(session);
       await session.next('SUBSCRIBED', (event) => event.type === 'SUBSCRIBED');
-      // Field 2000 with the value 1 behind a SUPPRESS call.
+      // Appends field 2000 with the value 1 to a SUPPRESS call.
       const { encode } = await import('../wire/protobuf.ts');
       const suppress = encode('scheduler.Call', {
         framework_id: { value: session.frameworkId },
@@ -209,7 +210,7 @@ async function expectStreamOf(
   await session.next('SUBSCRIBED', (event) => event.type === 'SUBSCRIBED');
 }
 
-/** What Mesos's JSON reader forgives. */
+/** Rules for the irregular input that Mesos's JSON parser accepts. */
 function LENIENCIES(): readonly Rule[] {
   const rows: readonly [string, string, (info: object) => object][] = [
     [

@@ -19,7 +19,10 @@ async function expectRefusedTask(
 
 const LOST = { state: 'TASK_LOST', reason: 'REASON_INVALID_OFFERS' };
 
-/** Ways to name offers that are not all one's own, valid and of one agent. */
+/**
+ * Invalid offer lists. All offers in an ACCEPT must be valid, belong to the framework, and be for
+ * one agent.
+ */
 const INVALID_OFFERS: readonly (readonly [
   string,
   string,
@@ -53,7 +56,7 @@ const executor = (more: Json): Json => ({
   ...more,
 });
 
-/** What makes a single task invalid. */
+/** Changes that make a single task invalid. */
 const INVALID_TASKS: readonly (readonly [string, string, (offer: Offer) => Json])[] = [
   ['task-id', 'a task id with a slash', () => ({ task_id: { value: `a/${uniqueId('b')}` } })],
   ['agent', "another agent than the offer's", () => ({ agent_id: { value: 'no-such-agent' } })],
@@ -214,7 +217,7 @@ export const ACCEPT_RULES: readonly Rule[] = [
       await session.offer(
         { cpus: 0.1 },
         8_000,
-        (one) => one.agent_id.value === offer.agent_id.value,
+        (candidate) => candidate.agent_id.value === offer.agent_id.value,
       );
     },
   },
@@ -284,7 +287,7 @@ export const ACCEPT_RULES: readonly Rule[] = [
   },
   {
     id: '1.12/launch-zero-resource',
-    title: 'a zero resource is no error',
+    title: 'a resource with amount zero is accepted',
     offers: true,
     async run(c) {
       const session = await c.subscribe();
@@ -297,7 +300,7 @@ export const ACCEPT_RULES: readonly Rule[] = [
   },
   {
     id: '1.12/launch-any-id',
-    title: 'any Mesos id is a task id and comes back unchanged',
+    title: 'any valid Mesos id is accepted as a task id and returned unchanged',
     offers: true,
     async run(c) {
       const session = await c.subscribe();
@@ -315,7 +318,8 @@ export const ACCEPT_RULES: readonly Rule[] = [
     async run(c) {
       const session = await c.subscribe();
       const offer = await session.offer();
-      const cpus = (offer.resources ?? []).find((one) => one.name === 'cpus')?.scalar?.value ?? 0;
+      const cpus =
+        (offer.resources ?? []).find((resource) => resource.name === 'cpus')?.scalar?.value ?? 0;
       const most = [scalar('cpus', Math.round(cpus * 700) / 1000), scalar('mem', 32)];
       const [first, second] = [uniqueId('first'), uniqueId('second')];
       const launch = (id: string): Json => ({

@@ -13,19 +13,23 @@ export const KILL_RULES: readonly Rule[] = [
       const session = await c.subscribe();
       const { id } = await session.runOne('victim');
       await session.ok('KILL', { task_id: { value: id } });
-      const states = (await session.follow(id, 'TASK_KILLED')).map((one) => one.state);
+      const states = (await session.follow(id, 'TASK_KILLED')).map(
+        (taskStatus) => taskStatus.state,
+      );
       expectEqual('states', states, ['TASK_KILLED']);
     },
   },
   {
     id: '1.9/killing',
-    title: 'with TASK_KILLING_STATE it is KILLING before',
+    title: 'with TASK_KILLING_STATE a killed task is reported as KILLING first',
     offers: true,
     async run(c) {
       const session = await c.subscribe(c.info({ capabilities: [{ type: 'TASK_KILLING_STATE' }] }));
       const { id } = await session.runOne('victim');
       await session.ok('KILL', { task_id: { value: id } });
-      const states = (await session.follow(id, 'TASK_KILLED')).map((one) => one.state);
+      const states = (await session.follow(id, 'TASK_KILLED')).map(
+        (taskStatus) => taskStatus.state,
+      );
       expectEqual('states', states, ['TASK_KILLING', 'TASK_KILLED']);
     },
   },
@@ -81,7 +85,7 @@ export const KILL_RULES: readonly Rule[] = [
       await session.ok('SUPPRESS');
       await session.collect();
       await session.ok('DECLINE', {
-        offer_ids: [offer.id, ...session.offers.map((one) => one.id)],
+        offer_ids: [offer.id, ...session.offers.map((receivedOffer) => receivedOffer.id)],
       });
       session.offers.length = 0;
       await session.noOffer(8_000);
@@ -97,7 +101,7 @@ export const KILL_RULES: readonly Rule[] = [
       const [first, second] = c.roles;
       const session = await c.subscribe(c.multiRole(), { suppressed_roles: [] });
       await session.ok('SUPPRESS', { roles: [first] });
-      // What was offered before may still be on its way.
+      // Offers made before the SUPPRESS may still be in flight.
       await declineAll(session, await session.offer(), { refuse_seconds: 0 });
       const offer = await session.offer();
       expectEqual('role', offer.allocation_info?.role, second);
@@ -105,7 +109,7 @@ export const KILL_RULES: readonly Rule[] = [
   },
   {
     id: '1.9/suppress-stranger',
-    title: 'SUPPRESS that names a role of nobody here is dropped whole',
+    title: 'SUPPRESS that names a role the framework does not have is ignored entirely',
     offers: true,
     async run(c) {
       const session = await c.subscribe();
@@ -117,7 +121,7 @@ export const KILL_RULES: readonly Rule[] = [
   },
   {
     id: '1.9/revive-stranger',
-    title: 'REVIVE that names a role of nobody here is dropped whole',
+    title: 'REVIVE that names a role the framework does not have is ignored entirely',
     offers: true,
     async run(c) {
       const session = await c.subscribe(c.info(), { suppressed_roles: [c.role] });
@@ -137,7 +141,7 @@ export const KILL_RULES: readonly Rule[] = [
       await session.collect();
       const roles = session.events
         .flatMap((event) => event.offers?.offers ?? [])
-        .map((one) => one.allocation_info?.role);
+        .map((receivedOffer) => receivedOffer.allocation_info?.role);
       expectEqual('roles of the offers', [...new Set(roles)], [second]);
     },
   },
@@ -149,11 +153,11 @@ export const KILL_RULES: readonly Rule[] = [
       const session = await c.subscribe();
       const offer = await session.offer();
       await session.collect();
-      const ids = [offer.id, ...session.offers.map((one) => one.id)];
+      const ids = [offer.id, ...session.offers.map((receivedOffer) => receivedOffer.id)];
       session.offers.length = 0;
       await session.ok('DECLINE', { offer_ids: ids, filters: { refuse_seconds: 3_600 } });
-      // More than was declined may come: a task may end meanwhile.
-      await session.noOffer(3_000, (one) => isNoMoreThan(one, offer));
+      // A larger offer than the declined one is allowed, because a task may end meanwhile.
+      await session.noOffer(3_000, (candidate) => isNoMoreThan(candidate, offer));
       await session.ok('REVIVE');
       await session.offer({ cpus: 0.1 }, 10_000);
     },

@@ -20,7 +20,7 @@ export const machineOf = ({ hostname, url }: Offer): Json => ({
 const putSchedule = (c: Context, windows: readonly Json[], expected = 200): Promise<Json> =>
   ask(c, 'UPDATE_MAINTENANCE_SCHEDULE', { schedule: { windows } }, expected);
 
-/** A window of an hour from tomorrow on. */
+/** Returns a one-hour maintenance window that starts tomorrow. */
 const tomorrow = (machines: readonly Json[]): Json => ({
   machine_ids: machines,
   unavailability: {
@@ -29,7 +29,10 @@ const tomorrow = (machines: readonly Json[]): Json => ({
   },
 });
 
-/** Adds a window from tomorrow on for the agent of an offer; afterwards the schedule is what it was. */
+/**
+ * Adds a maintenance window starting tomorrow for an offer's agent, and restores the schedule
+ * afterwards.
+ */
 export async function withWindow(
   c: Context,
   offer: Offer,
@@ -50,9 +53,9 @@ const inverseOffersOf = (event: Event): readonly InverseOffer[] =>
   event.inverse_offers?.inverse_offers ?? [];
 
 async function inverseOffer(session: Session, agent: string): Promise<InverseOffer> {
-  const isMine = (one: InverseOffer): boolean => one.agent_id?.value === agent;
-  const event = await session.next(`INVERSE_OFFERS for ${agent}`, (one) =>
-    inverseOffersOf(one).some(isMine),
+  const isMine = (candidate: InverseOffer): boolean => candidate.agent_id?.value === agent;
+  const event = await session.next(`INVERSE_OFFERS for ${agent}`, (received) =>
+    inverseOffersOf(received).some(isMine),
   );
   return inverseOffersOf(event).find(isMine) as InverseOffer;
 }
@@ -61,8 +64,10 @@ async function inverseOffer(session: Session, agent: string): Promise<InverseOff
 async function answerOf(c: Context, framework: string): Promise<unknown> {
   const reply = (await ask(c, 'GET_MAINTENANCE_STATUS'))['get_maintenance_status'] as Json;
   const machines = listOf((reply['status'] as Json)['draining_machines']);
-  const statuses = machines.flatMap((one) => listOf(one['statuses']));
-  const mine = statuses.find((one) => (one['framework_id'] as Json)['value'] === framework);
+  const statuses = machines.flatMap((drainingMachine) => listOf(drainingMachine['statuses']));
+  const mine = statuses.find(
+    (offerStatus) => (offerStatus['framework_id'] as Json)['value'] === framework,
+  );
   return mine?.['status'];
 }
 
@@ -72,7 +77,10 @@ const BAD_WINDOWS: readonly (readonly [string, string, (machine: Json) => readon
   ['twice', 'a machine in two windows', (machine) => [tomorrow([machine]), tomorrow([machine])]],
 ];
 
-/** §1.4, §1.5 and §2.12: maintenance as frameworks hear of it. The caller needs the right to schedule it. */
+/**
+ * §1.4, §1.5 and §2.12: how frameworks are notified of maintenance. The caller needs permission to
+ * schedule maintenance.
+ */
 export const MAINTENANCE_RULES: readonly Rule[] = [
   ...BAD_WINDOWS.map(
     ([name, what, windows]): Rule => ({
@@ -92,29 +100,30 @@ export const MAINTENANCE_RULES: readonly Rule[] = [
   {
     id: '1.5/inverse-offer',
     title:
-      'a framework with a task on an agent that is to be away gets an inverse offer, taken back when the schedule changes',
+      'a framework with a task on an agent scheduled for maintenance gets an inverse offer, which is rescinded when the schedule changes',
     offers: true,
     everywhere: true,
     async run(c) {
       const session = await c.subscribe();
       const { offer } = await session.runOne('moves');
       await withWindow(c, offer, async (unschedule) => {
-        const one = await inverseOffer(session, offer.agent_id.value);
-        expectEqual('framework_id', one.framework_id.value, session.frameworkId);
-        expectThat('a start', one.unavailability.start.nanoseconds > 0, one);
-        expectEqual('duration', Number(one.unavailability.duration?.nanoseconds), HOUR_NS);
-        expectEqual('resources', (one.resources ?? []).length, 0);
+        const inverse = await inverseOffer(session, offer.agent_id.value);
+        expectEqual('framework_id', inverse.framework_id.value, session.frameworkId);
+        expectThat('a start', inverse.unavailability.start.nanoseconds > 0, inverse);
+        expectEqual('duration', Number(inverse.unavailability.duration?.nanoseconds), HOUR_NS);
+        expectEqual('resources', (inverse.resources ?? []).length, 0);
         await unschedule();
         await session.next(
           'RESCIND_INVERSE_OFFER',
-          (event) => event.rescind_inverse_offer?.inverse_offer_id.value === one.id.value,
+          (event) => event.rescind_inverse_offer?.inverse_offer_id.value === inverse.id.value,
         );
       });
     },
   },
   {
     id: '1.5/unavailability',
-    title: 'offers of an agent that is to be away are rescinded, and those after them say so',
+    title:
+      'offers of an agent scheduled for maintenance are rescinded, and later offers announce the unavailability',
     offers: true,
     everywhere: true,
     async run(c) {
@@ -128,7 +137,9 @@ export const MAINTENANCE_RULES: readonly Rule[] = [
         const later = await session.offer(
           { cpus: 0.1 },
           20_000,
-          (one) => one.agent_id.value === offer.agent_id.value && one.id.value !== offer.id.value,
+          (candidate) =>
+            candidate.agent_id.value === offer.agent_id.value &&
+            candidate.id.value !== offer.id.value,
         );
         const start = Number(later.unavailability?.start.nanoseconds);
         expectThat('an unavailability with a start', start > 0, later);
@@ -145,8 +156,8 @@ export const MAINTENANCE_RULES: readonly Rule[] = [
         const session = await c.subscribe();
         const { id, offer } = await session.runOne('asked');
         await withWindow(c, offer, async () => {
-          const one = await inverseOffer(session, offer.agent_id.value);
-          await session.ok(`${answer}_INVERSE_OFFERS`, { inverse_offer_ids: [one.id] });
+          const inverse = await inverseOffer(session, offer.agent_id.value);
+          await session.ok(`${answer}_INVERSE_OFFERS`, { inverse_offer_ids: [inverse.id] });
           await askAgain(async () => {
             await session.collect();
             expectEqual('status', await answerOf(c, session.frameworkId), answer);

@@ -14,16 +14,19 @@ import { declineAll } from './filters.ts';
 
 const MARK = 'mezzo-conformance';
 
-/** Reserved by the suite, by whichever rule; or by this one alone. */
+/**
+ * Matches resources reserved by the rule with this mark, or by any rule of the suite if no mark is
+ * given.
+ */
 const isMarked =
   (mark = '') =>
-  (one: Resource): boolean =>
-    (one.reservations ?? []).some((reservation) => {
+  (resource: Resource): boolean =>
+    (resource.reservations ?? []).some((reservation) => {
       const labels = JSON.stringify(reservation.labels ?? {});
       return labels.includes(MARK) && labels.includes(mark);
     });
 
-/** A framework of one role that sees reservations as they are. */
+/** Subscribes a single-role framework that sees the full reservation format. */
 export const reserver = (c: Context): Promise<Session> =>
   c.subscribe(c.multiRole({ roles: [c.roles[0]] }));
 
@@ -51,7 +54,9 @@ export const operation = (type: string, body: Json, id?: string): Json => ({
 });
 
 export const marked = (c: Context, offer: Offer, name: string): readonly Resource[] =>
-  (offer.resources ?? []).filter((one) => one.name === name && isMarked(c.mark)(one));
+  (offer.resources ?? []).filter(
+    (resource) => resource.name === name && isMarked(c.mark)(resource),
+  );
 
 /** Reserves and waits for the offer that holds the reservation. */
 export async function reserve(
@@ -66,7 +71,7 @@ export async function reserve(
     [operation('RESERVE', { resources: [reservedOf(c, name, value)] })],
     0,
   );
-  return await session.offer({}, 20_000, (one) => marked(c, one, name).length > 0);
+  return await session.offer({}, 20_000, (candidate) => marked(c, candidate, name).length > 0);
 }
 
 async function unreserve(
@@ -83,7 +88,7 @@ async function unreserve(
   );
 }
 
-/** What the master refuses with OPERATION_ERROR, on an unreserved offer. */
+/** Operations on an unreserved offer that the master must reject with OPERATION_ERROR. */
 const REFUSED: readonly (readonly [string, string, string, (c: Context) => Json])[] = [
   [
     'reserve-static',
@@ -191,21 +196,25 @@ export const OPERATION_RULES: readonly Rule[] = [
       const later = await session.offer(
         { cpus: 0.1 },
         20_000,
-        (one) => one.agent_id.value === offer.agent_id.value,
+        (candidate) => candidate.agent_id.value === offer.agent_id.value,
       );
       expectEqual('reserved cpus', marked(c, later, 'cpus').length, 0);
     },
   },
   {
     id: '1.12/reserve-unfiltered',
-    title: 'what a RESERVE made comes back without a filter, whatever the ACCEPT said',
+    title: 'newly reserved resources are offered again regardless of the filter of the ACCEPT',
     offers: true,
     async run(c) {
       const session = await reserver(c);
       const offer = await session.offer({ cpus: 0.25 });
       const made = { resources: [reservedOf(c, 'cpus', 0.25)] };
       await session.accept([offer], [operation('RESERVE', made)], 3_600);
-      const later = await session.offer({}, 10_000, (one) => marked(c, one, 'cpus').length > 0);
+      const later = await session.offer(
+        {},
+        10_000,
+        (candidate) => marked(c, candidate, 'cpus').length > 0,
+      );
       await unreserve(c, session, later, 'cpus', 0.25);
     },
   },
@@ -217,14 +226,19 @@ export const OPERATION_RULES: readonly Rule[] = [
       const session = await reserver(c);
       const offer = await reserve(c, session, 'cpus', 0.25);
       const other = await c.subscribe(c.multiRole({ roles: [c.roles[1]] }));
-      // Else it could be offered the agent again, and keep it from the other.
+      // Without SUPPRESS, this framework could be offered the agent again and withhold it from the
+      // other framework.
       await session.ok('SUPPRESS');
       await declineAll(session, offer);
       const theirs = await other.offer({ cpus: 0.1 });
       expectEqual('reserved cpus in it', marked(c, theirs, 'cpus').length, 0);
       await other.ok('TEARDOWN');
       await session.ok('REVIVE');
-      const later = await session.offer({}, 20_000, (one) => marked(c, one, 'cpus').length > 0);
+      const later = await session.offer(
+        {},
+        20_000,
+        (candidate) => marked(c, candidate, 'cpus').length > 0,
+      );
       await unreserve(c, session, later, 'cpus', 0.25);
     },
   },
@@ -248,7 +262,11 @@ export const OPERATION_RULES: readonly Rule[] = [
       await session.follow(id, 'TASK_RUNNING');
       await session.ok('KILL', { task_id: { value: id } });
       await session.follow(id, 'TASK_KILLED');
-      const later = await session.offer({}, 20_000, (one) => marked(c, one, 'cpus').length > 0);
+      const later = await session.offer(
+        {},
+        20_000,
+        (candidate) => marked(c, candidate, 'cpus').length > 0,
+      );
       await session.accept([later], [operation('UNRESERVE', { resources })], 0);
     },
   },
@@ -272,7 +290,11 @@ export const OPERATION_RULES: readonly Rule[] = [
         uuid,
         operation_id: { value: id },
       });
-      const later = await session.offer({}, 20_000, (one) => marked(c, one, 'cpus').length > 0);
+      const later = await session.offer(
+        {},
+        20_000,
+        (candidate) => marked(c, candidate, 'cpus').length > 0,
+      );
       await unreserve(c, session, later, 'cpus', 0.25);
     },
   },
@@ -286,7 +308,7 @@ export const OPERATION_RULES: readonly Rule[] = [
         await session.ok('RECONCILE_OPERATIONS', { operations: [{ operation_id: { value: id } }] });
         const answer = await session.operation(id, 8_000);
         if (answer.state !== 'OPERATION_RECOVERING') return answer;
-        // A master that came up a moment ago.
+        // The master may have just started, so wait before retrying.
         await new Promise((resolve) => setTimeout(resolve, 5_000));
         throw new Mismatch('state OPERATION_UNKNOWN', answer.state);
       });
@@ -303,11 +325,13 @@ export const OPERATION_RULES: readonly Rule[] = [
       const offer = await reserve(c, session, 'disk', 16);
       const volume = volumeOf(c, uniqueId('volume'), 16);
       await session.accept([offer], [operation('CREATE', { volumes: [volume] })], 0);
-      const isVolume = (one: Resource): boolean => one.disk?.persistence !== undefined;
-      const made = await session.offer({}, 20_000, (one) => marked(c, one, 'disk').some(isVolume));
+      const isVolume = (resource: Resource): boolean => resource.disk?.persistence !== undefined;
+      const made = await session.offer({}, 20_000, (candidate) =>
+        marked(c, candidate, 'disk').some(isVolume),
+      );
       await session.accept([made], [operation('DESTROY', { volumes: [volume] })], 0);
-      const later = await session.offer({}, 20_000, (one) =>
-        marked(c, one, 'disk').some((disk) => !isVolume(disk)),
+      const later = await session.offer({}, 20_000, (candidate) =>
+        marked(c, candidate, 'disk').some((disk) => !isVolume(disk)),
       );
       expectEqual('volumes left', marked(c, later, 'disk').filter(isVolume).length, 0);
       await unreserve(c, session, later, 'disk', 16);
@@ -322,13 +346,17 @@ export const OPERATION_RULES: readonly Rule[] = [
       const offer = await reserve(c, session, 'disk', 16);
       const volume = volumeOf(c, uniqueId('volume'), 16);
       await session.accept([offer], [operation('CREATE', { volumes: [volume] })], 0);
-      const made = await session.offer({}, 20_000, (one) =>
-        marked(c, one, 'disk').some((disk) => disk.disk?.persistence !== undefined),
+      const made = await session.offer({}, 20_000, (candidate) =>
+        marked(c, candidate, 'disk').some((disk) => disk.disk?.persistence !== undefined),
       );
       const id = uniqueId('op');
       await session.accept([made], [operation('UNRESERVE', { resources: [volume] }, id)], 0);
       expectEqual('state', (await session.operation(id)).state, 'OPERATION_ERROR');
-      const later = await session.offer({}, 20_000, (one) => marked(c, one, 'disk').length > 0);
+      const later = await session.offer(
+        {},
+        20_000,
+        (candidate) => marked(c, candidate, 'disk').length > 0,
+      );
       await session.accept([later], [operation('DESTROY', { volumes: [volume] })], 0);
     },
   },
@@ -343,8 +371,8 @@ export const OPERATION_RULES: readonly Rule[] = [
       const volume = volumeOf(c, id, 16);
       await session.accept([offer], [operation('CREATE', { volumes: [volume] })], 0);
       const sized = (value: number): Promise<Offer> =>
-        session.offer({}, 20_000, (one) =>
-          marked(c, one, 'disk').some(
+        session.offer({}, 20_000, (candidate) =>
+          marked(c, candidate, 'disk').some(
             (disk) => disk.disk?.persistence?.id === id && disk.scalar?.value === value,
           ),
         );
@@ -358,17 +386,22 @@ export const OPERATION_RULES: readonly Rule[] = [
   },
 ];
 
-/** Gives back what broken rules left reserved: one pass of volumes, one of reservations. */
+/**
+ * Releases the reservations that failed rules left behind: one pass for volumes and one for
+ * reservations.
+ */
 export async function releaseMarked(c: Context): Promise<void> {
   const session = await reserver(c);
   for (let round = 0; round < 8; round += 1) {
     const offer = await session
-      .offer({}, round === 0 ? 3_000 : 1_500, (one) => (one.resources ?? []).some(isMarked()))
+      .offer({}, round === 0 ? 3_000 : 1_500, (candidate) =>
+        (candidate.resources ?? []).some(isMarked()),
+      )
       .catch(() => undefined);
     if (offer === undefined) return;
     const all = (offer.resources ?? []).filter(isMarked());
-    const volumes = all.filter((one) => one.disk?.persistence !== undefined);
-    const rest = all.filter((one) => one.disk?.persistence === undefined);
+    const volumes = all.filter((resource) => resource.disk?.persistence !== undefined);
+    const rest = all.filter((resource) => resource.disk?.persistence === undefined);
     await session.accept(
       [offer],
       [

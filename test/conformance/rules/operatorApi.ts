@@ -5,7 +5,7 @@ import { uniqueId } from '../session.ts';
 import type { Json } from '../wire/protobuf.ts';
 import { listOf } from './reads.ts';
 
-/** Reads and the field their answer is in, with one thing that must be there. */
+/** The read calls, each with a field that its response must contain. */
 const READS: readonly (readonly [type: string, has: string | undefined])[] = [
   ['GET_HEALTH', 'healthy'],
   ['GET_VERSION', 'version_info'],
@@ -147,7 +147,7 @@ export const OPERATOR_API_RULES: readonly Rule[] = [
   },
   {
     id: '2.13/framework-events',
-    title: 'the stream reports a framework that comes and one that goes',
+    title: 'the stream reports added and removed frameworks',
     wires: ['json'],
     run: (c) =>
       watching(c, async (watch) => {
@@ -172,7 +172,9 @@ export const OPERATOR_API_RULES: readonly Rule[] = [
         await askAgain(async () => {
           await session.collect(300);
           const body = (await ask(c, 'GET_TASKS'))['get_tasks'] as Json;
-          const task = listOf(body['tasks']).find((one) => JSON.stringify(one).includes(id));
+          const task = listOf(body['tasks']).find((listedTask) =>
+            JSON.stringify(listedTask).includes(id),
+          );
           expectEqual('state', task?.['state'], 'TASK_RUNNING');
         });
         await session.ok('KILL', { task_id: { value: id } });
@@ -183,7 +185,7 @@ export const OPERATOR_API_RULES: readonly Rule[] = [
   },
   {
     id: '2.13/unknown-framework',
-    title: 'TEARDOWN of a framework nobody knows is refused with 400',
+    title: 'TEARDOWN of an unknown framework is refused with 400',
     wires: ['json'],
     async run(c) {
       await ask(c, 'TEARDOWN', { framework_id: { value: uniqueId('nobody') } }, 400);

@@ -6,7 +6,7 @@ import type { Json } from '../wire/protobuf.ts';
 import { declineAll } from './filters.ts';
 import { marked, reservedOf, reserver, volumeOf } from './operations.ts';
 
-/** Resources as an operator names them: nobody is offered them. */
+/** Returns a resource as the operator API expects it, without `allocation_info`. */
 const named = (resource: Json): Json => ({ ...resource, allocation_info: undefined });
 const reserved = (c: Context, name: string, value: number, more: Json = {}): Json =>
   named(reservedOf(c, name, value, more));
@@ -28,7 +28,10 @@ const order = (
   expected = 202,
 ): Promise<Json> => ask(c, type, { agent_id, [LISTS[type]]: list }, expected);
 
-/** What the body reserves on the agent is given back, should the rule break before it did so itself. */
+/**
+ * Runs the body, and releases its reservation on the agent if the rule fails before doing so
+ * itself.
+ */
 async function reserving(
   c: Context,
   agent: Offer,
@@ -40,17 +43,20 @@ async function reserving(
   try {
     await body();
   } catch (error) {
-    // The first error is the one that is reported.
+    // Ignore clean-up errors so that the original error is reported.
     await unreserve().catch(() => undefined);
     throw error;
   }
   await unreserve();
 }
 
-/** On a small cluster somebody else may have the agent in his hands first. */
+/**
+ * The timeout is long because, on a small cluster, another framework may get the agent's offer
+ * first.
+ */
 const OFFER_LIMIT_MS = 60_000;
 
-/** The next offer of the agent in which the marked resources are as wanted. */
+/** Returns the agent's next offer whose marked resources satisfy `isWanted`. */
 const offerWhere = (
   c: Context,
   session: Session,
@@ -61,15 +67,18 @@ const offerWhere = (
   session.offer(
     {},
     OFFER_LIMIT_MS,
-    (one) => one.agent_id.value === agent_id.value && isWanted(marked(c, one, name)),
+    (candidate) =>
+      candidate.agent_id.value === agent_id.value && isWanted(marked(c, candidate, name)),
   );
 
 const sized =
   (id: string, value: number) =>
   (all: readonly Resource[]): boolean =>
-    all.some((one) => one.disk?.persistence?.id === id && one.scalar?.value === value);
+    all.some(
+      (resource) => resource.disk?.persistence?.id === id && resource.scalar?.value === value,
+    );
 
-/** Refused whatever the agent has. */
+/** Calls that must be rejected regardless of the agent's resources. */
 const REFUSED: readonly (readonly [string, string, Call, (c: Context) => Json])[] = [
   [
     'reserve-static',
@@ -109,7 +118,10 @@ const REFUSED: readonly (readonly [string, string, Call, (c: Context) => Json])[
   ],
 ];
 
-/** §2.8 and §2.13: reservations and volumes, as an operator makes them and as frameworks see them. */
+/**
+ * §2.8 and §2.13: reservations and volumes created through the operator API, and how frameworks see
+ * them.
+ */
 export const OPERATOR_RESOURCE_RULES: readonly Rule[] = [
   ...REFUSED.map(
     ([name, what, type, resource]): Rule => ({
@@ -126,7 +138,7 @@ export const OPERATOR_RESOURCE_RULES: readonly Rule[] = [
   ...(Object.keys(LISTS) as Call[]).map(
     (type): Rule => ({
       id: `2.13/${type.toLowerCase().replaceAll('_', '-')}-unknown-agent`,
-      title: `${type} on an agent nobody knows is refused with 400`,
+      title: `${type} on an unknown agent is refused with 400`,
       wires: ['json'],
       async run(c) {
         const agent = { agent_id: { value: uniqueId('nowhere') } };
@@ -166,7 +178,7 @@ export const OPERATOR_RESOURCE_RULES: readonly Rule[] = [
   },
   {
     id: '2.13/reserve-kept-from-others',
-    title: 'what RESERVE_RESOURCES reserved for one role is not offered to another',
+    title: 'resources reserved for one role by RESERVE_RESOURCES are not offered to another role',
     wires: ['json'],
     offers: true,
     async run(c) {
@@ -174,7 +186,8 @@ export const OPERATOR_RESOURCE_RULES: readonly Rule[] = [
       const before = await session.offer({ cpus: 0.25 });
       await reserving(c, before, [reserved(c, 'cpus', 0.25)], async () => {
         const offer = await offerWhere(c, session, before, 'cpus', (all) => all.length > 0);
-        // Else it would be offered the agent again, and keep it from the other.
+        // Without SUPPRESS, this framework would be offered the agent again and withhold it from
+        // the other framework.
         await session.ok('SUPPRESS');
         await declineAll(session, offer, { refuse_seconds: 5 });
         const other = await c.subscribe(c.multiRole({ roles: [c.roles[1]] }));
@@ -197,7 +210,8 @@ export const OPERATOR_RESOURCE_RULES: readonly Rule[] = [
       const id = uniqueId('volume');
       await reserving(c, before, [reserved(c, 'disk', 32)], async () => {
         const offer = await offerWhere(c, session, before, 'disk', (all) => all.length > 0);
-        // As it is offered: a master may have written down who reserved it.
+        // Use the reservation from the offer, because the master may have added the principal to
+        // it.
         const { reservations } = marked(c, offer, 'disk')[0] ?? {};
         const sizedVolume = (size: number): Json => ({ ...volume(c, id, size), reservations });
         await order(c, 'CREATE_VOLUMES', before, [sizedVolume(16)]);
@@ -210,7 +224,7 @@ export const OPERATOR_RESOURCE_RULES: readonly Rule[] = [
         await offerWhere(c, session, before, 'disk', sized(id, 20));
         await order(c, 'DESTROY_VOLUMES', before, [sizedVolume(20)]);
         await offerWhere(c, session, before, 'disk', (all) =>
-          all.every((one) => one.disk === undefined),
+          all.every((resource) => resource.disk === undefined),
         );
       });
     },

@@ -5,7 +5,7 @@ import { amountOf, type Session, scalar } from '../session.ts';
 import type { Json } from '../wire/protobuf.ts';
 import { listOf } from './reads.ts';
 
-/** Quota is of a role at the top of the tree: masters of Mesos refuse it to others. */
+/** Returns the top-level role, because Mesos masters reject quota on nested roles. */
 const topOf = (c: Context): string => c.roles[0].split('/')[0] ?? '';
 
 const valueOf = (amounts: unknown, name: string): number | undefined =>
@@ -14,13 +14,13 @@ const valueOf = (amounts: unknown, name: string): number | undefined =>
 async function configOf(c: Context, role: string): Promise<Json | undefined> {
   const reply = (await ask(c, 'GET_QUOTA'))['get_quota'] as Json;
   const configs = listOf((reply['status'] as Json | undefined)?.['configs']);
-  return configs.find((one) => one['role'] === role);
+  return configs.find((quotaConfig) => quotaConfig['role'] === role);
 }
 
 const setQuota = (c: Context, config: Json, more: Json = {}): Promise<Json> =>
   ask(c, 'UPDATE_QUOTA', { quota_configs: [{ role: topOf(c), ...config }], ...more });
 
-/** Whatever the body does to the quota of the suite's role, it is afterwards what it was. */
+/** Runs the body, and then restores the quota of the suite's role. */
 async function restoring(c: Context, body: () => Promise<void>): Promise<void> {
   const before = (await configOf(c, topOf(c))) ?? {};
   try {
@@ -38,7 +38,7 @@ const guarantee = (c: Context, cpus: number): Json => ({
 
 async function weightOf(c: Context, role: string): Promise<number> {
   const reply = (await ask(c, 'GET_WEIGHTS'))['get_weights'] as Json;
-  const info = listOf(reply['weight_infos']).find((one) => one['role'] === role);
+  const info = listOf(reply['weight_infos']).find((weightInfo) => weightInfo['role'] === role);
   return Number(info?.['weight'] ?? 1);
 }
 
@@ -84,9 +84,9 @@ const BAD_WEIGHTS: readonly (readonly [string, string, (c: Context) => Json])[] 
 ];
 
 const offeredCpus = (session: Session): number =>
-  session.offers.reduce((sum, one) => sum + amountOf(one, 'cpus'), 0);
+  session.offers.reduce((sum, candidate) => sum + amountOf(candidate, 'cpus'), 0);
 
-/** §2.7: weights and quota, as an operator sets them and as frameworks feel them. */
+/** §2.7: setting weights and quota through the operator API, and their effects on frameworks. */
 export const QUOTA_RULES: readonly Rule[] = [
   {
     id: '2.13/update-weights',
@@ -176,8 +176,7 @@ export const QUOTA_RULES: readonly Rule[] = [
   },
   {
     id: '2.13/update-quota-limits-offers',
-    title:
-      'a limit takes back offers beyond it, later offers keep within it, and without it more come',
+    title: 'a limit rescinds offers that exceed it and caps later offers until it is removed',
     wires: ['json'],
     offers: true,
     everywhere: true,
@@ -186,7 +185,10 @@ export const QUOTA_RULES: readonly Rule[] = [
         const session = await c.subscribe(c.multiRole({ roles: [c.roles[0]] }));
         const offer = await session.offer({ cpus: 0.5 });
         await setQuota(c, { limits: amounts(0.25) });
-        await session.next('RESCIND', (one) => one.rescind?.offer_id.value === offer.id.value);
+        await session.next(
+          'RESCIND',
+          (received) => received.rescind?.offer_id.value === offer.id.value,
+        );
         await session.collect(1_500);
         const cpus = offeredCpus(session);
         expectThat('offers of at most 0.25 cpus in all', cpus <= 0.25, cpus);
@@ -196,7 +198,7 @@ export const QUOTA_RULES: readonly Rule[] = [
   },
   {
     id: '2.13/set-quota',
-    title: 'SET_QUOTA and REMOVE_QUOTA are answered 200 once, and 400 when there is one or none',
+    title: 'SET_QUOTA and REMOVE_QUOTA are answered 200 the first time and 400 when repeated',
     wires: ['json'],
     everywhere: true,
     run: (c) =>

@@ -3,7 +3,7 @@ import { askAgain, type Context, type Rule } from '../rule.ts';
 import { task as taskOf, uniqueId } from '../session.ts';
 import type { Json } from '../wire/protobuf.ts';
 
-/** What a read endpoint answers; anything but 200 with JSON breaks the rule. */
+/** Returns the response of a read endpoint. Anything other than 200 with JSON fails the rule. */
 export async function read(c: Context, path: string): Promise<Json> {
   const { status, body } = await c.post({ method: 'GET', path, headers: { Accept: undefined } });
   expectEqual(`${path} status`, status, 200);
@@ -13,11 +13,11 @@ export async function read(c: Context, path: string): Promise<Json> {
 export const listOf = (value: unknown): readonly Json[] =>
   Array.isArray(value) ? (value as Json[]) : [];
 
-const idOf = (one: Json): unknown => one['id'];
+const idOf = (item: Json): unknown => item['id'];
 
-/** The one object of a list with this id, once it is there. */
+/** Returns the object with this id from a list, and fails if it is not there. */
 function findById(path: string, list: unknown, id: string): Json {
-  const found = listOf(list).find((one) => idOf(one) === id);
+  const found = listOf(list).find((item) => idOf(item) === id);
   expectThat(`${id} in ${path}`, found !== undefined, listOf(list).map(idOf));
   return found;
 }
@@ -39,8 +39,8 @@ export const READ_RULES: readonly Rule[] = [
       title: `GET ${path} answers JSON, also under /master and with a slash at the end`,
       wires: ['json'],
       async run(c) {
-        for (const one of [path, `/master${path}`, `/master${path}/`]) {
-          const value: unknown = await read(c, one);
+        for (const fullPath of [path, `/master${path}`, `/master${path}/`]) {
+          const value: unknown = await read(c, fullPath);
           expectThat('an object or a list', typeof value === 'object' && value !== null, value);
         }
       },
@@ -57,7 +57,7 @@ export const READ_RULES: readonly Rule[] = [
   },
   {
     id: '1.1/unknown-path',
-    title: 'a path that nobody serves is 404, whatever the method',
+    title: 'an unknown path returns 404 for every method',
     wires: ['json'],
     async run(c) {
       await c.expectStatus(404, { method: 'GET', path: '/no/such/path' });
@@ -66,7 +66,8 @@ export const READ_RULES: readonly Rule[] = [
   },
   {
     id: '1.1/metrics-of-the-leader',
-    title: '/metrics/snapshot says that this is the leader and how many frameworks are connected',
+    title:
+      '/metrics/snapshot reports that this is the leader and how many frameworks are connected',
     wires: ['json'],
     async run(c) {
       await c.subscribe();
@@ -86,11 +87,15 @@ export const READ_RULES: readonly Rule[] = [
       const { frameworkId } = await c.subscribe(c.info({ name, failover_timeout: 7 }));
       for (const path of ['/state', '/frameworks', '/master/state'])
         await askAgain(async () => {
-          const one = findById(path, (await read(c, path))['frameworks'], frameworkId);
-          expectEqual(`${path} name`, one['name'], name);
-          expectEqual(`${path} active`, one['active'], true);
-          expectEqual(`${path} failover_timeout`, one['failover_timeout'], 7);
-          expectThat('registered_time', Number(one['registered_time']) > 1.6e9, one);
+          const listedFramework = findById(path, (await read(c, path))['frameworks'], frameworkId);
+          expectEqual(`${path} name`, listedFramework['name'], name);
+          expectEqual(`${path} active`, listedFramework['active'], true);
+          expectEqual(`${path} failover_timeout`, listedFramework['failover_timeout'], 7);
+          expectThat(
+            'registered_time',
+            Number(listedFramework['registered_time']) > 1.6e9,
+            listedFramework,
+          );
         });
     },
   },
@@ -152,15 +157,19 @@ export const READ_RULES: readonly Rule[] = [
       await askAgain(async () => {
         await session.collect(300);
         const summary = await read(c, '/state-summary');
-        const one = findById('/state-summary', summary['frameworks'], session.frameworkId);
-        expectEqual('TASK_RUNNING', one['TASK_RUNNING'], 1);
+        const listedFramework = findById(
+          '/state-summary',
+          summary['frameworks'],
+          session.frameworkId,
+        );
+        expectEqual('TASK_RUNNING', listedFramework['TASK_RUNNING'], 1);
       });
     },
   },
   {
     id: '1.1/ended-tasks-are-counted',
     title:
-      '/metrics/snapshot counts tasks that have finished, also when nobody has to hear of it any more',
+      '/metrics/snapshot counts tasks that have finished, even when no update remains to be delivered',
     wires: ['json'],
     offers: true,
     needs: 'execution',

@@ -12,7 +12,7 @@ const suppressOf = (session: Session, more: Json = {}): Json => ({
   ...more,
 });
 
-/** Subscribes and hangs up; with a failover time-out the framework stays known. */
+/** Subscribes and disconnects. The failover timeout keeps the framework registered. */
 async function disconnected(c: Context): Promise<Session> {
   const session = await c.subscribe(c.info({ failover_timeout: 30 }));
   session.response.close();
@@ -20,7 +20,7 @@ async function disconnected(c: Context): Promise<Session> {
   return session;
 }
 
-/** §1.3: which status, and which fault is found first. */
+/** §1.3: status codes, and the order in which errors are detected. */
 export const STATUS_CODE_RULES: readonly Rule[] = [
   ...(['GET', 'PUT', 'DELETE'] as const).map(
     (method): Rule => ({
@@ -111,7 +111,7 @@ export const STATUS_CODE_RULES: readonly Rule[] = [
   },
   {
     id: '1.3/connected-before-stream-id',
-    title: 'that it is not connected is found before that the stream id is missing',
+    title: 'a disconnected framework is detected before a missing stream id',
     async run(c) {
       const session = await disconnected(c);
       await c.expectStatus(403, { call: suppressOf(session) });
@@ -176,7 +176,7 @@ export const STATUS_CODE_RULES: readonly Rule[] = [
   },
   {
     id: '1.3/keeps-serving',
-    title: 'after garbage the connection or the next one is served',
+    title: 'the server still serves requests after receiving garbage',
     async run(c) {
       for (let count = 0; count < 5; count += 1)
         await c.post({ body: Buffer.concat([GARBAGE, bodyOf(c.wire, c.info())]) });

@@ -18,7 +18,7 @@ async function starting(session: Session, more: Json = {}): Promise<Status> {
 
 const command = (value: string): Json => ({ command: { shell: true, value } });
 
-/** Asks about a task until there is an answer. */
+/** Reconciles a task repeatedly until an answer arrives. */
 function reconciled(session: Session, ask: Json): Promise<Status> {
   const id = (ask['task_id'] as { value: string }).value;
   return askAgain(async () => {
@@ -89,7 +89,9 @@ export const STATUS_RULES: readonly Rule[] = [
       const offer = await session.offer();
       const id = uniqueId('task');
       await session.launch(offer, task(id, offer));
-      const states = (await session.follow(id, 'TASK_RUNNING')).map((one) => one.state);
+      const states = (await session.follow(id, 'TASK_RUNNING')).map(
+        (taskStatus) => taskStatus.state,
+      );
       expectEqual('states', states, ['TASK_STARTING', 'TASK_RUNNING']);
     },
   },
@@ -103,9 +105,9 @@ export const STATUS_RULES: readonly Rule[] = [
       const id = first.task_id.value;
       await session.none(
         'second state',
-        (one) => {
-          const state = one.update?.status.state;
-          return isUpdateOf(id)(one) && state !== first.state;
+        (received) => {
+          const state = received.update?.status.state;
+          return isUpdateOf(id)(received) && state !== first.state;
         },
         4_000,
       );
@@ -150,7 +152,7 @@ export const STATUS_RULES: readonly Rule[] = [
   },
   {
     id: '1.8/acknowledge-unknown',
-    title: 'an acknowledgement of nothing is accepted and dropped',
+    title: 'an acknowledgement of an unknown update is accepted and ignored',
     async run(c) {
       const nobody = { value: 'nobody' };
       const uuid = Buffer.alloc(16, 3).toString('base64');
@@ -263,9 +265,9 @@ export const STATUS_RULES: readonly Rule[] = [
       });
       const id = first.task_id.value;
       await session.acknowledge(first);
-      // The first update has the health already where the check was quicker.
+      // The first update may already include the health status if the check ran quickly.
       const all = [first, ...(await session.follow(id, 'TASK_KILLED', 90_000))];
-      const health = all.flatMap((one) => one.healthy ?? []);
+      const health = all.flatMap((taskStatus) => taskStatus.healthy ?? []);
       expectThat('healthy, then not', health[0] === true && health.at(-1) === false, health);
     },
   },
@@ -302,7 +304,7 @@ export const STATUS_RULES: readonly Rule[] = [
   },
   {
     id: '1.8/reconcile-of-others',
-    title: "another framework's task is as unknown as none",
+    title: "another framework's task is reconciled like an unknown task",
     offers: true,
     async run(c) {
       const owner = await c.subscribe();
@@ -348,7 +350,8 @@ export const STATUS_RULES: readonly Rule[] = [
       await session.ok('RECONCILE', { tasks: [] });
       await session.none(
         'word of a task whose end was acknowledged',
-        (one) => isUpdateOf(id)(one) && one.update?.status.reason === 'REASON_RECONCILIATION',
+        (received) =>
+          isUpdateOf(id)(received) && received.update?.status.reason === 'REASON_RECONCILIATION',
         2_000,
       );
     },
@@ -362,13 +365,13 @@ export const STATUS_RULES: readonly Rule[] = [
       const { id, offer } = await session.runOne('ending');
       await session.ok('KILL', { task_id: { value: id } });
       await session.update(id, 'TASK_KILLED', 60_000);
-      // Its own framework is offered them first, and lets them go.
+      // The task's own framework would be offered the resources first, so tear it down.
       await session.ok('TEARDOWN');
       const other = await c.subscribe();
       await other.offer(
         { cpus: 0.1 },
         30_000,
-        (one) => one.agent_id.value === offer.agent_id.value,
+        (candidate) => candidate.agent_id.value === offer.agent_id.value,
       );
     },
   },

@@ -23,7 +23,7 @@ export const SUBSCRIPTION_RULES: readonly Rule[] = [
   },
   {
     id: '1.7/unknown-id',
-    title: 'an id that nobody knows is taken and echoed',
+    title: 'an unknown framework id is accepted and echoed',
     async run(c) {
       const id = c.unknownId();
       const session = await c.subscribe(c.info({ id }));
@@ -44,7 +44,7 @@ export const SUBSCRIPTION_RULES: readonly Rule[] = [
   },
   {
     id: '1.7/old-stream-id-void',
-    title: 'after that the stream id of the first stream is refused with 400',
+    title: 'after a second subscription, the stream id of the first stream is refused with 400',
     async run(c) {
       const first = await c.subscribe(c.info(KEPT));
       const second = await again(c, first);
@@ -83,7 +83,7 @@ export const SUBSCRIPTION_RULES: readonly Rule[] = [
   },
   {
     id: '1.7/tasks-survive',
-    title: 'tasks live on over a failover',
+    title: 'tasks keep running through a failover',
     offers: true,
     async run(c) {
       const first = await c.subscribe(c.info(KEPT));
@@ -143,7 +143,11 @@ export const SUBSCRIPTION_RULES: readonly Rule[] = [
       const { offer } = await session.runOne('doomed');
       await session.ok('TEARDOWN');
       const next = await c.subscribe();
-      await next.offer({ cpus: 0.1 }, 60_000, (one) => one.agent_id.value === offer.agent_id.value);
+      await next.offer(
+        { cpus: 0.1 },
+        60_000,
+        (candidate) => candidate.agent_id.value === offer.agent_id.value,
+      );
     },
   },
   {
@@ -178,7 +182,11 @@ export const SUBSCRIPTION_RULES: readonly Rule[] = [
       const held = await first.offer();
       first.response.close();
       const other = await c.subscribe();
-      await other.offer({ cpus: 0.1 }, 20_000, (one) => one.agent_id.value === held.agent_id.value);
+      await other.offer(
+        { cpus: 0.1 },
+        20_000,
+        (candidate) => candidate.agent_id.value === held.agent_id.value,
+      );
     },
   },
 ];

@@ -4,7 +4,7 @@ import { type Offer, task, uniqueId } from '../session.ts';
 import type { Json } from '../wire/protobuf.ts';
 import { declineAll } from './filters.ts';
 
-/** What is refused, and with which status. */
+/** Framework updates that must be rejected. */
 const REFUSALS: readonly (readonly [string, string, (c: Context) => Json, Json])[] = [
   ['user', 'another user', (c) => c.info({ user: 'somebody' }), {}],
   ['checkpoint', 'another checkpoint', (c) => c.info({ checkpoint: true }), {}],
@@ -71,7 +71,7 @@ export const UPDATE_FRAMEWORK_RULES: readonly Rule[] = [
   },
   {
     id: '1.10/tasks-stay',
-    title: 'tasks of a role that is removed run on',
+    title: 'tasks of a removed role keep running',
     offers: true,
     async run(c) {
       const [first, second] = c.roles;
@@ -112,13 +112,13 @@ export const UPDATE_FRAMEWORK_RULES: readonly Rule[] = [
       await declineAll(session, offer, { refuse_seconds: 3_600 });
       const more = { suppressed_roles: [c.role] };
       expectEqual('status', await c.update(session, c.info(), more), 200);
-      // What was offered before it was suppressed.
+      // Decline the offers made before the role was suppressed.
       await session.collect();
       for (const late of session.offers.splice(0))
         await declineAll(session, late, { refuse_seconds: 3_600 });
       await session.noOffer(2_000);
       expectEqual('status', await c.update(session, c.info()), 200);
-      const same = (one: Offer): boolean => one.agent_id.value === offer.agent_id.value;
+      const same = (candidate: Offer): boolean => candidate.agent_id.value === offer.agent_id.value;
       await session.offer({ cpus: 0.1 }, 20_000, same);
     },
   },

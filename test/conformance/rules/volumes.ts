@@ -36,15 +36,15 @@ const sharedVolume = (c: Context, id: string, value: number): Json => ({
 
 const isVolume =
   (id: string) =>
-  (one: Resource): boolean =>
-    one.disk?.persistence?.id === id;
+  (resource: Resource): boolean =>
+    resource.disk?.persistence?.id === id;
 
 /**
- * The next offer that holds the volume. What comes without it is given back: a small volume alone may be below what a
- * master offers.
+ * Returns the next offer that contains the volume. Offers without it are declined, because a small
+ * volume alone may be below the master's minimum offer size.
  */
 async function offered(c: Context, session: Session, id: string): Promise<Offer> {
-  const holds = (one: Offer): boolean => marked(c, one, 'disk').some(isVolume(id));
+  const holds = (candidate: Offer): boolean => marked(c, candidate, 'disk').some(isVolume(id));
   return await askAgain(async () => {
     const other = session.offers.some(holds) ? undefined : session.offers.shift();
     if (other !== undefined) await declineAll(session, other, { refuse_seconds: 0 });
@@ -52,7 +52,7 @@ async function offered(c: Context, session: Session, id: string): Promise<Offer>
   });
 }
 
-/** Asks for one operation on an offer and waits for what it comes to. */
+/** Requests one operation on an offer and waits for its result. */
 async function outcome(
   session: Session,
   offer: Offer,
@@ -64,7 +64,10 @@ async function outcome(
   return await session.operation(id);
 }
 
-/** Reserves disk and makes a volume of it; returns the volume as it is named from then on. */
+/**
+ * Reserves disk and creates a volume on it. Returns the resource by which later operations refer to
+ * the volume.
+ */
 async function made(
   c: Context,
   session: Session,
@@ -79,7 +82,7 @@ async function made(
   return { id, volume };
 }
 
-/** Gives volume and reservation back. */
+/** Destroys the volume and releases its reservation. */
 async function release(
   c: Context,
   session: Session,
@@ -102,7 +105,7 @@ const refusedWith = (status: OperationStatus): void => {
   expectThat('a message that says why', (status.message ?? '').length > 10, status);
 };
 
-/** What is refused on a volume of 16 MB out of 32. */
+/** Operations that must be rejected for a 16 MB volume in a 32 MB reservation. */
 const REFUSED: readonly (readonly [
   string,
   string,
@@ -217,7 +220,7 @@ export const VOLUME_RULES: readonly Rule[] = [
       const meanwhile = await session.offer(
         { cpus: 0.1 },
         20_000,
-        (one) => one.agent_id.value === offer.agent_id.value,
+        (candidate) => candidate.agent_id.value === offer.agent_id.value,
       );
       expectEqual('volumes on offer', marked(c, meanwhile, 'disk').length, 0);
       await session.ok('DECLINE', { offer_ids: [meanwhile.id], filters: { refuse_seconds: 0 } });
@@ -270,7 +273,7 @@ export const VOLUME_RULES: readonly Rule[] = [
   {
     id: '1.12/shared-volume',
     title:
-      'a shared volume is offered again while a task holds it, keeps its size, and goes when nobody does',
+      'a shared volume is offered again while a task holds it, keeps its size, and can be destroyed once no task holds it',
     offers: true,
     async run(c) {
       const session = await sharer(c);
@@ -309,13 +312,18 @@ export const VOLUME_RULES: readonly Rule[] = [
       const { id, volume } = await made(c, session, 16, 8, SHARED);
       const offer = await offered(c, session, id);
       const other = await reserver(c);
-      // Else it could be offered the agent again, and keep it from the other.
+      // Without SUPPRESS, this framework could be offered the agent again and withhold it from the
+      // other framework.
       await session.ok('SUPPRESS');
       await declineAll(session, offer);
-      const theirs = await other.offer({}, 20_000, (one) => marked(c, one, 'disk').length > 0);
+      const theirs = await other.offer(
+        {},
+        20_000,
+        (candidate) => marked(c, candidate, 'disk').length > 0,
+      );
       expectEqual(
         'volumes in it',
-        marked(c, theirs, 'disk').filter((one) => one.disk !== undefined).length,
+        marked(c, theirs, 'disk').filter((resource) => resource.disk !== undefined).length,
         0,
       );
       await other.ok('TEARDOWN');

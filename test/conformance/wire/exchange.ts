@@ -1,7 +1,10 @@
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 
-/** HTTP/1.1 by hand: rules check missing headers, at chunk borders and at how a stream ends. */
+/**
+ * A hand-written HTTP/1.1 client, because rules check missing headers, chunk boundaries and how a
+ * stream ends.
+ */
 
 export interface WireRequest {
   readonly method: string;
@@ -10,13 +13,13 @@ export interface WireRequest {
   readonly body?: Buffer | undefined;
 }
 
-/** A response as far as it has come. */
+/** A response that may still be incomplete. */
 export class WireResponse {
   status = 0;
   readonly headers = new Map<string, string>();
-  /** Bodies of the chunks, in order; or what came of a body with a length. */
+  /** The chunk bodies in order, or the received parts of a body with a Content-Length. */
   readonly chunks: Buffer[] = [];
-  /** The closing chunk or the last byte of the length has come. */
+  /** True once the final chunk or the last byte of the Content-Length has arrived. */
   isComplete = false;
   /** The connection is closed. */
   isClosed = false;
@@ -47,7 +50,7 @@ export class WireResponse {
     return this.#head;
   }
 
-  /** Nothing more will come. */
+  /** True if no more data will arrive. */
   get isOver(): boolean {
     return this.isComplete || this.isClosed;
   }
@@ -143,7 +146,7 @@ async function connect(base: URL): Promise<Socket> {
   return socket;
 }
 
-/** Sends a request on a connection of its own and returns what comes, as it comes. */
+/** Sends a request on a new connection and returns the response as it streams in. */
 export async function open(base: URL, request: WireRequest): Promise<WireResponse> {
   const socket = await connect(base);
   const response = new WireResponse(socket);
@@ -162,9 +165,12 @@ export async function open(base: URL, request: WireRequest): Promise<WireRespons
   return response;
 }
 
-/** Long enough for a machine whose processors are taken by other tests. */
+/** Response timeout, long enough for a machine that is busy with other tests. */
 const ANSWER_MS = 60_000;
-/** A server may also say nothing more on a connection that has been idle. */
+/**
+ * Timeout for the second response, because a server may not answer at all on a connection that has
+ * been idle.
+ */
 const SECOND_ANSWER_MS = 15_000;
 
 /** Sends a request and waits for its whole answer. */
@@ -181,8 +187,9 @@ export async function exchange(base: URL, request: WireRequest): Promise<WireRes
 }
 
 /**
- * First lines of the answers to two GETs on one connection that is idle in between; two of the first when it was said that
- * the connection closes.
+ * Sends two GETs on one connection with an idle period between them, and returns the first line of
+ * each response. If the server announces that it closes the connection, the first response's line
+ * is returned twice.
  */
 export async function twice(base: URL, path: string, idleMs: number): Promise<readonly string[]> {
   const socket = await connect(base);

@@ -3,8 +3,9 @@ import { SCHEDULER_TABLES } from '../../../common/schema/mesos/proto/tables/sche
 import type { FieldLine, WireTables } from '../../../common/schema/mesos/proto/types.ts';
 
 /**
- * A second, independent protobuf codec: the server's own would agree with its own mistakes. The tables are made from
- * Mesos's descriptors, not by either's author.
+ * A second, independent protobuf codec, because the server's codec would not detect its own
+ * mistakes. The tables are generated from Mesos's descriptors, so they are independent of both
+ * codecs.
  */
 
 interface Field {
@@ -40,8 +41,11 @@ const messages = new Map<string, Message>(
     const fields = Object.entries(lines).map(
       ([name, [no, type, label]]): Field => ({ name, no, type, label }),
     );
-    const byName = new Map(fields.map((one) => [one.name, one]));
-    return [message, { byName, byNo: new Map(fields.map((one) => [one.no, one])) }];
+    const byName = new Map(fields.map((fieldInfo) => [fieldInfo.name, fieldInfo]));
+    return [
+      message,
+      { byName, byNo: new Map(fields.map((fieldInfo) => [fieldInfo.no, fieldInfo])) },
+    ];
   }),
 );
 
@@ -65,11 +69,11 @@ const FIXED32 = 5;
 export function encode(type: string, value: Json): Buffer {
   const { byName } = messageOf(type);
   const parts: Buffer[] = [];
-  for (const [name, one] of Object.entries(value)) {
+  for (const [name, fieldValue] of Object.entries(value)) {
     const field = byName.get(name);
-    if (field === undefined || one === undefined) continue;
+    if (field === undefined || fieldValue === undefined) continue;
     if (field.label === 'map') {
-      for (const [key, item] of Object.entries(one as Json))
+      for (const [key, item] of Object.entries(fieldValue as Json))
         parts.push(
           tag(field.no, BYTES),
           sized(
@@ -77,8 +81,9 @@ export function encode(type: string, value: Json): Buffer {
           ),
         );
     } else if (field.label === 'repeated')
-      for (const item of one as readonly unknown[]) parts.push(single(field.no, field.type, item));
-    else parts.push(single(field.no, field.type, one));
+      for (const item of fieldValue as readonly unknown[])
+        parts.push(single(field.no, field.type, item));
+    else parts.push(single(field.no, field.type, fieldValue));
   }
   return Buffer.concat(parts);
 }
@@ -109,7 +114,7 @@ function single(no: number, type: string, value: unknown): Buffer {
       if (names === undefined)
         return Buffer.concat([tag(no, BYTES), sized(encode(type, value as Json))]);
       const known = names.get(String(value));
-      // A number stands for a value no version knows.
+      // A raw number lets tests send an enum value that no version knows.
       return Buffer.concat([tag(no, VARINT), varint(BigInt(known ?? Number(value)))]);
     }
   }
@@ -128,7 +133,10 @@ function varint(value: bigint): Buffer {
   return Buffer.from([...bytes, Number(rest)]);
 }
 
-/** Reads a message into the form JSON has. Unknown fields are skipped. Errors: throws on bytes that are no message. */
+/**
+ * Decodes a message into its JSON form, skipping unknown fields.
+ * Errors: throws if the bytes are not a valid message.
+ */
 export function decode(type: string, bytes: Buffer): { [field: string]: unknown } {
   const { byNo } = messageOf(type);
   const value: { [field: string]: unknown } = {};
@@ -211,7 +219,10 @@ function mapEntry(type: string, bytes: Buffer): { [key: string]: unknown } {
 
 const NUMBERS: ReadonlySet<string> = new Set(['double', 'int32', 'uint32', 'int64', 'uint64']);
 
-/** What in a message does not fit its proto: unknown names, wrong types, missing required fields. Undefined when all fits. */
+/**
+ * Returns how a message violates its proto (an unknown name, a wrong type or a missing required
+ * field), or undefined if it is valid.
+ */
 export function misfitOf(type: string, value: unknown, path = type): string | undefined {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     return `${path} is ${JSON.stringify(value)} instead of an object`;
@@ -219,10 +230,10 @@ export function misfitOf(type: string, value: unknown, path = type): string | un
   for (const field of byName.values())
     if (field.label === 'required' && (value as Json)[field.name] === undefined)
       return `${path} lacks the required ${field.name}`;
-  for (const [name, one] of Object.entries(value)) {
+  for (const [name, fieldValue] of Object.entries(value)) {
     const field = byName.get(name);
     if (field === undefined) return `${path} has the unknown field ${name}`;
-    const misfit = fieldMisfit(field, one, `${path}.${name}`);
+    const misfit = fieldMisfit(field, fieldValue, `${path}.${name}`);
     if (misfit !== undefined) return misfit;
   }
   return undefined;

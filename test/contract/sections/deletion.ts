@@ -109,7 +109,7 @@ export function deletionContract(env: () => ContractEnv): void {
     });
   });
 
-  describe('delete of many', () => {
+  describe('deleteAll', () => {
     const made = async (app: string): Promise<readonly Pod[]> => {
       const { kube, namespace } = env();
       return await Promise.all(
@@ -120,7 +120,7 @@ export function deletionContract(env: () => ContractEnv): void {
       );
     };
 
-    test('takes those with the labels, gives each its grace, and leaves the others', async () => {
+    test('deletes the Pods that match the labels, each with its grace period, and leaves the others', async () => {
       const { kube, namespace } = env();
       const app = freshName('app');
       const pods = await made(app);
@@ -133,13 +133,13 @@ export function deletionContract(env: () => ContractEnv): void {
       expect(await now()).toEqual([undefined, undefined, undefined]);
       await kube.deleteAll(PODS, which);
       expect(await now()).toEqual([20, undefined, 20]);
-      // Those that are on their way already are no fault.
+      // Pods that are already terminating do not cause an error.
       await kube.deleteAll(PODS, { namespace, labelSelector: `app=${app}` });
       expect(await now()).toEqual([20, 20, 20]);
       for (const pod of pods) await kubeletRemoves(kube, pod);
     });
 
-    test('finds what was written up to the version that is named', async () => {
+    test('sees all writes up to the given resourceVersion', async () => {
       const { kube, namespace } = env();
       const app = freshName('app');
       const pods = await made(app);
@@ -160,7 +160,7 @@ export function deletionContract(env: () => ContractEnv): void {
       for (const pod of pods) await kubeletRemoves(kube, pod);
     });
 
-    test('that match nothing does nothing, and without labels it is refused', async () => {
+    test('does nothing if no object matches, and rejects an empty label selector', async () => {
       const { kube, namespace } = env();
       await kube.deleteAll(PODS, { namespace, labelSelector: `app=${freshName('nobody')}` });
       await expect(kube.deleteAll(PODS, { namespace, labelSelector: '' })).rejects.toMatchObject({
@@ -177,7 +177,7 @@ export function deletionContract(env: () => ContractEnv): void {
       expect(await gone(made.metadata)).toBe(true);
     });
 
-    test('on a node waits for the kubelet, which deletes it for good', async () => {
+    test('on a node waits until the kubelet removes the Pod', async () => {
       const { kube, namespace } = env();
       const asked = podOf(namespace, freshName('bound'), { nodeName: NODE, graceSeconds: 20 });
       const made = await kube.create(PODS, asked);
@@ -216,19 +216,19 @@ export function deletionContract(env: () => ContractEnv): void {
       return endMs - gracePeriodSeconds * 1000 - requestedMs;
     };
 
-    test('a shorter grace counts from the first request', async () => {
+    test('a shorter grace period is counted from the first delete request', async () => {
       expect(await secondDeletion(5)).toBe(0);
     }, 20_000);
 
     testFrom(33)(
-      "the kubelet's last step, without grace, forgets when the first request came",
+      "the kubelet's final delete, with no grace period, resets the deletion timestamp",
       async () => {
         expect(await secondDeletion(0)).toBeGreaterThanOrEqual(2000);
       },
       20_000,
     );
 
-    test('a grace period asked for overrides that of the Pod', async () => {
+    test("a grace period in the request overrides the Pod's grace period", async () => {
       const { kube, namespace } = env();
       const made = await kube.create(
         PODS,
@@ -251,7 +251,7 @@ export function deletionContract(env: () => ContractEnv): void {
       expect(await gone(made.metadata)).toBe(true);
     });
 
-    test('with a finalizer outlives the kubelet, and goes with its finalizer', async () => {
+    test('with a finalizer keeps the Pod after the kubelet is done, until the finalizer is removed', async () => {
       const { kube, namespace } = env();
       const asked = podOf(namespace, freshName('both'), {
         nodeName: NODE,
@@ -266,7 +266,7 @@ export function deletionContract(env: () => ContractEnv): void {
       expect(await gone(made.metadata)).toBe(true);
     });
 
-    test('whose finalizer goes first stays until the kubelet is done', async () => {
+    test('waits for the kubelet even if the finalizer is removed first', async () => {
       const { kube, namespace } = env();
       const asked = podOf(namespace, freshName('first'), {
         nodeName: NODE,

@@ -8,7 +8,7 @@ const names = (items: readonly KubeObject[]): readonly string[] =>
 
 export function listContract(env: () => ContractEnv): void {
   describe('list', () => {
-    test('selects by label in every form', async () => {
+    test('supports every form of label selector', async () => {
       const { kube, namespace } = env();
       const stem = freshName('select');
       const make = (
@@ -69,7 +69,7 @@ export function listContract(env: () => ContractEnv): void {
       await expect(select('spec.hostname=x')).rejects.toMatchObject({ code: 'badRequest' });
     });
 
-    test('pages show one moment and end without a token', async () => {
+    test('all pages come from one snapshot, and the last page has no continue token', async () => {
       const { kube, namespace } = env();
       const stem = freshName('page');
       const labelSelector = `stem=${stem}`;
@@ -115,7 +115,7 @@ export function listContract(env: () => ContractEnv): void {
       await removeNode(kube, name);
     });
 
-    test('its resourceVersion is at least that of everything in it', async () => {
+    test('returns a resourceVersion at least as high as that of every item', async () => {
       const { kube, namespace } = env();
       const made = await kube.create(CONFIG_MAPS, configMap(namespace, freshName('version')));
       for (const resourceVersion of [undefined, '0']) {

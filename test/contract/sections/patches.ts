@@ -52,7 +52,7 @@ export function patchContract(env: () => ContractEnv): void {
       expect(patched.metadata.resourceVersion).toBe(made.metadata.resourceVersion);
     });
 
-    test('of status leaves the spec, of the spec leaves status', async () => {
+    test('a status patch leaves the spec unchanged, and a spec patch leaves the status unchanged', async () => {
       const { kube, namespace } = env();
       const { metadata } = await kube.create(jobRef, serviceJob(namespace, freshName('split')));
       const both = { spec: { instances: 5 }, status: { replicas: 2 } };
@@ -69,7 +69,7 @@ export function patchContract(env: () => ContractEnv): void {
       ]);
     });
 
-    test("of a Pod's status sets its phase and leaves spec and labels of the Pod", async () => {
+    test("of a Pod's status sets the phase and leaves the spec and labels unchanged", async () => {
       const { kube, namespace } = env();
       const made = await kube.create(
         PODS,
@@ -133,7 +133,7 @@ export function patchContract(env: () => ContractEnv): void {
   test.each([
     ['merge', { metadata: { managedFields: [{}] } }],
     ['json', [{ op: 'add', path: '/metadata/managedFields', value: [{}] }]],
-  ] as const)('a %s patch may forget who wrote which field', async (type, body) => {
+  ] as const)('a %s patch can clear managedFields', async (type, body) => {
     const { kube, namespace } = env();
     const made = await kube.create(PODS, podOf(namespace, freshName('fields')));
     const patched = await kube.patch<Pod>(PODS, made.metadata, type, body);
@@ -153,7 +153,7 @@ export function patchContract(env: () => ContractEnv): void {
       data,
     });
 
-    test('creates what is missing, then removes what its manager no longer names', async () => {
+    test('creates a missing object, and later removes the fields that its field manager no longer sets', async () => {
       const { kube, namespace } = env();
       const name = freshName('apply');
       const key = { name, namespace };

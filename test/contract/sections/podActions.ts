@@ -33,7 +33,7 @@ export function podActionContract(env: () => ContractEnv): void {
       { subresource: 'status' },
     );
   }
-  /** A budget as its controller would have judged it. */
+  /** Creates a PodDisruptionBudget with the status that its controller would write. */
   async function budget(app: string, disruptionsAllowed: number): Promise<Budget> {
     const { kube, namespace } = env();
     const made = await kube.create<Budget>(DISRUPTION_BUDGETS, {
@@ -58,7 +58,7 @@ export function podActionContract(env: () => ContractEnv): void {
   const now = (pod: Pod): Promise<Pod> => env().kube.get<Pod>(PODS, pod.metadata);
 
   describe('evict', () => {
-    test('without a budget deletes the Pod with its grace, and marks it as disrupted', async () => {
+    test('without a disruption budget, deletes the Pod with the grace period and marks it as disrupted', async () => {
       const pod = await runningPod(freshName('app'));
       await env().kube.evict(pod.metadata, { gracePeriodSeconds: 7 });
       const after = await now(pod);
@@ -72,7 +72,7 @@ export function podActionContract(env: () => ContractEnv): void {
       );
     });
 
-    test('a budget that allows one is spent by it; the next is disruptionForbidden', async () => {
+    test('uses up a budget that allows one disruption, so the next eviction fails with disruptionForbidden', async () => {
       const app = freshName('app');
       const [first, second] = [await runningPod(app), await runningPod(app)];
       const made = await budget(app, 1);
@@ -89,7 +89,7 @@ export function podActionContract(env: () => ContractEnv): void {
       expect((await now(second)).metadata.deletionTimestamp).toBeUndefined();
     });
 
-    test('a budget its controller has not processed yet is disruptionForbidden', async () => {
+    test('fails with disruptionForbidden if the controller has not processed the budget yet', async () => {
       const { kube, namespace } = env();
       const app = freshName('app');
       const pod = await runningPod(app);
@@ -100,7 +100,7 @@ export function podActionContract(env: () => ContractEnv): void {
       await expect(kube.evict(pod.metadata)).rejects.toMatchObject({ code: 'disruptionForbidden' });
     });
 
-    test('a Pod under two budgets is disruptionForbidden, whatever they allow', async () => {
+    test('fails with disruptionForbidden for a Pod covered by two budgets, even if both allow it', async () => {
       const app = freshName('app');
       const pod = await runningPod(app);
       for (const allowed of [1, 1]) await budget(app, allowed);
@@ -111,7 +111,7 @@ export function podActionContract(env: () => ContractEnv): void {
       expect((await now(pod)).metadata.deletionTimestamp).toBeUndefined();
     });
 
-    test('a Pod that does not run, or is being deleted, needs no budget', async () => {
+    test('ignores the budget for a Pod that is not running or is being deleted', async () => {
       const { kube, namespace } = env();
       const app = freshName('app');
       await budget(app, 0);
@@ -130,7 +130,7 @@ export function podActionContract(env: () => ContractEnv): void {
       await kube.evict(leaving.metadata);
     });
 
-    test('with another uid or a stale resourceVersion is a conflict; with the right ones it works', async () => {
+    test('fails with a conflict for a wrong uid or stale resourceVersion, and succeeds with the right ones', async () => {
       const { kube } = env();
       const pod = await runningPod(freshName('app'));
       const uid = '00000000-0000-4000-8000-000000000000';
@@ -150,7 +150,7 @@ export function podActionContract(env: () => ContractEnv): void {
       expect((await now(pod)).metadata.deletionTimestamp).toBeDefined();
     });
 
-    test('as a dry run asks the budget and changes nothing', async () => {
+    test('a dry run checks the disruption budget and changes nothing', async () => {
       const { kube } = env();
       const app = freshName('app');
       const pod = await runningPod(app);
@@ -182,7 +182,7 @@ export function podActionContract(env: () => ContractEnv): void {
     const unbound = (): Promise<Pod> =>
       env().kube.create(PODS, podOf(env().namespace, freshName('bound')));
 
-    test('gives a Pod its node, once', async () => {
+    test('assigns a node to a Pod only once', async () => {
       const { kube } = env();
       const pod = await unbound();
       await kube.bind(pod.metadata, NODE, {
@@ -209,7 +209,7 @@ export function podActionContract(env: () => ContractEnv): void {
       expect((await now(pod)).spec.nodeName ?? '').toBe('');
     });
 
-    test('of a Pod that is being deleted is a conflict, of one that is gone notFound', async () => {
+    test('fails with a conflict for a Pod that is being deleted, and with notFound for a deleted Pod', async () => {
       const { kube, namespace } = env();
       const pod = await kube.create(
         PODS,

@@ -30,7 +30,7 @@ export function watchContract(env: () => ContractEnv): void {
   };
 
   describe('watch', () => {
-    test('reports what happened after its resourceVersion, old and new, in order', async () => {
+    test('reports all past and future changes after its resourceVersion, in order', async () => {
       const { kube, namespace } = env();
       const name = freshName('watched');
       const before = await kube.create(CONFIG_MAPS, configMap(namespace, freshName('before')));
@@ -47,7 +47,7 @@ export function watchContract(env: () => ContractEnv): void {
       const [added, modified, deleted] = log.events.filter(({ kind }) => kind !== 'bookmark');
       expect(added).toEqual({ kind: 'added', object: made });
       expect(modified).toEqual({ kind: 'modified', object: changed });
-      // The last state, under the deletion's own resourceVersion.
+      // The event has the object's last state, with the resourceVersion of the deletion.
       expect(deleted).toMatchObject({ kind: 'deleted', object: { data: { a: '1' } } });
       if (deleted?.kind === 'deleted') {
         expect(Number(rvOf(deleted.object))).toBeGreaterThan(Number(rvOf(changed)));
@@ -55,7 +55,7 @@ export function watchContract(env: () => ContractEnv): void {
       expect(await log.stop()).toMatchObject({ code: 'unavailable' });
     });
 
-    test('with a selector: entering it is added, leaving it is deleted', async () => {
+    test('reports an object as added when it starts to match the selector, and as deleted when it stops', async () => {
       const { kube, namespace } = env();
       const stem = freshName('enter');
       const made = await kube.create(CONFIG_MAPS, configMap(namespace, stem));
@@ -100,7 +100,7 @@ export function watchContract(env: () => ContractEnv): void {
       await log.stop();
     });
 
-    test('a held object is modified when it is deleted and deleted when its finalizer goes', async () => {
+    test('reports an object with a finalizer as modified on delete, and as deleted once the finalizer is removed', async () => {
       const { kube, namespace } = env();
       const object = configMap(namespace, freshName('held'));
       const held = { ...object, metadata: { ...object.metadata, finalizers: ['mezzo.dev/task'] } };
@@ -113,7 +113,7 @@ export function watchContract(env: () => ContractEnv): void {
       await log.stop();
     });
 
-    test('a write that changes nothing is no event', async () => {
+    test('sends no event for a write that changes nothing', async () => {
       const { kube, namespace } = env();
       const made = await kube.create(
         CONFIG_MAPS,
@@ -127,7 +127,7 @@ export function watchContract(env: () => ContractEnv): void {
       await log.stop();
     });
 
-    test('is closed in order when its time is up', async () => {
+    test('closes cleanly when its timeout expires', async () => {
       const { kube, namespace } = env();
       const made = await kube.create(CONFIG_MAPS, configMap(namespace, freshName('short')));
       const log = new WatchLog();
@@ -143,7 +143,7 @@ export function watchContract(env: () => ContractEnv): void {
   });
 
   describe('after compaction', () => {
-    test('an old watch and an old page are gone; a new list and watch work', async () => {
+    test('an old watch and an old continue token fail as gone; a new list and watch work', async () => {
       const { kube, namespace, compact } = env();
       const stem = freshName('compact');
       const make = async (suffix: string): Promise<ConfigMap> => {

@@ -31,7 +31,7 @@ export function writeContract(env: () => ContractEnv): void {
       expect(await kube.get(CONFIG_MAPS, made.metadata)).toEqual(made);
     });
 
-    test('a second object of the name is alreadyExists', async () => {
+    test('fails with alreadyExists for a second object with the same name', async () => {
       const { kube, namespace } = env();
       const name = freshName('twice');
       await kube.create(CONFIG_MAPS, configMap(namespace, name));
@@ -41,7 +41,7 @@ export function writeContract(env: () => ContractEnv): void {
       });
     });
 
-    test('a name or label that is no DNS or label syntax is invalid', async () => {
+    test('rejects a name or label with invalid syntax', async () => {
       const { kube, namespace } = env();
       await expect(
         kube.create(CONFIG_MAPS, configMap(namespace, 'Not_A_Name')),
@@ -95,7 +95,7 @@ export function writeContract(env: () => ContractEnv): void {
       await removeNode(kube, made.metadata.name);
     });
 
-    test('an object the schema refuses is invalid', async () => {
+    test('fails as invalid for an object that violates the schema', async () => {
       const { kube, namespace } = env();
       const bad = serviceJob(namespace, freshName('bad'), -1);
       await expect(kube.create(jobRef, bad)).rejects.toMatchObject({
@@ -104,7 +104,7 @@ export function writeContract(env: () => ContractEnv): void {
       });
     });
 
-    test('a dry run answers the object and stores nothing', async () => {
+    test('a dry run returns the object and stores nothing', async () => {
       const { kube, namespace } = env();
       const object = configMap(namespace, freshName('dry'), { a: '1' });
       const made = await kube.create(CONFIG_MAPS, object, { dryRun: true });
@@ -157,13 +157,13 @@ export function writeContract(env: () => ContractEnv): void {
     test('an update that changes nothing keeps the resourceVersion', async () => {
       const { kube, namespace } = env();
       const first = await kube.create(jobRef, serviceJob(namespace, freshName('noop')));
-      // The first write stores the default of status that reads had shown before.
+      // The first write persists the default status, which until then was only added on reads.
       const second = await kube.update(jobRef, first);
       const third = await kube.update(jobRef, second);
       expect(third.metadata.resourceVersion).toBe(second.metadata.resourceVersion);
     });
 
-    test('another uid is a conflict', async () => {
+    test('fails with a conflict if the uid differs', async () => {
       const { kube, namespace } = env();
       const made = await kube.create(CONFIG_MAPS, configMap(namespace, freshName('uid')));
       const uid = '00000000-0000-4000-8000-000000000000';
@@ -171,7 +171,8 @@ export function writeContract(env: () => ContractEnv): void {
       await expect(kube.update(CONFIG_MAPS, other)).rejects.toMatchObject({ code: 'conflict' });
     });
 
-    // Older versions answer with a conflict, since the uid differs from that of no object.
+    // Older versions return a conflict, because the uid does not match the empty uid of a missing
+    // object.
     testFrom(34)('a missing object is notFound', async () => {
       const { kube, namespace } = env();
       const made = await kube.create(CONFIG_MAPS, configMap(namespace, freshName('missing')));
@@ -220,7 +221,7 @@ export function writeContract(env: () => ContractEnv): void {
       );
     });
 
-    test("a Pod's plain update leaves status alone, its spec is fixed, its labels are free", async () => {
+    test('a plain update of a Pod ignores its status, cannot change its spec, and can change its labels', async () => {
       const { kube, namespace } = env();
       const first = await kube.create<Pod>(PODS, podOf(namespace, freshName('fixed')));
       const running: Pod = { ...first, status: { ...first.status, phase: 'Running' } };
@@ -233,7 +234,7 @@ export function writeContract(env: () => ContractEnv): void {
       expect((await kube.update(PODS, labelled)).metadata.labels).toEqual({ a: 'b' });
     });
 
-    test('of two leases taken at the same version only one is', async () => {
+    test('only one of two concurrent lease updates with the same resourceVersion succeeds', async () => {
       const { kube, namespace } = env();
       const lease: Lease = {
         metadata: { name: freshName('lease'), namespace },
@@ -248,7 +249,7 @@ export function writeContract(env: () => ContractEnv): void {
       expect(lost?.reason).toMatchObject({ code: 'conflict' });
     });
 
-    test('an aborted call rejects and says that it may have happened, or that it was not sent', async () => {
+    test('an aborted call rejects as unavailable, whether or not the request was sent', async () => {
       const { kube, namespace } = env();
       const made = await kube.create(CONFIG_MAPS, configMap(namespace, freshName('abort')));
       const signal = AbortSignal.abort(new Error('too late'));

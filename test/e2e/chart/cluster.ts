@@ -27,7 +27,7 @@ export interface ChartCluster extends TestCluster {
   /** Values that fit this cluster: its image, its cgroups, and an address in place of DNS. */
   readonly values: readonly string[];
   helm(version: HelmVersion, ...args: readonly string[]): Promise<string>;
-  /** The same, where a failure is part of what is to be seen. */
+  /** Like `helm`, but returns a failure instead of throwing. */
   tryHelm(version: HelmVersion, ...args: readonly string[]): Promise<ExecResult>;
   /** Parsed output of `kubectl get … -o json`. */
   get<T>(...args: readonly string[]): Promise<T>;
@@ -95,7 +95,7 @@ function valuesFor(cluster: TestCluster): readonly string[] {
   return Object.entries(values).map(([name, value]) => `--set=${name}=${value}`);
 }
 
-/** What a person would check first when an install does not start. */
+/** Collects the diagnostics that a person would check first when an installation does not start. */
 async function describe(cluster: TestCluster): Promise<string> {
   const read = (...args: readonly string[]) =>
     cluster.kubectl(args).catch((error: unknown) => String(error));
@@ -118,7 +118,10 @@ export async function killInPod(cluster: TestCluster, uid: string, program: stri
   for (const pid of found) process.kill(pid, 'SIGKILL');
 }
 
-/** Installs today's chart, over what an earlier suite left or on an empty cluster; resolves with what Helm prints. */
+/**
+ * Installs the current chart, over an earlier suite's release or on an empty cluster. Resolves with
+ * Helm's output.
+ */
 export async function installChart(
   cluster: ChartCluster,
   ...flags: readonly string[]
@@ -128,13 +131,13 @@ export async function installChart(
   return await cluster.helm('helm', ...install, ...waiting, ...cluster.values, ...flags);
 }
 
-/** Leaves the release of an earlier suite as it is; a suite that runs alone gets one. */
+/** Installs the chart unless an earlier suite left a release, which is then not changed. */
 export async function needChart(cluster: ChartCluster): Promise<void> {
   const { code } = await cluster.tryHelm('helm', 'status', RELEASE, `--namespace=${NAMESPACE}`);
   if (code !== 0) await installChart(cluster);
 }
 
-/** What the operators had to say last, short enough for an error's message. */
+/** Returns the operators' last log lines, short enough for an error message. */
 export async function lastWords(cluster: ChartCluster): Promise<string> {
   const logs = ['logs', '-n', NAMESPACE, '--prefix', '--tail=60'];
   const text = await cluster
@@ -147,7 +150,10 @@ export async function lastWords(cluster: ChartCluster): Promise<string> {
     .join('\n');
 }
 
-/** Waits with what was last seen in the error, and with what `explain` finds then. */
+/**
+ * Waits for a condition. On timeout, the error includes the last observed value and the output of
+ * `explain`.
+ */
 export async function eventually(
   what: string,
   timeoutMs: number,

@@ -18,7 +18,7 @@ const VIEWER = [
   `create clusterrolebinding viewer-mezzo --clusterrole=${NAMESPACE}-mezzo-platform-viewer ${ACCOUNT}`,
 ];
 
-/** The web console as the chart runs it, switched on and reached as its guide says. */
+/** Tests the web console as the chart deploys it, enabled and accessed as its guide describes. */
 export function consoleSuite(cluster: () => ChartCluster): void {
   let forward: ManagedProcess | undefined;
   let browser: Browser | undefined;
@@ -51,7 +51,7 @@ export function consoleSuite(cluster: () => ChartCluster): void {
       await forward?.stop();
     }, 60_000);
 
-    test('a viewer logs in with a token and sees the agents, which its own account may not', async () => {
+    test("a viewer logs in with a token and sees the agents, which the console's own account cannot read", async () => {
       const { kubectl } = cluster();
       for (const command of VIEWER) await kubectl(command.split(' '));
       browser = await launchBrowser();

@@ -1,7 +1,7 @@
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { Prometheus } from '../../../local-cluster/prometheus.ts';
 
-/** What of a Grafana dashboard asks Prometheus. */
+/** The parts of a Grafana dashboard that query Prometheus. */
 interface Dashboard {
   readonly title: string;
   readonly templating: { readonly list: readonly Variable[] };
@@ -15,7 +15,7 @@ interface Variable {
   readonly name: string;
   readonly type: string;
   readonly query: string;
-  /** Stands for all values; without it Grafana names each of them. */
+  /** Value used for "All". Without it, Grafana lists every value. */
   readonly allValue?: string;
 }
 
@@ -25,11 +25,17 @@ interface Target {
   readonly instant?: boolean;
 }
 
-/** What Grafana asks for when somebody views five minutes of a Prometheus that scrapes each second. */
+/**
+ * Range and step that Grafana uses for a five-minute view of a Prometheus that scrapes every
+ * second.
+ */
 const SPAN = { seconds: 300, step: 5 };
 const BUILT_IN = [['__rate_interval', '6s']] as const;
 
-/** Asks what Grafana asks when somebody opens a dashboard, with every variable at "All". */
+/**
+ * Runs the queries that Grafana runs when a user opens a dashboard with every variable set to
+ * "All".
+ */
 export class Dashboards {
   readonly #prometheus: Prometheus;
   readonly #all: readonly Dashboard[];
@@ -41,7 +47,10 @@ export class Dashboards {
     this.#all = texts.map((text) => JSON.parse(text) as Dashboard);
   }
 
-  /** The queries that have shown nothing so far, `Dashboard / Panel / A`, each with what was asked and what came. */
+  /**
+   * Returns the queries that have had no data so far, keyed by `Dashboard / Panel / A`, each with
+   * its expression and result.
+   */
   async silent(): Promise<ReadonlyMap<string, string>> {
     const silent = new Map<string, string>();
     for (const { title, templating, panels } of this.#all) {
@@ -67,14 +76,14 @@ export class Dashboards {
       const found = await (instant === true
         ? this.#prometheus.valuesOf(query)
         : this.#prometheus.valuesOver(query, SPAN));
-      // A graph of what is no number is as empty as one of nothing.
+      // A graph of only NaN or infinite values is as empty as a graph without data.
       return found.some(Number.isFinite) ? undefined : `no answer to ${query}`;
     } catch (error) {
       return `${errorMessage(error)}: ${expr}`;
     }
   }
 
-  /** In their order, since a query may name the variables before it. */
+  /** Resolves the variables in order, since a query may refer to earlier variables. */
   async #valuesOf(
     title: string,
     variables: readonly Variable[],
@@ -100,5 +109,8 @@ function filled(text: string, values: ReadonlyMap<string, string>): string {
   });
 }
 
-/** For a regular expression in a text of PromQL. Source: Grafana `grafana-prometheus/src/escaping.ts`. */
+/**
+ * Escapes a value for a regular expression in a PromQL string.
+ * Source: Grafana `grafana-prometheus/src/escaping.ts`.
+ */
 const escaped = (value: string): string => value.replaceAll(/[$^*{}[\]+?.()|]/g, '\\\\$&');

@@ -14,8 +14,8 @@ import { MesosHttpClient, type PlannedTask } from '../../support/mesosHttpClient
 import { OwnExecutor } from '../ownExecutor.ts';
 import { CHART, type ChartCluster, eventually, killInPod, NAMESPACE, RELEASE } from './cluster.ts';
 
-// What a framework, an old UI and an operator of old meet where the chart was installed with TLS and the agents' old
-// endpoints, with real tokens and rights.
+// Tests frameworks, Mesos UIs and Mesos operator API clients against a chart installed with TLS and
+// the Mesos agent endpoints, using real tokens and permissions.
 
 const MINUTE = 60_000;
 const OBJECTS = `
@@ -80,7 +80,7 @@ const auth = (account: string): { readonly authorization: string } => ({
   authorization: `Bearer ${tokens.get(account) ?? ''}`,
 });
 
-/** Puts a certificate for these hosts into the Secret, in place of the one there. */
+/** Replaces the certificate in the Secret with a certificate for these hosts. */
 async function writeSecret(hosts: readonly string[]): Promise<void> {
   const pair = issue(authority, { commonName: 'mezzo', hosts });
   const values = {
@@ -99,7 +99,7 @@ async function writeSecret(hosts: readonly string[]): Promise<void> {
   );
 }
 
-/** Names and addresses of the certificate shown at an address. */
+/** Returns the names and addresses in the certificate that a host serves. */
 function hostsShown(host: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const options = { host, port: 8080, ca: authority.certificate, rejectUnauthorized: false };
@@ -152,12 +152,12 @@ interface WireAgent {
 async function agentNamed(name: string): Promise<WireAgent | undefined> {
   const reply = await operatorCall('ops', { type: 'GET_AGENTS' });
   const { get_agents } = (await reply.json()) as { get_agents: { agents?: readonly WireAgent[] } };
-  return get_agents.agents?.find((one) => one.agent_info.id.value === name);
+  return get_agents.agents?.find((agent) => agent.agent_info.id.value === name);
 }
 
 const agentId = (name: string): object => ({ agent_id: { value: name } });
 
-/** Where the file server of this test is for Pods. */
+/** URL at which Pods reach this test's file server. */
 const fileUrl = (name: string): string =>
   `http://${cluster.advertiseAddress}:${(files.address() as AddressInfo).port}/${name}`;
 
@@ -206,12 +206,12 @@ async function awaitState(id: string, state: string): Promise<void> {
 
 function nodeOf(id: string): { readonly name: string; readonly address: string } {
   const name = framework.lastOf(id)?.agent_id?.value;
-  const node = cluster.realNodes?.nodes.find((one) => one.name === name);
+  const node = cluster.realNodes?.nodes.find((candidate) => candidate.name === name);
   if (node === undefined) throw new Error(`no node is named ${name}`);
   return node;
 }
 
-/** Asks the agent of the node on which the task `id` runs. */
+/** Sends a request to the agent on the node where task `id` runs. */
 const askAgent = async (id: string, path: string, account?: string): Promise<Response> =>
   await fetch(`http://${nodeOf(id).address}:5051${path}`, {
     headers: account === undefined ? {} : auth(account),
@@ -228,8 +228,8 @@ interface AgentState {
 
 async function directoryOf(id: string): Promise<string> {
   const state = (await (await askAgent(id, '/state', 'hello')).json()) as AgentState;
-  const executors = state.frameworks.flatMap((one) => one.executors);
-  return executors.find((one) => one.id === id)?.directory ?? '';
+  const executors = state.frameworks.flatMap((entry) => entry.executors);
+  return executors.find((executor) => executor.id === id)?.directory ?? '';
 }
 
 export function chartFrameworksSuite(shared: () => ChartCluster): void {
@@ -270,7 +270,7 @@ function suite(shared: () => ChartCluster): void {
   }, 3 * MINUTE);
 
   test(
-    'helm test is green over TLS',
+    'helm test passes over TLS',
     async () => {
       const output = await cluster.helm('helm', 'test', RELEASE, '-n', NAMESPACE, '--timeout=3m');
       expect(output).toMatch(/Phase: +Succeeded/);
@@ -297,7 +297,7 @@ function suite(shared: () => ChartCluster): void {
   );
 
   test(
-    'a framework subscribes with its token, and its task gets what its URIs name',
+    'a framework subscribes with its token, and the URIs of its task are fetched',
     async () => {
       const url = `https://${leader}:8080`;
       framework = new MesosHttpClient(url, {
@@ -305,7 +305,7 @@ function suite(shared: () => ChartCluster): void {
         role: 'eng',
         ...auth('hello'),
       });
-      // A leader answers 503 until it has read everything.
+      // A new leader returns 503 until it has loaded all state.
       await eventually('the subscription', MINUTE, () =>
         framework.subscribe().then(() => true, String),
       );
@@ -318,7 +318,7 @@ function suite(shared: () => ChartCluster): void {
   );
 
   test(
-    "the agent of its node serves the task's state, files and logs to its framework",
+    "the node agent serves a task's state, files and logs to the task's framework",
     async () => {
       await eventually('its output', MINUTE, async () => {
         const path = `/files/download?path=${await directoryOf('fetched')}/stdout`;
@@ -333,7 +333,7 @@ function suite(shared: () => ChartCluster): void {
       const node = nodeOf('fetched').name;
       expect(await read('/slave(1)/state')).toMatchObject({ id: node, port: 5051 });
       const entries = (await read(`/files/browse?path=${directory}`)) as { path: string }[];
-      expect(entries.map((one) => one.path.slice(directory.length + 1)).toSorted()).toEqual(
+      expect(entries.map((entry) => entry.path.slice(directory.length + 1)).toSorted()).toEqual(
         expect.arrayContaining(['bin', 'files', 'files.tar.gz', 'out.txt', 'stderr', 'stdout']),
       );
       expect(await read(`/files/read?path=${directory}/out.txt&offset=0`)).toEqual({
@@ -355,7 +355,7 @@ function suite(shared: () => ChartCluster): void {
     3 * MINUTE,
   );
 
-  test('and to nobody else', async () => {
+  test("the node agent hides a task's state and files from all other callers", async () => {
     const directory = await directoryOf('fetched');
     const path = `/files/read?path=${directory}/out.txt&offset=0`;
     expect((await askAgent('fetched', path)).status).toBe(401);
@@ -365,7 +365,7 @@ function suite(shared: () => ChartCluster): void {
     expect(await (await askAgent('fetched', '/monitor/statistics', 'mallory')).json()).toEqual([]);
   });
 
-  test('offers and GET_AGENTS have the port of the agents', async () => {
+  test("offers and GET_AGENTS include the agent's port", async () => {
     const node = nodeOf('fetched');
     expect(await agentNamed(node.name)).toMatchObject({
       agent_info: { port: 5051 },
@@ -374,7 +374,7 @@ function suite(shared: () => ChartCluster): void {
   });
 
   test(
-    'an agent is deactivated, let work again, and drained',
+    'an agent can be deactivated, reactivated and drained',
     async () => {
       const { name } = nodeOf('fetched');
       const send = async (type: string): Promise<string> =>
@@ -403,14 +403,14 @@ function suite(shared: () => ChartCluster): void {
   );
 
   testFrom(33)(
-    "a task in its framework's own executor outlives the leader and the agent's Pod",
+    "a task in a custom executor survives restarts of the leader and of the agent's Pod",
     async () => {
       const own = await OwnExecutor.in(`${MEZZO_IMAGE.repository}:${MEZZO_IMAGE.tag}`);
       framework.launch(own.task('own-1'), own.task('own-2'));
       await awaitState('own-2', 'TASK_RUNNING');
       const { name } = nodeOf('own-2');
       const before = await own.ask(framework, name, 'hello');
-      // It ends while neither is there.
+      // The task finishes while both the leader and the agent are down.
       await own.ask(framework, name, 'finish own-1 3000');
       await killLeader();
       const agents = ['-n', NAMESPACE, '-l', 'app.kubernetes.io/component=agent'];
@@ -430,22 +430,22 @@ function suite(shared: () => ChartCluster): void {
     5 * MINUTE,
   );
 
-  test('the operator and its agents were refused nothing', async () => {
+  test('the logs of the operator and the agents contain no forbidden errors', async () => {
     const logs = ['logs', '-n', NAMESPACE, '--prefix', '--tail=-1', '-l'];
     for (const component of ['operator', 'agent']) {
       const text = await cluster.kubectl([...logs, `app.kubernetes.io/component=${component}`]);
       expect(text).not.toBe('');
       const refused = text.split('\n').filter((line) => /forbidden/i.test(line));
-      // A refusal is recorded as the outcome of the call.
+      // Ignore denied operator API calls, which are logged with their outcome.
       expect(refused.filter((line) => !line.includes('"msg":"operator call"'))).toEqual([]);
     }
   });
 
   test(
-    'an agent that does not answer is marked gone, one that answers is not',
+    'MARK_AGENT_GONE succeeds for an unreachable agent and fails for a reachable agent',
     async () => {
       const node = cluster.realNodes?.nodes.find(
-        (one) => !leader.startsWith(podPrefixOf(one.address)),
+        (candidate) => !leader.startsWith(podPrefixOf(candidate.address)),
       );
       if (node === undefined) throw new Error('the leader is on every node');
       const { name } = node;

@@ -18,7 +18,10 @@ interface List<T> {
 let cluster: ChartCluster;
 let notes: string;
 
-/** What runs, and what a user sees, where the chart is installed with its defaults. Leaves the release there. */
+/**
+ * Tests the chart with its default values: the components that run and what a user sees. Leaves the
+ * release installed.
+ */
 export function installedSuite(shared: () => ChartCluster): void {
   const jobs = new LastingJobs(shared);
 
@@ -44,7 +47,7 @@ export function installedSuite(shared: () => ChartCluster): void {
       expect((await cluster.kubectl([...user, 'process.getuid()'])).trim()).toBe('65532');
     });
 
-    test('each node is an Agent whose agent found its hardware', async () => {
+    test('each node has an Agent with the hardware that its node agent found', async () => {
       await eventually('hardware of both agents', 60_000, async () => {
         const { items } = await cluster.get<List<AgentObject>>('agents.mezzo.dev');
         const found = items.filter(({ status }) => status?.hardware !== undefined);
@@ -52,7 +55,7 @@ export function installedSuite(shared: () => ChartCluster): void {
       });
     }, 90_000);
 
-    test('every command that its notes print works, helm test among them', async () => {
+    test("every command in the chart's notes works, including helm test", async () => {
       const lines = [...notes.matchAll(/^ {2}(kubectl|helm) (.+?)(?: +#.*)?$/gm)];
       const printed = await Promise.all(
         lines.map(([, program, words = '']) =>
@@ -65,11 +68,11 @@ export function installedSuite(shared: () => ChartCluster): void {
       expect(printed.join('')).toMatch(/Phase: +Succeeded/);
     }, 240_000);
 
-    test('its notes say that no journal is kept where somebody has to make the volumes', () => {
+    test("the chart's notes warn that no journal is kept if volumes must be created manually", () => {
       expect(notes).toContain('No journal is kept');
     });
 
-    test('the operator was refused nothing that it asked of the API server', async () => {
+    test("the API server denied none of the operator's requests", async () => {
       const logs = ['logs', '-n', NAMESPACE, '--prefix', '--tail=-1', '-l'];
       for (const component of ['operator', 'agent']) {
         const text = await cluster.kubectl([...logs, `app.kubernetes.io/component=${component}`]);
@@ -79,7 +82,7 @@ export function installedSuite(shared: () => ChartCluster): void {
     });
 
     test(
-      'a job in a namespace that is taken from the operator says so, and goes on seconds after it is back',
+      'a job reports that its namespace is no longer watched, and resumes within seconds once it is watched again',
       async () => {
         const before = await jobs.runs();
         const serve = (namespaces: string): Promise<string> => {
@@ -107,12 +110,15 @@ export function installedSuite(shared: () => ChartCluster): void {
   });
 }
 
-/** The API server learns of a binding some time after Helm has written it, on a busy machine much later. */
+/**
+ * Waits for a permission change. The API server applies a binding some time after Helm writes it,
+ * much later on a busy machine.
+ */
 async function expectRight(answer: 'yes' | 'no'): Promise<void> {
   const operator = `--as=system:serviceaccount:${NAMESPACE}:mezzo-operator`;
   const asked = ['auth', 'can-i', 'patch', 'pods', '-n', 'default', operator];
   await eventually(`the API server to answer ${answer}`, 180_000, async () => {
-    // kubectl fails where the answer is no.
+    // kubectl exits with an error if the answer is no.
     const text = await cluster.kubectl(asked).catch((error: Error) => error.message);
     return text.trim().endsWith(answer) || text;
   });

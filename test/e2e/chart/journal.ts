@@ -22,11 +22,11 @@ const FAILING = {
   },
 };
 
-/** One history for both operators, in a Pod that the chart adds. */
+/** Tests the journal that both operators share, stored in a Pod that the chart adds. */
 export function journalSuite(cluster: () => ChartCluster): void {
   let authorization: string;
 
-  /** True when each of two operators knows how the task ended. */
+  /** True when both operators can report how the task ended. */
   async function isKnown(): Promise<true | string> {
     const selector = ['-n', NAMESPACE, '-l', 'app.kubernetes.io/component=operator'];
     const { items } = await cluster().get<{ readonly items: readonly Pod[] }>('pods', ...selector);
@@ -40,7 +40,10 @@ export function journalSuite(cluster: () => ChartCluster): void {
 
   async function ask(address: string): Promise<true | string> {
     const url = `http://${address}:8080/api/journal?kind=task&job=AdhocJob/default/fails`;
-    const text = await fetch(url, { headers: { authorization } }).then((one) => one.text(), String);
+    const text = await fetch(url, { headers: { authorization } }).then(
+      (response) => response.text(),
+      String,
+    );
     if (!text.startsWith('{"entries"')) return text;
     const { entries } = JSON.parse(text) as { readonly entries: readonly JournalEntry[] };
     const isThere = entries.some(
@@ -49,7 +52,7 @@ export function journalSuite(cluster: () => ChartCluster): void {
     return isThere || text;
   }
 
-  describe('with a Pod that keeps the journal', () => {
+  describe('with a journal store Pod', () => {
     beforeAll(async () => {
       const address = cluster().serviceCidr.replace(/\.\d+\/\d+$/, '.201');
       await installChart(
@@ -62,14 +65,14 @@ export function journalSuite(cluster: () => ChartCluster): void {
       await cluster().apply(listOf(roleOf('fails'), FAILING));
     }, 400_000);
 
-    test('both operators know how a task ended, also when they and that Pod are new', async () => {
+    test('both operators report how a task ended, even after they and the journal Pod are replaced', async () => {
       await eventually('both operators to know', 120_000, isKnown);
       const all = 'app.kubernetes.io/component in (operator, journal)';
       await cluster().kubectl(['delete', 'pods', '-n', NAMESPACE, '-l', all]);
       await eventually('both new operators to know', 180_000, isKnown);
     }, 400_000);
 
-    test('one command saves it, and another puts it back', async () => {
+    test('mezzo journal backup saves the journal, and mezzo journal restore restores it', async () => {
       const file = join(cluster().scratch, 'saved.jsonl.gz');
       const journal = (verb: string): Promise<string> =>
         runMezzo(cluster().kubeconfigPath, ['journal', verb, file]);

@@ -19,7 +19,7 @@ interface ServiceJob {
   };
 }
 
-/** Jobs of a user, whose tasks live through whatever is done to the release. */
+/** User jobs whose tasks must survive every change to the release. */
 export class LastingJobs {
   readonly #cluster: () => ChartCluster;
 
@@ -27,7 +27,7 @@ export class LastingJobs {
     this.#cluster = cluster;
   }
 
-  /** Leaves those alone that an earlier suite started. */
+  /** Starts the jobs, unless an earlier suite already did. */
   async start(): Promise<void> {
     const service = sleepers('ServiceJob', { name: 'lasting', role: 'lasting' });
     const once = sleepers('AdhocJob', { name: 'lasting-once', role: 'lasting' });
@@ -43,7 +43,10 @@ export class LastingJobs {
     return this.#cluster().reader.get(SERVICE_JOBS, 'lasting');
   }
 
-  /** What a restart of any kind would change, by the name of the Pod. One that was scaled away keeps its name for a while. */
+  /**
+   * Returns, by Pod name, a value that changes on any kind of restart. A Pod removed by scaling
+   * down keeps its name for a while.
+   */
   async runs(): Promise<Readonly<Record<string, string>>> {
     const pods = await this.pods();
     const wanted = pods.filter(
@@ -51,19 +54,21 @@ export class LastingJobs {
     );
     return Object.fromEntries(
       wanted.map(({ metadata, status }) => {
-        const started = status?.containerStatuses?.map((one) => one.state?.running?.startedAt);
+        const started = status?.containerStatuses?.map(
+          (container) => container.state?.running?.startedAt,
+        );
         return [metadata.name, `${metadata.uid} ${status?.phase} since ${String(started)}`];
       }),
     );
   }
 
-  /** More instances, or fewer. */
+  /** Scales the job up or down by `count` instances. */
   async scaleBy(count: number): Promise<void> {
     const { spec } = await this.#service();
     await this.#cluster().kubectl(['scale', ...SERVICE, `--replicas=${spec.instances + count}`]);
   }
 
-  /** The operator that leads now does its work, and no task that ran before has noticed anything. */
+  /** Checks that the current leader can add an instance, and that no running task was disturbed. */
   async expectOneMore(before: Readonly<Record<string, string>>): Promise<void> {
     await this.scaleBy(1);
     await this.expectRunning(Object.keys(before).length + 1);
@@ -74,7 +79,7 @@ export class LastingJobs {
     return this.#running((seen) => seen === count);
   }
 
-  /** Waits until the condition Ready of the ServiceJob begins so: its status and its message. */
+  /** Waits until the status and message of the ServiceJob's Ready condition start with `start`. */
   expectReady(start: string): Promise<void> {
     const read = async (): Promise<true | string> => {
       const ready = await this.#ready();

@@ -2,7 +2,7 @@ import { BUSYBOX_IMAGE } from '../../../local-cluster/images/baseImages.ts';
 
 const API_VERSION = 'mezzo.dev/v1alpha1';
 
-/** As one text for `apply`. */
+/** Combines objects into one List document for `apply`. */
 export const listOf = (...items: readonly object[]): string =>
   JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
 
@@ -23,9 +23,9 @@ export const quotaOf = (role: string, amounts: object): object => ({
 interface Sleepers {
   readonly name: string;
   readonly role: string;
-  /** Left to whoever scales the job when left out. */
+  /** Omit to leave the count to whatever scales the job. */
   readonly instances?: number;
-  /** Of each; 20m when left out. */
+  /** CPU per instance. Defaults to 20m. */
   readonly cpus?: string;
   readonly tier?: string;
 }

@@ -14,10 +14,10 @@ async function readiness(operator: Pod | undefined): Promise<string> {
   return await fetch(`http://${address}:8081/readyz`).then((reply) => reply.text(), String);
 }
 
-/** More releases beside the first, which leave its jobs alone. They are gone afterwards. */
+/** Tests that additional releases do not disturb the jobs of the first. Removes them afterwards. */
 export function otherReleasesSuite(cluster: () => ChartCluster): void {
   const jobs = new LastingJobs(cluster);
-  /** In a namespace of its own name. */
+  /** Installs a release in a namespace with the same name. */
   const install = async (name: string, ...sets: readonly string[]): Promise<void> => {
     const values = [
       'crds.enabled=false,agent.enabled=false,operator.replicas=1,service.clusterIP=',
@@ -37,24 +37,24 @@ export function otherReleasesSuite(cluster: () => ChartCluster): void {
       ]);
     }, 400_000);
 
-    // One that stays would stand in the way of every release after it.
+    // A leftover release would block all later releases.
     afterAll(async () => {
       await cluster().tryHelm('helm', 'uninstall', 'second', '-n', 'second', '--ignore-not-found');
     }, 240_000);
 
-    test('one whose image is wrong goes at once', async () => {
+    test('a release with a wrong image is uninstalled without delay', async () => {
       await eventually('the kubelet to miss the image', 60_000, async () => {
         const pods = JSON.stringify(await cluster().get('pods', '-n', 'broken'));
         return pods.includes('ErrImageNeverPull') || pods;
       });
       const { stderr } = await cluster().tryHelm('helm', 'uninstall', 'broken', '-n', 'broken');
-      // What the hook would have cleaned up was never there.
+      // The hook fails, but it had nothing to clean up.
       expect(stderr).toContain('uninstallation completed with 1 error');
       const left = await cluster().kubectl(['get', 'deploy,svc', '-n', 'broken', '-o', 'name']);
       expect(left).toBe('');
     }, 120_000);
 
-    test('a second one stands by, says so, and takes no job along when it goes', async () => {
+    test('a second release reports that it is on standby, and uninstalling it removes no jobs', async () => {
       const before = await jobs.runs();
       await eventually('the second to say that it stands by', 120_000, async () => {
         const [pod] = (await cluster().get<Pods>('pods', '-n', 'second')).items;

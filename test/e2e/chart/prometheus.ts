@@ -7,7 +7,8 @@ import { CHART, type ChartCluster, eventually, NAMESPACE, needChart, RELEASE } f
 import { Dashboards } from './dashboards.ts';
 import { listOf, quotaOf, roleOf, sleepers } from './manifests.ts';
 
-// A few alerts, as the chart installs them. The drills `alerts` and `waste` make the others fire and resolve.
+// Tests a few alerts as the chart installs them. The drills `alerts` and `waste` make the others
+// fire and resolve.
 
 /** Role `idle` holds 1.2 cores and sleeps; role `small` does the same with a tenth of it. */
 const JOBS = ['idle', 'small'].flatMap((role) => {
@@ -15,7 +16,10 @@ const JOBS = ['idle', 'small'].flatMap((role) => {
   return [roleOf(role), sleepers('ServiceJob', { name: role, role, instances: 2, cpus })];
 });
 
-/** For the dashboards: a role with a limit, production, an instance that no node has room for, and a job to be measured. */
+/**
+ * Data for the dashboards: a role with a limit, a production job, an instance that fits on no node,
+ * and a job to measure.
+ */
 const VARIETY = [
   roleOf('varied'),
   quotaOf('varied', { limits: { cpus: '50' } }),
@@ -24,7 +28,10 @@ const VARIETY = [
   sleepers('ServiceJob', { name: 'measured', role: 'varied', instances: 0, cpus: '200m' }),
 ];
 
-/** What an operator has written into the status of a job after a week, and the next one goes on from. */
+/**
+ * Job status as an operator would have written it after a week of measuring. The next operator
+ * continues from it.
+ */
 const MEASURED = {
   measuredSeconds: 8 * 86_400,
   peaks: Array.from({ length: 8 }, () => ({ used: { cpus: '20m', mem: '8Mi' } })),
@@ -32,7 +39,10 @@ const MEASURED = {
   usual: { cpus: '10m', mem: '8Mi' },
 };
 
-/** Panels that rightly show nothing here, each with the reason. One that shows something has to leave the list. */
+/**
+ * Panels that are expected to be empty here, each with the reason. A panel that shows data must be
+ * removed from this list.
+ */
 const SHOW_NOTHING: { readonly [query: string]: string } = {
   'Mezzo / Preemptions in an hour / A':
     'nobody has to make room; the drill `alerts` has preemptions',
@@ -47,7 +57,7 @@ const SHOW_NOTHING: { readonly [query: string]: string } = {
 let cluster: ChartCluster;
 let prometheus: Prometheus;
 
-/** One object of the chart's monitoring, as the chart renders it. */
+/** Renders one of the chart's monitoring objects. */
 async function rendered<T>(name: string, ...sets: readonly string[]): Promise<T> {
   const text = await cluster.helm(
     'helm',
@@ -78,7 +88,7 @@ async function dashboards(): Promise<Dashboards> {
   return new Dashboards(prometheus, Object.values(data));
 }
 
-/** As the monitors of the chart find them. */
+/** Scrapes the Pods that the chart's monitors would select. */
 async function scrapeAll(): Promise<void> {
   const { items } = await cluster.get<{ items: readonly Pod[] }>('pods', '-n', NAMESPACE);
   const of = (component: string): readonly Pod[] =>
@@ -140,7 +150,7 @@ function suite(shared: () => ChartCluster): void {
     expect(await prometheus.valueOf('sum(mezzo_leader)')).toBe(1);
   }, 90_000);
 
-  test('knows what roles hold and what they use', async () => {
+  test('records the allocated and used resources of roles', async () => {
     await eventually('1.2 cores allocated, memory measured', 90_000, async () => {
       const cores = await prometheus.valueOf('role:mezzo_allocated_cpu_cores:max{role="idle"}');
       const usedBytes = await prometheus.valueOf('role:mezzo_used_memory_bytes:max{role="idle"}');
@@ -150,25 +160,25 @@ function suite(shared: () => ChartCluster): void {
     });
   }, 120_000);
 
-  test('every panel of every dashboard shows something', async () => {
+  test('every panel of every dashboard has data', async () => {
     const all = await dashboards();
     await eventually('an instance of production to run', 60_000, async () => {
       const ran = 'sum(mezzo_task_running_seconds_count{tier="production"})';
       const count = await prometheus.valueOf(ran);
       return count > 0 || `${count} ran`;
     });
-    // What was counted only once, before the first scrape, shows no growth.
+    // A counter that was incremented only before the first scrape shows no increase.
     await cluster.kubectl(['scale', 'servicejob/vital', '-n', 'default', '--replicas=2']);
     let silent: ReadonlyMap<string, string> = new Map();
     await eventually('something in every panel', 90_000, async () => {
       silent = await all.silent();
       const unexpected = [...silent].filter(([name]) => !(name in SHOW_NOTHING));
-      return unexpected.length === 0 || unexpected.map((one) => one.join(': ')).join('\n');
+      return unexpected.length === 0 || unexpected.map((entry) => entry.join(': ')).join('\n');
     });
     expect([...silent.keys()].toSorted()).toEqual(Object.keys(SHOW_NOTHING).toSorted());
   }, 180_000);
 
-  test('AllocatedCpuUnused fires for the role that holds a core and more and sleeps', async () => {
+  test('AllocatedCpuUnused fires for an idle role that holds more than one core', async () => {
     const [alert, ...others] = await awaitFiring('AllocatedCpuUnused');
     expect(others).toEqual([]);
     expect(alert).toMatchObject({
@@ -179,7 +189,7 @@ function suite(shared: () => ChartCluster): void {
     expect(alert?.annotations['runbook']).toBe('docs/runbooks/AllocatedCpuUnused.md');
   }, 120_000);
 
-  test('it ends when the job gives back what it does not use', async () => {
+  test('AllocatedCpuUnused resolves when the job releases its unused CPU', async () => {
     const small = '{"spec":{"instances":1}}';
     const patch = ['patch', 'servicejob', 'idle', '-n', 'default', '--type=merge', '-p', small];
     await cluster.kubectl(patch);

@@ -14,12 +14,12 @@ import { LastingJobs } from './lastingJobs.ts';
 
 const STEP_MS = 400_000;
 const WAITING = ['--namespace', NAMESPACE, '--wait', '--timeout=4m'];
-/** Not the name under which it was there before. */
+/** Release name for the second installation, different from the first. */
 const AGAIN = 'again';
 
 let cluster: ChartCluster;
 
-/** Everything that bears a release's labels, in any namespace. */
+/** Lists all objects with a release's labels, in any namespace. */
 async function leftovers(release: string): Promise<readonly string[]> {
   const hasMutatingPolicies = (await mutatingPolicyVersion(cluster.kubectl)) !== undefined;
   const kinds =
@@ -39,11 +39,14 @@ async function names(...args: readonly string[]): Promise<readonly string[]> {
 const crds = async (): Promise<readonly string[]> =>
   (await names('customresourcedefinitions')).filter((name) => name.endsWith('.mezzo.dev'));
 
-/** A release that is uninstalled and keeps what users made, and one that deletes it as well. Leaves a cluster without Mezzo. */
+/**
+ * Tests an uninstall that keeps the users' objects, then an uninstall that deletes them too. Leaves
+ * the cluster without Mezzo.
+ */
 export function uninstallSuite(shared: () => ChartCluster): void {
   const jobs = new LastingJobs(shared);
 
-  describe('uninstalled, installed again, and gone', () => {
+  describe('uninstalling, reinstalling and removing completely', () => {
     beforeAll(async () => {
       cluster = shared();
       const crdFiles = join(REPOSITORY, 'crds');
@@ -53,7 +56,7 @@ export function uninstallSuite(shared: () => ChartCluster): void {
     }, STEP_MS);
 
     test(
-      'a release without CRDs leaves jobs and tasks, and nothing that waits for it',
+      'uninstalling a release without CRDs keeps jobs and tasks, and leaves nothing blocked on the operator',
       async () => {
         const before = await jobs.runs();
         await cluster.helm('helm', 'uninstall', RELEASE, ...WAITING);
@@ -72,7 +75,7 @@ export function uninstallSuite(shared: () => ChartCluster): void {
     );
 
     test(
-      'helm 3 installs another over what was kept, and the tasks that ran on are taken up again',
+      'helm 3 installs a new release over the kept objects, and the operator adopts the running tasks',
       async () => {
         const before = await jobs.runs();
         const install = ['install', AGAIN, CHART, '--take-ownership', ...WAITING];
@@ -83,7 +86,7 @@ export function uninstallSuite(shared: () => ChartCluster): void {
     );
 
     test(
-      'helm 3 upgrades and tests it',
+      'helm 3 upgrades and tests the release',
       async () => {
         const before = await jobs.runs();
         const upgrade = ['upgrade', AGAIN, CHART, '--reuse-values', ...WAITING];

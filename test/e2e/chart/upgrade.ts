@@ -22,7 +22,10 @@ function chosenRelease(): Release {
   throw new Error(`MEZZO_UPGRADE_FROM is "${name}"; use one of ${RELEASES.join(', ')}`);
 }
 
-/** Chart and image of the release, then today's, then the release's again, while tasks run. Needs a cluster without Mezzo. */
+/**
+ * Installs an earlier release, upgrades to the current chart and image, then rolls back, while
+ * tasks run. Needs a cluster without Mezzo.
+ */
 export function upgradeSuite(cluster: () => ChartCluster): void {
   const release = chosenRelease();
   const jobs = new LastingJobs(cluster);
@@ -45,7 +48,8 @@ export function upgradeSuite(cluster: () => ChartCluster): void {
       await jobs.start();
     }, STEP_MS);
 
-    // Rights come and go while two versions overlap: that looked like a restored backup, after which nothing is stopped.
+    // Permissions change while two versions overlap. That must not be mistaken for a restored
+    // backup, after which no task is stopped.
     afterAll(async () => {
       const lease = ['lease', 'mezzo-operator', '-n', NAMESPACE];
       expect(await cluster().kubectl(['get', ...lease, '-o', 'yaml'])).not.toContain('quarantine');

@@ -94,7 +94,7 @@ function suite(): void {
   });
 
   test(
-    'one Pod runs the tasks that are sent to it and grows with them',
+    'a single executor Pod runs all tasks sent to it, and is resized as tasks are added',
     async () => {
       framework.launch(inOwn('a'), inOwn('b'));
       await until(
@@ -119,10 +119,10 @@ function suite(): void {
   );
 
   test(
-    'messages go both ways, and an agent that is killed and started again loses nothing',
+    'messages are delivered both ways, and nothing is lost when the agent is killed and restarted',
     async () => {
       const before = await ask('hello');
-      // It ends while its agent is away.
+      // The task finishes while its agent is down.
       await ask('finish a 3000');
       await mezzo.agent.kill('SIGKILL');
       await new Promise((resolve) => setTimeout(resolve, 5_000));
@@ -137,7 +137,7 @@ function suite(): void {
   );
 
   test(
-    'an operator that is killed loses nothing either',
+    'nothing is lost when the operator is killed',
     async () => {
       const before = await ask('still there');
       await ask('finish b 2000');
@@ -157,7 +157,7 @@ function suite(): void {
   );
 
   test(
-    'SHUTDOWN ends it, and what it leaves behind is reported',
+    'SHUTDOWN ends the executor, and its remaining tasks are reported as failed',
     async () => {
       await framework.call('SHUTDOWN', {
         executor_id: { value: OWN },

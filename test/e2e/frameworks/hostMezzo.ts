@@ -30,7 +30,7 @@ interface Parts {
   readonly httpPort: number;
 }
 
-/** Mezzo writes the annotations; they say whose it is. */
+/** A Pod with the annotations that Mezzo writes to identify its owner. */
 export type FrameworkPod = Pod & {
   readonly metadata: {
     readonly uid: string;
@@ -38,10 +38,15 @@ export type FrameworkPod = Pod & {
   };
 };
 
-/** A command that ends when `letEnd` says so: a Pod that ends by the clock is gone before a slow machine has read its log. */
+/**
+ * A command that runs until `letEnd` is called. With a fixed duration, the Pod could be gone before
+ * a slow machine reads its log.
+ */
 export const UNTIL_STOPPED = 'until [ -f stop ]; do sleep 0.2; done';
 
-/** Mezzo run from the working tree beside one real kubelet. Suites share it, and kill parts of it. */
+/**
+ * Runs Mezzo from the working tree, next to one real kubelet. Suites share it and kill parts of it.
+ */
 export class HostMezzo {
   #parts: Parts | undefined;
   #operator: OperatorEndpoints | undefined;
@@ -85,7 +90,7 @@ export class HostMezzo {
     return this.#started.image;
   }
 
-  /** The operator that runs now; each has the same address. */
+  /** The current operator. All operators use the same address. */
   get operator(): OperatorEndpoints {
     if (this.#operator === undefined) throw new Error('the operator was not started');
     return this.#operator;
@@ -96,13 +101,15 @@ export class HostMezzo {
     return this.#agent;
   }
 
-  /** The host's end of the nodes' bridge: where Pods find what this machine serves. */
+  /** Host address on the nodes' bridge, where Pods reach servers on this machine. */
   get hostAddress(): string {
     const [node] = this.cluster.realNodes?.nodes ?? [];
     return (node?.address ?? '').replace(/\.\d+$/, '.1');
   }
 
-  /** Resolves when no task of any framework has a Pod: the next suite finds an empty node. */
+  /**
+   * Resolves when no framework task has a Pod, so that the next suite starts with an empty node.
+   */
   async awaitNoTasks(): Promise<void> {
     const isEmpty = async (): Promise<true | undefined> =>
       (await this.frameworkPods()).length === 0 || undefined;
@@ -113,7 +120,10 @@ export class HostMezzo {
     await this.cluster.kubectl(['exec', pod, '--', 'touch', 'stop']);
   }
 
-  /** Kills the operator and starts the next. Its lease would have to run out first; e2e/jobs waits for that. */
+  /**
+   * Kills the operator and starts a new operator without waiting for the lease to expire. e2e/jobs
+   * covers lease expiry.
+   */
   async replaceOperator(awayMs = 0): Promise<void> {
     await this.operator.process.kill('SIGKILL');
     await sleep(awayMs);
@@ -121,7 +131,7 @@ export class HostMezzo {
     await this.startOperator();
   }
 
-  /** Resolves when the operator leads and has read everything: from then on it answers its callers. */
+  /** Resolves when the operator is the leader, has loaded all state and serves requests. */
   async startOperator(): Promise<void> {
     const { accounts, dir, httpPort, image } = this.#started;
     this.#operator = await startOperator({
@@ -132,14 +142,14 @@ export class HostMezzo {
       operatorArgs: ['--fetcher-image', image],
     });
     const { schedulerUrl } = this.#operator;
-    // Refused for what it says, not for when it comes.
+    // Send an invalid call: a ready operator rejects it as invalid rather than as unavailable.
     const call = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{}' };
     const answers = async (): Promise<true | undefined> =>
       (await fetch(`${schedulerUrl}/api/v1/scheduler`, call)).status === 400 || undefined;
     await waitFor('the operator to answer', answers, { timeoutMs: MINUTE });
   }
 
-  /** Resolves when the operator can reach executors through it. */
+  /** Starts the node agent. Resolves when the operator can reach executors through it. */
   async startAgent(): Promise<void> {
     const { accounts, cluster, dir } = this.#started;
     const before = await this.#streamsOfAgents();

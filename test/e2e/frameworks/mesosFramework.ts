@@ -18,11 +18,11 @@ let framework: MesosHttpClient | undefined;
 
 const taskPods = (): Promise<readonly FrameworkPod[]> => mezzo.frameworkPods();
 
-/** A leader answers 503 until it has read everything anew. */
+/** A new leader returns 503 until it has reloaded all state. */
 const subscribe = (client: MesosHttpClient): Promise<unknown> =>
   until('the subscription', () => client.subscribe().then(() => true));
 
-/** A task of the plain client, in the words of the wire. */
+/** Builds a task for the plain HTTP client, in wire format. */
 const task =
   (id: string, command: string, more: object = {}) =>
   (agent: string) => ({
@@ -50,7 +50,7 @@ function suite(): void {
   });
 
   test(
-    'npm mesos-framework, as published, runs a command to TASK_FINISHED, and its Pod printed what the command says',
+    "unmodified npm mesos-framework runs a command to TASK_FINISHED, and the Pod's log has the command's output",
     async () => {
       expect(clientVersion()).toBe('0.5.3');
       const client = new MesosFrameworkClient(
@@ -73,14 +73,14 @@ function suite(): void {
       await mezzo.awaitNoTasks();
       await until('its Framework to be completed', async () => {
         const all = await mezzo.reader.list<FrameworkObject>(FRAMEWORKS);
-        return all.every((one) => one.status?.completed === true);
+        return all.every((item) => item.status?.completed === true);
       });
     },
     4 * MINUTE,
   );
 
   test(
-    'kill -9 of the operator: the task runs on, the update that was owed comes again, nothing is doubled',
+    'after kill -9 of the operator, the task keeps running, unacknowledged updates are resent, and nothing is duplicated',
     async () => {
       framework = new MesosHttpClient(mezzo.operator.schedulerUrl, { failoverTimeoutSeconds: 300 });
       await subscribe(framework);
@@ -99,7 +99,7 @@ function suite(): void {
       await subscribe(framework);
       await until('the task to have failed', () => endOf('owed')?.state === 'TASK_FAILED', MINUTE);
       const states = framework.statusesOf('owed');
-      expect(states.map((one) => one.state)).toEqual([
+      expect(states.map((status) => status.state)).toEqual([
         'TASK_STARTING',
         'TASK_RUNNING',
         'TASK_FAILED',
@@ -112,11 +112,11 @@ function suite(): void {
       await framework.call('RECONCILE', { tasks: [] });
       const ofSurvivor = () => framework?.statusesOf('survivor') ?? [];
       await until('the survivor to be known', () =>
-        ofSurvivor().some((one) => one.state === 'TASK_RUNNING' && one.uuid === undefined),
+        ofSurvivor().some((status) => status.state === 'TASK_RUNNING' && status.uuid === undefined),
       );
-      // An acknowledgement that died with the operator makes it send the same update again, and no other.
-      const again = ofSurvivor().filter((one) => one.uuid !== undefined);
-      expect(again.every((one) => one.uuid === uuid)).toBe(true);
+      // If an acknowledgement was lost with the operator, the same update is resent, and no other.
+      const again = ofSurvivor().filter((status) => status.uuid !== undefined);
+      expect(again.every((status) => status.uuid === uuid)).toBe(true);
       await mezzo.letEnd(before?.metadata.name ?? '');
       await until('the survivor to finish', () => endOf('survivor')?.state === 'TASK_FINISHED');
       await framework.call('TEARDOWN');
@@ -126,7 +126,7 @@ function suite(): void {
   );
 
   test(
-    'TEARDOWN, and kubectl delete of the Framework, end its tasks',
+    'both TEARDOWN and kubectl delete of the Framework end its tasks',
     async () => {
       for (const how of ['call', 'kubectl'] as const) {
         framework = new MesosHttpClient(mezzo.operator.schedulerUrl, {

@@ -8,7 +8,10 @@ import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { MesosFrameworkClient } from '../../support/mesosFrameworkClient.ts';
 import { type FrameworkPod, type HostMezzo, UNTIL_STOPPED } from './hostMezzo.ts';
 
-/** Frameworks that others wrote, unmodified: mesos-go speaks protobuf (and JSON when asked), npm mesos-framework JSON. */
+/**
+ * Unmodified third-party frameworks: mesos-go uses protobuf (or JSON on request), and npm
+ * mesos-framework uses JSON.
+ */
 
 const MINUTE = 60_000;
 const TASKS = 6;
@@ -18,7 +21,7 @@ let mezzo: HostMezzo;
 let binaries: Record<'msh' | 'example-scheduler' | 'example-executor', string>;
 const programs: ForeignProgram[] = [];
 let npm: MesosFrameworkClient | undefined;
-/** Every Pod there ever was for a task, by task id. */
+/** All Pods ever seen for each task, by task id. */
 const pods = new Map<string, Set<string>>();
 
 async function taskPods(): Promise<readonly FrameworkPod[]> {
@@ -30,7 +33,10 @@ async function taskPods(): Promise<readonly FrameworkPod[]> {
   }
   return items;
 }
-/** Reads the Pods at each try. The error has the last output of the frameworks. */
+/**
+ * Waits for a condition, recording the Pods at each attempt. The timeout error includes the
+ * frameworks' last output.
+ */
 async function until(
   what: string,
   check: () => Promise<boolean> | boolean,
@@ -56,7 +62,10 @@ const runMsh = (...words: readonly string[]): ForeignProgram => {
   const master = new URL(mezzo.operator.schedulerUrl).host;
   return started(new ForeignProgram(binaries.msh, ['-master', master, ...words]));
 };
-/** mesos-go's example: a custom executor, which it serves itself, and tasks that are reported RUNNING and FINISHED at once. */
+/**
+ * Runs mesos-go's example scheduler. It serves its own custom executor, whose tasks report RUNNING
+ * and FINISHED immediately.
+ */
 async function runExampleScheduler(codec: string): Promise<ForeignProgram> {
   const [metricsPort] = await freePorts(1);
   const flags = {
@@ -88,20 +97,20 @@ function notLaunched(lines: readonly string[]): readonly string[] {
   return lost;
 }
 
-/** Tasks of custom executors that the next operator will know. */
+/** Tasks of custom executors that are persisted, so the next operator will know them. */
 const storedTasks = (all: readonly FrameworkPod[]): ReadonlySet<string> =>
   new Set(all.flatMap((pod) => [...(executorViewOf(pod)?.tasks.keys() ?? [])]));
 
-const finishedBy = (one: ForeignProgram): readonly string[] =>
-  one.matches(/Task (\d+) is in state TASK_FINISHED/);
-const hasBegun = (one: ForeignProgram): boolean => finishedBy(one).length >= 5;
+const finishedBy = (program: ForeignProgram): readonly string[] =>
+  program.matches(/Task (\d+) is in state TASK_FINISHED/);
+const hasBegun = (program: ForeignProgram): boolean => finishedBy(program).length >= 5;
 
-const statesOf = (one: ForeignProgram): readonly string[] =>
-  one.matches(/status update from agent .*: (TASK_\w+)$/);
+const statesOf = (program: ForeignProgram): readonly string[] =>
+  program.matches(/status update from agent .*: (TASK_\w+)$/);
 
 export function mesosGoSuite(shared: HostMezzo): void {
   mezzo = shared;
-  describe('frameworks that others wrote, on a real kubelet', suite);
+  describe('third-party frameworks on a real kubelet', suite);
 }
 
 function suite(): void {
@@ -118,18 +127,23 @@ function suite(): void {
   }, 2 * MINUTE);
 
   test(
-    'msh of mesos-go runs a command to its end through protobuf, and its Pod printed what the command says',
+    "mesos-go's msh runs a command to completion over protobuf, and the Pod's log has the command's output",
     async () => {
-      const one = runMsh('--', 'sh', '-c', `echo "six times seven is $((6*7))"; ${UNTIL_STOPPED}`);
-      await until('TASK_RUNNING', () => statesOf(one).includes('TASK_RUNNING'), 2 * MINUTE);
+      const shell = runMsh(
+        '--',
+        'sh',
+        '-c',
+        `echo "six times seven is $((6*7))"; ${UNTIL_STOPPED}`,
+      );
+      await until('TASK_RUNNING', () => statesOf(shell).includes('TASK_RUNNING'), 2 * MINUTE);
       const [pod] = await taskPods();
       await until('its output', async () => {
         const log = await mezzo.cluster.kubectl(['logs', pod?.metadata.name ?? '']);
         return log === 'six times seven is 42\n';
       });
       await mezzo.letEnd(pod?.metadata.name ?? '');
-      expect(await one.exited).toBe(0);
-      expect(statesOf(one)).toEqual(['TASK_STARTING', 'TASK_RUNNING', 'TASK_FINISHED']);
+      expect(await shell.exited).toBe(0);
+      expect(statesOf(shell)).toEqual(['TASK_STARTING', 'TASK_RUNNING', 'TASK_FINISHED']);
       await until('its Pod to be gone', async () => (await taskPods()).length === 0);
       expect([...pods.values()].map((uids) => uids.size)).toEqual([1]);
     },
@@ -137,36 +151,37 @@ function suite(): void {
   );
 
   test(
-    'msh -pod launches a task group with the default executor; a command that fails is reported as such',
+    'msh -pod launches a task group with the default executor, and a failing command is reported as TASK_FAILED',
     async () => {
-      const one = runMsh('-pod', '--', 'sh', '-c', 'exit 7');
-      expect(await one.exited).toBe(3);
-      expect(one.lines.join('\n')).toMatch(/unexpected state TASK_FAILED .*status 7/);
+      const shell = runMsh('-pod', '--', 'sh', '-c', 'exit 7');
+      expect(await shell.exited).toBe(3);
+      expect(shell.lines.join('\n')).toMatch(/unexpected state TASK_FAILED .*status 7/);
       await until('its Pod to be gone', async () => (await taskPods()).length === 0);
     },
     4 * MINUTE,
   );
 
   test(
-    'npm mesos-framework lives through kill -9 of the operator: each of its tasks runs once and finishes',
+    'npm mesos-framework survives kill -9 of the operator: each of its tasks runs once and finishes',
     async () => {
       npm = new MesosFrameworkClient(mezzo.operator.schedulerUrl, 'sleep 12', TASKS);
       const client = npm;
       const seen = (): readonly string[] => [
-        ...new Set(client.events.flatMap((one) => one.task ?? [])),
+        ...new Set(client.events.flatMap((entry) => entry.task ?? [])),
       ];
       await until('every task to be reported', () => seen().length === TASKS, 2 * MINUTE);
       await mezzo.replaceOperator();
       await until('the client to end', () => client.events.at(-1)?.event === 'torn down', MINUTE);
       expect(await client.exited).toBe(0);
-      const ids = client.events.flatMap((one) =>
-        one.event === 'subscribed' ? [one.frameworkId] : [],
+      const ids = client.events.flatMap((entry) =>
+        entry.event === 'subscribed' ? [entry.frameworkId] : [],
       );
       expect(ids).toHaveLength(2);
       expect(new Set(ids).size).toBe(1);
       expect(seen()).toHaveLength(TASKS);
       for (const id of seen()) {
-        // An update whose acknowledgement died with the operator comes again, and reconciliation reports the latest.
+        // An update whose acknowledgement was lost with the operator is resent, and reconciliation
+        // reports the latest state.
         expect([...new Set(client.states(id))]).toEqual([
           'TASK_STARTING',
           'TASK_RUNNING',
@@ -182,31 +197,40 @@ function suite(): void {
   (hasKubernetes(33) ? test : test.skip).each(['protobuf', 'json'])(
     'example-scheduler of mesos-go, in %s, lives through kill -9 of the operator: its executor and each task once (needs Kubernetes 1.33)',
     async (codec) => {
-      const one = await runExampleScheduler(codec);
-      await until('the first tasks to finish', () => hasBegun(one), 3 * MINUTE);
-      // Held while the operator dies: an ACCEPT that fails it never repeats, and what it meant to launch is its own loss.
-      one.signal('SIGSTOP');
-      expect(finishedBy(one).length).toBeLessThan(EXAMPLES);
-      const before = one.matches(/launching task (\d+) using offer/);
-      // What it has not sent by now it sends later.
+      const exampleScheduler = await runExampleScheduler(codec);
+      await until('the first tasks to finish', () => hasBegun(exampleScheduler), 3 * MINUTE);
+      // Pause the framework while the operator dies, because it never retries a failed ACCEPT and
+      // would lose those tasks.
+      exampleScheduler.signal('SIGSTOP');
+      expect(finishedBy(exampleScheduler).length).toBeLessThan(EXAMPLES);
+      const before = exampleScheduler.matches(/launching task (\d+) using offer/);
+      // Calls that the framework has not sent yet are sent after it resumes.
       const areStored = async (): Promise<boolean> => {
         const stored = storedTasks(await taskPods());
-        return before.every((id) => stored.has(id) || finishedBy(one).includes(id));
+        return before.every((id) => stored.has(id) || finishedBy(exampleScheduler).includes(id));
       };
       await until('what was launched to be stored', areStored, 10_000).catch(() => undefined);
       await mezzo.replaceOperator();
-      one.signal('SIGCONT');
+      exampleScheduler.signal('SIGCONT');
       await until(
         'every task to finish',
-        () => finishedBy(one).length + notLaunched(one.lines).length >= EXAMPLES,
+        () =>
+          finishedBy(exampleScheduler).length + notLaunched(exampleScheduler.lines).length >=
+          EXAMPLES,
         3 * MINUTE,
       );
-      // Updates whose acknowledgement died with the operator come again, and this framework counts them again.
-      const seen = new Set([...finishedBy(one), ...notLaunched(one.lines)]);
+      // Updates whose acknowledgement was lost with the operator are resent, and this framework
+      // counts them twice.
+      const seen = new Set([
+        ...finishedBy(exampleScheduler),
+        ...notLaunched(exampleScheduler.lines),
+      ]);
       expect(before.filter((id) => !seen.has(id))).toEqual([]);
       expect(seen.size).toBeGreaterThanOrEqual(EXAMPLES - 3);
-      expect(one.lines.filter((line) => line.includes('unexpected state'))).toEqual([]);
-      expect(new Set(one.matches(/FrameworkID (\S+)/)).size).toBe(1);
+      expect(exampleScheduler.lines.filter((line) => line.includes('unexpected state'))).toEqual(
+        [],
+      );
+      expect(new Set(exampleScheduler.matches(/FrameworkID (\S+)/)).size).toBe(1);
       expect(pods.get('default')?.size).toBe(1);
     },
     6 * MINUTE,

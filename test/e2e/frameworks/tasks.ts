@@ -7,7 +7,10 @@ import {
 import { until } from '../until.ts';
 import { type FrameworkPod, type HostMezzo } from './hostMezzo.ts';
 
-/** What becomes of a framework's tasks on real kubelets, and which updates it gets. */
+/**
+ * Tests the life cycle of a framework's tasks on real kubelets, and the status updates that the
+ * framework receives.
+ */
 
 const MINUTE = 60_000;
 const TERMINAL = /^TASK_(FINISHED|FAILED|KILLED|ERROR|LOST|GONE|DROPPED)$/;
@@ -35,7 +38,7 @@ const task =
   });
 
 const portOf = ({ resources }: WireOfferView): number =>
-  resources.find((one) => one.name === 'ports')?.ranges?.range[0]?.begin ?? 0;
+  resources.find((resource) => resource.name === 'ports')?.ranges?.range[0]?.begin ?? 0;
 
 const WEB = [
   'mkdir files',
@@ -47,7 +50,9 @@ const WEB = [
   'exec httpd -f -p "$WEB_PORT" -h .',
 ].join(' && ');
 
-/** Serves its sandbox under the first port of its offer, which has to answer for its health. */
+/**
+ * A task that serves its sandbox on the first port of its offer, with a health check on that port.
+ */
 const web: PlannedTask = (agent, offer) => {
   const port = portOf(offer);
   const variables = [{ name: 'WEB_PORT', value: String(port) }];
@@ -105,10 +110,10 @@ function suite(): void {
   });
 
   test(
-    'each kind of end has its own message',
+    'each way that a task can end has its own message',
     async () => {
       framework.launch(
-        // The kubelet measures disks every minute or two: its end is waited for last.
+        // The kubelet measures disk usage only every minute or two, so this task is checked last.
         task('flood', 'dd if=/dev/zero of=big bs=1M count=40; sleep 3600', {
           resources: [scalar('cpus', 0.05), scalar('mem', 32), scalar('disk', 10)],
         }),
@@ -183,7 +188,7 @@ function suite(): void {
   );
 
   test(
-    'a port answers at the host, files and a secret arrive, and ill health ends the task',
+    "a task's port is reachable on the host, its files and secret arrive, and failed health checks kill it",
     async () => {
       framework.launch(web);
       await until(
@@ -228,13 +233,15 @@ function suite(): void {
 
       await mezzo.cluster.kubectl(['exec', pod?.metadata.name ?? '', '--', 'rm', 'health']);
       await until('it to be killed', () => hasEnded('Web_1.A'), 2 * MINUTE);
-      const reported = framework.statusesOf('Web_1.A').map((one) => [one.state, one.healthy]);
+      const reported = framework
+        .statusesOf('Web_1.A')
+        .map((status) => [status.state, status.healthy]);
       expect(reported.slice(0, 3)).toEqual([
         ['TASK_STARTING', undefined],
         ['TASK_RUNNING', undefined],
         ['TASK_RUNNING', true],
       ]);
-      // On a busy machine a check may also fail once before.
+      // On a busy machine, an earlier health check may also have failed once.
       expect(reported.slice(-2)).toEqual([
         ['TASK_RUNNING', false],
         ['TASK_KILLED', false],
@@ -275,7 +282,7 @@ function suite(): void {
   );
 
   test(
-    'a task that fills its sandbox beyond the disk it asked for is ended',
+    'a task that writes more to its sandbox than the disk it requested fails',
     async () => {
       await until('it to end', () => hasEnded('flood'), 3 * MINUTE);
       expect(framework.lastOf('flood')).toMatchObject({

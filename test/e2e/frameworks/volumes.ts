@@ -19,7 +19,10 @@ import {
 import { waitFor } from '../../../local-cluster/support/waitFor.ts';
 import type { HostMezzo } from './hostMezzo.ts';
 
-/** A persistent volume on a real kubelet, in a namespace of the restricted Pod Security level, through an operator's death. */
+/**
+ * Tests a persistent volume on a real kubelet, in a namespace with the restricted Pod Security
+ * level, across an operator crash.
+ */
 
 const MINUTE = 60_000;
 const ROLE = 'volumes';
@@ -69,9 +72,9 @@ function connect(): void {
   void client.run();
 }
 
-/** The next offer that is as wanted; it is kept. */
+/** Waits for the next offer that matches, and does not decline it. */
 async function nextOffer(isWanted: (resources: readonly Resource[]) => boolean): Promise<Offer> {
-  wanted = (one) => isWanted(one.resources ?? []);
+  wanted = (candidate) => isWanted(candidate.resources ?? []);
   found = undefined;
   return await until('an offer', async () => {
     if (found === undefined) await client.revive().catch(() => undefined);
@@ -79,7 +82,8 @@ async function nextOffer(isWanted: (resources: readonly Resource[]) => boolean):
   });
 }
 
-const isVolume = (one: Resource): boolean => one.disk?.persistence?.id === ESTATE.volumeId;
+const isVolume = (resource: Resource): boolean =>
+  resource.disk?.persistence?.id === ESTATE.volumeId;
 const hasVolume = (all: readonly Resource[]): boolean => all.some(isVolume);
 
 /** Runs a command with the volume and returns how it ended. */
@@ -90,13 +94,15 @@ async function run(id: string, command: string): Promise<TaskStatus> {
     refuse_seconds: 0,
   });
   return await until(`the end of ${id}`, () =>
-    statuses.find((one) => one.task_id.value === id && isTerminal(one.state)),
+    statuses.find((status) => status.task_id.value === id && isTerminal(status.state)),
   );
 }
 
 const outcome = (id: string): Promise<OperationStatus> =>
   until(`operation ${id}`, () =>
-    operations.find((one) => one.operation_id?.value === id && one.state !== 'OPERATION_PENDING'),
+    operations.find(
+      (status) => status.operation_id?.value === id && status.state !== 'OPERATION_PENDING',
+    ),
   );
 
 const volumeName = async (): Promise<string> => {
@@ -104,7 +110,7 @@ const volumeName = async (): Promise<string> => {
   const { items } = JSON.parse(text) as {
     items: readonly { metadata: { name: string }; spec: { volume?: object } }[];
   };
-  return items.find((one) => one.spec.volume !== undefined)?.metadata.name ?? '';
+  return items.find((item) => item.spec.volume !== undefined)?.metadata.name ?? '';
 };
 
 export function volumesSuite(shared: HostMezzo): void {
@@ -128,9 +134,9 @@ function suite(): void {
   });
 
   test(
-    'keeps its data until it is destroyed, and then they are gone from the node',
+    'keeps its data until it is destroyed, and then the data is removed from the node',
     async () => {
-      const first = await nextOffer((all) => all.some((one) => one.name === 'disk'));
+      const first = await nextOffer((all) => all.some((resource) => resource.name === 'disk'));
       await client.accept(
         [first],
         [
@@ -162,14 +168,16 @@ function suite(): void {
       const sleeper = shellTask({ id: 'sleeper', offer: on, resources, command: 'sleep 3600' });
       await client.launch([on], [sleeper], { refuse_seconds: 0 });
       await until('it to run', () =>
-        statuses.find((one) => one.task_id.value === 'sleeper' && one.state === 'TASK_RUNNING'),
+        statuses.find(
+          (status) => status.task_id.value === 'sleeper' && status.state === 'TASK_RUNNING',
+        ),
       );
       const destroy = (id: string) => ({
         id: { value: id },
         type: 'DESTROY' as const,
         destroy: { volumes: [volumeFor(ESTATE)] },
       });
-      const other = await nextOffer((all) => all.some((one) => one.name === 'mem'));
+      const other = await nextOffer((all) => all.some((resource) => resource.name === 'mem'));
       expect(hasVolume(other.resources ?? [])).toBe(false);
       await client.accept([other], [destroy('early')]);
       const early = await outcome('early');

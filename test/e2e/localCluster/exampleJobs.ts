@@ -28,12 +28,15 @@ interface Beside {
   readonly reader: Reader;
 }
 
-/** What `examples/jobs` says of its manifests, and the guide from a Deployment to a job. */
+/**
+ * Tests the claims that `examples/jobs` makes about its manifests, and the guide on moving from a
+ * Deployment to a job.
+ */
 export function exampleJobsSuite(shared: () => Beside, web: WebConsole): void {
   const kubectl = (...words: readonly string[]): Promise<string> => shared().cluster.kubectl(words);
   const read = (file: string): Promise<string> =>
     readFile(join(REPOSITORY, 'examples', 'jobs', file), 'utf8');
-  /** As a reader would, so that a field which does not exist is reported. */
+  /** Applies a file as a reader would, so that unknown fields are reported. */
   const apply = async (file: string): Promise<string> =>
     applyText(shared().cluster.kubectl, await read(file));
   const mezzo = (...args: readonly string[]): Promise<string> =>
@@ -49,7 +52,7 @@ export function exampleJobsSuite(shared: () => Beside, web: WebConsole): void {
   const ready = (job: string): Promise<string> =>
     kubectl('wait', `sj/${job}`, '--for=condition=Ready', '--timeout=120s');
 
-  /** A Deployment behind the Service `web`; resolves with the address once it answers. */
+  /** Starts a Deployment behind the Service `web`. Resolves with its address once it responds. */
   const startDeployment = async (): Promise<string> => {
     await apply('from-deployment/before.yaml');
     await kubectl('rollout', 'status', 'deployment/web', '--timeout=120s');
@@ -61,11 +64,11 @@ export function exampleJobsSuite(shared: () => Beside, web: WebConsole): void {
 
   describe('the example jobs', () => {
     test(
-      'notes: what the sidecar of one instance wrote is there for the next',
+      "notes: data written by one instance's sidecar is available to its replacement",
       async () => {
         await apply('notes.yaml');
         await ready('notes');
-        // A call that reaches the address of a Pod that has just gone hears nothing for two minutes.
+        // Use a timeout: a call to the address of a just-deleted Pod hangs for two minutes.
         const page = (): Promise<string> =>
           kubectl('exec', 'caller', '--', 'timeout', '5', 'wget', '-qO-', 'http://notes:8080/');
         await until('the page', async () => (await page().catch(() => '')) !== '');
@@ -84,7 +87,7 @@ export function exampleJobsSuite(shared: () => Beside, web: WebConsole): void {
     );
 
     test(
-      'checkout finds room in a cluster that nightly fills, and gives it back',
+      'checkout preempts nightly in a full cluster, and nightly later gets the capacity back',
       async () => {
         await apply('nightly.yaml');
         const fills = async (): Promise<boolean> => (await running('nightly')).length === 16;
@@ -106,7 +109,7 @@ export function exampleJobsSuite(shared: () => Beside, web: WebConsole): void {
     );
 
     test(
-      'from a Deployment to a job, and on to its next version: callers notice nothing but the new answers',
+      'callers see no errors when a Deployment is replaced by a job and the job is then updated',
       async () => {
         const url = await startDeployment();
         const callers = await startPodCallers(shared().cluster.kubectl, url);
@@ -139,7 +142,7 @@ export function exampleJobsSuite(shared: () => Beside, web: WebConsole): void {
     );
 
     test(
-      'a Deployment that mezzo takes over: callers notice nothing',
+      'callers see no errors when mezzo import takes over a Deployment',
       async () => {
         const callers = await startPodCallers(shared().cluster.kubectl, await startDeployment());
         const file = join(REPOSITORY, 'examples/jobs/from-deployment/before.yaml');

@@ -13,7 +13,10 @@ const NAMESPACE = 'kube-system';
 const VERSION = 'v1beta1';
 const GROUP = 'metrics.k8s.io';
 
-/** What the API server needs to reach a server behind it on this machine: the way by a Service's address leads through a node. */
+/**
+ * Lets the API server reach an aggregated server on this machine by its endpoints. A Service
+ * address would be routed through a node.
+ */
 export const ROUTED_BY_ENDPOINTS = '--enable-aggregator-routing=true';
 
 /** Starts metrics-server, which gives autoscalers the usage of Pods, and resolves when it has read the nodes. */
@@ -34,7 +37,7 @@ export async function startMetricsServer(cluster: TestCluster): Promise<ManagedP
       `--cert-dir=${join(dir, NAME)}`,
       `--kubelet-certificate-authority=${pki.path('ca.crt')}`,
       '--kubelet-preferred-address-types=InternalIP',
-      '--metric-resolution=10s', // the least it takes
+      '--metric-resolution=10s', // the minimum allowed
       '--kubelet-request-timeout=9s',
     ],
   });

@@ -9,27 +9,27 @@ import { until } from '../until.ts';
 
 interface Beside {
   readonly cluster: TestCluster;
-  /** Of the operator. */
+  /** The operator's URL. */
   readonly schedulerUrl: string;
 }
 
 interface Started {
   readonly browser: Browser;
   readonly process: ManagedProcess;
-  /** Of the overview. */
+  /** URL of the overview page. */
   readonly url: string;
-  /** Of somebody who may do everything. */
+  /** Token of a user with all permissions. */
   readonly token: string;
-  /** Logs in once, as the one that `npm run up` prints. */
+  /** Returns a one-time login link, like the link that `npm run up` prints. */
   readonly link: () => Promise<string>;
 }
 
 const OWNER = { name: 'console-owner', namespace: 'default' };
 const PATIENCE_MS = 60_000;
-/** Of a page where something went wrong, in the error. */
+/** Number of characters of a failing page to include in the error. */
 const SHOWN_CHARS = 3_000;
 
-/** The web console of a cluster, with people before it in Chromium. */
+/** A cluster's web console, with simulated users in Chromium. */
 export class WebConsole {
   readonly #beside: () => Beside;
   #started: Promise<Started> | undefined;
@@ -38,7 +38,7 @@ export class WebConsole {
     this.#beside = beside;
   }
 
-  /** When it is first needed. */
+  /** Starts the console on first use. */
   start(): Promise<Started> {
     this.#started ??= this.#start();
     return this.#started;
@@ -74,7 +74,10 @@ export class WebConsole {
     });
   }
 
-  /** `kill -9`; once `whileAway` has resolved there is another one at the same address, where nobody is logged in. */
+  /**
+   * Kills the console with `kill -9`. After `whileAway` resolves, starts a new console at the same
+   * address, with no sessions.
+   */
   async replace(whileAway: () => Promise<unknown>): Promise<void> {
     const started = await this.start();
     await started.process.kill('SIGKILL');
@@ -105,13 +108,16 @@ export class WebConsole {
     return this.#beside().cluster.apply(listOf(...objects));
   }
 
-  /** Of a service account. */
+  /** Creates a token for a service account. */
   async tokenOf({ name, namespace }: typeof OWNER): Promise<string> {
     const words = ['create', 'token', name, '-n', namespace];
     return (await this.#beside().cluster.kubectl(words)).trim();
   }
 
-  /** Somebody new, who has not logged in. Paths are below the console's own. */
+  /**
+   * Opens the console as a new user who has not logged in. Paths are relative to the console's base
+   * path.
+   */
   async open(go: (page: Page) => Promise<unknown>): Promise<void> {
     const { browser, url } = await this.start();
     const viewport = { width: 1_440, height: 900 };
@@ -131,7 +137,7 @@ export class WebConsole {
     expect(faults).toEqual([]);
   }
 
-  /** Somebody who may do everything opens a page. */
+  /** Opens a page as a user with all permissions. */
   async visit(path: string, go: (page: Page) => Promise<unknown>): Promise<void> {
     const { token } = await this.start();
     await this.open(async (page) => {

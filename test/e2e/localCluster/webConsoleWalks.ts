@@ -9,7 +9,7 @@ const MINUTE = 60_000;
 const MEZZO = 'mezzo.dev/v1alpha1';
 const RBAC = 'rbac.authorization.k8s.io';
 
-/** Ana may read what is in `shop`, and nothing else. */
+/** Ana can read only the namespace `shop`. */
 const ANA = { name: 'ana', namespace: 'shop' };
 const ACCOUNT = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: ANA };
 const PLACES = [
@@ -43,7 +43,10 @@ const job = (place: string, command: string, spec: object = {}, more: object = {
   };
 };
 const STAYS = 'exec sleep 3600';
-/** Without a check, a version that exits at once is ready until a busy kubelet reports its end, and its update may end well. */
+/**
+ * Without a health check, a version that exits immediately counts as ready until a busy kubelet
+ * reports the exit, so its update might succeed.
+ */
 const WHILE_IT_STAYS = {
   health: {
     command: ['pidof', 'sleep'],
@@ -53,13 +56,13 @@ const WHILE_IT_STAYS = {
     maxConsecutiveFailures: 100,
   },
 };
-/** Markup, a colour, and the sign that turns around what comes after it. */
-const SAYS =
+/** Prints markup, a colour code, and the right-to-left override character. */
+const PRINT_TRICKY_TEXT =
   'printf "<b>order</b> accepted\\n\\033[31mrefused\\033[0m invoice \\342\\200\\256fdp.exe\\n"';
-/** Their instances stay where they are while another walk empties an agent. */
+/** Settings that keep a job's instances in place while another walk drains an agent. */
 const IMMOVABLE = { instances: 2, sla: { minAvailable: 2 }, update: { maxSurge: 0 } };
 const JOBS = [
-  job('shop/web', `${SAYS}; ${STAYS}`, IMMOVABLE),
+  job('shop/web', `${PRINT_TRICKY_TEXT}; ${STAYS}`, IMMOVABLE),
   job('shop/cart', STAYS, { role: 'small', ...IMMOVABLE }),
   job('shop/search', STAYS),
   job('lab/flaky', 'echo cannot reach payments; exit 3'),
@@ -75,7 +78,7 @@ const JOBS = [
 ];
 
 const WEB = 'jobs/ServiceJob/shop/web';
-/** Each is opened anew, as from a link that somebody sent. */
+/** Each path is loaded directly, as from a shared link. */
 const PATHS = [
   '',
   'jobs',
@@ -100,11 +103,13 @@ export const WEB_CONSOLE = 'the web console';
 
 interface Shared {
   readonly kubectl: () => Kubectl;
-  /** `kill -9`; another one leads once `whileAway` has resolved. */
+  /**
+   * Kills the operator with `kill -9`. A new operator becomes leader after `whileAway` resolves.
+   */
   readonly replaceOperator: (whileAway: () => Promise<unknown>) => Promise<void>;
 }
 
-/** What people do with the web console of a cluster with two real nodes. */
+/** User workflows in the web console of a cluster with two real nodes. */
 export function webConsoleSuite(web: WebConsole, shared: Shared): void {
   const kubectl = (...words: readonly string[]): Promise<string> => shared.kubectl()(words);
   const whyWaits = (name: string, namespace: string): Promise<string> => {
@@ -115,7 +120,10 @@ export function webConsoleSuite(web: WebConsole, shared: Shared): void {
   describe(WEB_CONSOLE, () => {
     const walks = new Map<string, () => Promise<void>>();
     const begun = new Map<string, Promise<void>>();
-    /** All begin together, since they mostly wait for the cluster; each test waits for its own, the first about as long as all take. */
+    /**
+     * All walks start together, since they mostly wait for the cluster. Each test awaits its own
+     * walk, so the first takes about as long as all of them.
+     */
     const walk = (name: string, go: () => Promise<void>): void => {
       walks.set(name, go);
       test(name, () => begun.get(name) ?? Promise.reject(new Error('not begun')), 6 * MINUTE);
@@ -124,7 +132,7 @@ export function webConsoleSuite(web: WebConsole, shared: Shared): void {
     // The browser may have to be installed.
     beforeAll(async () => {
       await Promise.all([web.apply(...PLACES), web.start()]);
-      // By now the namespaces have the accounts without which Pods are refused.
+      // By this point the namespaces have their service accounts, without which Pods are rejected.
       await web.apply(...JOBS);
       for (const [name, go] of walks) {
         const walking = go();
@@ -210,7 +218,7 @@ export function webConsoleSuite(web: WebConsole, shared: Shared): void {
       'an edit is shown before it is written, and reported when it crashed and was rolled back',
       () =>
         web.visit('jobs/ServiceJob/lab/front', async (page) => {
-          // Otherwise there is nothing to return to.
+          // Wait for a good revision, or there is nothing to roll back to.
           const isGood = '--for=jsonpath={.status.revisions[0].good}=true';
           await kubectl('wait', 'servicejob/front', '-n', 'lab', isGood, '--timeout=60s');
           await edit(page, 'front', STAYS, 'exit 3');
@@ -286,7 +294,8 @@ export function webConsoleSuite(web: WebConsole, shared: Shared): void {
         await page.click('main [data-row]:has-text("shop/web")');
         await page.waitForSelector('button[aria-disabled=true]:has-text("Scale")');
 
-        // Her token ends with her account. The page stays, and asks for another one.
+        // Deleting Ana's account invalidates her token. The page stays open and asks for a new
+        // token.
         await kubectl('delete', 'serviceaccount', ANA.name, '-n', ANA.namespace);
         const asks = page.locator('[role=dialog] h1:text-is("Log in again")');
         await until('the page to ask for another token', async () => {
@@ -317,9 +326,9 @@ export function webConsoleSuite(web: WebConsole, shared: Shared): void {
     );
 
     test(
-      'the operator is killed, then the console: an open page says so, and goes on without a reload',
+      'an open page shows an alert when the operator or the console is killed, and recovers without a reload',
       async () => {
-        // They need both.
+        // The other walks need both the operator and the console.
         await Promise.allSettled(begun.values());
         await web.visit('jobs/ServiceJob/shop/search', async (page) => {
           const says = (text: string) => page.waitForSelector(`[role=alert]:has-text("${text}")`);
@@ -344,7 +353,9 @@ export function webConsoleSuite(web: WebConsole, shared: Shared): void {
   });
 }
 
-/** Replaces a part of a job's YAML, as the page shows it before it is written. */
+/**
+ * Replaces part of a job's YAML in the page's editor, which previews the change before it is saved.
+ */
 async function edit(page: Page, name: string, former: string, next: string): Promise<void> {
   await page.click('[data-key=edit]');
   const text = page.getByLabel(`YAML of ${name}`);

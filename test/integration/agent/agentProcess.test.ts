@@ -18,8 +18,8 @@ import { procFiles, somePods, v2Files } from '../../support/agent/cgroupTrees.ts
 import { Reader } from '../../support/reader.ts';
 
 /**
- * The agent as a process of its own against a real API server, as a user who may do nothing but patch the status
- * of Agents. Its Pods are files in a folder, since this tier runs no kubelet.
+ * Runs the agent as a separate process against a real API server, as a user who may only patch the
+ * status of Agents. Its Pods are simulated by files in a folder, since this tier runs no kubelet.
  */
 
 const NODE = 'node-1';
@@ -89,7 +89,7 @@ beforeAll(async () => {
   await writeFile(config, kubeconfig({ url: cluster.url, authority, user: 'agent', credentials }));
   await writeTree(directory, {
     ...v2Files(somePods(), 'systemd'),
-    // An idle machine, whatever this one is busy with.
+    // Simulate an idle machine, regardless of the real load.
     ...procFiles(4, 1000),
     '/proc/cpuinfo': readFileSync('/proc/cpuinfo', 'utf8'),
     '/proc/sys/kernel/osrelease': readFileSync('/proc/sys/kernel/osrelease', 'utf8'),
@@ -139,7 +139,7 @@ const makeAgent = () =>
 describe('the agent process', () => {
   let agent: AgentProcess;
 
-  test('waits quietly for its Agent object, then fills its status; and reports usage', async () => {
+  test('waits for its Agent object without warnings, then fills in the status and reports usage', async () => {
     agent = startAgent([...flags]);
     running.push(agent);
     await waitFor('first report', () => reports[0], PATIENCE);
@@ -162,7 +162,7 @@ describe('the agent process', () => {
     );
   }, 120_000);
 
-  test('its idle Pods lend CPU', async () => {
+  test('reports the unused CPU of idle Pods as revocable', async () => {
     const { revocable } = await statusWhen(
       'revocable CPU',
       (status) => (status.revocable?.cpuMillis ?? 0) > 0,
@@ -170,7 +170,7 @@ describe('the agent process', () => {
     expect(revocable?.cpuMillis).toBeLessThanOrEqual(2250);
   }, 120_000);
 
-  test('outlives an API server that is killed, and writes again when it is back', async () => {
+  test('survives a killed API server, and resumes writing when the server is back', async () => {
     await cluster.killApiServer();
     const sent = reports.length;
     await waitFor('reports go on', () => (reports.length > sent + 3 ? true : undefined), PATIENCE);
@@ -183,13 +183,13 @@ describe('the agent process', () => {
     expect(agent.child.exitCode).toBeNull();
   }, 240_000);
 
-  test('ends in order on SIGTERM', async () => {
+  test('shuts down cleanly on SIGTERM', async () => {
     agent.child.kill('SIGTERM');
     expect(await agent.exited).toBe(0);
     expect(agent.output()).toContain('"msg":"stopped"');
   });
 
-  test('a second life does not write the same inventory again', async () => {
+  test('does not rewrite an unchanged inventory after a restart', async () => {
     const managers = async () => {
       const args = ['get', 'agents.mezzo.dev', NODE, '-o', 'json', '--show-managed-fields'];
       const { metadata } = JSON.parse(await cluster.kubectl(args)) as {
@@ -216,7 +216,7 @@ describe('the agent process', () => {
     before.get('mezzo-agent-usage') === now.get('mezzo-agent-usage') ? undefined : true;
 });
 
-describe('what it refuses to start with', () => {
+describe('invalid startup arguments', () => {
   test.each([
     { args: [], code: 2, says: '--node is missing' },
     { args: ['--node', 'n', '--bogus'], code: 2, says: "Unknown option '--bogus'" },

@@ -8,7 +8,9 @@ import { UsageSampler } from '../../../agent-daemonset/src/usage/usageSampler.ts
 import { sleep } from '../../../common/ports/clock.ts';
 import { HardwareInventory } from '../../../common/schema/crd/hardwareInventory.ts';
 
-/** The parsers on the /proc and /sys of the machine the test runs on, compared with what Node says of it. */
+/**
+ * Runs the parsers on this machine's /proc and /sys, and compares the results with those of Node.
+ */
 
 const PATHS = { proc: '/proc', sys: '/sys' };
 const readErrors: string[] = [];
@@ -21,24 +23,24 @@ const why = onLinux ? '' : ' (skipped: needs Linux, there is no /proc here)';
 describeOnLinux(`this machine${why}`, () => {
   const inventory = inspectHardware(files, PATHS);
 
-  test('is described in a form the Agent object takes, without a read error', () => {
+  test('has an inventory that matches the Agent schema, with no read errors', () => {
     expect(HardwareInventory.parse(inventory)).toEqual(inventory);
     expect(readErrors).toEqual([]);
   });
 
-  test('has the CPUs and the memory that Node counts', () => {
+  test('has the CPU count and memory that Node reports', () => {
     expect(inventory.cpu?.threads).toBe(os.cpus().length);
     expect(inventory.cpu?.cores).toBeLessThanOrEqual(os.cpus().length);
     const totalBytes = inventory.memory?.totalBytes ?? 0;
     expect(Math.abs(totalBytes - os.totalmem())).toBeLessThan(os.totalmem() / 100);
   });
 
-  test('runs the kernel that Node names', () => {
+  test('has the kernel release that Node reports', () => {
     expect(inventory.kernel?.release).toBe(os.release());
     expect([1, 2]).toContain(inventory.kernel?.cgroupVersion);
   });
 
-  test('shows no interface without hardware, and no hardware address', () => {
+  test('lists no virtual interfaces and no MAC addresses', () => {
     const names = inventory.nics?.map(({ name }) => name) ?? [];
     expect(names).not.toContain('lo');
     const interfaces = Object.values(os.networkInterfaces()).flatMap(
@@ -49,7 +51,7 @@ describeOnLinux(`this machine${why}`, () => {
     }
   });
 
-  test('its usage lies between nothing and all it has', async () => {
+  test('has a usage between zero and its capacity', async () => {
     const sampler = new UsageSampler(files, systemClock, {
       paths: PATHS,
       cgroupRoot: '/',

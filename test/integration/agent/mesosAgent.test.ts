@@ -11,8 +11,8 @@ import {
 import { eventually, OperatorCluster, template } from '../operator/operatorCluster.ts';
 
 /**
- * What old clients read from a Mesos agent, through every part there is: the agent's process, its own token, the operator's
- * reviews, the API server's RBAC. The nodes pretend to run Pods, so the logs are files the test wrote.
+ * Tests the Mesos agent endpoints end to end: the agent process, its token, the operator's reviews
+ * and the API server's RBAC. The nodes are simulated, so the test writes the log files itself.
  */
 
 const REPOSITORY = join(import.meta.dirname, '../../..');
@@ -145,7 +145,7 @@ interface AgentState {
   }[];
 }
 
-test('who may read the logs of a task with kubectl reads them here, and nobody else', async () => {
+test("only users who can read a task's logs with kubectl can read them from the agent", async () => {
   await all.make(ROLES, 'eng', { path: 'eng' });
   const spec = { role: 'eng', tier: 'production', instances: 1, template: template('100m') };
   await all.make(SERVICE_JOBS, 'shop', spec);
@@ -188,7 +188,7 @@ test('who may read the logs of a task with kubectl reads them here, and nobody e
     const response = await read('private', 'reader');
     return response.ok ? await response.json() : undefined;
   };
-  // A refusal is remembered for five seconds.
+  // A denial is cached for five seconds.
   expect(await eventually('the other right to count', allowed)).toEqual({ offset: 0, data: 'own' });
 }, 180_000);
 
@@ -198,7 +198,7 @@ const EXEC = {
   value: { apiGroups: [''], resources: ['pods/exec'], verbs: ['create'] },
 };
 
-test('without the operator nobody is shown anything', async () => {
+test('the agent returns 503 while the operator is down', async () => {
   await operator.stop(2_000);
   await eventually('the last answer to be forgotten', async () =>
     (await get('/state', 'reader')).status === 503 ? true : undefined,

@@ -20,8 +20,8 @@ import { UsageSampler } from '../../../agent-daemonset/src/usage/usageSampler.ts
 import { sleep } from '../../../common/ports/clock.ts';
 
 /**
- * Usage of a Pod from real cgroups of this machine, laid out as the kubelet does below a root of its own, with a
- * process in them that burns CPU and holds memory. Everything made here is removed.
+ * Measures a Pod's usage from real cgroups, laid out as the kubelet does under a separate root,
+ * with a process that burns CPU and holds memory. Everything created here is removed afterwards.
  */
 
 const UID = '7b0c2f1e-1111-4222-8333-444455556666';
@@ -92,12 +92,18 @@ async function startBurner(cgroups: readonly string[]): Promise<void> {
 interface Measured {
   readonly pod: PodUsage;
   readonly nodeMillis: number;
-  /** What the rate cannot be below or above, by the kernel's own counter read around and between the samples. */
+  /**
+   * Lower and upper bound of the rate, from readings of the kernel's counter around and between the
+   * samples.
+   */
   readonly leastMillis: number;
   readonly mostMillis: number;
 }
 
-/** Two samples of the agent, bracketed by readings of the counter: the bounds hold however busy the machine is. */
+/**
+ * Takes two samples, bracketed by readings of the counter, so that the bounds hold however busy the
+ * machine is.
+ */
 async function measureOnce(sys: string, readUsec: () => number): Promise<Measured> {
   const sampler = new UsageSampler(createNodeHostFiles(), systemClock, {
     paths: { proc: '/proc', sys },
@@ -136,7 +142,7 @@ async function measure(sys: string, readUsec: () => number): Promise<Measured> {
 }
 
 function expectWithinBounds({ pod, nodeMillis, leastMillis, mostMillis }: Measured): void {
-  // Nothing else runs below this root: node and Pod are one.
+  // Nothing else runs under this root, so the node's usage equals the Pod's.
   for (const millis of [pod.cpuMillis, nodeMillis]) {
     expect(millis).toBeGreaterThanOrEqual(leastMillis);
     expect(millis).toBeLessThanOrEqual(mostMillis);
@@ -168,7 +174,8 @@ describe('a Pod that burns CPU', () => {
   testV2(
     `version 2${whySkipped(v2Mount !== undefined, '2')}`,
     async () => {
-      // In the hybrid layout the unified hierarchy is mounted aside: shown to the agent as the only one.
+      // In the hybrid layout the unified hierarchy has a separate mount. Present it to the agent as
+      // the only hierarchy.
       const sys = mkdtempSync(join(TMP, 'mezzo-sys-'));
       cleanups.push(() => rmSync(sys, { recursive: true }));
       mkdirSync(join(sys, 'fs'));
@@ -183,7 +190,7 @@ describe('a Pod that burns CPU', () => {
       expect(pod).toMatchObject({ uid: UID, qos: 'burstable' });
       const hasPressure = existsSync(`${cgroup}/cpu.pressure`);
       expect(pod.cpuPressurePermille !== undefined).toBe(hasPressure);
-      // The memory controller may belong to version 1: then the figure is unknown, not zero.
+      // If the memory controller belongs to cgroup v1, the memory usage is unknown, not zero.
       const hasMemory = existsSync(`${cgroup}/memory.current`);
       expect(pod.memoryBytes !== undefined).toBe(hasMemory);
     },

@@ -55,7 +55,10 @@ metadata: {name: eng-web-frameworks}
 rules: [{apiGroups: [mezzo.dev], resources: [roles], resourceNames: [eng/web], verbs: [offer]}]
 `;
 
-/** The operator with every check on: no anonymous callers, reviews by the API server, Pods created as their owner. */
+/**
+ * Starts the operator with all checks enabled: no anonymous callers, reviews by the API server, and
+ * Pods created as their owner.
+ */
 async function startSecureOperator(): Promise<void> {
   const [httpPort, metricsPort] = await freePorts(2);
   url = `http://127.0.0.1:${httpPort}`;
@@ -120,7 +123,7 @@ function clientWith(authorization: string): MesosHttpClient {
   clients.push(client);
   return client;
 }
-/** What the master said to a subscription: `subscribed`, its status, or its ERROR. */
+/** Subscribes and returns the result: `subscribed`, the HTTP status, or the ERROR event. */
 const attempt = (client: MesosHttpClient): Promise<string> =>
   client.subscribe().then(
     () => 'subscribed',
@@ -137,8 +140,8 @@ const task =
     command: { value: 'true' },
   });
 
-describe('who may subscribe', () => {
-  test('nobody without good credentials for this very service', async () => {
+describe('authorization of subscriptions', () => {
+  test('rejects callers without valid credentials for this service', async () => {
     const otherAudience = await tokenOf('runner', 'team-a');
     for (const authorization of [
       '',
@@ -149,7 +152,7 @@ describe('who may subscribe', () => {
       expect(await attempt(clientWith(authorization))).toContain('SUBSCRIBE: 401');
   });
 
-  test('each missing permission is named until none is missing; then Pods are made as the principal', async () => {
+  test('reports each missing permission in turn, and once all are granted creates Pods as the principal', async () => {
     const bearer = `Bearer ${await tokenOf('runner', 'team-a', '--audience', 'mezzo')}`;
     expect(await attempt(clientWith(bearer))).toContain(
       'lacks the permission to offer roles.mezzo.dev "eng/web"',
@@ -166,7 +169,7 @@ describe('who may subscribe', () => {
       const said = await attempt(clientWith(bearer));
       return said.includes('create pods in namespace "team-a"') ? true : undefined;
     };
-    // A refusal is remembered for five seconds.
+    // A denial is cached for five seconds.
     await waitFor('the other permission to be missed', refusedForPods, PATIENCE);
     await all.cluster.kubectl([
       '-n',
@@ -185,14 +188,15 @@ describe('who may subscribe', () => {
     await waitFor('the subscription', subscribed, PATIENCE);
 
     client.launch(task('allowed'));
-    const running = () => client.statuses.some((one) => one.state === 'TASK_RUNNING') || undefined;
+    const running = () =>
+      client.statuses.some((update) => update.state === 'TASK_RUNNING') || undefined;
     await waitFor('a task to run in a namespace of level restricted', running, PATIENCE);
 
     await all.cluster.kubectl(['-n', 'team-a', 'delete', 'rolebinding', 'pods']);
     const unauthorized = () => {
-      if (!client.statuses.some((one) => one.task_id.value.startsWith('late')))
+      if (!client.statuses.some((update) => update.task_id.value.startsWith('late')))
         client.launch(task(`late-${Date.now()}`));
-      return client.statuses.find((one) => one.reason === 'REASON_TASK_UNAUTHORIZED');
+      return client.statuses.find((update) => update.reason === 'REASON_TASK_UNAUTHORIZED');
     };
     const refused = await waitFor('the API server to refuse the Pod', unauthorized, PATIENCE);
     expect(refused).toMatchObject({
@@ -201,7 +205,7 @@ describe('who may subscribe', () => {
     });
   }, 180_000);
 
-  test('HTTP Basic: a principal of the Secret, under the same checks', async () => {
+  test('applies the same checks to an HTTP Basic principal from the Secret', async () => {
     const client = clientWith(`Basic ${btoa('old-client:a secret')}`);
     expect(await attempt(client)).toContain("principal 'old-client' lacks the permission to offer");
     await all.cluster.kubectl([
@@ -228,7 +232,7 @@ describe('who may subscribe', () => {
   }, 90_000);
 });
 
-test('an agent speaks for the node its token is bound to, and for no other', async () => {
+test('an agent can report only for the node that its token is bound to', async () => {
   const nodes = (await all.cluster.kubectl(['get', 'nodes', '-o', 'name'])).trim().split('\n');
   const [own = '', other = ''] = nodes.map((name) => name.replace('node/', ''));
   const bound = [
@@ -260,7 +264,7 @@ test('an agent speaks for the node its token is bound to, and for no other', asy
   expect(await report(await tokenOf('runner', 'team-a', '--audience', 'mezzo'), own)).toBe(403);
 }, 60_000);
 
-test('the rules of the conformance suite that are about credentials hold', async () => {
+test("passes the conformance suite's rules on credentials", async () => {
   const token = await tokenOf('runner', 'team-a', '--audience', 'mezzo');
   const outcomes = await runSuite({
     target: { url: new URL(url), authorization: `Bearer ${token}` },
@@ -270,5 +274,5 @@ test('the rules of the conformance suite that are about credentials hold', async
     cleansUp: false,
   });
   expect(outcomes.length).toBeGreaterThanOrEqual(6);
-  expect(outcomes.filter((one) => one.kind !== 'passed')).toEqual([]);
+  expect(outcomes.filter((outcome) => outcome.kind !== 'passed')).toEqual([]);
 }, 120_000);

@@ -13,7 +13,10 @@ import {
 } from '../../../common/schema/mezzoKinds.ts';
 import { eventually, OperatorCluster, type OperatorProcess } from '../operator/operatorCluster.ts';
 
-/** Operations of frameworks, from the wire to the objects of a real API server and back. */
+/**
+ * Tests framework operations end to end, from the HTTP API to objects on a real API server and
+ * back.
+ */
 
 let all: OperatorCluster;
 let operator: OperatorProcess;
@@ -29,13 +32,13 @@ afterEach(() => {
 });
 afterAll(() => all?.stop(), 60_000);
 
-/** A scheduler in protobuf that remembers the events it received. */
+/** A protobuf scheduler that records the events it receives. */
 class Scheduler {
   readonly offers: Offer[] = [];
   readonly operations: OperationStatus[] = [];
   readonly updates: TaskStatus[] = [];
   readonly client: SchedulerClient;
-  /** While true it fails over every end of an operation, and so acknowledges none. */
+  /** While true, the handler throws on every terminal operation update, so none is acknowledged. */
   isFailing = false;
 
   constructor(name: string, idStore = createMemoryIdStore()) {
@@ -69,15 +72,15 @@ class Scheduler {
 
   async operation(id: string): Promise<OperationStatus> {
     return await eventually(`the end of ${id}`, () =>
-      Promise.resolve(this.operations.find((one) => one.operation_id?.value === id)),
+      Promise.resolve(this.operations.find((update) => update.operation_id?.value === id)),
     );
   }
 }
 
-const isReserved = (one: Resource): boolean => (one.reservations?.length ?? 0) > 0;
+const isReserved = (resource: Resource): boolean => (resource.reservations?.length ?? 0) > 0;
 const reservations = () => all.kube.list<ReservationObject>(RESERVATIONS, {});
 
-test('a reservation is an object, outlives the operator, is offered again and can be undone', async () => {
+test('a reservation is stored as an object, survives an operator restart, is offered again and can be unreserved', async () => {
   const ids = createMemoryIdStore();
   const first = new Scheduler('reserver', ids);
   const offer = await first.offer();
@@ -95,20 +98,20 @@ test('a reservation is an object, outlives the operator, is offered again and ca
     agent_id: offer.agent_id,
   });
   const made = await reservations();
-  expect(made.items.map((one) => one.spec)).toMatchObject([
+  expect(made.items.map((item) => item.spec)).toMatchObject([
     { role: 'web', agent: offer.agent_id.value, labels: { for: 'db' } },
   ]);
   expect(JSON.stringify(made.items[0]?.spec.resources)).toMatch(/cpus":"?500m/);
 
-  const marked = (one: Resource): boolean =>
-    JSON.stringify(one.reservations ?? []).includes('"db"');
-  await first.offer((one) => one.resources?.some(marked) === true);
+  const marked = (resource: Resource): boolean =>
+    JSON.stringify(resource.reservations ?? []).includes('"db"');
+  await first.offer((candidate) => candidate.resources?.some(marked) === true);
 
   await all.kill(operator);
   first.client.stop();
   operator = await all.startOperator('operator-2');
   const second = new Scheduler('reserver', ids);
-  const again = await second.offer((one) => one.resources?.some(isReserved) === true);
+  const again = await second.offer((candidate) => candidate.resources?.some(isReserved) === true);
   const reserved = again.resources?.filter(isReserved) ?? [];
   expect(reserved).toMatchObject([
     { name: 'cpus', scalar: { value: 0.5 }, reservations: [{ type: 'DYNAMIC', role: 'web' }] },
@@ -122,7 +125,7 @@ test('a reservation is an object, outlives the operator, is offered again and ca
   await second.client.teardown();
 }, 240_000);
 
-test('the end of an operation outlives the operator until it is acknowledged', async () => {
+test('a terminal operation update is resent after an operator restart until it is acknowledged', async () => {
   const ids = createMemoryIdStore();
   const first = new Scheduler('forgetful', ids);
   first.isFailing = true;
@@ -149,7 +152,7 @@ test('the end of an operation outlives the operator until it is acknowledged', a
   });
   expect(second.operations).toHaveLength(1);
 
-  const again = await second.offer((one) => one.resources?.some(isReserved) === true);
+  const again = await second.offer((candidate) => candidate.resources?.some(isReserved) === true);
   await second.client.unreserve(again, again.resources?.filter(isReserved) ?? [], 'unreserve-2');
   await second.operation('unreserve-2');
   await eventually('the object to be gone', async () =>
@@ -158,7 +161,7 @@ test('the end of an operation outlives the operator until it is acknowledged', a
   await second.client.teardown();
 }, 240_000);
 
-test('a group runs as one Pod, and the Framework object shows what it holds', async () => {
+test('a task group runs as one Pod, and the Framework object shows the allocated resources', async () => {
   const scheduler = new Scheduler('grouper');
   const offer = await scheduler.offer();
   const scalar = (name: string, value: number): Resource => ({
@@ -190,18 +193,18 @@ test('a group runs as one Pod, and the Framework object shows what it holds', as
     ],
   );
   await eventually('both to run', () => {
-    const running = scheduler.updates.filter((one) => one.state === 'TASK_RUNNING');
+    const running = scheduler.updates.filter((update) => update.state === 'TASK_RUNNING');
     return Promise.resolve(running.length >= 2 ? true : undefined);
   });
   const objects = await all.kube.list<FrameworkObject>(FRAMEWORKS, {});
-  const id = objects.items.find((one) => one.spec.frameworkName === 'grouper');
+  const id = objects.items.find((item) => item.spec.frameworkName === 'grouper');
   const pods = (await all.kube.list(PODS, {})).items.filter(
-    (one) => one.metadata.annotations?.['mezzo.dev/framework-id'] === id?.spec.frameworkId,
+    (item) => item.metadata.annotations?.['mezzo.dev/framework-id'] === id?.spec.frameworkId,
   );
   expect(pods).toHaveLength(1);
   const status = await eventually('its status', async () => {
     const { items } = await all.kube.list<FrameworkObject>(FRAMEWORKS, {});
-    const now = items.find((one) => one.metadata.uid === id?.metadata.uid)?.status;
+    const now = items.find((item) => item.metadata.uid === id?.metadata.uid)?.status;
     return now?.tasks?.['TASK_RUNNING'] === 2 ? now : undefined;
   });
   expect(status).toMatchObject({ connected: true, allocated: { cpus: '200m', mem: '64Mi' } });
@@ -209,7 +212,7 @@ test('a group runs as one Pod, and the Framework object shows what it holds', as
   await scheduler.client.teardown();
   await eventually('its Pod to end', async () => {
     const left = (await all.kube.list(PODS, {})).items.filter(
-      (one) => one.metadata.uid === pods[0]?.metadata.uid,
+      (item) => item.metadata.uid === pods[0]?.metadata.uid,
     );
     return left.length === 0 ? true : undefined;
   });

@@ -28,9 +28,9 @@ const CHART = join(REPOSITORY, 'charts', 'mezzo');
 const NAMESPACE = 'mezzo-system';
 const OPERATOR = 'system:serviceaccount:mezzo-system:mezzo-operator';
 const AGENT = 'system:serviceaccount:mezzo-system:mezzo-agent';
-/** What a namespace `open-…` gives to the tasks of its jobs. */
+/** Each namespace `open-…` grants one of these privileges to the tasks of its jobs. */
 const PRIVILEGES = ['privileged', 'host-path', 'host-network', 'capabilities', 'system-priority'];
-/** Kinds of the Prometheus Operator, whose CRDs are not installed here; promtool judges their contents. */
+/** Prometheus Operator kinds, whose CRDs are not installed here. promtool checks their contents. */
 const FOREIGN_KINDS = ['ServiceMonitor', 'PodMonitor', 'PrometheusRule'];
 
 const clock = createSystemClock();
@@ -82,21 +82,22 @@ beforeAll(async () => {
   binaries = await loadBinaries();
   scratch = await mkdtemp(join(tmpdir(), 'mezzo-chart-'));
   cluster = await startTestCluster({
-    // Aggregated roles are summed up by a controller that needs its own account's right to escalate.
+    // The controller that aggregates ClusterRoles needs its own service account, which may escalate
+    // permissions.
     controllerManagerArgs: ['--use-service-account-credentials=true'],
   });
   manifests = await render(
     '--set=networkPolicy.enabled=true,dashboard.enabled=true',
-    ...PRIVILEGES.map((one) => `--set=rbac.taskPrivileges.open-${one}={${one}}`),
+    ...PRIVILEGES.map((privilege) => `--set=rbac.taskPrivileges.open-${privilege}={${privilege}}`),
     '--set=rbac.followConfig.open-config.secrets={db}',
   );
-  const open = [...PRIVILEGES, 'config'].map((one) => `open-${one}`);
+  const open = [...PRIVILEGES, 'config'].map((suffix) => `open-${suffix}`);
   for (const name of [NAMESPACE, 'web', 'kube-extra', ...open])
     await cluster.kubectl(['create', 'ns', name]);
   const crds = manifests.filter(({ kind }) => kind === 'CustomResourceDefinition');
   await cluster.apply(toYaml(crds));
   await cluster.kubectl(['wait', '--for=condition=Established', 'crd', '--all', '--timeout=60s']);
-  // Everything but what would start: there is no kubelet here.
+  // Apply everything except workloads, because there is no kubelet here.
   const idle = ['CustomResourceDefinition', 'Pod', 'Job', 'Deployment', 'DaemonSet'];
   await cluster.apply(toYaml(manifests.filter(({ kind }) => !idle.includes(kind))));
 }, 20 * 60_000);
@@ -107,7 +108,7 @@ afterAll(async () => {
 });
 
 describe('manifests', () => {
-  test('are accepted by the API server, field by field', async () => {
+  test('are accepted by the API server with strict field validation', async () => {
     const all = await render(
       '--set=networkPolicy.enabled=true,dashboard.enabled=true,journal.store.enabled=true',
       '--set=tls.enabled=true,tls.secretName=mezzo-cert',
@@ -118,7 +119,7 @@ describe('manifests', () => {
     const input = toYaml(all);
     const dryRun = ['apply', '--server-side', '--force-conflicts', '--dry-run=server'];
     await cluster.kubectl([...dryRun, '--validate=strict', '-f', '-'], input);
-    // Written for two namespaces, and as helm 3 writes: by the client.
+    // Also check the manifests for two namespaces, with client-side creation as helm 3 uses.
     await cluster.kubectl(
       ['create', '--dry-run=server', '--validate=strict', '-f', '-'],
       toYaml(
@@ -142,7 +143,7 @@ describe('manifests', () => {
     );
   }, 120_000);
 
-  test('kubeconform knows the Mezzo kinds: good objects pass, misspelt and mistyped ones do not', async () => {
+  test('kubeconform accepts valid Mezzo objects and rejects misspelt or mistyped fields', async () => {
     const schemas = await publishedSchemas();
     const accepted = loadExamples().filter(({ verdict }) => verdict === 'accepted');
     const good = join(scratch, 'good.yaml');
@@ -274,7 +275,7 @@ describe('RBAC', () => {
     expect(JSON.parse(answer)).toMatchObject({ status: { allowed: verdict === may } });
   });
 
-  test('the operator reads config only by the names that a namespace has opened', async () => {
+  test('the operator can read only the Secrets and ConfigMaps that a namespace has allowed by name', async () => {
     const mayGet = async (what: string, namespace = 'open-config'): Promise<string> => {
       const question = ['auth', 'can-i', 'get', what, '-n', namespace, `--as=${OPERATOR}`];
       return (
@@ -287,7 +288,7 @@ describe('RBAC', () => {
     expect(await mayGet('secrets/db', 'web')).toBe('no');
   });
 
-  test('edit brings the jobs of a namespace, view lets see them, neither touches quotas', async () => {
+  test("the edit role can manage a namespace's jobs, the view role can read them, and neither can change quotas", async () => {
     for (const role of ['view', 'edit'])
       await cluster.kubectl([
         'create',
@@ -315,7 +316,7 @@ describe('RBAC', () => {
   }, 60_000);
 });
 
-describe("the fence around the operator's account", () => {
+describe("the admission policy for the operator's account", () => {
   const task = (name: string, change: (pod: TaskPod) => void = () => undefined): string => {
     const pod: TaskPod = {
       apiVersion: 'v1',
@@ -338,7 +339,7 @@ describe("the fence around the operator's account", () => {
   beforeAll(async () => {
     await eventually(() => cluster.kubectl(['get', 'sa', 'default', '-n', 'web']));
     await eventually(() => cluster.kubectl(['get', 'sa', 'default', '-n', 'kube-extra']));
-    // A policy takes a moment to be in force.
+    // A policy takes a moment to come into effect.
     await eventually(async () => {
       const refused = await create(task('probe', (pod) => delete pod.metadata.labels));
       await cluster.kubectl(['delete', 'pod', 'probe', '-n', 'web', '--ignore-not-found']);
@@ -346,7 +347,7 @@ describe("the fence around the operator's account", () => {
     });
   }, 60_000);
 
-  test('lets a restricted task through', async () => {
+  test('allows a restricted task', async () => {
     const created = await create(
       task('good', ({ spec }) => {
         spec.containers[0]!.securityContext = {
@@ -436,18 +437,23 @@ describe("the fence around the operator's account", () => {
     const asks = (more: object) => (pod: TaskPod) => void Object.assign(pod.spec, more);
     beforeAll(async () => {
       const account = ['web:root', 'open-privileged:root'];
-      for (const one of account) {
-        const [namespace = '', name = ''] = one.split(':');
+      for (const qualifiedName of account) {
+        const [namespace = '', name = ''] = qualifiedName.split(':');
         await cluster.kubectl(['create', 'serviceaccount', name, '-n', namespace]);
       }
       const binding = ['create', 'clusterrolebinding', 'roots', '--clusterrole=cluster-admin'];
-      await cluster.kubectl([...binding, ...account.map((one) => `--serviceaccount=${one}`)]);
-      for (const one of PRIVILEGES)
-        await eventually(() => cluster.kubectl(['get', 'sa', 'default', '-n', `open-${one}`]));
+      await cluster.kubectl([
+        ...binding,
+        ...account.map((qualifiedName) => `--serviceaccount=${qualifiedName}`),
+      ]);
+      for (const privilege of PRIVILEGES)
+        await eventually(() =>
+          cluster.kubectl(['get', 'sa', 'default', '-n', `open-${privilege}`]),
+        );
     }, 60_000);
     const HOST_PATH = asks({ volumes: [{ name: 'v', hostPath: { path: '/var/log' } }] });
 
-    test('lets through what most charts ask for', async () => {
+    test('allows the settings that most charts use', async () => {
       const pod = ofJob('chart', (made) => {
         secured({ allowPrivilegeEscalation: true, capabilities: { add: ['CHOWN', 'SETUID'] } })(
           made,
@@ -480,7 +486,7 @@ describe("the fence around the operator's account", () => {
       ['privileged', 'SELinux', secured({ seLinuxOptions: { type: 'spc_t' } })],
       ['privileged', 'cluster administrator', asks({ serviceAccountName: 'root' })],
       ['system-priority', 'priority class', asks({ priorityClassName: 'system-node-critical' })],
-    ])('takes %s in the namespace for %s', async (privilege, named, change) => {
+    ])('requires the namespace privilege %s for %s', async (privilege, named, change) => {
       const refused = await create(ofJob('closed', change));
       expect(refused.stderr).toContain(named);
       expect(refused.stderr).toContain(
@@ -493,7 +499,7 @@ describe("the fence around the operator's account", () => {
       expect(await create(allowed, '--dry-run=server')).toMatchObject({ code: 0 });
     });
 
-    test('opens nothing to the task of a framework', async () => {
+    test("does not extend a namespace's privileges to framework tasks", async () => {
       const pod = task('spark', (made) => {
         HOST_PATH(made);
         made.metadata.namespace = 'open-host-path';
@@ -501,7 +507,7 @@ describe("the fence around the operator's account", () => {
       expect((await create(pod)).stderr).toContain('hostPath');
     });
 
-    test('gives no such Pod another image', async () => {
+    test('rejects changing the image of a Pod that has a forbidden privilege', async () => {
       const pod = task('victim', HOST_PATH);
       await cluster.kubectl(['create', '-f', '-'], pod);
       const attempt = asOperator('set', 'image', 'pod/victim', '-n', 'web', 'task=mine');
@@ -511,7 +517,7 @@ describe("the fence around the operator's account", () => {
     });
   });
 
-  test("keeps the operator's hands off Pods of others", async () => {
+  test('rejects changes to Pods that are not tasks', async () => {
     const foreign = task('foreign', ({ metadata }) => delete metadata.labels);
     await cluster.kubectl(['create', '-f', '-'], foreign);
     const attempts = [
@@ -526,7 +532,7 @@ describe("the fence around the operator's account", () => {
     await cluster.kubectl(['delete', 'pod', 'foreign', '-n', 'web', '--wait=false']);
   });
 
-  test('writes the status of tasks that have no node, and no other', async () => {
+  test('allows status writes only for tasks that have no node', async () => {
     const api = createKubeApi({
       source: { kind: 'file', path: cluster.kubeconfigPath },
       clock,
@@ -551,7 +557,7 @@ describe("the fence around the operator's account", () => {
     await cluster.kubectl(['delete', 'pod', ...made, '-n', 'web', '--wait=false']);
   });
 
-  test('deletes tasks together, and nothing else with them', async () => {
+  test('allows deleting a collection of Pods only if they are all tasks', async () => {
     const labelled = (name: string, labels: object): string =>
       task(name, ({ metadata }) => Object.assign(metadata, { labels }));
     const tasks = ['many-0', 'many-1'].map((name) =>
@@ -570,7 +576,7 @@ describe("the fence around the operator's account", () => {
     await cluster.kubectl(['delete', 'pod', 'many-2', '-n', 'web', '--wait=false']);
   });
 
-  test('evicts tasks and nothing else', async () => {
+  test('allows evicting tasks only', async () => {
     const evict = (name: string) => {
       const path = `/api/v1/namespaces/web/pods/${name}/eviction`;
       const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } };
@@ -588,14 +594,14 @@ describe("the fence around the operator's account", () => {
     expect(await evict('others')).toMatchObject({ code: 1 });
   });
 
-  test('leaves everybody else alone', async () => {
+  test('does not restrict other users', async () => {
     const user = task('users', ({ spec }) => Object.assign(spec, { hostNetwork: true }));
     await cluster.kubectl(['create', '-f', '-'], user);
     await cluster.kubectl(['delete', 'pod', 'users', '-n', 'web', '--wait=false']);
   });
 });
 
-describe('what a framework says of itself', () => {
+describe('the fields that a framework sets on its Framework object', () => {
   const patch = (spec: object, ...as: readonly string[]) =>
     tryExec(binaries.kubectl, [
       `--kubeconfig=${cluster.kubeconfigPath}`,
@@ -609,7 +615,7 @@ describe('what a framework says of itself', () => {
       `--patch=${JSON.stringify({ spec })}`,
     ]);
 
-  test('is edited by nobody else once it has subscribed; the rest is', async () => {
+  test('can be changed only by the operator after the framework subscribes; other fields stay editable', async () => {
     const framework = {
       apiVersion: 'mezzo.dev/v1alpha1',
       kind: 'Framework',
@@ -648,7 +654,7 @@ describe('what a framework says of itself', () => {
   }, 60_000);
 });
 
-describe("the fence around the operator's volumes", () => {
+describe("the admission policy for the operator's volumes", () => {
   const owner = { apiVersion: 'v1', kind: 'Node', name: 'n', uid: 'u' };
   const volume = { name: 'volume-1', agent: 'n', owner };
   const config = { root: '/var/lib/mezzo/volumes', image: 'busybox:1.36', namespace: NAMESPACE };
@@ -682,7 +688,7 @@ describe("the fence around the operator's volumes", () => {
     ['a Pod that removes it', folderPod('remove', volume, config)],
     ['its PersistentVolume', persistentVolume({ ...claimed, path })],
     ['its claim', persistentVolumeClaim({ ...claimed, path })],
-  ])('lets %s through', async (_what, object) => {
+  ])('allows %s', async (_what, object) => {
     expect(await create(object)).toMatchObject({ code: 0 });
   });
 
@@ -725,7 +731,7 @@ describe("the fence around the operator's volumes", () => {
   });
 });
 
-describe('the fence around the agents', () => {
+describe('the admission policy for agents', () => {
   test('an agent writes the status of its own node and of no other', async () => {
     for (const name of ['node-a', 'node-b'])
       await cluster.apply(
@@ -814,7 +820,7 @@ interface TaskContainer {
   securityContext?: object;
 }
 
-/** Repeats an attempt that throws until it does not, for 30 s. */
+/** Retries an attempt until it stops throwing, for up to 30 s. */
 async function eventually(attempt: () => Promise<unknown>): Promise<void> {
   const deadlineMs = Date.now() + 30_000;
   for (;;) {

@@ -13,7 +13,7 @@ import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 const CHART = join(REPOSITORY, 'charts', 'mezzo');
 const ASSETS_TIMEOUT_MS = 20 * 60_000;
 
-/** Every toggle on: what a default install leaves out is linted too. */
+/** Enables every option, so that templates omitted by a default install are linted too. */
 const EVERYTHING = [
   '--set=prometheusRule.enabled=true,serviceMonitor.enabled=true,dashboard.enabled=true',
   '--set=networkPolicy.enabled=true,rbac.impersonate.enabled=true',
@@ -54,7 +54,7 @@ const byName = (left: Rendered, right: Rendered): number =>
   `${left.kind}/${left.metadata.name}` < `${right.kind}/${right.metadata.name}` ? -1 : 1;
 
 describe('chart', () => {
-  test('carries the CRDs of crds/ unchanged', async () => {
+  test('contains unchanged copies of the CRDs in crds/', async () => {
     expect(await staleCrds()).toEqual([]);
   });
 
@@ -75,7 +75,7 @@ describe('chart', () => {
   });
 
   test.each(['helm', 'helm3'] as const)(
-    'is clean to %s lint --strict',
+    'passes %s lint --strict',
     async (helm) => {
       const lint = ['lint', '--strict', '--kube-version=1.36.0', CHART];
       await exec(binaries[helm], lint);
@@ -111,7 +111,7 @@ describe('chart', () => {
     ['tls.enabled=true', 'tls.enabled needs tls.secretName'],
     ['journal.store.enabled=true,journal.secret=x', 'the journal is kept in one place'],
     ['prometheusRule.alerts.X.fro=1h', "additional properties 'fro' not allowed"],
-  ])('refuses --set %s and says what is wrong', async (set, message) => {
+  ])('rejects --set %s and explains why', async (set, message) => {
     const result = await tryExec(binaries.helm, ['template', 'mezzo', CHART, `--set=${set}`]);
     expect(result.code).not.toBe(0);
     expect(result.stderr).toContain(message);
@@ -131,11 +131,11 @@ describe('chart', () => {
 });
 
 describe('Prometheus rules', () => {
-  test('are rules to promtool', async () => {
+  test('pass promtool check rules', async () => {
     await exec(binaries.promtool, ['check', 'rules', join(CHART, 'files', 'rules.yaml')]);
   });
 
-  test('fire and stay quiet as their tests say', async () => {
+  test('pass their promtool unit tests', async () => {
     const folder = join(CHART, 'tests-prometheus');
     const files = (await readdir(folder)).filter((name) => name.endsWith('_test.yaml'));
     expect(files.length).toBeGreaterThan(0);
@@ -145,7 +145,7 @@ describe('Prometheus rules', () => {
     });
   }, 300_000);
 
-  test('are the same rules in the PrometheusRule', async () => {
+  test('are rendered unchanged into the PrometheusRule', async () => {
     const rules = (await render('helm', ['--set=prometheusRule.enabled=true'])).find(
       ({ kind }) => kind === 'PrometheusRule',
     );
@@ -153,7 +153,7 @@ describe('Prometheus rules', () => {
     expect(rules).toHaveProperty('spec', file);
   });
 
-  test('each alert has a runbook that bears its name', async () => {
+  test('each alert has a runbook with the same name', async () => {
     const alerts = await alertNames();
     const runbooks = join(REPOSITORY, 'docs', 'runbooks');
     expect(alerts.length).toBeGreaterThan(0);
@@ -161,22 +161,22 @@ describe('Prometheus rules', () => {
       expect(await readFile(join(runbooks, `${alert}.md`), 'utf8')).toContain(`# ${alert}\n`);
   });
 
-  test('each alert is seen to fire, and to stay quiet', async () => {
+  test('each alert has a test in which it fires and a test in which it does not', async () => {
     const folder = join(CHART, 'tests-prometheus');
     const texts = await Promise.all(
       (await readdir(folder)).map((name) => readFile(join(folder, name), 'utf8')),
     );
     const seen = texts
       .flatMap((text) => (load(text) as AlertTests).tests)
-      .flatMap((one) => one.alert_rule_test ?? [])
+      .flatMap((alertTest) => alertTest.alert_rule_test ?? [])
       .map(({ alertname, exp_alerts = [] }) => `${alertname} ${exp_alerts.length > 0}`);
     const wanted = (await alertNames()).flatMap((alert) => [`${alert} true`, `${alert} false`]);
-    expect(wanted.filter((one) => !seen.includes(one))).toEqual([]);
+    expect(wanted.filter((expectation) => !seen.includes(expectation))).toEqual([]);
   });
 });
 
 describe('rules and dashboards', () => {
-  test('ask only for metrics that the processes serve', async () => {
+  test('query only metrics that the processes export', async () => {
     const served = new Set(
       Object.entries({ ...OPERATOR_METRICS, ...AGENT_METRICS }).flatMap(([name, { type }]) =>
         type === 'histogram' ? [`${name}_bucket`, `${name}_count`, `${name}_sum`] : [name],
@@ -187,7 +187,7 @@ describe('rules and dashboards', () => {
     expect(dashboards.length).toBeGreaterThan(1);
     for (const file of [join(CHART, 'files', 'rules.yaml'), ...dashboards]) {
       const text = await readFile(file, 'utf8');
-      // Names of recorded figures have a colon before the metric's.
+      // Skip the names of recording rules, which have a colon before the metric name.
       const asked = [...text.matchAll(/(?<![:\w])mezzo_\w+/g)].map(([name]) => name);
       expect(asked.length).toBeGreaterThan(0);
       expect(asked.filter((name) => !served.has(name))).toEqual([]);
@@ -217,7 +217,7 @@ interface Schema {
   readonly properties?: Readonly<Record<string, Schema>>;
 }
 
-/** Paths of values that the schema does not know. */
+/** Returns the paths of values that the schema does not declare. */
 function undeclared(schema: Schema | undefined, value: unknown, path: string): string[] {
   if (schema === undefined) return [path];
   const { properties } = schema;
@@ -227,7 +227,10 @@ function undeclared(schema: Schema | undefined, value: unknown, path: string): s
   );
 }
 
-/** Paths that the schema knows and values.yaml does not show, `global` (Helm's own) and probe fields left aside. */
+/**
+ * Returns the paths that the schema declares but values.yaml lacks, except Helm's `global` and
+ * probe fields.
+ */
 function missing(schema: Schema, value: unknown, path: string): string[] {
   if (schema.properties === undefined) return [];
   if (/Probe$|\.resources$/.test(path)) return [];

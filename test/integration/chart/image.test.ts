@@ -29,7 +29,7 @@ async function digest(path: string): Promise<string> {
   return hash.digest('hex');
 }
 
-/** Small files of a tar by name; of larger ones only the name. */
+/** Returns the files in a tar archive by name, with contents for small files only. */
 async function entries(path: string): Promise<ReadonlyMap<string, string>> {
   const found = new Map<string, string>();
   const reader = extract();
@@ -45,11 +45,11 @@ async function entries(path: string): Promise<ReadonlyMap<string, string>> {
 }
 
 describe('bundles', () => {
-  test('run outside the tree, with nothing beside them', async () => {
+  test('run outside the source tree, with no other files', async () => {
     const bundles = await bundle(join(scratch, 'bundles'));
     const programs = ['operator', 'agent', 'actuator', 'fetcher', 'console', 'journal'];
     expect(bundles.map(({ program }) => program)).toEqual(programs);
-    const sources = bundles.flatMap((one) => one.sources);
+    const sources = bundles.flatMap((output) => output.sources);
     expect(sources.find((path) => path.includes('client-node/dist/gen/'))).toBeUndefined();
     for (const { path } of bundles.filter(({ program }) => program !== 'journal')) {
       const { stdout, stderr } = await tryExec(process.execPath, [path, '--help'], { cwd: '/' });
@@ -60,7 +60,7 @@ describe('bundles', () => {
       expect(await exec(process.execPath, [path, '--version'])).toBe('1.2.3\n');
   }, 120_000);
 
-  test('of the journal runs as a thread of the operator', async () => {
+  test('the journal bundle runs as a worker thread', async () => {
     const [journal] = await bundle(join(scratch, 'thread'), { journal: PROGRAMS.journal });
     const worker = new Worker(journal?.path ?? '', {
       workerData: { kind: 'file', path: ':memory:' },
@@ -74,7 +74,7 @@ describe('bundles', () => {
 });
 
 describe('image', () => {
-  test('has the same bytes when built again, and runs as a user that is not root', async () => {
+  test('builds reproducibly and runs as a non-root user', async () => {
     const first = await buildMezzoImage(join(scratch, 'first.tar'), 'mezzo.local/mezzo:test');
     const second = await buildMezzoImage(join(scratch, 'second.tar'), 'mezzo.local/mezzo:test');
     expect(await digest(second.path)).toBe(await digest(first.path));

@@ -141,7 +141,10 @@ export class FakeKubeClient implements KubeApi {
     return this.#write(`deletecollection ${ref.plural}`, options, (how) => {
       const { labelSelector, resourceVersion = this.#api.resourceVersion } = which;
       if (labelSelector.trim() === '')
-        throw kubeError('badRequest', `many ${ref.plural} are deleted by labels only`);
+        throw kubeError(
+          'badRequest',
+          `deleting a collection of ${ref.plural} requires a label selector`,
+        );
       for (const { metadata } of this.#api.list(ref, which, Number(resourceVersion)).items) {
         const key = scoped(ref, metadata);
         if (this.#api.peek(ref, key) !== undefined) this.#api.delete(ref, key, how);

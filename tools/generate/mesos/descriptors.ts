@@ -1,7 +1,10 @@
 import { invariant } from '../../../common/model/result.ts';
 import { createCodecs } from '../../../common/schema/mesos/proto/codec.ts';
 
-/** What the tables need of protobuf's own descriptors. Source: protobuf `google/protobuf/descriptor.proto`. */
+/**
+ * The parts of protobuf's descriptors that are needed to generate the wire tables.
+ * Source: protobuf `google/protobuf/descriptor.proto`.
+ */
 
 export interface FieldDescriptor {
   readonly name: string;

@@ -10,7 +10,10 @@ import {
   readDescriptors,
 } from './descriptors.ts';
 
-/** The messages that the operator reads and writes; only these, and those they contain, get a table. */
+/**
+ * The messages that the operator reads and writes. Tables are generated only for these and for the
+ * types they contain.
+ */
 const ROOTS = [
   'scheduler.Call',
   'scheduler.Event',
@@ -33,8 +36,11 @@ const SCALARS: { readonly [type: number]: string } = {
 };
 const LABELS: { readonly [label: number]: FieldLine[2] } = { 2: 'required', 3: 'repeated' };
 
-/** What Mesos added after its last release. Source: Mesos `include/mesos/v1/mesos.proto` of 2024. */
-const LATER: { readonly [name: string]: { readonly [value: string]: number } } = {
+/**
+ * Enum values that Mesos added after its last release.
+ * Source: Mesos `include/mesos/v1/mesos.proto` of 2024.
+ */
+const UNRELEASED_ENUM_VALUES: { readonly [name: string]: { readonly [value: string]: number } } = {
   'CapabilityInfo.Capability': { PERFMON: 1038, BPF: 1039, CHECKPOINT_RESTORE: 1040 },
   'MasterInfo.Capability.Type': { QUOTA_V2: 3 },
 };
@@ -42,7 +48,7 @@ const LATER: { readonly [name: string]: { readonly [value: string]: number } } =
 type Fields = ReadonlyMap<string, FieldLine>;
 
 interface ProtoFile {
-  /** `scheduler` of `mesos/v1/scheduler/scheduler.proto`. */
+  /** Base name of the file, such as `scheduler` for `mesos/v1/scheduler/scheduler.proto`. */
   readonly name: string;
   readonly source: string;
   readonly messages: ReadonlyMap<string, Fields>;
@@ -54,42 +60,43 @@ export interface WireTableFile {
   readonly text: string;
 }
 
-/** One file of tables per proto file of Mesos. */
+/** Generates one file of tables for each Mesos proto file. */
 export function wireTableFiles(): readonly WireTableFile[] {
   const bytes = readFileSync(join(import.meta.dirname, 'mesos-1.11.0.desc'));
   const files = readDescriptors(bytes).map(protoFile);
-  const used = reached(files);
+  const used = reachableTypes(files);
   return files.map((file) => ({ name: `${file.name}.ts`, text: textOf(file, used) }));
 }
 
 function protoFile({ name: source, package: scope, ...file }: FileDescriptor): ProtoFile {
   const messages = new Map<string, Fields>();
   const enums = new Map<string, ReadonlyMap<string, number>>();
-  const addEnum = (one: EnumDescriptor, prefix: string): void => {
-    const name = shortName(prefix + one.name);
-    const values = one.value.map((value): [string, number] => [value.name, value.number]);
-    enums.set(name, new Map([...values, ...Object.entries(LATER[name] ?? {})]));
+  const addEnum = (descriptor: EnumDescriptor, prefix: string): void => {
+    const name = shortName(prefix + descriptor.name);
+    const values = descriptor.value.map((value): [string, number] => [value.name, value.number]);
+    enums.set(name, new Map([...values, ...Object.entries(UNRELEASED_ENUM_VALUES[name] ?? {})]));
   };
-  const addMessage = (one: MessageDescriptor, prefix: string): void => {
-    if (one.options?.map_entry === true) return;
-    const inner = `${prefix}${one.name}.`;
+  const addMessage = (descriptor: MessageDescriptor, prefix: string): void => {
+    if (descriptor.options?.map_entry === true) return;
+    const inner = `${prefix}${descriptor.name}.`;
     messages.set(
-      shortName(prefix + one.name),
-      new Map((one.field ?? []).map((field) => [field.name, fieldLine(field, one)])),
+      shortName(prefix + descriptor.name),
+      new Map((descriptor.field ?? []).map((field) => [field.name, fieldLine(field, descriptor)])),
     );
-    for (const nested of one.nested_type ?? []) addMessage(nested, inner);
-    for (const nested of one.enum_type ?? []) addEnum(nested, inner);
+    for (const nested of descriptor.nested_type ?? []) addMessage(nested, inner);
+    for (const nested of descriptor.enum_type ?? []) addEnum(nested, inner);
   };
-  for (const one of file.message_type ?? []) addMessage(one, `${scope}.`);
-  for (const one of file.enum_type ?? []) addEnum(one, `${scope}.`);
+  for (const message of file.message_type ?? []) addMessage(message, `${scope}.`);
+  for (const enumType of file.enum_type ?? []) addEnum(enumType, `${scope}.`);
   const name = source.slice(source.lastIndexOf('/') + 1, -'.proto'.length);
   return { name, source, messages, enums };
 }
 
-/** A map is a list of a message made for it, with the value as its second field. */
+/** Protobuf represents a map as a repeated entry message whose second field is the value. */
 function fieldLine(field: FieldDescriptor, { nested_type = [] }: MessageDescriptor): FieldLine {
   const entry = nested_type.find(
-    (one) => one.options?.map_entry === true && field.type_name?.endsWith(`.${one.name}`) === true,
+    (nested) =>
+      nested.options?.map_entry === true && field.type_name?.endsWith(`.${nested.name}`) === true,
   );
   const value = entry?.field?.[1];
   if (value !== undefined) return [field.number, typeOf(value), 'map'];
@@ -105,10 +112,10 @@ function typeOf({ type, type_name: name }: FieldDescriptor): string {
 
 const shortName = (name: string): string => name.replace(/^mesos\.v1\./, '');
 
-function reached(files: readonly ProtoFile[]): ReadonlySet<string> {
+function reachableTypes(files: readonly ProtoFile[]): ReadonlySet<string> {
   const messages = new Map(files.flatMap((file) => [...file.messages]));
   const found = new Set(ROOTS);
-  // Iterating over a set includes what is added meanwhile.
+  // Iterating over a Set also visits the items added during the iteration.
   for (const name of found)
     for (const [, type] of messages.get(name)?.values() ?? []) found.add(type);
   return found;
@@ -119,9 +126,9 @@ function textOf({ name, source, ...file }: ProtoFile, used: ReadonlySet<string>)
     title: string,
     all: ReadonlyMap<string, ReadonlyMap<string, T>>,
   ): string[] => {
-    const wanted = [...all].filter(([one]) => used.has(one));
-    const lines = wanted.flatMap(([one, rows]) => [
-      `    ${keyOf(one)}: {`,
+    const wanted = [...all].filter(([typeName]) => used.has(typeName));
+    const lines = wanted.flatMap(([typeName, rows]) => [
+      `    ${keyOf(typeName)}: {`,
       ...[...rows].map(([key, row]) => `      ${keyOf(key)}: ${valueOf(row)},`),
       '    },',
     ]);
@@ -146,5 +153,5 @@ const keyOf = (name: string): string => (/^\w+$/.test(name) ? name : `'${name}'`
 
 const valueOf = (row: unknown): string =>
   Array.isArray(row)
-    ? `[${row.map((one) => (typeof one === 'string' ? `'${one}'` : String(one))).join(', ')}]`
+    ? `[${row.map((item) => (typeof item === 'string' ? `'${item}'` : String(item))).join(', ')}]`
     : String(row);

@@ -58,7 +58,7 @@ spec:
           jsonPath: .status.conditions[?(@.type=="Succeeded")].status
         - name: Reason
           type: string
-          description: Why the condition Succeeded is as it is.
+          description: Reason of the Succeeded condition.
           jsonPath: .status.conditions[?(@.type=="Succeeded")].reason
           priority: 1
         - name: Priority
@@ -150,7 +150,7 @@ spec:
                   minimum: 1
                   maximum: 100000
                 parallelism:
-                  description: Most instances that run at the same time; all of them when left out.
+                  description: Maximum number of instances that run at the same time. Defaults to all instances.
                   type: integer
                   minimum: 1
                   maximum: 100000
@@ -165,7 +165,9 @@ spec:
                     - preemptible
                     - revocable
                 priority:
-                  description: 'Order within the role: higher goes first, and may preempt lower.'
+                  description: >-
+                    Priority within the role. Jobs with a higher priority are placed first and may preempt
+                    jobs with a lower priority.
                   type: integer
                   default: 0
                   minimum: 0
@@ -256,9 +258,7 @@ spec:
                                       - rule: self.matches('^[-._a-zA-Z0-9]+$')
                                         message: must be letters, digits, - _ and .
                                   optional:
-                                    description: >-
-                                      True starts the task without it when the secret or the key does not
-                                      exist.
+                                    description: If true, the task starts even if the secret or the key does not exist.
                                     type: boolean
                               configMapKeyRef:
                                 description: A key of a config map.
@@ -287,7 +287,7 @@ spec:
                                         message: must be letters, digits, - _ and .
                                   optional:
                                     description: >-
-                                      True starts the task without it when the config map or the key does not
+                                      If true, the task starts even if the config map or the key does not
                                       exist.
                                     type: boolean
                             x-kubernetes-validations:
@@ -304,8 +304,8 @@ spec:
                           message: names that start with MEZZO_ are set by Mezzo; choose another name
                     envFrom:
                       description: >-
-                        Secrets and config maps whose keys all become variables. env overrides them, and a
-                        later source an earlier one.
+                        Secrets and config maps whose keys all become variables. env takes precedence, and
+                        later sources override earlier sources.
                       type: array
                       maxItems: 64
                       items:
@@ -332,7 +332,7 @@ spec:
                                       must be the name of a Kubernetes object: lower-case letters, digits,
                                       dashes and dots
                               optional:
-                                description: True starts the task without it when the secret does not exist.
+                                description: If true, the task starts even if the secret does not exist.
                                 type: boolean
                           configMapRef:
                             description: All keys of a config map.
@@ -351,7 +351,7 @@ spec:
                                       must be the name of a Kubernetes object: lower-case letters, digits,
                                       dashes and dots
                               optional:
-                                description: True starts the task without it when the config map does not exist.
+                                description: If true, the task starts even if the config map does not exist.
                                 type: boolean
                         x-kubernetes-validations:
                           - rule: '[has(self.secretRef), has(self.configMapRef)].filter(x, x).size() == 1'
@@ -460,9 +460,9 @@ spec:
                           message: disk must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                     borrowsMemory:
                       description: >-
-                        True borrows the memory too: it counts in no quota but the limit of tier revocable,
-                        and the task has 2 seconds to end when its node runs short of memory. It starts only
-                        where agents lend memory.
+                        If true, memory is borrowed too. It counts only against the quota limit of the
+                        revocable tier, and the task has 2 seconds to end when its node runs short of memory.
+                        It starts only where agents lend memory.
                       type: boolean
                     labels:
                       description: Labels of the Pods of the job.
@@ -492,7 +492,7 @@ spec:
                             - port
                           properties:
                             path:
-                              description: Path to ask for.
+                              description: HTTP path to request.
                               type: string
                               minLength: 1
                               maxLength: 1024
@@ -589,7 +589,7 @@ spec:
                               - rule: '!self.matches(''^\\/|(^|\\/)[.][.](\\/|$)'')'
                                 message: 'must be a path inside the volume: not starting with /, without ..'
                           readOnly:
-                            description: True mounts it read-only.
+                            description: If true, the volume is mounted read-only.
                             type: boolean
                           secret:
                             description: The keys of a secret as files.
@@ -642,7 +642,7 @@ spec:
                                 minimum: 0
                                 maximum: 511
                               optional:
-                                description: True starts the task without it when the secret or a key does not exist.
+                                description: If true, the task starts even if the secret or a key does not exist.
                                 type: boolean
                           configMap:
                             description: The keys of a config map as files.
@@ -695,7 +695,7 @@ spec:
                                 minimum: 0
                                 maximum: 511
                               optional:
-                                description: True starts the task without it when the config map or a key does not exist.
+                                description: If true, the task starts even if the config map or a key does not exist.
                                 type: boolean
                           emptyDir:
                             description: A folder that is empty at the start and deleted with the task.
@@ -827,8 +827,8 @@ spec:
                       fieldPath: .labels
                 podTemplate:
                   description: >-
-                    What one task runs and needs, written like the template of a Deployment; for tasks that
-                    template cannot describe.
+                    Pod template of a task, as in a Deployment. Use it for tasks that the template field
+                    cannot describe.
                   type: object
                   required:
                     - spec
@@ -953,25 +953,25 @@ spec:
                                 nullable: true
                                 properties:
                                   requests:
-                                    description: What is set aside, by the names of Kubernetes.
+                                    description: Resource requests, by Kubernetes resource name.
                                     type: object
                                     nullable: true
                                     properties: {}
                                     x-kubernetes-preserve-unknown-fields: true
                                   limits:
-                                    description: The most it may use, by the names of Kubernetes.
+                                    description: Resource limits, by Kubernetes resource name.
                                     type: object
                                     nullable: true
                                     properties: {}
                                     x-kubernetes-preserve-unknown-fields: true
                                 x-kubernetes-preserve-unknown-fields: true
                               lifecycle:
-                                description: What is done after the start and before the end.
+                                description: Hooks that run after the container starts and before it stops.
                                 type: object
                                 nullable: true
                                 properties:
                                   preStop:
-                                    description: What is done before the signal to stop.
+                                    description: Hook that runs before the stop signal is sent.
                                     type: object
                                     nullable: true
                                     properties: {}
@@ -1052,25 +1052,25 @@ spec:
                                 nullable: true
                                 properties:
                                   requests:
-                                    description: What is set aside, by the names of Kubernetes.
+                                    description: Resource requests, by Kubernetes resource name.
                                     type: object
                                     nullable: true
                                     properties: {}
                                     x-kubernetes-preserve-unknown-fields: true
                                   limits:
-                                    description: The most it may use, by the names of Kubernetes.
+                                    description: Resource limits, by Kubernetes resource name.
                                     type: object
                                     nullable: true
                                     properties: {}
                                     x-kubernetes-preserve-unknown-fields: true
                                 x-kubernetes-preserve-unknown-fields: true
                               lifecycle:
-                                description: What is done after the start and before the end.
+                                description: Hooks that run after the container starts and before it stops.
                                 type: object
                                 nullable: true
                                 properties:
                                   preStop:
-                                    description: What is done before the signal to stop.
+                                    description: Hook that runs before the stop signal is sent.
                                     type: object
                                     nullable: true
                                     properties: {}
@@ -1118,20 +1118,20 @@ spec:
                           nullable: true
                           properties:
                             requests:
-                              description: What is set aside, by the names of Kubernetes.
+                              description: Resource requests, by Kubernetes resource name.
                               type: object
                               nullable: true
                               properties: {}
                               x-kubernetes-preserve-unknown-fields: true
                             limits:
-                              description: The most it may use, by the names of Kubernetes.
+                              description: Resource limits, by Kubernetes resource name.
                               type: object
                               nullable: true
                               properties: {}
                               x-kubernetes-preserve-unknown-fields: true
                           x-kubernetes-preserve-unknown-fields: true
                         overhead:
-                          description: What the runtime takes, by the names of Kubernetes.
+                          description: Overhead of the container runtime, by Kubernetes resource name.
                           type: object
                           nullable: true
                           properties: {}
@@ -1160,7 +1160,7 @@ spec:
                           nullable: true
                           maxLength: 253
                         ephemeralContainers:
-                          description: 'Must be left out: they are added to Pods that run.'
+                          description: 'Must be left out: ephemeral containers can only be added to running Pods.'
                           type: array
                           nullable: true
                           maxItems: 1024
@@ -1239,7 +1239,9 @@ spec:
                           maxLength: 253
                         x-kubernetes-list-type: set
                       limit:
-                        description: Most instances of the job on agents that share a value, for MaxPerValue.
+                        description: >-
+                          For MaxPerValue: maximum number of instances of the job on agents with the same
+                          attribute value.
                         type: integer
                         minimum: 1
                         maximum: 10000
@@ -1286,13 +1288,13 @@ spec:
                     - name
                 maxRunSeconds:
                   description: >-
-                    Time after which the job fails, counted from the start of its program or, while that has
-                    not started, from its placement on an agent; no limit when left out.
+                    Time limit after which the job fails. It counts from the start of the program or, until
+                    the program starts, from placement on an agent. If omitted, there is no limit.
                   type: integer
                   minimum: 1
                   maximum: 31536000
                 ttlSecondsAfterFinished:
-                  description: Time after its end when the job is deleted; it is kept when left out.
+                  description: Time after which a finished job is deleted. If omitted, the job is kept.
                   type: integer
                   minimum: 0
                   maximum: 31536000
@@ -1341,7 +1343,7 @@ spec:
                   message: spec.podTemplate may not be changed; delete the job and create another
                   fieldPath: .podTemplate
             status:
-              description: What the operator observed; written by the operator only.
+              description: Observed state. Only the operator writes it.
               type: object
               default:
                 observedGeneration: -1
@@ -1378,7 +1380,7 @@ spec:
                           - 'False'
                           - Unknown
                       observedGeneration:
-                        description: Generation of the object this was decided for.
+                        description: Generation of the object that this condition is based on.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
@@ -1387,12 +1389,12 @@ spec:
                         type: string
                         maxLength: 64
                       reason:
-                        description: The reason for programs, in CamelCase.
+                        description: Machine-readable reason, in CamelCase.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       message:
-                        description: Why, for people, and what to do about it.
+                        description: Human-readable explanation, with advice on what to do.
                         type: string
                         maxLength: 32768
                   x-kubernetes-list-type: map
@@ -1443,7 +1445,7 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                     failed:
-                      description: Instances that failed for good.
+                      description: Instances that failed permanently.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
@@ -1457,7 +1459,7 @@ spec:
                   type: string
                   maxLength: 65536
                 failed:
-                  description: Instances that failed for good, as ranges.
+                  description: Instances that failed permanently, as ranges.
                   type: string
                   maxLength: 65536
                 failures:
@@ -1466,7 +1468,7 @@ spec:
                   minimum: 0
                   maximum: 2147483647
                 settledFailures:
-                  description: Failed attempts of the instances in finished or failed.
+                  description: Failed attempts of the instances listed in the finished and failed fields.
                   type: integer
                   minimum: 0
                   maximum: 2147483647
@@ -1531,11 +1533,11 @@ spec:
                         minimum: 0
                         maximum: 2147483647
                       rule:
-                        description: Rule that allowed it.
+                        description: Rule that allowed the preemption.
                         type: string
                         maxLength: 128
                       agent:
-                        description: Agent it happens on.
+                        description: Agent on which the preemption takes place.
                         type: string
                         maxLength: 253
                       victims:
@@ -1588,15 +1590,15 @@ spec:
                         type: string
                         maxLength: 64
                       shareBefore:
-                        description: Dominant share of the preemptor's role before.
+                        description: Dominant share of the preemptor's role before the preemption.
                         type: string
                         maxLength: 32
                       shareAfter:
-                        description: Dominant share of the preemptor's role after.
+                        description: Dominant share of the preemptor's role after the preemption.
                         type: string
                         maxLength: 32
                       message:
-                        description: Details for people.
+                        description: Human-readable details.
                         type: string
                         maxLength: 1024
                   x-kubernetes-list-type: atomic
@@ -1622,11 +1624,11 @@ spec:
                         type: string
                         maxLength: 512
                       by:
-                        description: 'What it was evicted for: the kind/namespace/name of a job or a Pod, or Agent/name.'
+                        description: 'Cause of the eviction: the kind/namespace/name of a job or a Pod, or Agent/name.'
                         type: string
                         maxLength: 512
                       rule:
-                        description: Rule that allowed it.
+                        description: Rule that allowed the preemption.
                         type: string
                         maxLength: 128
                       at:
@@ -1634,12 +1636,12 @@ spec:
                         type: string
                         maxLength: 64
                       message:
-                        description: Details for people.
+                        description: Human-readable details.
                         type: string
                         maxLength: 1024
                   x-kubernetes-list-type: atomic
                 recentFailures:
-                  description: The tasks that failed last, the newest first.
+                  description: The most recently failed tasks, newest first.
                   type: array
                   maxItems: 5
                   items:
@@ -1668,7 +1670,7 @@ spec:
                         type: string
                         maxLength: 253
                       message:
-                        description: Why, in a sentence.
+                        description: Human-readable cause of the failure.
                         type: string
                         maxLength: 1024
                       lastWords:
@@ -1684,20 +1686,20 @@ spec:
                     - summary
                   properties:
                     instances:
-                      description: Instances that wait.
+                      description: Number of pending instances.
                       type: integer
                       minimum: 0
                       maximum: 2147483647
                     since:
-                      description: Since when the first of them has waited.
+                      description: When the longest-pending instance began to wait.
                       type: string
                       maxLength: 64
                     summary:
-                      description: Why they wait, and what to do about it.
+                      description: Why the instances are pending, and what to do about it.
                       type: string
                       maxLength: 2048
                     heldBack:
-                      description: Agents that cannot take an instance, by the first check that failed.
+                      description: Agents that cannot run an instance, grouped by the first check that failed.
                       type: array
                       maxItems: 16
                       items:
@@ -1716,11 +1718,11 @@ spec:
                             minimum: 0
                             maximum: 2147483647
                           nearestAgent:
-                            description: Agent that lacks the least.
+                            description: Agent with the smallest shortfall.
                             type: string
                             maxLength: 253
                           shortfall:
-                            description: What that agent lacks.
+                            description: Resources that this agent lacks.
                             type: object
                             maxProperties: 32
                             additionalProperties:

@@ -34,11 +34,11 @@ spec:
           jsonPath: .spec.freeze
         - name: Capacity CPU
           type: string
-          description: CPUs Mezzo may give out here.
+          description: CPUs that Mezzo may offer on this agent.
           jsonPath: .status.capacity.cpus
         - name: Capacity Mem
           type: string
-          description: Memory Mezzo may give out here.
+          description: Memory that Mezzo may offer on this agent.
           jsonPath: .status.capacity.mem
         - name: Allocated CPU
           type: string
@@ -59,7 +59,7 @@ spec:
           priority: 1
         - name: Lending
           type: string
-          description: IdleCpu while CPU is lent, or why not.
+          description: IdleCpu while CPU is lent; otherwise the reason why it is not.
           jsonPath: .status.conditions[?(@.type=="Lending")].reason
           priority: 1
         - name: CPU model
@@ -86,7 +86,7 @@ spec:
         status: {}
       schema:
         openAPIV3Schema:
-          description: A node under Mezzo; it has the name of the node.
+          description: A node managed by Mezzo. The Agent has the same name as the node.
           type: object
           properties:
             apiVersion:
@@ -113,7 +113,7 @@ spec:
                     - Shared
                     - Dedicated
                 freeze:
-                  description: True stops offers of this agent; its tasks continue.
+                  description: If true, this agent is not offered. Its tasks keep running.
                   type: boolean
                   default: false
                 attributes:
@@ -130,23 +130,23 @@ spec:
                   default: {}
                   properties:
                     enabled:
-                      description: True lends CPU that tasks hold but do not use.
+                      description: If true, CPU that tasks reserve but do not use is lent.
                       type: boolean
                       default: true
                     maxRevocableCpuPercent:
-                      description: Most CPU that is lent, in percent of the agent's capacity.
+                      description: Maximum CPU to lend, as a percentage of the agent's capacity.
                       type: integer
                       default: 50
                       minimum: 0
                       maximum: 100
                     revocableMemory:
                       description: >-
-                        True lends memory too, where the node agent may (chart value
-                        agent.actuator.lendMemory).
+                        If true, memory is lent too, provided that the node agent is allowed to lend it (chart
+                        value agent.actuator.lendMemory).
                       type: boolean
                       default: false
             status:
-              description: What the operator observed; written by the operator only.
+              description: Observed state. Only the operator writes it.
               type: object
               default:
                 observedGeneration: -1
@@ -183,7 +183,7 @@ spec:
                           - 'False'
                           - Unknown
                       observedGeneration:
-                        description: Generation of the object this was decided for.
+                        description: Generation of the object that this condition is based on.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
@@ -192,21 +192,19 @@ spec:
                         type: string
                         maxLength: 64
                       reason:
-                        description: The reason for programs, in CamelCase.
+                        description: Machine-readable reason, in CamelCase.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       message:
-                        description: Why, for people, and what to do about it.
+                        description: Human-readable explanation, with advice on what to do.
                         type: string
                         maxLength: 32768
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
                 hardware:
-                  description: >-
-                    What the node agent found on the node; it does not change while the machine stays the
-                    same.
+                  description: Hardware that the node agent found on the node. It changes only when the machine does.
                   type: object
                   required:
                     - hash
@@ -226,11 +224,11 @@ spec:
                         - flags
                       properties:
                         vendor:
-                          description: Vendor, as the CPU names itself.
+                          description: Vendor, as reported by the CPU.
                           type: string
                           maxLength: 128
                         model:
-                          description: Model, as the CPU names itself.
+                          description: Model, as reported by the CPU.
                           type: string
                           maxLength: 128
                         sockets:
@@ -271,19 +269,19 @@ spec:
                                 minimum: 1
                                 maximum: 8
                               kind:
-                                description: What it holds.
+                                description: Type of the cache.
                                 type: string
                                 enum:
                                   - data
                                   - instruction
                                   - unified
                               sizeBytes:
-                                description: Size of one of them.
+                                description: Size of one such cache.
                                 type: integer
                                 minimum: 0
                                 maximum: 9007199254740991
                               count:
-                                description: How many of them there are.
+                                description: Number of such caches.
                                 type: integer
                                 minimum: 1
                                 maximum: 65536
@@ -333,7 +331,7 @@ spec:
                                 minimum: 0
                                 maximum: 9007199254740991
                               pages:
-                                description: Pages the kernel holds ready.
+                                description: Number of pages that the kernel has preallocated.
                                 type: integer
                                 minimum: 0
                                 maximum: 2147483647
@@ -381,7 +379,7 @@ spec:
                                   minimum: 0
                                   maximum: 9007199254740991
                                 pages:
-                                  description: Pages the kernel holds ready.
+                                  description: Number of pages that the kernel has preallocated.
                                   type: integer
                                   minimum: 0
                                   maximum: 2147483647
@@ -398,7 +396,7 @@ spec:
                             x-kubernetes-list-type: atomic
                       x-kubernetes-list-type: atomic
                     pciDevices:
-                      description: GPUs and other devices that compute, by address.
+                      description: GPUs and other compute devices, by address.
                       type: array
                       maxItems: 64
                       items:
@@ -415,8 +413,8 @@ spec:
                             maxLength: 32
                           kind:
                             description: >-
-                              What it is for; display is a screen adapter without a use for computing, such as
-                              a server's management VGA.
+                              Type of the device. display is a graphics adapter that cannot be used for
+                              computing, such as a server's management VGA.
                             type: string
                             enum:
                               - gpu
@@ -443,7 +441,7 @@ spec:
                             pattern: ^[0-9a-f]{4}$
                             maxLength: 4
                           driver:
-                            description: Driver that holds it.
+                            description: Driver bound to the device.
                             type: string
                             maxLength: 128
                           numaNode:
@@ -476,7 +474,7 @@ spec:
                             description: True for spinning disks.
                             type: boolean
                           model:
-                            description: Model, as the disk names itself.
+                            description: Model, as reported by the disk.
                             type: string
                             maxLength: 128
                       x-kubernetes-list-type: atomic
@@ -528,7 +526,9 @@ spec:
                           description: True when the kernel reports pressure stall information.
                           type: boolean
                 capacity:
-                  description: 'What Mezzo may offer: allocatable of the node, less foreign.'
+                  description: >-
+                    Resources that Mezzo may offer: the allocatable resources of the node minus
+                    status.foreign.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -544,7 +544,7 @@ spec:
                     type: string
                     maxLength: 32
                 allocated:
-                  description: Allocated to tasks.
+                  description: Resources allocated to tasks.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -552,7 +552,7 @@ spec:
                     type: string
                     maxLength: 32
                 offered:
-                  description: In offers that are not answered yet.
+                  description: Resources in outstanding offers.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -582,13 +582,13 @@ spec:
                       type: string
                       maxLength: 64
                     limitedBy:
-                      description: What limits the CPU, or why none is lent; the condition Lending explains it.
+                      description: The factor that limits or prevents CPU lending. The Lending condition has the details.
                       type: string
                       maxLength: 32
                 revocablePublished:
                   description: >-
-                    Revocable capacity that the node publishes: the estimate, or what tasks have borrowed if
-                    that is more.
+                    Revocable capacity that the node publishes: the estimate, or the amount that tasks have
+                    borrowed if that is larger.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -603,8 +603,8 @@ spec:
                   maxLength: 1024
                 memoryRises:
                   description: >-
-                    How far Pods rose above the most memory they had ever needed, as the node agent learned
-                    it; only where memory may be lent.
+                    How far the memory usage of Pods rose above their previous peak, as observed by the node
+                    agent. Set only where memory may be lent.
                   type: string
                   maxLength: 1024
                 agentHeartbeat:

@@ -97,7 +97,7 @@ spec:
               type: object
               properties:
                 principal:
-                  description: Identity the scheduler subscribes with; nobody else may use this framework.
+                  description: Principal that the scheduler subscribes with. No other principal may use this framework.
                   type: string
                   maxLength: 253
                 roles:
@@ -128,8 +128,8 @@ spec:
                 failoverTimeoutSeconds:
                   description: >-
                     How long tasks survive a lost connection; then the framework and its tasks are removed.
-                    The framework sets it when it subscribes; an edit holds until the framework sends another
-                    value.
+                    The framework sets it when it subscribes; a manual edit applies until the framework sends
+                    another value.
                   type: integer
                   default: 0
                   minimum: 0
@@ -143,15 +143,15 @@ spec:
                   type: string
                   maxLength: 255
                 user:
-                  description: User of tasks that name none, as in FrameworkInfo.
+                  description: Default user for tasks that do not specify one, as in FrameworkInfo.
                   type: string
                   maxLength: 255
                 hostname:
-                  description: Host its scheduler says it runs on, as in FrameworkInfo.
+                  description: Hostname reported by the scheduler, as in FrameworkInfo.
                   type: string
                   maxLength: 255
                 webuiUrl:
-                  description: Address of its own web pages, as in FrameworkInfo.
+                  description: URL of the web UI of the framework, as in FrameworkInfo.
                   type: string
                   maxLength: 2048
                 podTemplate:
@@ -159,7 +159,7 @@ spec:
                   type: object
                   properties:
                     image:
-                      description: Image of tasks that name none.
+                      description: Default image for tasks that do not specify one.
                       type: string
                       minLength: 1
                       maxLength: 512
@@ -227,7 +227,7 @@ spec:
                             message: value may not be set when operator is Exists
                       x-kubernetes-list-type: atomic
             status:
-              description: What the operator observed; written by the operator only.
+              description: Observed state. Only the operator writes it.
               type: object
               default:
                 observedGeneration: -1
@@ -264,7 +264,7 @@ spec:
                           - 'False'
                           - Unknown
                       observedGeneration:
-                        description: Generation of the object this was decided for.
+                        description: Generation of the object that this condition is based on.
                         type: integer
                         minimum: 0
                         maximum: 2147483647
@@ -273,12 +273,12 @@ spec:
                         type: string
                         maxLength: 64
                       reason:
-                        description: The reason for programs, in CamelCase.
+                        description: Machine-readable reason, in CamelCase.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       message:
-                        description: Why, for people, and what to do about it.
+                        description: Human-readable explanation, with advice on what to do.
                         type: string
                         maxLength: 32768
                   x-kubernetes-list-type: map
@@ -352,7 +352,7 @@ spec:
                     minimum: 0
                     maximum: 2147483647
                 allocated:
-                  description: What its tasks hold.
+                  description: Resources allocated to the tasks of the framework.
                   type: object
                   maxProperties: 32
                   additionalProperties:
@@ -379,7 +379,7 @@ spec:
                         type: string
                         maxLength: 255
                       agent:
-                        description: Agent it was for.
+                        description: Agent that the operation targeted.
                         type: string
                         maxLength: 253
                       message:

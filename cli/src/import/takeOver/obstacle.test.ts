@@ -28,7 +28,7 @@ test.each<[object]>([
   [{}],
   [{ type: 'RollingUpdate', rollingUpdate: { maxSurge: '25%' } }],
   [{ rollingUpdate: { maxSurge: 1 } }],
-])('a Deployment that may have more Pods for a while is moved: %j', (strategy) => {
+])('moves a Deployment whose strategy allows extra Pods: %j', (strategy) => {
   expect(obstacle({ strategy })).toBeUndefined();
 });
 
@@ -36,15 +36,15 @@ test.each<[object]>([
   [{ type: 'Recreate' }],
   [{ rollingUpdate: { maxSurge: 0 } }],
   [{ rollingUpdate: { maxSurge: '0%' } }],
-])('one whose Pods may have none beside them stays: %j', (strategy) => {
+])('does not move a Deployment whose strategy allows no extra Pods: %j', (strategy) => {
   expect(obstacle({ strategy })).toContain('lets no other Pod run beside its own');
 });
 
-test('one whose rollout was paused on the way stays: the job would end it', () => {
+test('does not move a Deployment with a paused rollout, which the job would complete', () => {
   expect(obstacle({}, { replicas: 4, updatedReplicas: 1 })).toContain('let its rollout end');
 });
 
-test('one that runs another version or has other labels than the file stays', () => {
+test('does not move a Deployment whose image or labels differ from the file', () => {
   const labels = { app: 'web', team: 'shop' };
   const containers = [{ name: 'main', image: 'web:1.7' }];
   const running = { metadata: { labels }, spec: { containers } };
@@ -70,6 +70,6 @@ test.each([
     there(template, 'deployment/w'),
     false,
   ],
-])('a job of the same name that %s', (_which, found, isSame) => {
+])('checks the origin of an existing job with the same name that %s', (_which, found, isSame) => {
   expect(isOfSameOrigin(found, withOrigin(job, 'deployment/web'))).toBe(isSame);
 });

@@ -10,7 +10,7 @@ export function obstacleOf(
 ): string | undefined {
   const { type, rollingUpdate = {} } = spec.strategy ?? {};
   if (type === 'Recreate' || Number.parseInt(String(rollingUpdate.maxSurge), 10) === 0)
-    return 'its strategy, Recreate or maxSurge 0, lets no other Pod run beside its own: change it if one may, or delete the Deployment and apply the job';
+    return 'its strategy, Recreate or maxSurge 0, lets no other Pod run beside its own: change the strategy if extra Pods are safe, or delete the Deployment and apply the job';
   const { replicas = 0, updatedReplicas = 0 } = status;
   if (updatedReplicas < replicas)
     return 'some of its Pods run an older template: let its rollout end, or undo it';
@@ -18,18 +18,22 @@ export function obstacleOf(
   const missing = marksOf(spec.template).filter((mark) => !inFile.includes(mark));
   return missing.length === 0
     ? undefined
-    : `the file is not what runs, as it lacks ${missing.join(', ')}: import what \`kubectl get deployment ${metadata.name} -o yaml\` prints`;
+    : `the file differs from the running Deployment, as it lacks ${missing.join(', ')}: import what \`kubectl get deployment ${metadata.name} -o yaml\` prints`;
 }
 
-/** The job with a mark that names its Deployment, `deployment/web`, so that a later call recognizes it. */
+/**
+ * Returns the job with an annotation that names its Deployment (`deployment/web`), so that a later
+ * run recognizes it.
+ */
 export const withOrigin = (job: JobManifest, old: string): JobManifest => ({
   ...job,
   metadata: { ...job.metadata, annotations: { [ANNOTATION.takenOverFrom]: old } },
 });
 
 /**
- * Whether the job that has the name of `written` was made from the same Deployment. One that was imported without being moved has no
- * mark, and runs what the Deployment runs.
+ * Whether the existing job with the same name as `written` was made from the same Deployment. A job
+ * imported without `--take-over` has no origin annotation, so its images and labels are compared
+ * instead.
  */
 export function isOfSameOrigin({ metadata, spec }: JobObject, written: JobManifest): boolean {
   const origin = metadata.annotations?.[ANNOTATION.takenOverFrom];
@@ -43,7 +47,10 @@ export function isOfSameOrigin({ metadata, spec }: JobObject, written: JobManife
   return there === asked;
 }
 
-/** What other objects depend on: the version, and the labels that Services and policies select by. */
+/**
+ * Lists the template's images and labels. Other objects depend on them: Services and policies
+ * select by label.
+ */
 const marksOf = ({ metadata, spec }: Template): readonly string[] => [
   ...(spec?.containers ?? []).map(({ name, image }) => `image ${image} in container ${name}`),
   ...Object.entries(metadata?.labels ?? {}).map(([name, value]) => `label ${name}: ${value}`),

@@ -17,38 +17,42 @@ import {
 import { isOfSameOrigin, obstacleOf, withOrigin } from './obstacle.ts';
 
 const NEIGHBOURS = 'services,pods,horizontalpodautoscalers.autoscaling';
-/** The time that a Deployment waits for its own Pods by default. */
+/** Default progress deadline of a Deployment. */
 const READY_MS = 10 * 60_000;
 /** Time for calls in progress to end before the Deployment is deleted. */
 const LAST_CALLS_MS = 10_000;
 
 /**
- * Moves the Deployments among them to their jobs, one after the other, so that the cluster needs room for one only. One that
- * cannot be moved stays, with the reason among its problems; the same command can then be run again and continues.
+ * Moves Deployments to their jobs one at a time, so the cluster needs spare capacity for only one
+ * of them. A Deployment that cannot be moved is kept and the reason is reported in `problems`;
+ * rerunning the command resumes the move.
  */
 export async function takeOver(
   cluster: Cluster,
   converted: readonly Converted[],
 ): Promise<readonly Converted[]> {
   const taken: Converted[] = [];
-  for (const one of converted) taken.push(await attempt(cluster, one));
+  for (const conversion of converted) taken.push(await attempt(cluster, conversion));
   return taken;
 }
 
-async function attempt(cluster: Cluster, one: Converted): Promise<Converted> {
-  const { object, replaces } = one;
-  if (object === undefined || replaces?.startsWith('deployment/') !== true) return one;
+async function attempt(cluster: Cluster, conversion: Converted): Promise<Converted> {
+  const { object, replaces } = conversion;
+  if (object === undefined || replaces?.startsWith('deployment/') !== true) return conversion;
   try {
     const written = withOrigin(object, replaces);
     const job = await move(cluster.in(object.metadata.namespace), replaces, written);
-    return { ...one, object: job, replaces: undefined };
+    return { ...conversion, object: job, replaces: undefined };
   } catch (error) {
     const reason = errorMessage(error);
-    return { ...one, object: undefined, problems: [reason] };
+    return { ...conversion, object: undefined, problems: [reason] };
   }
 }
 
-/** Both run side by side until callers use the job. Returns the job with as many instances as it needs. */
+/**
+ * Runs the Deployment and the job side by side until traffic has moved to the job. Returns the job
+ * with the required instance count.
+ */
 async function move(cluster: Cluster, old: string, written: JobManifest): Promise<JobManifest> {
   const say = (line: string): void => void process.stderr.write(`${old}: ${line}\n`);
   const before = await readState(cluster, old, written);
@@ -56,9 +60,9 @@ async function move(cluster: Cluster, old: string, written: JobManifest): Promis
   const { name } = written.metadata;
   const planned = decideHandover(before.deployment, name, before.neighbours);
   const obstacle =
-    twinOf(before.job, written) ??
+    nameConflictOf(before.job, written) ??
     obstacleOf(before.deployment, written) ??
-    (await missingRight(cluster, old, planned));
+    (await missingPermission(cluster, old, planned));
   if (obstacle !== undefined) throw new Error(`it stays: ${obstacle}`);
   const instances = instancesFor(before);
   const job = withInstances(written, instances);
@@ -66,7 +70,7 @@ async function move(cluster: Cluster, old: string, written: JobManifest): Promis
   const started = applied.filter(isJob);
   await untilReady(cluster, started, hasCallers(name, before.neighbours));
   const now = await readState(cluster, old, written);
-  // The Deployment has grown while the job started, which is then too small for all callers.
+  // The Deployment scaled up while the job was starting, so the job is too small for the traffic.
   if (now === undefined || instancesFor(now) > instances) return move(cluster, old, written);
   const { changes, shared } = decideHandover(now.deployment, name, now.neighbours);
   for (const { kind, name: changed, spec } of changes) {
@@ -76,14 +80,17 @@ async function move(cluster: Cluster, old: string, written: JobManifest): Promis
   for (const service of shared)
     say(`Service ${service} selects other Pods too: calls to the last Pods may fail`);
   await sleep(LAST_CALLS_MS);
-  // Under the load of all callers an instance may end that was ready before.
+  // An instance that was ready may fail once it receives the full traffic.
   await untilReady(cluster, started, changes.length > 0 || hasCallers(name, now.neighbours));
   await cluster.remove('deployment', now.deployment.metadata.name);
   say('deleted');
   return job;
 }
 
-/** Errors: why the Deployment stays, and how to go on. A job that has callers must not be deleted. */
+/**
+ * Waits until the jobs are ready. Errors: the message explains why the Deployment is kept and what
+ * to do next. A job that already receives traffic must not be deleted.
+ */
 async function untilReady(
   cluster: Cluster,
   started: readonly JobObject[],
@@ -99,14 +106,16 @@ async function untilReady(
   }
 }
 
-/** Says that another job has the name, which applying this one would overwrite; undefined where there is none. */
-const twinOf = (there: JobObject | undefined, written: JobManifest): string | undefined =>
+/**
+ * Returns an error message if applying the job would overwrite an unrelated job with the same name.
+ */
+const nameConflictOf = (there: JobObject | undefined, written: JobManifest): string | undefined =>
   there === undefined || isOfSameOrigin(there, written)
     ? undefined
-    : `another ${there.kind} is named ${there.metadata.name}: \`mezzo job kill ${there.metadata.name}\` if nobody needs it; else import without --take-over, and give the new job another name`;
+    : `another ${there.kind} is named ${there.metadata.name}: \`mezzo job kill ${there.metadata.name}\` if it is not needed; otherwise import without --take-over, and give the new job another name`;
 
 /** Checked before anything starts, since a missing permission would stop the move half-way. */
-async function missingRight(
+async function missingPermission(
   cluster: Cluster,
   old: string,
   { changes }: Handover,
@@ -139,7 +148,10 @@ const withInstances = (job: JobManifest, instances = 1): JobManifest => ({
   spec: { ...job.spec, instances },
 });
 
-/** An earlier call ended before it wrote the job, or wrote it to the file that this one has emptied. */
+/**
+ * Returns the job that an earlier run created. That run either ended before writing the manifest,
+ * or wrote it to the file that this run has truncated.
+ */
 async function movedBefore(cluster: Cluster, written: JobManifest): Promise<JobManifest> {
   const job = await jobOf(cluster, written);
   if (job === undefined || !isOfSameOrigin(job, written))

@@ -16,8 +16,16 @@ const GOLDEN = JSON.parse(
 ) as { readonly calls: readonly Golden[]; readonly events: readonly Golden[] };
 
 const CASES = [
-  ...GOLDEN.calls.map((one) => ({ ...one, name: `call ${one.json.type}`, codec: CALL_CODEC })),
-  ...GOLDEN.events.map((one) => ({ ...one, name: `event ${one.json.type}`, codec: EVENT_CODEC })),
+  ...GOLDEN.calls.map((golden) => ({
+    ...golden,
+    name: `call ${golden.json.type}`,
+    codec: CALL_CODEC,
+  })),
+  ...GOLDEN.events.map((golden) => ({
+    ...golden,
+    name: `event ${golden.json.type}`,
+    codec: EVENT_CODEC,
+  })),
 ];
 
 describe('golden messages, byte by byte', () => {
@@ -27,9 +35,9 @@ describe('golden messages, byte by byte', () => {
     expect(codec.fromJson(json)).toEqual({ ok: true, value: json });
   });
 
-  test('are there for every call and every event', () => {
-    expect(GOLDEN.calls.map((one) => one.json.type)).toHaveLength(17);
-    expect(new Set(GOLDEN.events.map((one) => one.json.type)).size).toBe(11);
+  test('exist for every call type and every event type', () => {
+    expect(GOLDEN.calls.map((golden) => golden.json.type)).toHaveLength(17);
+    expect(new Set(GOLDEN.events.map((golden) => golden.json.type)).size).toBe(11);
   });
 });
 
@@ -65,7 +73,7 @@ describe('protobuf', () => {
   const TEXT = '0a0178';
   test.each([
     [
-      'a field nobody knows, of each wire type',
+      'an unknown field of each wire type',
       `${TEXT}a00601a10600000000000000 00a2060161a5060000 0000`,
       { text: 'x' },
     ],
@@ -101,14 +109,14 @@ describe('protobuf', () => {
       `${TEXT}42030a0161`,
       { text: 'x', words: { a: undefined } },
     ],
-  ])('takes %s', (_name, hex, value) => {
+  ])('accepts %s', (_name, hex, value) => {
     expect(read(hex.replaceAll(' ', ''))).toEqual(value);
   });
 
   test.each([
     ['nothing at all', '', 'text: required field is missing'],
     [
-      'a message that lacks something',
+      'a nested message without a required field',
       `${TEXT}32021001`,
       'parts[0].text: required field is missing',
     ],
@@ -143,11 +151,11 @@ describe('protobuf', () => {
       'malformed protobuf: group 100 ends as 101',
     ],
     ['a text that is no UTF-8', '0a01ff', 'text: the text is not UTF-8'],
-  ])('refuses %s', (_name, hex, message) => {
+  ])('rejects %s', (_name, hex, message) => {
     expect(read(hex)).toBe(message);
   });
 
-  test('refuses messages and groups nested without end, and bodies of countless fields', () => {
+  test('rejects messages and groups that are nested too deeply, and bodies with too many fields', () => {
     let nested = Buffer.from('0a0178', 'hex');
     for (let depth = 0; depth < 70; depth += 1)
       nested = Buffer.concat([Buffer.from('0a01782a', 'hex'), varint(nested.length), nested]);
@@ -167,14 +175,14 @@ describe('protobuf', () => {
     });
   });
 
-  test('a required enum of an unknown number is missing', () => {
+  test('treats a required enum with an unknown number as missing', () => {
     expect(codecs('Strict').fromProto(Buffer.from('0809', 'hex'))).toEqual({
       ok: false,
       refusal: 'kind: required field is missing',
     });
   });
 
-  test('what is written is read back, whatever it is', () => {
+  test('any message round-trips through encoding and decoding', () => {
     const leaf = {
       text: fc.string({ unit: 'grapheme' }),
       list: fc.array(fc.integer(), { minLength: 1, maxLength: 3 }),
@@ -208,7 +216,7 @@ describe('protobuf', () => {
     );
   });
 
-  test('any bytes are read or refused, never a crash', () => {
+  test('decodes or rejects corrupted bytes without crashing', () => {
     fc.assert(
       fc.property(
         fc.constantFrom(...GOLDEN.calls),
@@ -226,7 +234,7 @@ describe('protobuf', () => {
     );
   });
 
-  test('writing what does not fit its table is a bug', () => {
+  test('throws when encoding a value that does not match its table', () => {
     expect(() => M.toProto({})).toThrow(/M.text is set/);
     expect(() => M.toProto({ text: '', kind: 'TWO' })).toThrow(/TWO/);
   });
@@ -240,7 +248,7 @@ describe('JSON as Mesos reads it', () => {
   test.each([
     ['null is unset', { kind: null, parts: null }, {}],
     ['unknown fields are ignored', { nobody: 1, __proto__: 2 }, {}],
-    ['a lone value is a list of one', { list: 3 }, { list: [3] }],
+    ['a single value is parsed as a one-element list', { list: 3 }, { list: [3] }],
     ['nulls in lists are dropped', { list: [1, null] }, { list: [1] }],
     [
       'unknown enum names are unset, in lists too',
@@ -275,7 +283,7 @@ describe('JSON as Mesos reads it', () => {
   });
 });
 
-test('a table that names an unknown type, or a number twice, does not link', () => {
+test('linkSchema throws if a table names an unknown type or uses a field number twice', () => {
   expect(() => linkSchema([{ messages: { A: { a: [1, 'Nobody'] } }, enums: {} }])).toThrow(
     /Nobody/,
   );

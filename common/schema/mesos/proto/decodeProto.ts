@@ -5,13 +5,14 @@ import { ProtoFault, WIRE, WireReader } from './wireReader.ts';
 type Draft = { [field: string]: unknown };
 
 /**
- * Reads one protobuf message into the form JSON has: enums by name, `bytes` in base64, 64-bit integers as numbers where
- * those are exact and as decimal text otherwise.
+ * Decodes one protobuf message into its JSON form: enums as names, `bytes` as base64, and 64-bit
+ * integers as numbers if they are exact or as decimal strings otherwise.
  *
- * Guarantees: unknown fields and unknown enum numbers are skipped, a repeated occurrence of a single field replaces it
- * (messages: merges into it), packed and unpacked lists are both taken. Takes time linear in the input.
- * Errors: a text that names the field, as for JSON.
- * Source: protobuf encoding specification; Mesos refuses what lacks a required field.
+ * Guarantees: unknown fields and unknown enum numbers are skipped. If a non-repeated field occurs
+ * again, the later value wins (messages are merged). Both packed and unpacked lists are accepted.
+ * Runs in linear time.
+ * Errors: returns a message that names the field, as for JSON.
+ * Source: protobuf encoding specification. Mesos rejects messages that lack a required field.
  */
 export function decodeProto(type: MessageType, bytes: Uint8Array): Result<Draft, string> {
   const reader = new WireReader(bytes);
@@ -27,7 +28,7 @@ export function decodeProto(type: MessageType, bytes: Uint8Array): Result<Draft,
 }
 
 /** End offset and path of a nested message. */
-interface At {
+interface ReadContext {
   readonly end: number;
   readonly wire: number;
   readonly path: string;
@@ -38,7 +39,7 @@ function readInto(
   draft: Draft,
   type: MessageType,
   reader: WireReader,
-  { end, path, depth }: Omit<At, 'wire'>,
+  { end, path, depth }: Omit<ReadContext, 'wire'>,
 ): void {
   if (depth > MAX_MESSAGE_DEPTH)
     throw new ProtoFault(`${path}: nested deeper than ${MAX_MESSAGE_DEPTH} levels`);
@@ -53,7 +54,7 @@ function readInto(
   }
 }
 
-function readField(draft: Draft, field: Field, reader: WireReader, at: At): void {
+function readField(draft: Draft, field: Field, reader: WireReader, at: ReadContext): void {
   if (field.label === 'map') {
     readEntry(draft, field, reader, at);
     return;
@@ -72,7 +73,7 @@ function readField(draft: Draft, field: Field, reader: WireReader, at: At): void
 }
 
 /** A map is a list of messages with the key as field 1 and the value as field 2. */
-function readEntry(draft: Draft, field: Field, reader: WireReader, at: At): void {
+function readEntry(draft: Draft, field: Field, reader: WireReader, at: ReadContext): void {
   const end = reader.length(at.end, at.path);
   let key = '';
   let value: unknown;
@@ -84,7 +85,7 @@ function readEntry(draft: Draft, field: Field, reader: WireReader, at: At): void
     else reader.skip(tag, end, at.depth);
   }
   const map = (draft[field.name] ?? {}) as Draft;
-  // Defined, not assigned: the key may be `__proto__`.
+  // Uses `defineProperty` instead of assignment, because the key may be `__proto__`.
   Object.defineProperty(map, key, {
     value: value ?? (field.type.kind === 'message' ? {} : undefined),
     enumerable: true,
@@ -94,7 +95,7 @@ function readEntry(draft: Draft, field: Field, reader: WireReader, at: At): void
   draft[field.name] = map;
 }
 
-function readValue(field: Field, reader: WireReader, at: At, former: unknown): unknown {
+function readValue(field: Field, reader: WireReader, at: ReadContext, former: unknown): unknown {
   switch (field.type.kind) {
     case 'scalar':
       return readScalar(field.type.of, reader, at);
@@ -109,7 +110,7 @@ function readValue(field: Field, reader: WireReader, at: At, former: unknown): u
   }
 }
 
-function readScalar(type: ScalarType, reader: WireReader, at: At): unknown {
+function readScalar(type: ScalarType, reader: WireReader, at: ReadContext): unknown {
   switch (type) {
     case 'string':
       return reader.text(at.end, at.path);
@@ -168,7 +169,10 @@ function push(draft: Draft, field: Field, value: unknown): void {
   else draft[field.name] = [value];
 }
 
-/** Checked after the whole message is read: its fields may come in any order and in pieces. */
+/**
+ * Finds a missing required field. It runs after the whole message is read, because fields may
+ * arrive in any order and in pieces.
+ */
 function missingIn(draft: Draft, type: MessageType, path: string): string | undefined {
   for (const field of type.required)
     if (draft[field.name] === undefined) return missing(path, field.name);
@@ -186,13 +190,13 @@ function missingBelow(value: unknown, field: Field, path: string): string | unde
   if (field.label === 'optional' || field.label === 'required')
     return missingIn(value as Draft, field.type.of, path);
   const parts = Array.isArray(value)
-    ? value.map((one, index): [string, unknown] => [`${path}[${index}]`, one])
-    : Object.entries(value as Draft).map(([key, one]): [string, unknown] => [
+    ? value.map((item, index): [string, unknown] => [`${path}[${index}]`, item])
+    : Object.entries(value as Draft).map(([key, item]): [string, unknown] => [
         `${path}.${key}`,
-        one,
+        item,
       ]);
-  for (const [at, one] of parts) {
-    const fault = missingIn(one as Draft, field.type.of, at);
+  for (const [at, part] of parts) {
+    const fault = missingIn(part as Draft, field.type.of, at);
     if (fault !== undefined) return fault;
   }
   return undefined;

@@ -4,8 +4,10 @@ import { WIRE } from './wireReader.ts';
 import { WireWriter } from './wireWriter.ts';
 
 /**
- * Writes a message, given as JSON has it, as protobuf; fields in the order of their numbers, lists unpacked.
- * Assumes the value fits its table: a required field that is missing or an unknown enum name is a bug and throws.
+ * Encodes a message from its JSON form as protobuf. Fields are written in order of their numbers,
+ * and lists are unpacked.
+ * Assumes the value matches its table: a missing required field or an unknown enum name is a bug
+ * and throws.
  */
 export function encodeProto(type: MessageType, value: WireObject): Buffer {
   const writer = new WireWriter();
@@ -18,12 +20,12 @@ function writeMessage(writer: WireWriter, type: MessageType, value: WireObject):
   for (let index = type.fields.length - 1; index >= 0; index -= 1) {
     const field = type.fields[index];
     if (field === undefined) continue;
-    const one = value[field.name];
-    if (one === undefined) {
+    const fieldValue = value[field.name];
+    if (fieldValue === undefined) {
       invariant(field.label !== 'required', `${type.name}.${field.name} is set`);
       continue;
     }
-    writeField(writer, field, one);
+    writeField(writer, field, fieldValue);
   }
 }
 
@@ -36,9 +38,9 @@ function writeField(writer: WireWriter, field: Field, value: unknown): void {
       return;
     }
     case 'map':
-      for (const [key, one] of Object.entries(value as WireObject).toReversed()) {
+      for (const [key, entryValue] of Object.entries(value as WireObject).toReversed()) {
         const end = writer.size;
-        writeTagged(writer, 2, field.type, one);
+        writeTagged(writer, 2, field.type, entryValue);
         writeTagged(writer, 1, { kind: 'scalar', of: 'string' }, key);
         writer.small(writer.size - end);
         writer.tag(field.no, WIRE.bytes);
@@ -95,7 +97,8 @@ function writeScalar(writer: WireWriter, type: ScalarType, value: unknown): numb
         writer.small(value);
         return WIRE.varint;
       }
-      // Through text: nanoseconds of a date exceed exact integers, but print as the intended number.
+      // Converts via a string: a timestamp in nanoseconds exceeds the safe integer range, but still
+      // prints as the intended number.
       writer.varint(BigInt.asUintN(64, BigInt(String(value))));
       return WIRE.varint;
   }

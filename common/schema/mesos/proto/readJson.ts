@@ -7,11 +7,13 @@ type Draft = { [field: string]: unknown };
 class JsonFault extends Error {}
 
 /**
- * Reads a message from parsed JSON with the leniency of Mesos's own reader: unknown fields are ignored, null means
- * unset, numeric text is taken for a number, a lone value for a list of one; an unknown enum name counts as unset.
+ * Reads a message from parsed JSON as leniently as Mesos does. Unknown fields are ignored, null and
+ * unknown enum names mean unset, numeric strings are accepted as numbers, and a single value is
+ * accepted as a one-element list.
  *
- * Input: JSON of bounded depth. Output: only fields of the table, each of the type it says, lists as lists.
- * Errors: a text that names the field.
+ * Input: JSON of bounded depth.
+ * Output: only the fields in the table, each with its declared type. Repeated fields are arrays.
+ * Errors: returns a message that names the field.
  * Source: Mesos `3rdparty/stout/include/stout/protobuf.hpp`.
  */
 export function readJson(type: MessageType, json: unknown): Result<Draft, string> {
@@ -24,82 +26,83 @@ export function readJson(type: MessageType, json: unknown): Result<Draft, string
 }
 
 /** Path of the value that is being read: field names and list indices. Joined only for an error message. */
-type Way = (string | number)[];
+type PathSteps = (string | number)[];
 
-function pathOf(way: Way): string {
+function pathOf(steps: PathSteps): string {
   let path = '';
-  for (const step of way) path = typeof step === 'number' ? `${path}[${step}]` : join(path, step);
+  for (const step of steps) path = typeof step === 'number' ? `${path}[${step}]` : join(path, step);
   return path;
 }
 
-const faultAt = (way: Way, what: string): JsonFault => new JsonFault(`${pathOf(way)}: ${what}`);
+const faultAt = (steps: PathSteps, what: string): JsonFault =>
+  new JsonFault(`${pathOf(steps)}: ${what}`);
 
-function readMessage(type: MessageType, json: unknown, way: Way): Draft {
+function readMessage(type: MessageType, json: unknown, steps: PathSteps): Draft {
   if (typeof json !== 'object' || json === null || Array.isArray(json))
-    throw way.length === 0
+    throw steps.length === 0
       ? new JsonFault('call: expected an object')
-      : faultAt(way, 'expected an object');
+      : faultAt(steps, 'expected an object');
   const draft: Draft = {};
   for (const name of Object.keys(json)) {
     const field = type.byName.get(name);
     const value = (json as Draft)[name];
     if (field === undefined || value === null || value === undefined) continue;
-    way.push(name);
-    const read = readField(field, value, way);
-    way.pop();
+    steps.push(name);
+    const read = readField(field, value, steps);
+    steps.pop();
     if (read !== undefined) draft[name] = read;
   }
   for (const field of type.required)
-    if (draft[field.name] === undefined) throw new JsonFault(missing(pathOf(way), field.name));
+    if (draft[field.name] === undefined) throw new JsonFault(missing(pathOf(steps), field.name));
   return draft;
 }
 
-function readField(field: Field, value: unknown, way: Way): unknown {
+function readField(field: Field, value: unknown, steps: PathSteps): unknown {
   switch (field.label) {
     case 'repeated':
-      return readList(field, Array.isArray(value) ? value : [value], way);
+      return readList(field, Array.isArray(value) ? value : [value], steps);
     case 'map':
-      return readMap(field, value, way);
+      return readMap(field, value, steps);
     case 'optional':
     case 'required':
-      return readValue(field.type, value, way);
+      return readValue(field.type, value, steps);
   }
 }
 
-function readList(field: Field, list: readonly unknown[], way: Way): unknown[] {
+function readList(field: Field, list: readonly unknown[], steps: PathSteps): unknown[] {
   const values: unknown[] = [];
-  for (const [index, one] of list.entries()) {
-    if (one === null) continue;
-    way.push(index);
-    const read = readValue(field.type, one, way);
-    way.pop();
+  for (const [index, item] of list.entries()) {
+    if (item === null) continue;
+    steps.push(index);
+    const read = readValue(field.type, item, steps);
+    steps.pop();
     if (read !== undefined) values.push(read);
   }
   return values;
 }
 
-function readMap(field: Field, value: unknown, way: Way): Draft {
+function readMap(field: Field, value: unknown, steps: PathSteps): Draft {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw faultAt(way, 'expected an object');
+    throw faultAt(steps, 'expected an object');
   const map: Draft = {};
-  for (const [key, one] of Object.entries(value)) {
-    // An own `__proto__` would change the prototype of whoever copies the map.
-    if (one === null || key === '__proto__') continue;
-    way.push(key);
-    map[key] = readValue(field.type, one, way);
-    way.pop();
+  for (const [key, entryValue] of Object.entries(value)) {
+    // An own `__proto__` key would change the prototype of any copy of the map.
+    if (entryValue === null || key === '__proto__') continue;
+    steps.push(key);
+    map[key] = readValue(field.type, entryValue, steps);
+    steps.pop();
   }
   return map;
 }
 
-function readValue(type: FieldType, value: unknown, way: Way): unknown {
+function readValue(type: FieldType, value: unknown, steps: PathSteps): unknown {
   switch (type.kind) {
     case 'message':
-      return readMessage(type.of, value, way);
+      return readMessage(type.of, value, steps);
     case 'enum':
       return typeof value === 'string' && type.of.numbers.has(value) ? value : undefined;
     case 'scalar':
-      return readScalar(type.of, value, way);
+      return readScalar(type.of, value, steps);
   }
 }
 
@@ -113,33 +116,33 @@ const NAMED_NUMBERS: ReadonlyMap<unknown, number> = new Map([
   ['NaN', Number.NaN],
 ]);
 
-function readScalar(type: ScalarType, value: unknown, way: Way): unknown {
+function readScalar(type: ScalarType, value: unknown, steps: PathSteps): unknown {
   switch (type) {
     case 'string':
       if (typeof value === 'string') return value;
-      throw faultAt(way, 'expected a text');
+      throw faultAt(steps, 'expected a text');
     case 'bytes':
       if (typeof value === 'string' && BASE64.test(value)) return value;
-      throw faultAt(way, 'expected base64');
+      throw faultAt(steps, 'expected base64');
     case 'bool':
       if (typeof value === 'boolean') return value;
-      throw faultAt(way, 'expected true or false');
+      throw faultAt(steps, 'expected true or false');
     case 'double':
-      return readDouble(value, way);
+      return readDouble(value, steps);
     case 'int32':
     case 'uint32':
     case 'int64':
     case 'uint64':
-      return readInteger(type, value, way);
+      return readInteger(type, value, steps);
   }
 }
 
-function readDouble(value: unknown, way: Way): number {
+function readDouble(value: unknown, steps: PathSteps): number {
   if (typeof value === 'number') return value;
   const named = NAMED_NUMBERS.get(value);
   if (named !== undefined) return named;
   if (typeof value === 'string' && DECIMAL.test(value)) return Number(value);
-  throw faultAt(way, 'expected a number');
+  throw faultAt(steps, 'expected a number');
 }
 
 const RANGE = {
@@ -149,8 +152,8 @@ const RANGE = {
   uint64: [0n, 2n ** 64n - 1n],
 } as const;
 
-/** As a number where that is exact, else as decimal text. */
-function readInteger(type: keyof typeof RANGE, value: unknown, way: Way): number | string {
+/** Returns a number if it is exact, or a decimal string otherwise. */
+function readInteger(type: keyof typeof RANGE, value: unknown, steps: PathSteps): number | string {
   const whole =
     typeof value === 'number'
       ? Number.isInteger(value)
@@ -159,9 +162,9 @@ function readInteger(type: keyof typeof RANGE, value: unknown, way: Way): number
       : typeof value === 'string' && INTEGER.test(value)
         ? BigInt(value.replace(/^\+/, ''))
         : undefined;
-  const [least, most] = RANGE[type];
-  if (whole === undefined || whole < least || whole > most)
-    throw faultAt(way, `expected a whole number from ${least} to ${most}`);
+  const [min, max] = RANGE[type];
+  if (whole === undefined || whole < min || whole > max)
+    throw faultAt(steps, `expected a whole number from ${min} to ${max}`);
   const number = Number(whole);
   return Number.isSafeInteger(number) ? number : whole.toString();
 }

@@ -21,8 +21,8 @@ interface OpenMessage {
 }
 
 /**
- * Links tables into message types. Returns a lookup by message name.
- * Errors: throws on a name that no table has and on a field number used twice: both are bugs in a table.
+ * Links tables into message types. Returns a function that looks up a type by message name.
+ * Errors: throws on an unknown type name and on a duplicate field number. Both are bugs in a table.
  */
 export function linkSchema(parts: readonly WireTables[]): (name: string) => MessageType {
   const messages = parts.flatMap((part) => Object.entries(part.messages));
@@ -64,7 +64,7 @@ export function linkSchema(parts: readonly WireTables[]): (name: string) => Mess
   };
 }
 
-/** Several names may share a number; reading it gives the first. */
+/** Builds an enum type. If several names share a number, decoding returns the first name. */
 function enumType(table: { readonly [value: string]: number }): EnumType {
   const names = new Map<number, string>();
   for (const [name, no] of Object.entries(table)) if (!names.has(no)) names.set(no, name);

@@ -16,8 +16,9 @@ export type ScalarType =
 export type FieldLabel = 'required' | 'repeated' | 'map';
 
 /**
- * Number, type and label of a field. The type is a scalar, or the name of a message or enum of the same schema; without
- * a label the field is optional. A `map` has text keys, and the type is that of its values.
+ * Number, type and label of a field. The type is a scalar, or the name of a message or enum in the
+ * same schema. A field without a label is optional. A `map` has string keys, and the type describes
+ * its values.
  */
 export type FieldLine = readonly [no: number, type: string, label?: FieldLabel];
 
@@ -55,10 +56,13 @@ export interface MessageType {
   readonly name: string;
   readonly byName: ReadonlyMap<string, Field>;
   readonly byNumber: ReadonlyMap<number, Field>;
-  /** In the order of their numbers, which is the order they are written in. */
+  /** Fields sorted by number, which is the order in which they are encoded. */
   readonly fields: readonly Field[];
   readonly required: readonly Field[];
 }
 
-/** Messages nested deeper are refused: recursive readers would overflow their stack. */
+/**
+ * Maximum nesting depth. Deeper messages are rejected so that the recursive readers cannot overflow
+ * the stack.
+ */
 export const MAX_MESSAGE_DEPTH = 64;

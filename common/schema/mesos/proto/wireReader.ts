@@ -8,7 +8,9 @@ export const WIRE = {
   fixed32: 5,
 } as const;
 
-/** Bytes that are no valid protobuf message. The text is for the client. */
+/**
+ * Thrown for bytes that are not a valid protobuf message. The error message is sent to the client.
+ */
 export class ProtoFault extends Error {}
 
 export interface Tag {
@@ -17,11 +19,16 @@ export interface Tag {
 }
 
 const MAX_GROUP_DEPTH = 64;
-/** Bounds memory: a body of two-byte fields could become millions of objects. */
+/**
+ * Maximum number of fields in a message. It limits memory use, because a body of two-byte fields
+ * could become millions of objects.
+ */
 const MAX_FIELDS = 500_000;
 const UTF8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Reads the primitives of the protobuf encoding. Never beyond `end`; throws `ProtoFault` instead. */
+/**
+ * Reads the primitives of the protobuf encoding. Throws `ProtoFault` instead of reading past `end`.
+ */
 export class WireReader {
   at = 0;
   #tags = 0;
@@ -109,7 +116,10 @@ export class WireReader {
     }
   }
 
-  /** A varint of at most four bytes, without big integers; nothing is read when it is longer. */
+  /**
+   * Fast path that reads a varint of up to four bytes without BigInt. Returns undefined and
+   * consumes nothing if it is longer.
+   */
   #small(end: number): number | undefined {
     let value = 0;
     for (let index = 0; index < 4 && this.at + index < end; index += 1) {

@@ -18,7 +18,7 @@ export class WireWriter {
     this.small(((no << 3) | wire) >>> 0);
   }
 
-  /** A whole number from 0 to 2^32 - 1, without big integers. */
+  /** Writes an integer from 0 to 2^32 - 1 as a varint, without BigInt. */
   small(value: number): void {
     let count = 1;
     for (let rest = value >>> 7; rest > 0; rest >>>= 7) count += 1;
@@ -31,7 +31,7 @@ export class WireWriter {
     }
   }
 
-  /** A text in UTF-8 with its length before it. */
+  /** Writes a length-prefixed UTF-8 string. */
   text(value: string): void {
     const length = Buffer.byteLength(value, 'utf8');
     this.#room(length);
@@ -40,7 +40,7 @@ export class WireWriter {
     this.small(length);
   }
 
-  /** The 64 bits of an unsigned value. */
+  /** Writes an unsigned 64-bit value as a varint. */
   varint(value: bigint): void {
     const groups: number[] = [];
     let rest = value;
@@ -60,7 +60,7 @@ export class WireWriter {
     this.#buffer.writeDoubleLE(value, this.#start);
   }
 
-  /** Some bytes with their length before them. */
+  /** Writes length-prefixed bytes. */
   part(bytes: Buffer): void {
     this.#room(bytes.length);
     this.#start -= bytes.length;

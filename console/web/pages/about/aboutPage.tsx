@@ -43,7 +43,7 @@ export function AboutPage() {
           <Connection />
         </Fact>
         <Fact name="Charts">
-          {who?.prometheus ? 'a month, from Prometheus' : 'what the console has measured'}
+          {who?.prometheus ? 'a month, from Prometheus' : 'measured by the console'}
         </Fact>
       </Facts>
       <Answer of={about} what="Asking the operator">

@@ -18,11 +18,11 @@ const Ledger = ({ count, lastAtMs }: OperatorHealth['drifts']) =>
     </>
   );
 
-/** Objects that the operator skips, since it cannot read them. */
+/** Objects that the operator skips because it cannot read them. */
 const Unreadable = ({ of }: { readonly of: OperatorHealth['unreadable'] }) => {
   const kinds = Object.entries(of);
   return kinds.length === 0 ? null : (
-    <Fact name="Objects it cannot read">
+    <Fact name="Unreadable objects">
       {kinds.map(([kind, count]) => `${numberText(count)} ${kind}`).join(', ')}
     </Fact>
   );
@@ -32,10 +32,10 @@ const Watches = ({ of }: { readonly of: OperatorHealth['watches'] }) => (
   <table class="why">
     <thead>
       <tr>
-        <th scope="col">Its data of</th>
+        <th scope="col">Watched kind</th>
         <th scope="col">State</th>
         <th scope="col" class="right">
-          Last news from the API server
+          Last update from the API server
         </th>
       </tr>
     </thead>
@@ -53,12 +53,12 @@ const Watches = ({ of }: { readonly of: OperatorHealth['watches'] }) => (
   </table>
 );
 
-/** The process that leads. */
+/** Shows the state of the leading operator. */
 export function OperatorBlock({ version, operator }: About) {
   if (operator === null)
     return (
-      <Empty title="The operator does not say how it is">
-        No replica leads, or it is older than this console:{' '}
+      <Empty title="Operator health is unavailable">
+        There is no leader, or it is older than this console:{' '}
         <code>kubectl -n mezzo-system get pods</code>
       </Empty>
     );
@@ -69,13 +69,13 @@ export function OperatorBlock({ version, operator }: About) {
       <Facts>
         <Fact name="Version">
           {operator.version ?? 'unknown'}
-          {isOther ? <span class="muted"> unlike the console: upgrade both</span> : null}
+          {isOther ? <span class="muted"> differs from the console: upgrade both</span> : null}
         </Fact>
         <Fact name="Leader">
           <span class="mono">{leader}</span>
         </Fact>
         {leaderSince === undefined ? null : (
-          <Fact name="Leads for">
+          <Fact name="Leader for">
             <Age at={leaderSince} exact />
           </Fact>
         )}
@@ -87,7 +87,7 @@ export function OperatorBlock({ version, operator }: About) {
         </Fact>
         <Unreadable of={operator.unreadable} />
         {quarantineSeconds === 0 ? null : (
-          <Fact name="Stops no task for">
+          <Fact name="Task stops suspended for">
             {durationText(quarantineSeconds * 1_000)}, as the API server was restored
           </Fact>
         )}

@@ -22,7 +22,7 @@ const RIGHTS: readonly (readonly [string, Right])[] = [
   ['Run commands in tasks', ofPods('create', 'exec')],
   ['Replace tasks', ofPods('delete')],
   ['Change service jobs', rightTo('patch', { kind: 'ServiceJob' })],
-  ['Scale them', rightTo('patch', { kind: 'ServiceJob' }, 'scale')],
+  ['Scale service jobs', rightTo('patch', { kind: 'ServiceJob' }, 'scale')],
   ['Start ad-hoc jobs', rightTo('create', { kind: 'AdhocJob' })],
   ['Freeze and drain agents', rightTo('create', { kind: 'MaintenanceWindow' })],
   ['Change roles', rightTo('patch', { kind: 'Role' })],
@@ -31,9 +31,9 @@ const RIGHTS: readonly (readonly [string, Right])[] = [
 
 const EVERYWHERE: Shown = { mark: 'finished', label: 'everywhere' };
 const NOT_EVERYWHERE: Shown = { mark: 'stopping', label: 'not in every namespace' };
-/** For objects that belong to no namespace. */
+/** Shown when a permission on a cluster-scoped resource is denied. */
 const NOWHERE: Shown = { mark: 'stopping', label: 'no' };
-const OF_CLUSTER: ReadonlySet<string> = new Set([
+const CLUSTER_SCOPED: ReadonlySet<string> = new Set([
   'agents',
   'roles',
   'quotas',
@@ -42,7 +42,7 @@ const OF_CLUSTER: ReadonlySet<string> = new Set([
 
 function RightRow({ text, right }: { readonly text: string; readonly right: Right }) {
   const allowed = useRight(right);
-  const refused = OF_CLUSTER.has(right.resource) ? NOWHERE : NOT_EVERYWHERE;
+  const refused = CLUSTER_SCOPED.has(right.resource) ? NOWHERE : NOT_EVERYWHERE;
   return (
     <tr>
       <td>{text}</td>
@@ -58,7 +58,7 @@ function RightRow({ text, right }: { readonly text: string; readonly right: Righ
   );
 }
 
-/** The permissions of the person, in all namespaces. */
+/** Lists the user's permissions across all namespaces. */
 export const Permissions = () => (
   <Block title="Your permissions">
     <table>

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { watchRows } from './watchRows.ts';
 
-test('the oldest data come first, and are stale once bookmarks stay away', () => {
+test('sorts watches oldest first and marks them stale after 120 seconds', () => {
   const rows = watchRows({ Node: 4, Pod: 121, Role: 59 });
   expect(rows.map(({ kind, ageMs, shown }) => [kind, ageMs, shown.label])).toEqual([
     ['Pod', 121_000, 'stale'],

@@ -43,10 +43,16 @@ const BAD: ReadonlySet<string> = new Set(['failed', 'lost']);
 
 const isBad = (entry: ActivityEntry): boolean => BAD.has(activityShown(entry).mark);
 
-/** Entries over time; a click on a bar selects its interval. */
-function Over({ buckets, nowMs }: { readonly buckets: readonly Bucket[]; readonly nowMs: number }) {
-  const most = Math.max(1, ...buckets.map(({ count = 0 }) => count));
-  const height = (count: number) => ({ height: `${(100 * count) / most}%` });
+/** Histogram of entries over time. Clicking a bar selects its interval. */
+function ActivityHistogram({
+  buckets,
+  nowMs,
+}: {
+  readonly buckets: readonly Bucket[];
+  readonly nowMs: number;
+}) {
+  const maxCount = Math.max(1, ...buckets.map(({ count = 0 }) => count));
+  const height = (count: number) => ({ height: `${(100 * count) / maxCount}%` });
   const choose = ({ fromMs, toMs }: Bucket): void =>
     setQuery({
       from: new Date(fromMs).toISOString(),
@@ -84,7 +90,10 @@ function Over({ buckets, nowMs }: { readonly buckets: readonly Bucket[]; readonl
   );
 }
 
-/** The end of a relative time span is fixed at the last choice, so that the list does not move while a person reads it. */
+/**
+ * Reads the view from the URL. A relative time span ends at the last filter change, so that the
+ * list does not shift while the user reads it.
+ */
 function useView(): ActivityView & { readonly isFixed: boolean } {
   const given = inQuery('span', '1h');
   const span: Span = Object.hasOwn(SPANS, given) ? (given as Span) : '1h';
@@ -200,7 +209,7 @@ export function ActivityPage() {
             </Empty>
           ) : (
             <>
-              <Over
+              <ActivityHistogram
                 nowMs={view.toMs}
                 buckets={countOverTime(
                   entries.map((entry) => ({

@@ -18,11 +18,11 @@ test.each([
   ['shop/checkout', { namespace: 'shop', subject: 'checkout' }],
   ['role:eng/web', { role: 'eng/web' }],
   [' node-7 ', { subject: 'node-7' }],
-])('"%s" is asked for as %j', (about, parameters) => {
+])('translates the search "%s" into the parameters %j', (about, parameters) => {
   expect(query(about)).toEqual(parameters);
 });
 
-test('entries are counted by their time; one at the very end belongs to the last piece', () => {
+test('counts entries per time bucket, and puts an entry at the end time in the last bucket', () => {
   const entries = [0, 5, 99, 100].map((atMs) => ({ atMs, isBad: atMs === 5 }));
   const buckets = countOverTime(entries, { fromMs: 0, toMs: 100 }, false, 2);
   expect(buckets.map(({ count, bad }) => [count, bad])).toEqual([
@@ -31,12 +31,12 @@ test('entries are counted by their time; one at the very end belongs to the last
   ]);
 });
 
-test('says that there are no entries only if the journal was read to its end', () => {
-  expect(nothingText(undefined)).toBe('No such entries in this time');
+test('reports "no entries" only if the journal was read to its end', () => {
+  expect(nothingText(undefined)).toBe('No matching entries in this time range');
   expect(nothingText('1/task')).toMatch(/name a job/);
 });
 
-test('times whose entries are on another page are unknown, not empty', () => {
+test('marks buckets covered by other pages as unknown rather than empty', () => {
   const entries = [70, 60, 45].map((atMs) => ({ atMs, isBad: false }));
   const counts = (after: string, hasNext: boolean) =>
     countOverTime(entries, { fromMs: 0, toMs: 100, after }, hasNext, 5).map(({ count }) => count);
@@ -45,7 +45,7 @@ test('times whose entries are on another page are unknown, not empty', () => {
   expect(counts('95/x', true)).toEqual([undefined, undefined, 1, 2, undefined]);
 });
 
-test('a link has times of its own, so that it shows the same tomorrow', () => {
+test('a copied link uses absolute times, so it shows the same entries later', () => {
   const view = { kind: 'job', about: 'shop/web', fromMs: 0, toMs: 60_000, after: '5/x' };
   expect(fixedQuery(view)).toEqual({
     kind: 'job',

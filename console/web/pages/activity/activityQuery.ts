@@ -25,7 +25,7 @@ function aboutOf(about: string): { readonly [parameter: string]: string } {
   return { subject: about };
 }
 
-/** The parameters of `GET api/activity` for what the page shows. */
+/** Builds the `GET api/activity` parameters for a view. */
 export function activityQuery(view: ActivityView, limit: number): string {
   const { kind, only = '', about, fromMs, toMs, after = '' } = view;
   return new URLSearchParams({
@@ -39,7 +39,7 @@ export function activityQuery(view: ActivityView, limit: number): string {
   }).toString();
 }
 
-/** The address of a page with times of its own: it shows the same whenever it is opened. */
+/** URL parameters with absolute times, so that a link always shows the same entries. */
 export const fixedQuery = ({
   kind,
   only = '',
@@ -59,20 +59,23 @@ export const fixedQuery = ({
 export interface Bucket {
   readonly fromMs: number;
   readonly toMs: number;
-  /** Undefined: its entries are on other pages of the list. */
+  /** Number of entries; undefined if they are on other pages of the list. */
   readonly count: number | undefined;
   /** Number of entries about problems. */
   readonly bad: number;
 }
 
-interface Counted {
+interface TimedEntry {
   readonly atMs: number;
   readonly isBad: boolean;
 }
 
-/** Counts the entries of a page, the newest first, in equal intervals. `hasNext`: there are earlier ones. */
+/**
+ * Counts a page's entries, which are sorted newest first, in equal intervals. `hasNext` is true if
+ * there are earlier entries.
+ */
 export function countOverTime(
-  entries: readonly Counted[],
+  entries: readonly TimedEntry[],
   { fromMs, toMs, after = '' }: Pick<ActivityView, 'fromMs' | 'toMs' | 'after'>,
   hasNext: boolean,
   pieces = 60,
@@ -94,8 +97,10 @@ export function countOverTime(
   });
 }
 
-/** Text for an empty list. The server stops searching after many entries that the person may not see. */
+/**
+ * Text for an empty list. The server stops searching after many entries that the user may not see.
+ */
 export const nothingText = (next: string | undefined): string =>
   next === undefined
-    ? 'No such entries in this time'
-    : 'Too many entries in this time to find those you may see; name a job, or choose a shorter time';
+    ? 'No matching entries in this time range'
+    : 'Too many entries to search in this time range; name a job, or choose a shorter range';

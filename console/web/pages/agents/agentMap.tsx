@@ -8,7 +8,7 @@ import { areasOf, type Cell, cellAt, layoutMap, type MapLayout } from './layoutM
 const ROOM = 640;
 const HEATS = 6;
 
-/** Name of a colour in the style sheet: the state of an agent takes precedence over its figures. */
+/** Returns the style sheet colour for an agent. Its state takes precedence over its allocation. */
 function fillOf(agent: AgentRow | undefined, colour: Colour): string {
   if (agent === undefined) return 'line';
   const { mark } = agentShown(agent);
@@ -18,7 +18,7 @@ function fillOf(agent: AgentRow | undefined, colour: Colour): string {
   return heat === undefined ? 'line' : `heat${Math.min(HEATS - 1, Math.floor(heat * HEATS))}`;
 }
 
-interface Drawn {
+interface CanvasState {
   readonly layout: MapLayout;
   readonly theme: string;
   readonly width: number;
@@ -26,7 +26,7 @@ interface Drawn {
 }
 
 /** Draws the cells whose colour has changed, or all of them if the layout has. */
-function draw(canvas: HTMLCanvasElement, former: Drawn | undefined, next: Drawn): void {
+function draw(canvas: HTMLCanvasElement, former: CanvasState | undefined, next: CanvasState): void {
   const context = canvas.getContext('2d');
   if (context === null) return;
   const colour = colourReader();
@@ -49,7 +49,7 @@ function draw(canvas: HTMLCanvasElement, former: Drawn | undefined, next: Drawn)
     context.fillStyle = colour(fill);
     context.fillRect(x, y, size, size);
     if (fill !== 'fail' && fill !== 'stop') continue;
-    // A shape too, for people who cannot distinguish the colours.
+    // Also draw a shape, for users who cannot distinguish the colours.
     context.fillStyle = colour('bg');
     const third = size / 3;
     if (fill === 'fail') context.fillRect(x + third, y + third, third, third);
@@ -80,7 +80,7 @@ export function AgentMap(props: {
   const { agents, colour, choose } = props;
   const box = useRef<HTMLDivElement>(null);
   const canvas = useRef<HTMLCanvasElement>(null);
-  const drawn = useRef<Drawn>(undefined);
+  const drawn = useRef<CanvasState>(undefined);
   const [over, setOver] = useState<Cell>();
   const width = useWidth(box);
   const places = agents.map(({ agent, zone, rack }) => `${zone} ${rack} ${agent}`).join();
@@ -96,7 +96,7 @@ export function AgentMap(props: {
   const find = (event: MouseEvent): Cell | undefined =>
     cellAt(layout, event.offsetX, event.offsetY);
   const pointed = agents.find(({ agent }) => agent === over?.agent);
-  const place = [pointed?.zone, pointed?.rack].filter((one) => one !== undefined).join(' ');
+  const place = [pointed?.zone, pointed?.rack].filter((part) => part !== undefined).join(' ');
   const marked = layout.cells.find(({ agent }) => agent === props.chosen);
   const frame = (cell: Cell) => ({
     left: `${cell.x - 2}px`,

@@ -27,7 +27,7 @@ import { Hardware } from './hardware.tsx';
 import { ReplacedIn } from './replacedIn.tsx';
 import { ReservedHere } from './reservedHere.tsx';
 
-/** Without the column of the agent, which is the same for all rows. */
+/** Task columns without the agent column, which would be the same in every row. */
 const COLUMNS = TASK_COLUMNS.filter(({ name }) => name !== 'agent');
 
 const Place = ({ of: { zone, rack } }: { readonly of: AgentRow }) => (
@@ -122,7 +122,7 @@ function Tasks({ tasks, revision }: OwnTasks) {
   return <TaskGrid rows={tasks} revision={revision} columns={COLUMNS} />;
 }
 
-/** Reads the whole object, which has more than the row. */
+/** Loads the full Agent object, which has more fields than its row. */
 function Details(props: {
   readonly row: AgentRow;
   readonly children: (agent: AgentObject) => ComponentChildren;

@@ -25,7 +25,7 @@ const RANKS = ['lost', 'pending', 'stopping', 'running'];
 export const agentRank = (agent: Pick<AgentRow, 'closed'>): number =>
   RANKS.indexOf(agentShown(agent).mark);
 
-/** Figures that the colours of the map can show: each is a part of the capacity. */
+/** Metrics that the map's colours can show, each as a fraction of capacity. */
 export const COLOURS = {
   cpus: 'CPU allocated',
   mem: 'Memory allocated',
@@ -34,7 +34,9 @@ export const COLOURS = {
 } as const;
 export type Colour = keyof typeof COLOURS;
 
-/** A part of 1; undefined if the agent has none of the resource, or it is not measured. */
+/**
+ * Returns a fraction from 0 to 1; undefined if the agent lacks the resource or it is not measured.
+ */
 export function heatOf(agent: AgentRow, colour: Colour): number | undefined {
   const resource = colour === 'unused' ? 'cpus' : colour;
   const total = agent.capacity[resource] ?? 0;

@@ -67,7 +67,7 @@ const COLUMNS: readonly Column<AgentRow>[] = [
     },
     {
       name: `${resource}Bar`,
-      title: 'Used of it',
+      title: 'Usage',
       width: 150,
       from: resource === 'cpus' ? 600 : 900,
       open: true,
@@ -141,7 +141,7 @@ function AgentsMap({ rows }: { readonly rows: readonly AgentRow[] }) {
 const marked = (rows: readonly AgentRow[], mark: string): number =>
   rows.filter((row) => agentShown(row).mark === mark).length;
 
-/** `5,000 · 9 do not answer · 38 closed`. */
+/** Formats the agent counts: `5,000 · 9 do not answer · 38 closed`. */
 function countsOf(rows: readonly AgentRow[], all: number): string {
   const [lost, closed] = [marked(rows, 'lost'), marked(rows, 'stopping')];
   return [

@@ -8,7 +8,7 @@ const agents = (count: number, perRack = 40) =>
     rack: `r${Math.floor(index / 3 / perRack)}`,
   }));
 
-test('agents stand by zone and rack, counted as people count', () => {
+test('groups agents by zone and rack in natural numeric order', () => {
   const [first] = areasOf(agents(1_320));
   expect(first?.name).toBe('eu1-0');
   expect(first?.racks.map(({ name }) => name).slice(0, 3)).toEqual(['r0', 'r1', 'r2']);
@@ -28,7 +28,7 @@ test.each([
   expect(layout.size).toBeGreaterThanOrEqual(5);
 });
 
-test('agents that stand nowhere fill the lines', () => {
+test('lays out agents without a zone or rack in plain rows', () => {
   const layout = layoutMap(areasOf([{ agent: 'b' }, { agent: 'a' }]), 400, 400);
   expect(layout.cells.map(({ agent, y }) => [agent, y])).toEqual([
     ['a', 0],

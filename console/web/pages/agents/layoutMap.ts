@@ -18,8 +18,8 @@ export interface MapLayout {
   readonly height: number;
 }
 
-const LEAST = 5;
-const MOST = 16;
+const MIN_CELL_SIZE = 5;
+const MAX_CELL_SIZE = 16;
 const LABEL = 20;
 const BETWEEN_AREAS = 16;
 
@@ -94,11 +94,11 @@ function place(areas: readonly Area[], width: number, size: number): MapLayout {
 
 /** Positions of all agents, in the largest size that fits. */
 export function layoutMap(areas: readonly Area[], width: number, height: number): MapLayout {
-  for (let size = MOST; size > LEAST; size -= 1) {
+  for (let size = MAX_CELL_SIZE; size > MIN_CELL_SIZE; size -= 1) {
     const layout = place(areas, width, size);
     if (layout.height <= height) return layout;
   }
-  return place(areas, width, LEAST);
+  return place(areas, width, MIN_CELL_SIZE);
 }
 
 /** The agent under a point; the gap after a cell belongs to it. */

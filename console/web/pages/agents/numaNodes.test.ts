@@ -11,7 +11,7 @@ const gpu = (numaNode: number) =>
     numaNode,
   }) as const;
 
-test('devices stand with their NUMA node, equal ones are counted', () => {
+test('lists devices under their NUMA node and counts identical ones', () => {
   const nodes = numaNodes({
     hash: 'x',
     numaNodes: [

@@ -3,7 +3,7 @@ import { durationText } from '../../../words/times.ts';
 import { now } from '../../data/now.ts';
 import type { AgentRow } from './agentState.ts';
 
-/** Time left until the tasks of a silent agent are replaced. */
+/** Time left until the tasks on an unresponsive agent are replaced. */
 export function ReplacedIn({ row: { lostAt, tasks } }: { readonly row: AgentRow }) {
   if (lostAt === undefined || tasks === 0) return null;
   const left = lostAt - now.value;

@@ -5,7 +5,7 @@ import { useObjects } from '../../data/kube.ts';
 import { Block } from '../../parts/layout.tsx';
 import { hrefOf } from '../../route/route.ts';
 
-/** Reservations on an agent; nothing for people who may not list them. */
+/** Reservations on an agent. Renders nothing for users who may not list them. */
 export function ReservedHere({ agent }: { readonly agent: string }) {
   const { data } = useObjects<ReservationObject>({ kind: 'Reservation' }, { everyMs: 60_000 });
   const here = data?.items.filter(({ status }) => status?.agents?.includes(agent)) ?? [];
@@ -13,15 +13,15 @@ export function ReservedHere({ agent }: { readonly agent: string }) {
     <Block title="Reserved here">
       <table>
         <tbody>
-          {here.map((one) => (
-            <tr key={one.metadata.name}>
-              <td class="strong">{one.metadata.name}</td>
+          {here.map((reservation) => (
+            <tr key={reservation.metadata.name}>
+              <td class="strong">{reservation.metadata.name}</td>
               <td>
-                <a href={hrefOf(`roles/${one.spec.role}`)}>{one.spec.role}</a>
+                <a href={hrefOf(`roles/${reservation.spec.role}`)}>{reservation.spec.role}</a>
               </td>
-              <td>{resourcesText(keptOnEach(one))}</td>
+              <td>{resourcesText(keptOnEach(reservation))}</td>
               <td class="fill muted">
-                {one.spec.volume === undefined ? '' : 'with the data in it'}
+                {reservation.spec.volume === undefined ? '' : 'includes a volume'}
               </td>
             </tr>
           ))}

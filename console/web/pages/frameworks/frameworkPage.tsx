@@ -26,7 +26,7 @@ function Unanswered({ framework }: { readonly framework: string }) {
   if (offers.length === 0) return null;
   return (
     <Block
-      title={`${countText(offers.length, 'offer waits', 'offers wait')} for its answer, the oldest first`}
+      title={`${countText(offers.length, 'outstanding offer', 'outstanding offers')}, oldest first`}
     >
       <table>
         <tbody>
@@ -107,7 +107,7 @@ function View({ object, row }: ViewProps) {
       >
         {page === undefined ? null : (
           <a class="button" href={page} target="_blank" rel="noreferrer noopener">
-            Its own pages
+            Framework web UI
           </a>
         )}
       </Head>
@@ -156,7 +156,7 @@ export function FrameworkPage({ params }: PageProps) {
   const { namespace = '', name = '' } = params;
   const rows = useRows('frameworks');
   const row = [...(rows?.values() ?? [])].find(
-    (one) => one.namespace === namespace && one.object === name,
+    (candidate) => candidate.namespace === namespace && candidate.object === name,
   );
   const place = { kind: 'Framework', namespace, name } as const;
   const answer = useObject<FrameworkObject>(place, { version: row?.version });

@@ -64,7 +64,7 @@ export function FrameworksPage() {
           title={
             inQuery('q') === ''
               ? 'No framework has subscribed, or none that you may see'
-              : 'None matches the filter'
+              : 'No framework matches the filter'
           }
         >
           A framework is a program that is offered resources, over the Mesos v1 scheduler API. Jobs
@@ -90,7 +90,7 @@ export function FrameworksPage() {
                   Memory
                 </th>
                 <th scope="col" class="at-600">
-                  Its offers so far
+                  Offer outcomes
                 </th>
               </tr>
             </thead>

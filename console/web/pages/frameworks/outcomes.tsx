@@ -16,7 +16,7 @@ const WORDS = {
   outstanding: 'not answered',
 } as const;
 
-/** Outcomes of the offers of a framework, as parts of all. */
+/** Bar that shows each outcome as a fraction of a framework's offers. */
 export function Outcomes({ offers }: { readonly offers: Offers }) {
   const sent = offers?.['sent'] ?? 0;
   if (offers === undefined) return <span class="muted">–</span>;

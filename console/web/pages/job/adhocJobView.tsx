@@ -21,7 +21,7 @@ function Took({ status }: Pick<AdhocJobObject, 'status'>) {
   const ended = timeOf(status?.finishedAt);
   if (began === undefined) return null;
   return (
-    <Fact name={ended === undefined ? 'Runs for' : 'Took'}>
+    <Fact name={ended === undefined ? 'Running for' : 'Took'}>
       {ended === undefined ? <Age at={began} exact /> : durationText(ended - began)}
     </Fact>
   );

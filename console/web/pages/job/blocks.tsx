@@ -3,7 +3,7 @@ import { numberText } from '../../../words/numbers.ts';
 import { openPage } from '../../route/navigation.ts';
 import { BLOCKS, type BlockKind, countBlocks, type InstanceBlock } from './decideBlocks.ts';
 
-/** More are drawn as one bar. */
+/** Maximum number of individual blocks. Larger jobs are drawn as a single bar. */
 const MAX_BLOCKS = 1_000;
 
 type Words = { readonly [Kind in BlockKind]?: string };

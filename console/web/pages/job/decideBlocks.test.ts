@@ -17,7 +17,7 @@ const kinds = (instances: number, tasks: readonly TaskRow[], ranges = {}): reado
     ({ instance, kind }) => `${instance} ${kind}`,
   );
 
-test('each instance has one block, by its newest task', () => {
+test('gives each instance one block, based on its newest task', () => {
   const tasks = [
     task(0, 'RUNNING', 1, NEW),
     task(0, 'KILLED'),
@@ -29,7 +29,7 @@ test('each instance has one block, by its newest task', () => {
   expect(kinds(5, tasks)).toEqual(['0 new', '1 starting', '2 old', '3 failed', '4 stopping']);
 });
 
-test('instances without a task wait, whatever their numbers are', () => {
+test('shows instances without a task as waiting, even with non-contiguous numbers', () => {
   expect(kinds(3, [task(7, 'RUNNING')], { waiting: '9' })).toEqual([
     '0 waiting',
     '7 old',
@@ -37,7 +37,7 @@ test('instances without a task wait, whatever their numbers are', () => {
   ]);
 });
 
-test('an instance that failed on the new template stays marked after it has gone back', () => {
+test('an instance that failed on the new template stays marked as failed after it is rolled back', () => {
   expect(kinds(1, [task(0, 'RUNNING', 2)], { failed: '0' })).toEqual(['0 failed']);
 });
 

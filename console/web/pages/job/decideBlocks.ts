@@ -10,7 +10,7 @@ export type BlockKind = (typeof BLOCKS)[number];
 export interface InstanceBlock {
   readonly instance: number;
   readonly kind: BlockKind;
-  /** Its newest task. */
+  /** The instance's newest task. */
   readonly task?: string;
 }
 
@@ -24,7 +24,7 @@ export interface UpdateRanges {
   readonly failed?: string | undefined;
 }
 
-/** By the mark of the task; running ones are distinguished by their template. */
+/** Block kind for each task mark. Running tasks are classified by their template instead. */
 const KINDS: { readonly [Name in Mark]?: BlockKind } = {
   failed: 'failed',
   lost: 'lost',
@@ -37,7 +37,10 @@ const KINDS: { readonly [Name in Mark]?: BlockKind } = {
 const kindOf = ({ state, template }: TaskRow, newest: string | undefined): BlockKind =>
   KINDS[taskShown(state).mark] ?? (template === newest ? 'new' : 'old');
 
-/** The newest task of each instance: an ended one stays for a while beside its successor. */
+/**
+ * Returns the newest task of each instance. An ended task remains for a while alongside its
+ * successor.
+ */
 export function newestTasks(tasks: Iterable<TaskRow>): ReadonlyMap<number, TaskRow> {
   const newest = new Map<number, TaskRow>();
   for (const task of tasks) {

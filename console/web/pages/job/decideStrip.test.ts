@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { TaskRow } from '../../data/taskList.ts';
 import { decideStrip } from './decideStrip.ts';
 
-test('what has ended counts more than what a dead task says', () => {
+test('takes finished and failed instances from the job status, and the rest from their newest task', () => {
   const tasks = [
     { task: 'a', instance: 0, generation: 0, state: 'FINISHED' },
     { task: 'b', instance: 2, generation: 1, state: 'RUNNING' },

@@ -4,7 +4,9 @@ import { taskShown } from '../../../words/states.ts';
 import type { TaskRow } from '../../data/taskList.ts';
 import { type BlockKind, type InstanceBlock, newestTasks } from './decideBlocks.ts';
 
-/** By the mark of the task; instances with other marks start again. */
+/**
+ * Block kind for each mark of a live task. Instances with any other mark are waiting to restart.
+ */
 const LIVE: { readonly [Name in Mark]?: BlockKind } = {
   running: 'old',
   starting: 'starting',
@@ -16,7 +18,7 @@ function kindOf(task: TaskRow | undefined): BlockKind {
   return kind ?? 'waiting';
 }
 
-/** Progress of each instance of an AdhocJob: `new` has finished, `old` runs. */
+/** Progress of each instance of an AdhocJob. Here `new` means finished and `old` means running. */
 export function decideStrip(
   instances: number,
   tasks: Iterable<TaskRow>,

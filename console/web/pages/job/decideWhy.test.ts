@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { checkText, decideWhy, shortAmount } from './decideWhy.ts';
 
-test('a full role is the cause, in the words of the operator', () => {
+test("shows a role limit as the cause, using the operator's message", () => {
   const why = decideWhy(
     {
       instances: 7,
@@ -19,14 +19,14 @@ test('a full role is the cause, in the words of the operator', () => {
   expect(why.rows.at(-1)).toEqual({ text: 'Has room', agents: 898, fits: true });
 });
 
-test('digits in a time, a name or a fraction are not grouped', () => {
+test('adds no thousands separators to times, names or fractions', () => {
   const summary = 'tasks on node-1042 need 0.0625 cpus; next try at 2026-12-26T06:39:35Z';
   const why = decideWhy({ instances: 1, summary }, 2);
   expect(why.title).toBe('1 instance waits: tasks on node-1042 need 0.0625 cpus');
   expect(why.text).toBe('Next try at 2026-12-26T06:39:35Z');
 });
 
-test('what the table of agents says is not said twice', () => {
+test('omits sentences that the agent table already shows', () => {
   const why = decideWhy(
     {
       instances: 1,
@@ -50,7 +50,7 @@ test('what the table of agents says is not said twice', () => {
   ]);
 });
 
-test('a filter finds the agents that fail a check, where their rows show it', () => {
+test('offers a filter for the agents that fail a check, if agent rows show that check', () => {
   const checks = ['Insufficient:mem', 'Insufficient:fpga', 'NodeTainted:gpu', 'Constraint:zone'];
   const heldBack = checks.map((check) => ({ check, agents: 1 }));
   const needs = { cpus: '2', mem: '64Gi', fpga: 1 };

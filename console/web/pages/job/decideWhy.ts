@@ -28,7 +28,7 @@ export interface WhyRow {
 }
 
 export interface Why {
-  /** `7 instances wait: role eng/web is at its limit`. */
+  /** Heading, such as `7 instances wait: role eng/web is at its limit`. */
   readonly title: string;
   /** The rest of the operator's message, unchanged: `kubectl describe` shows the same. */
   readonly text: string;
@@ -54,7 +54,7 @@ const CHECKS: { readonly [check: string]: string } = {
   HostPort: 'Port % is taken',
   InMaintenance: 'In maintenance',
   AgentFrozen: 'Frozen',
-  PodAffinity: 'podAffinity: nothing to be near',
+  PodAffinity: 'podAffinity: no matching Pod',
   PodAntiAffinity: 'podAntiAffinity in its %',
   AvoidedByPods: 'Avoided by Pods in its %',
 };
@@ -67,13 +67,18 @@ export function checkText(check: string): string {
 
 const LIMIT = /^role (\S+) is at its limit: (\S+) /;
 /** Sentences about agents, which the table shows too. */
-const OF_AGENTS = /^\d+ agents? /;
+const AGENT_SENTENCE = /^\d+ agents? /;
 
-/** Whole numbers that stand alone: not those in a time, a name or a fraction. */
+/**
+ * Adds thousands separators to standalone integers, but not to digits in times, names or fractions.
+ */
 const grouped = (text: string): string =>
   text.replace(/(?<!\S)\d{4,}(?=[,;.]?(?:\s|$))/g, (digits) => numberText(Number(digits)));
 
-/** Why instances of a job are pending, for its page. `agents`: their number; `needs`: requests of one instance. */
+/**
+ * Explains why instances of a job are pending. `agents` is the total number of agents; `needs` is
+ * the request of one instance.
+ */
 export function decideWhy(pending: Pending, agents: number, needs: Needs = {}): Why {
   const { instances, summary, heldBack = [] } = pending;
   const waits = countText(instances, 'instance waits', 'instances wait');
@@ -81,15 +86,16 @@ export function decideWhy(pending: Pending, agents: number, needs: Needs = {}): 
   const cut = limit === null ? summary.indexOf('; ') : summary.indexOf(': ');
   const first = cut < 0 ? summary : summary.slice(0, cut);
   const rest = cut < 0 ? '' : summary.slice(cut + 2);
-  const said = limit === null ? rest.split('; ').filter((one) => !OF_AGENTS.test(one)) : [rest];
-  const held = heldBack.reduce((sum, one) => sum + one.agents, 0);
+  const sentences =
+    limit === null ? rest.split('; ').filter((sentence) => !AGENT_SENTENCE.test(sentence)) : [rest];
+  const held = heldBack.reduce((sum, entry) => sum + entry.agents, 0);
   return {
     title: `${waits}: ${grouped(first)}`,
-    // The sentence about a limit begins with the name of a resource.
+    // A sentence about a limit starts with a resource name, so it is not capitalized.
     text: grouped(
-      said
-        .filter((one) => one !== '')
-        .map((one) => (limit === null ? capital(one) : one))
+      sentences
+        .filter((sentence) => sentence !== '')
+        .map((sentence) => (limit === null ? capital(sentence) : sentence))
         .join('. '),
     ),
     ...(limit === null ? {} : { limit: { role: limit[1] ?? '', resource: limit[2] ?? '' } }),

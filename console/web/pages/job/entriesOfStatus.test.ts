@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { entriesOfStatus } from './entriesOfStatus.ts';
 
-test('all that a status remembers, newest first', () => {
+test('converts all events in a job status to entries, newest first', () => {
   const entries = entriesOfStatus('ServiceJob/shop/checkout', {
     update: { events: [{ at: '2026-12-24T02:51:09Z', state: 'ROLLING_FORWARD', revision: 14 }] },
     preempted: [

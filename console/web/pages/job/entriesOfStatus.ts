@@ -39,7 +39,7 @@ export interface StatusHistory {
     | undefined;
 }
 
-/** Converts them to entries of the journal, newest first. */
+/** Converts the events in a job's status to journal entries, newest first. */
 export function entriesOfStatus(job: string, status: StatusHistory): readonly ActivityEntry[] {
   const { namespace, name } = parseJobKey(job);
   const entry = (
@@ -70,7 +70,7 @@ export function entriesOfStatus(job: string, status: StatusHistory): readonly Ac
         {
           kind: 'preemption',
           status: 'Preempts',
-          message: `preempted ${[...new Set(victims.map((one) => one.job))].join(', ')} on ${agent}: ${rule}`,
+          message: `preempted ${[...new Set(victims.map((victim) => victim.job))].join(', ')} on ${agent}: ${rule}`,
         },
         { id },
       ),

@@ -26,7 +26,7 @@ export const Failures = (props: {
           </summary>
           <pre class="words">{drawnText(lastWords ?? 'It wrote no output.')}</pre>
           <a class="link" href={hrefOf(`tasks/${props.namespace}/${pod}`)}>
-            Its log and its other attempts
+            Log and other attempts
           </a>
         </details>
       ))}

@@ -16,7 +16,7 @@ const Missing = ({ name, namespace }: { readonly name: string; readonly namespac
   <Empty isPage title={`There is no job ${name} in ${namespace}`}>
     It may have been deleted.{' '}
     <a class="link" href={hrefOf('activity', { about: `${namespace}/${name}` })}>
-      Its activity
+      View activity
     </a>
   </Empty>
 );

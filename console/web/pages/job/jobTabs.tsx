@@ -5,7 +5,7 @@ import { YamlView } from '../../parts/yaml/yamlView.tsx';
 import type { StatusHistory } from './entriesOfStatus.ts';
 import { Timeline } from './timeline.tsx';
 
-/** Tabs of a job: its tasks, its activity, parts of its kind, and its YAML. */
+/** Tabs of a job: tasks, timeline, kind-specific tabs and YAML. */
 export const JobTabs = (props: {
   readonly job: string;
   readonly object: KubeObject;

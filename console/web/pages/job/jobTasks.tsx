@@ -9,7 +9,7 @@ import { INSTANCE_COLUMNS, usualTaskOrder } from '../tasks/taskColumns.tsx';
 import { TaskGrid } from '../tasks/taskGrid.tsx';
 import { type Failure, Failures } from './failures.tsx';
 
-/** Link to the page of one task with the logs of others beside its own, those with problems first. */
+/** Link to a task page that shows the logs of several tasks, failing ones first. */
 function logsHref(tasks: Iterable<TaskRow>): string {
   const { value } = usualTaskOrder;
   const [first, ...others] = [...tasks]
@@ -22,11 +22,7 @@ function logsHref(tasks: Iterable<TaskRow>): string {
 export const LogsLink = ({ tasks }: Pick<OwnTasks, 'tasks'>) =>
   tasks === undefined || tasks.size === 0 ? null : (
     <a data-key="log" href={logsHref(tasks.values())}>
-      {tasks.size === 1
-        ? 'Log'
-        : tasks.size > MAX_LOGS
-          ? `Logs of ${MAX_LOGS} tasks`
-          : 'Logs of all'}
+      {tasks.size === 1 ? 'Log' : tasks.size > MAX_LOGS ? `Logs of ${MAX_LOGS} tasks` : 'All logs'}
     </a>
   );
 
@@ -36,7 +32,7 @@ function Tasks({ job, own }: { readonly job: string; readonly own: OwnTasks }) {
   if (tasks.size === 0)
     return (
       <Empty title="No task runs">
-        Those that ended are in its{' '}
+        Ended tasks are in the{' '}
         <a class="link" href={hrefOf(`jobs/${job}`, { tab: 'timeline' })}>
           timeline
         </a>

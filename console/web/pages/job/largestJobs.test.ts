@@ -5,7 +5,7 @@ import { largestJobs } from './largestJobs.ts';
 const job = (name: string, role: string, cpus: number): FeedRows['jobs'] =>
   ({ job: name, role, allocated: { cpus } }) as unknown as FeedRows['jobs'];
 
-test('jobs of the role and of those below it count, not those of a role with a similar name', () => {
+test('includes jobs of the role and its sub-roles, but not of a role with a similar name', () => {
   const jobs = [
     job('a', 'eng', 1),
     job('b', 'eng/web', 5),
@@ -13,6 +13,6 @@ test('jobs of the role and of those below it count, not those of a role with a s
     job('d', 'eng', 0),
   ];
   const { shown, others } = largestJobs(jobs, 'eng', 'cpus', 1);
-  expect(shown.map((one) => one.job)).toEqual(['b']);
+  expect(shown.map((row) => row.job)).toEqual(['b']);
   expect(others).toEqual({ jobs: 1, amount: 1 });
 });

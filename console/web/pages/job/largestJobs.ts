@@ -3,25 +3,25 @@ import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 
 type JobRow = FeedRows['jobs'];
 
-interface Largest {
+interface LargestJobs {
   readonly shown: readonly JobRow[];
   readonly others: { readonly jobs: number; readonly amount: number };
 }
 
-/** The jobs of a role and its sub-roles that hold most of a resource. */
+/** Returns the jobs of a role and its sub-roles with the largest allocations of a resource. */
 export function largestJobs(
   jobs: Iterable<JobRow>,
   role: string,
   resource: string,
-  most = 5,
-): Largest {
+  maxJobs = 5,
+): LargestJobs {
   const amountOf = ({ allocated }: JobRow): number => allocated[resource] ?? 0;
   const holding = [...jobs]
     .filter((job) => isWithin(job.role, role) && amountOf(job) > 0)
     .toSorted((left, right) => amountOf(right) - amountOf(left) || (left.job < right.job ? -1 : 1));
-  const others = holding.slice(most);
+  const others = holding.slice(maxJobs);
   return {
-    shown: holding.slice(0, most),
+    shown: holding.slice(0, maxJobs),
     others: { jobs: others.length, amount: others.reduce((sum, job) => sum + amountOf(job), 0) },
   };
 }

@@ -17,7 +17,7 @@ test('groups tasks that the same job preempted, and leaves out old ones', () => 
     `2 tasks preempted by ${CHECKOUT}`,
     '1 task preempted by Agent/node-7',
   ]);
-  // With these the page reads the shares from the other job.
+  // The page uses these ids to read the shares from the preempting job.
   expect(notes[0]?.ids).toEqual(['p 2026-12-24T03:04:40Z', 'p 2026-12-24T03:04:39Z']);
 });
 
@@ -41,10 +41,10 @@ test('shows the share of the preempting role before and after', () => {
   ]);
 });
 
-test('a Pod that was made room for has no page of a job', () => {
+test('only jobs have a job page; Pods and agents do not', () => {
   expect([CHECKOUT, 'Pod/shop/db-0', 'Agent/node-7'].map(isJob)).toEqual([true, false, false]);
 });
 
-test('only jobs are named without their kind', () => {
+test('omits the kind only from job names', () => {
   expect([nameOf(CHECKOUT), nameOf('Agent/node-7')]).toEqual(['shop/checkout', 'Agent/node-7']);
 });

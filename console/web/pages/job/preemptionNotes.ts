@@ -25,14 +25,17 @@ export interface PreemptionLists {
     | undefined;
 }
 
-/** `6 tasks preempted by` `shop/checkout` `: production before preemptible`. */
+/**
+ * One line about preemptions, in three parts: `6 tasks preempted by` `shop/checkout`
+ * `: production before preemptible`.
+ */
 export interface PreemptionNote {
   readonly atMs: number;
   readonly before: string;
   /** `kind/namespace/name`. */
   readonly who: string;
   readonly after: string;
-  /** Ids of the preemptions in the status of `who`, which has the shares. */
+  /** Ids of the preemptions in the status of `who`, where the shares are recorded. */
   readonly ids?: readonly string[];
 }
 
@@ -54,7 +57,10 @@ const lostNote = (lost: readonly Preempted[]): readonly PreemptionNote[] => {
       ];
 };
 
-/** The list is newest first, so the share rose from that of the last one to that of the first; empty if not known. */
+/**
+ * Describes the role's share before the oldest and after the newest preemption; the list is newest
+ * first. Empty if the shares are unknown.
+ */
 export function shareText(preemptions: readonly Preemption[]): string {
   const from = preemptions.at(-1)?.shareBefore;
   const to = preemptions[0]?.shareAfter;

@@ -14,7 +14,10 @@ import {
   shareText,
 } from './preemptionNotes.ts';
 
-/** The share of the role that took the place, before and after; nothing for people who may not read its job. */
+/**
+ * Share of the preempting role before and after. Renders nothing for users who may not read the
+ * preempting job.
+ */
 function Shares({ job, ids }: { readonly job: string; readonly ids: readonly string[] }) {
   const { kind, namespace, name } = parseJobKey(job);
   const place = { kind: kind as 'ServiceJob', namespace, name };
@@ -23,7 +26,7 @@ function Shares({ job, ids }: { readonly job: string; readonly ids: readonly str
   return <>{shareText(own)}</>;
 }
 
-/** Preemptions of the last hour; hidden without any. */
+/** Preemptions of the last hour. Hidden if there were none. */
 export function Preemptions({ status }: { readonly status: PreemptionLists }) {
   const notes = preemptionNotes(status, now.value);
   return notes.length === 0 ? null : (

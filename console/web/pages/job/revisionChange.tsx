@@ -8,10 +8,10 @@ import { inQuery } from '../../route/navigation.ts';
 import { type NoComparison, revisionPair } from './revisionPair.ts';
 
 const NO_COMPARISON: { readonly [Why in NoComparison]: readonly [title: string, more: string] } = {
-  first: ['The job began with it', 'There was no template before.'],
+  first: ['This is the first revision', 'There was no template before.'],
   forgotten: [
     'The templates were deleted',
-    'Mezzo keeps those of the last ten revisions, and of each that instances run.',
+    'Mezzo keeps the templates of the last ten revisions, and of any revision that instances still run.',
   ],
   config: [
     'Its template is the same as in the previous revision',
@@ -29,7 +29,7 @@ function Change({ kept, revision }: { readonly kept: KeptRevisions; readonly rev
   return <TemplateDiff before={before} after={after} />;
 }
 
-/** The changes of the revision in the address; nothing without one. */
+/** Shows the changes of the revision selected in the URL. Renders nothing if none is selected. */
 export function RevisionChange({ job }: { readonly job: ServiceJobObject }) {
   const { uid = '', namespace = '' } = job.metadata;
   const chosen = inQuery('revision');

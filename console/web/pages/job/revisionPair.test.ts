@@ -7,7 +7,7 @@ const kept = [9, 14, 13].map((revision) => ({
   data: { template: { image: `web:${revision}` } },
 }));
 
-test('a revision stands against the one before it, whatever their numbers are', () => {
+test('pairs a revision with the previous stored one, even if their numbers are not consecutive', () => {
   const images = (revision: number) => {
     const pair = revisionPair(kept, revision);
     return typeof pair === 'string'
@@ -16,12 +16,12 @@ test('a revision stands against the one before it, whatever their numbers are', 
   };
   expect(images(14)).toEqual(['web:13', 'web:14']);
   expect(images(13)).toEqual(['web:9', 'web:13']);
-  // Nothing before it is kept; of 12 nothing is.
+  // No revision before 9 is stored, and revision 12 is not stored at all.
   expect([images(9), images(12)]).toEqual(['forgotten', 'forgotten']);
   expect(images(1)).toBe('first');
 });
 
-test('a revision that another config made has the template of the one before', () => {
+test('reports a config-only change when the template equals the previous one', () => {
   const data = { template: { image: 'web:9' } };
   const again = [9, 10].map((revision) => ({ metadata: { name: 'web' }, revision, data }));
   expect(revisionPair(again, 10)).toBe('config');

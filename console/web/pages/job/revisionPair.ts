@@ -13,7 +13,7 @@ export function revisionPair(
 ): readonly [before: object, after: object] | NoComparison {
   if (revision === 1) return 'first';
   const upTo = kept
-    .filter((one) => one.revision <= revision)
+    .filter((entry) => entry.revision <= revision)
     .toSorted((left, right) => right.revision - left.revision);
   const [after, before] = upTo;
   if (after?.revision !== revision || after.data === undefined || before?.data === undefined)

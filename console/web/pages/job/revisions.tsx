@@ -34,7 +34,7 @@ export function Revisions({ status }: Pick<ServiceJobObject, 'status'>) {
         {revisions.map(({ revision, image, cause, good, hash }) => (
           <tr key={revision} aria-selected={inQuery('revision') === String(revision)}>
             <td class="right mono">
-              <a data-row title="What it changed" href={hrefOfChange(revision)}>
+              <a data-row title="Show changes" href={hrefOfChange(revision)}>
                 {revision}
               </a>
             </td>

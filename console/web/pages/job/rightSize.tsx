@@ -52,15 +52,15 @@ export function RightSize({ sizing }: { readonly sizing: Sizing | undefined }) {
               Request
             </th>
             <th scope="col" class="right at-600">
-              Uses 95 % of the time
+              95th percentile use
             </th>
             <th scope="col" class="right">
               Suggested
             </th>
             <th scope="col" class="right at-600">
-              Would free in all
+              Total savings
             </th>
-            <th scope="col">Highest use of each day</th>
+            <th scope="col">Daily peak use</th>
           </tr>
         </thead>
         <tbody>

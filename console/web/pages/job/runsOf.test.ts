@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { runsOf } from './runsOf.ts';
 
-test('runs are known by their names, whether the schedule or a person started them', () => {
+test('recognizes scheduled and manual runs by their names', () => {
   const jobs = [
     'AdhocJob/data/nightly-29966610',
     'AdhocJob/data/nightly-1798000000',

@@ -4,15 +4,21 @@ import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 export interface Run {
   readonly row: FeedRows['jobs'];
   readonly name: string;
-  /** Undefined if a person started it. */
+  /** Scheduled start time; undefined for a manual run. */
   readonly dueMs: number | undefined;
 }
 
 const MINUTE = 60_000;
-/** Names of scheduled runs end in minutes since 1970, those of manual runs in seconds. */
+/**
+ * Smallest name suffix of a manual run. Scheduled runs end in minutes since 1970, manual runs in
+ * seconds.
+ */
 const SECONDS_FROM = 1e9;
 
-/** The runs of a CronJob, newest first. Their names start with that of the CronJob and end with the due time. */
+/**
+ * Returns the runs of a CronJob, newest first. A run's name is the CronJob's name followed by the
+ * due time.
+ */
 export function runsOf(cronJob: string, jobs: Iterable<FeedRows['jobs']>): readonly Run[] {
   const { namespace, name } = parseJobKey(cronJob);
   const prefix = `AdhocJob/${namespace}/${name}-`;

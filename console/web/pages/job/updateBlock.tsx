@@ -9,7 +9,7 @@ import { Blocks } from './blocks.tsx';
 import { decideBlocks } from './decideBlocks.ts';
 import { failuresText, type UpdateStatus, updateTitle } from './updateText.ts';
 
-/** The name under which the spec was written before the update began; the journal has it. */
+/** Shows who last wrote the spec before the update started, according to the journal. */
 function StartedBy({ job, startedAt }: { readonly job: string; readonly startedAt: string }) {
   const until = new Date(Date.parse(startedAt) + 1_000).toISOString();
   const query = new URLSearchParams({ job, kind: 'job', only: 'people', until, limit: '1' });

@@ -15,7 +15,7 @@ const SPEC = {
   update: { batchSize: 8, maxFailedInstances: 5 },
 } as ServiceJobObject['spec'];
 
-test('the title has the progress and the next step', () => {
+test('the title shows the revision, progress and state', () => {
   expect(updateTitle(UPDATE, SPEC)).toBe(
     'Update to revision 14 · 96 of 240 · rolling forward, 8 at a time',
   );
@@ -24,14 +24,14 @@ test('the title has the progress and the next step', () => {
   );
 });
 
-test('failures stand against what is allowed', () => {
+test('shows the number of failed instances and the number allowed', () => {
   expect(failuresText({ ...UPDATE, failed: '131,177-178' }, SPEC)).toBe(
     '3 instances failed, 5 allowed',
   );
   expect(failuresText(UPDATE, SPEC)).toBe('no failure, 5 allowed');
 });
 
-test('a finished update has no banner, one that was rolled back has', () => {
+test('hides the banner for a successful update but shows it for a rolled-back one', () => {
   const finishedAt = '2026-12-24T03:00:00Z';
   expect(isNotable({ ...UPDATE, state: 'ROLLED_FORWARD', finishedAt })).toBe(false);
   expect(isNotable({ ...UPDATE, state: 'ROLLED_BACK', finishedAt })).toBe(true);

@@ -9,7 +9,7 @@ export type UpdateStatus = NonNullable<NonNullable<ServiceJobObject['status']>['
 export const isNotable = ({ state, finishedAt }: UpdateStatus): boolean =>
   finishedAt === undefined || (state !== 'ROLLED_FORWARD' && state !== 'ABORTED');
 
-/** `Update to revision 14 · 96 of 240 · rolling forward, 8 at a time`. */
+/** Formats the title: `Update to revision 14 · 96 of 240 · rolling forward, 8 at a time`. */
 export function updateTitle(update: UpdateStatus, spec: ServiceJobObject['spec']): string {
   const { instances = 1, update: settings } = spec;
   const to = update.revision === undefined ? '' : ` to revision ${update.revision}`;
@@ -18,7 +18,10 @@ export function updateTitle(update: UpdateStatus, spec: ServiceJobObject['spec']
   return `Update${to} · ${numberText(update.updatedInstances)} of ${numberText(instances)} · ${updateShown(update.state).label}${pace}`;
 }
 
-/** `3 failures of 5 allowed`: one more than allowed ends the update. */
+/**
+ * Formats the failure count: `3 instances failed, 5 allowed`. Exceeding the allowed number ends the
+ * update.
+ */
 export function failuresText(update: UpdateStatus, spec: ServiceJobObject['spec']): string {
   const failed = decodeIndexRanges(update.failed ?? '').size;
   const allowed = spec.update?.maxFailedInstances ?? 0;

@@ -21,10 +21,10 @@ const AgentRows = ({ rows, agents }: { readonly rows: Why['rows']; readonly agen
           Agents
         </th>
         <th scope="col" class="part at-600">
-          <span class="unseen">Part of all</span>
+          <span class="unseen">Share of all agents</span>
         </th>
         <th scope="col">Nearest</th>
-        <th scope="col">It lacks</th>
+        <th scope="col">Shortfall</th>
       </tr>
     </thead>
     <tbody>
@@ -54,7 +54,7 @@ const AgentRows = ({ rows, agents }: { readonly rows: Why['rows']; readonly agen
 );
 
 /** The limit of the role, and the jobs that use most of it. */
-function Filling({
+function RoleLimitUsage({
   limit,
   self,
 }: {
@@ -64,8 +64,8 @@ function Filling({
   const role = useRows('roles')?.get(limit.role);
   const jobs = useRows('jobs');
   const { resource } = limit;
-  const most = role?.limit[resource];
-  if (role === undefined || jobs === undefined || most === undefined) return null;
+  const limitAmount = role?.limit[resource];
+  if (role === undefined || jobs === undefined || limitAmount === undefined) return null;
   const { shown, others } = largestJobs(jobs.values(), limit.role, resource);
   const row = (name: string, amount: number, job?: FeedRows['jobs']) => (
     <tr key={name}>
@@ -75,7 +75,7 @@ function Filling({
       </td>
       <td class="right">{amountText(resource, amount)}</td>
       <td class="part">
-        <PartBar part={amount} of={most} kind="held" />
+        <PartBar part={amount} of={limitAmount} kind="held" />
       </td>
     </tr>
   );
@@ -84,13 +84,13 @@ function Filling({
       <thead>
         <tr>
           <th scope="col">
-            Who fills <a href={hrefOf(`roles/${limit.role}`)}>{limit.role}</a>
+            Largest jobs in <a href={hrefOf(`roles/${limit.role}`)}>{limit.role}</a>
           </th>
           <th scope="col" class="right">
             {resourceName(resource)}
           </th>
           <th scope="col" class="part">
-            of {amountText(resource, most)}
+            of {amountText(resource, limitAmount)}
           </th>
         </tr>
       </thead>
@@ -103,7 +103,7 @@ function Filling({
           <td class="part">
             <Bar
               resource={resource}
-              total={most}
+              total={limitAmount}
               used={usedOf(role, resource)}
               allocated={role.consumed[resource] ?? 0}
             />
@@ -114,7 +114,7 @@ function Filling({
   );
 }
 
-/** Why instances are pending; hidden while none is. */
+/** Explains why instances are pending. Hidden while none is pending. */
 export function WhyBlock(props: {
   readonly pending: Pending | undefined;
   readonly job: string;
@@ -124,7 +124,7 @@ export function WhyBlock(props: {
   const { pending, job, needs } = props;
   const agents = useOverview().data?.counts.agents ?? 0;
   if (pending === undefined || pending.instances === 0) return null;
-  const held = (pending.heldBack ?? []).reduce((sum, one) => sum + one.agents, 0);
+  const held = (pending.heldBack ?? []).reduce((sum, entry) => sum + entry.agents, 0);
   const all = Math.max(agents, held);
   const why = decideWhy(pending, all, needs);
   return (
@@ -135,7 +135,7 @@ export function WhyBlock(props: {
           <AgentRows rows={why.rows} agents={all} />
         )
       ) : (
-        <Filling limit={why.limit} self={job} />
+        <RoleLimitUsage limit={why.limit} self={job} />
       )}
     </Block>
   );

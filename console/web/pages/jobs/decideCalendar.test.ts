@@ -6,7 +6,7 @@ const HOUR = 3_600_000;
 const job = (name: string, next?: number, paused = false): FeedRows['jobs'] =>
   ({ job: name, next, paused }) as FeedRows['jobs'];
 
-test('cron jobs stand by the hour of their next start', () => {
+test('groups cron jobs by the hour of their next start', () => {
   const { hours, suspended } = decideCalendar([
     job('CronJob/a/late', 5 * HOUR + 5),
     job('CronJob/a/second', 2 * HOUR + 30),
@@ -14,9 +14,9 @@ test('cron jobs stand by the hour of their next start', () => {
     job('CronJob/a/off', 2 * HOUR, true),
     job('ServiceJob/a/web'),
   ]);
-  expect(hours.map(({ startMs, jobs }) => [startMs / HOUR, jobs.map((one) => one.job)])).toEqual([
+  expect(hours.map(({ startMs, jobs }) => [startMs / HOUR, jobs.map((row) => row.job)])).toEqual([
     [2, ['CronJob/a/first', 'CronJob/a/second']],
     [5, ['CronJob/a/late']],
   ]);
-  expect(suspended.map((one) => one.job)).toEqual(['CronJob/a/off']);
+  expect(suspended.map((row) => row.job)).toEqual(['CronJob/a/off']);
 });

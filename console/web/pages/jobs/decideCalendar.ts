@@ -10,7 +10,10 @@ export interface CalendarHour {
   readonly jobs: readonly JobRow[];
 }
 
-/** Cron jobs by the hour of their next start, the earliest first, and the suspended ones. */
+/**
+ * Groups cron jobs by the hour of their next start, earliest first, and lists suspended ones
+ * separately.
+ */
 export function decideCalendar(jobs: Iterable<JobRow>): {
   readonly hours: readonly CalendarHour[];
   readonly suspended: readonly JobRow[];

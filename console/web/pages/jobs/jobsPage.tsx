@@ -95,7 +95,7 @@ const COLUMNS: readonly Column<JobRow>[] = [
   },
   {
     name: 'use',
-    title: 'Used of it',
+    title: 'Usage',
     width: 120,
     from: 900,
     open: true,

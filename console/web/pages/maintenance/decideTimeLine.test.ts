@@ -11,7 +11,7 @@ const window = (name: string, fromHours: number, hours: number, phase: string) =
     status: { phase },
   }) as unknown as MaintenanceWindowObject;
 
-test('what is open comes first, and a drain without an end does not hide the others', () => {
+test('sorts active windows first, and clips an open-ended drain so that other windows stay visible', () => {
   const { spans, now } = decideTimeLine(
     [
       window('later', 24, 2, 'Scheduled'),

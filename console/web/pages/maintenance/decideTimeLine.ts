@@ -4,7 +4,7 @@ export interface Span {
   readonly window: MaintenanceWindowObject;
   readonly startMs: number;
   readonly endMs: number;
-  /** In percent of the line. */
+  /** Start position, as a percentage of the timeline. */
   readonly left: number;
   readonly width: number;
 }
@@ -18,8 +18,11 @@ export interface TimeLine {
 }
 
 const HOUR = 3_600_000;
-/** A drain without an end lasts a year: the line shows its beginning. */
-const LONGEST = 14 * 24 * HOUR;
+/**
+ * Maximum distance from the present that the timeline shows. An open-ended drain lasts a year, so
+ * only its start is shown.
+ */
+const MAX_SPAN_MS = 14 * 24 * HOUR;
 const PHASES = ['Active', 'Scheduled', 'Done'];
 
 /** Windows on one time line: open ones first, then scheduled ones. */
@@ -33,11 +36,11 @@ export function decideTimeLine(
   });
   const fromMs = Math.min(
     nowMs - HOUR,
-    ...all.map(({ startMs }) => Math.max(startMs, nowMs - LONGEST)),
+    ...all.map(({ startMs }) => Math.max(startMs, nowMs - MAX_SPAN_MS)),
   );
   const toMs = Math.max(
     nowMs + 6 * HOUR,
-    ...all.map(({ endMs }) => Math.min(endMs, nowMs + LONGEST)),
+    ...all.map(({ endMs }) => Math.min(endMs, nowMs + MAX_SPAN_MS)),
   );
   const at = (ms: number): number =>
     Math.min(100, Math.max(0, (100 * (ms - fromMs)) / (toMs - fromMs)));
@@ -49,6 +52,10 @@ export function decideTimeLine(
     now: at(nowMs),
     spans: all
       .toSorted((left, right) => rank(left) - rank(right) || left.startMs - right.startMs)
-      .map((one) => ({ ...one, left: at(one.startMs), width: at(one.endMs) - at(one.startMs) })),
+      .map((span) => ({
+        ...span,
+        left: at(span.startMs),
+        width: at(span.endMs) - at(span.startMs),
+      })),
   };
 }

@@ -28,14 +28,14 @@ const AGENTS: { readonly [state: string]: Shown } = {
   Released: { mark: 'running', label: 'released' },
 };
 
-/** Those that still have tasks come first. */
+/** Maximum number of agents listed per window. Agents that still have tasks come first. */
 const MAX_AGENTS = 50;
 
 const endOf = (window: MaintenanceWindowObject): Action => {
   const target = { kind: 'MaintenanceWindow', name: window.metadata.name } as const;
   return {
     name: 'end',
-    title: 'End it',
+    title: 'End window',
     right: rightTo('delete', target),
     decide: () => ({
       changes: [{ what: target.name, before: 'open', after: 'ended; its agents take tasks again' }],
@@ -47,7 +47,7 @@ const endOf = (window: MaintenanceWindowObject): Action => {
   };
 };
 
-const whose = ({ spec }: MaintenanceWindowObject): string =>
+const agentsText = ({ spec }: MaintenanceWindowObject): string =>
   spec.agents === undefined
     ? Object.entries(spec.selector ?? {})
         .map(([name, value]) => `${name}=${value}`)
@@ -66,7 +66,7 @@ const Row = ({ span, now: at }: { readonly span: Span; readonly now: number }) =
         <State {...(PHASES[phase] ?? { mark: 'pending', label: phase })} />
       </td>
       <td class="at-900">
-        {window.spec.mode === 'Freeze' ? 'Freeze' : 'Drain'} {whose(window)}
+        {window.spec.mode === 'Freeze' ? 'Freeze' : 'Drain'} {agentsText(window)}
       </td>
       <td class="mono at-600">
         <Clock at={startMs} short />
@@ -120,7 +120,7 @@ const Agents = ({ window }: { readonly window: MaintenanceWindowObject }) => {
       </table>
       {agents.length <= MAX_AGENTS ? null : (
         <p class="muted">
-          {countText(agents.length - MAX_AGENTS, 'more agent', 'more agents')}, further on than
+          {countText(agents.length - MAX_AGENTS, 'more agent', 'more agents')}, further along than
           these.
         </p>
       )}

@@ -49,7 +49,7 @@ function Problems({ data }: { readonly data: Overview }) {
     );
   return (
     <section>
-      <h1>{countText(count, 'thing needs', 'things need')} somebody</h1>
+      <h1>{countText(count, 'problem needs', 'problems need')} attention</h1>
       <ul class="problems">
         {problems.map((problem) => (
           <ProblemRow key={`${problem.title} ${problem.about}`} problem={problem} />
@@ -134,8 +134,8 @@ const CapacityTable = ({ data }: { readonly data: Overview }) => (
         </tr>
       </thead>
       <tbody>
-        {data.capacity.map((one) => (
-          <CapacityRow key={one.resource} of={one} />
+        {data.capacity.map((capacity) => (
+          <CapacityRow key={capacity.resource} of={capacity} />
         ))}
       </tbody>
     </table>
@@ -176,26 +176,26 @@ const Roles = ({ roles }: Pick<Overview, 'roles'>) => (
         <tr>
           <th scope="col">Role</th>
           <th scope="col" class="right">
-            Has
+            Share
           </th>
           <th
             scope="col"
             class="right at-600"
             title="Its fair share among the siblings that use or request resources"
           >
-            Due
+            Fair share
           </th>
           <th scope="col">
             {roles[0] === undefined ? '' : resourceName(roles[0].resource)} of the cluster
           </th>
           <th scope="col" class="right">
-            Wait
+            Pending
           </th>
         </tr>
       </thead>
       <tbody>
-        {roles.map((one) => (
-          <RoleRow key={one.role} of={one} />
+        {roles.map((share) => (
+          <RoleRow key={share.role} of={share} />
         ))}
       </tbody>
     </table>
@@ -234,7 +234,9 @@ const FirstSteps = () => (
 const isNew = ({ counts, problems }: Overview): boolean =>
   counts.agents === 0 && problems.length === 0;
 
-/** The first problem, or their absence, is the heading; until it is loaded, the name of the page is. */
+/**
+ * The overview page. Its heading is the problem count, or the page name until the data have loaded.
+ */
 export function OverviewPage() {
   const overview = useOverview();
   return (

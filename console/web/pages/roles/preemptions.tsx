@@ -7,9 +7,9 @@ import { Block } from '../../parts/layout.tsx';
 import { hrefOf } from '../../route/route.ts';
 
 const PATH = 'api/activity?kind=preemption&limit=500';
-const MOST = 10;
+const MAX_ENTRIES = 10;
 
-/** Recent preemptions by and of jobs of a role; hidden without any. */
+/** Recent preemptions that involve a role's jobs on either side. Hidden if there are none. */
 export function Preemptions({ role }: { readonly role: string }) {
   const jobs = useRows('jobs');
   const { data } = useLoaded<Activity>(PATH, { everyMs: 30_000 });
@@ -17,7 +17,7 @@ export function Preemptions({ role }: { readonly role: string }) {
   const own = data?.entries.filter(({ job }) => isWithin(jobs?.get(job)?.role ?? '', role)) ?? [];
   return own.length === 0 ? null : (
     <Block title="Preemptions">
-      <ActivityRows entries={own.slice(0, MOST)} withMessage />
+      <ActivityRows entries={own.slice(0, MAX_ENTRIES)} withMessage />
       <a class="link" href={hrefOf('activity', { kind: 'preemption', span: '7d' })}>
         All preemptions
       </a>

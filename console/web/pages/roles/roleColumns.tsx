@@ -29,13 +29,15 @@ const amount = (
   },
 });
 
-/** What a role can still start; undefined without a limit. */
+/** Amount of a resource that a role can still allocate; undefined if it has no limit. */
 export const headroomOf = (
   { limit, consumed }: Pick<RoleRow, 'limit' | 'consumed'>,
   resource: string,
 ): number | undefined => {
-  const most = limit[resource];
-  return most === undefined ? undefined : Math.max(0, most - (consumed[resource] ?? 0));
+  const limitAmount = limit[resource];
+  return limitAmount === undefined
+    ? undefined
+    : Math.max(0, limitAmount - (consumed[resource] ?? 0));
 };
 
 const HEADROOM = amount('Headroom', 900, headroomOf, 'no limit');
@@ -49,7 +51,7 @@ const TASKS: RoleColumn = {
 export const ROLE_VIEWS: { readonly [view: string]: readonly RoleColumn[] } = {
   bars: [
     {
-      title: 'one scale for siblings',
+      title: 'same scale for siblings',
       class: 'wide',
       cell: ({ role, scale }, resource) => (
         <Bar

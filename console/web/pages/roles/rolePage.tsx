@@ -71,7 +71,7 @@ const Amounts = ({
           <th scope="col" class="right at-900">
             Headroom
           </th>
-          <th scope="col">Against the limit, or the cluster</th>
+          <th scope="col">Share of limit or cluster</th>
         </tr>
       </thead>
       <tbody>
@@ -173,16 +173,16 @@ const Reservations = ({ of }: { readonly of: readonly ReservationObject[] }) =>
     <Block title="Reservations">
       <table>
         <tbody>
-          {of.map((one) => (
-            <tr key={one.metadata.name}>
-              <td class="strong">{one.metadata.name}</td>
-              <td>{resourcesText(keptOnEach(one))} on each agent</td>
+          {of.map((reservation) => (
+            <tr key={reservation.metadata.name}>
+              <td class="strong">{reservation.metadata.name}</td>
+              <td>{resourcesText(keptOnEach(reservation))} on each agent</td>
               <td class="right">
-                {numberText(one.status?.boundCount ?? 0)} of {numberText(one.status?.wanted ?? 1)}{' '}
-                agents
+                {numberText(reservation.status?.boundCount ?? 0)} of{' '}
+                {numberText(reservation.status?.wanted ?? 1)} agents
               </td>
               <td class="fill muted">
-                {resourcesText(parseResources(one.status?.allocated))} of it in use
+                {resourcesText(parseResources(reservation.status?.allocated))} of it in use
               </td>
             </tr>
           ))}
@@ -261,17 +261,17 @@ export function RolePage({ params }: PageProps) {
         {quotas.data?.items.length === 0 ? <ActionButton action={firstLimitAction(row)} /> : null}
       </Head>
       <Facts>
-        <Fact name="Has">
+        <Fact name="Share">
           {shares?.has === undefined ? (row.share ?? 'not known') : percentText(shares.has)}
         </Fact>
-        <Fact name="Due">
-          {shares?.due === undefined ? 'nothing, as it is idle' : percentText(shares.due)}
+        <Fact name="Fair share">
+          {shares?.due === undefined ? 'none (role is idle)' : percentText(shares.due)}
         </Fact>
         <Fact name="Weight">{numberText(row.weight)}</Fact>
         <Fact name="Tasks">
           <a href={hrefOf('tasks', { q: `role:${role}` })}>{numberText(row.tasks)}</a>
         </Fact>
-        <Fact name="Wait">{numberText(shares?.waits ?? 0)}</Fact>
+        <Fact name="Pending">{numberText(shares?.waits ?? 0)}</Fact>
       </Facts>
       <Amounts row={row} total={total} />
       <Tiers quota={quota} />

@@ -31,7 +31,7 @@ const INPUT: RoleTreeInput = {
   open: new Set(['eng']),
 };
 
-test('siblings stand by what they have, children below their parent while it is open', () => {
+test('sorts siblings by share, and lists children under their parent only while it is expanded', () => {
   expect(roleTree(INPUT).map(({ name, depth }) => `${'  '.repeat(depth)}${name}`)).toEqual([
     'ml',
     'eng',
@@ -42,7 +42,7 @@ test('siblings stand by what they have, children below their parent while it is 
   expect(roleTree({ ...INPUT, open: new Set() })).toHaveLength(3);
 });
 
-test('who neither holds nor wants anything is due nothing, and takes nothing from others', () => {
+test('an idle role has no fair share and does not reduce the shares of others', () => {
   const due = new Map(roleTree(INPUT).map(({ role: row, due: part }) => [row.role, part]));
   expect(due.get('ml')).toBe(0.75);
   expect(due.get('eng')).toBe(0.25);
@@ -58,20 +58,20 @@ test('a limit far above all others does not shrink their bars', () => {
   expect(roleTree({ ...INPUT, roles })[0]?.scale).toBeCloseTo(153);
 });
 
-test('a role below one without an object or tasks is shown all the same', () => {
+test('shows a role even if its parent has no object or tasks', () => {
   const roles = [role('ops', 1, 1), role('lab/gpu', 1, 0), role('lab/gpu/a', 1, 0)];
   expect(roleTree({ ...INPUT, roles, open: new Set(['lab/gpu']) }).map(({ name }) => name)).toEqual(
     ['ops', 'lab/gpu', 'a'],
   );
 });
 
-test('a filter shows what it finds, with the roles above', () => {
+test('a filter shows the matching roles and their ancestors', () => {
   const tree = roleTree({ ...INPUT, open: new Set(), found: [{ role: 'eng/search' }] });
   expect(tree.map(({ role: row, isOpen }) => [row.role, isOpen])).toEqual([
     ['eng', true],
     ['eng/search', false],
   ]);
-  // Their shares do not depend on what is shown.
+  // Fair shares do not depend on the filter.
   expect(tree[0]?.due).toBe(0.25);
   expect(roleTree({ ...INPUT, found: [] })).toEqual([]);
 });

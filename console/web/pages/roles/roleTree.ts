@@ -1,24 +1,30 @@
 import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
-import { dominantOf, duesOf, waitsByRole } from '../../../roleShares.ts';
+import { dominantOf, fairSharesOf, waitsByRole } from '../../../roleShares.ts';
 
 type RoleRow = FeedRows['roles'];
 
 export interface RoleNode {
   readonly role: RoleRow;
-  /** Its path below the role above it. */
+  /** Path relative to the parent row. */
   readonly name: string;
   readonly depth: number;
   readonly hasChildren: boolean;
   readonly isOpen: boolean;
-  /** Its dominant share; undefined while the capacity of the cluster is unknown. */
+  /** Dominant share; undefined while the cluster's capacity is unknown. */
   readonly has: number | undefined;
-  /** Its fair share by weight among the siblings that use or request resources; undefined if it does neither. */
+  /**
+   * Weighted fair share among the siblings that use or request resources; undefined if the role
+   * does neither.
+   */
   readonly due: number | undefined;
-  /** Pending instances of its jobs and those of its sub-roles. */
+  /** Pending instances of the role and its sub-roles. */
   readonly waits: number;
-  /** The amount that fills a bar: siblings share it, so that their bars can be compared. */
+  /**
+   * Amount that a full bar represents. Siblings use the same scale, so that their bars are
+   * comparable.
+   */
   readonly scale: number;
 }
 
@@ -29,16 +35,22 @@ export interface RoleTreeInput {
   readonly resource: string;
   /** Paths of roles whose children are shown. */
   readonly open: ReadonlySet<string>;
-  /** The roles that match a filter: only these are shown, with the roles above them. Absent: all. */
+  /**
+   * Roles that match a filter. Only these and their ancestors are shown. If absent, all roles are
+   * shown.
+   */
   readonly found?: Iterable<Pick<RoleRow, 'role'>> | undefined;
 }
 
-/** Undefined while the capacity of the cluster is unknown. */
+/** Returns the dominant share, or undefined while the cluster's capacity is unknown. */
 export const shareOf = (allocated: Resources, total: Resources): number | undefined =>
   isEmpty(total) ? undefined : dominantOf(allocated, total).share;
 
-/** Bounds the scale: limits far above all use would make the bars too short. */
-const FARTHEST_LIMIT = 1.6;
+/**
+ * Limits above this multiple of the largest allocation are ignored for the scale, because they
+ * would make the bars too short.
+ */
+const MAX_LIMIT_FACTOR = 1.6;
 
 function scaleOf(siblings: readonly RoleRow[], resource: string): number {
   const held = siblings.map(({ allocated, offered, guaranteed }) =>
@@ -47,17 +59,18 @@ function scaleOf(siblings: readonly RoleRow[], resource: string): number {
   const most = Math.max(1, ...held);
   const limits = siblings
     .map(({ limit }) => limit[resource] ?? 0)
-    .filter((limit) => limit <= most * FARTHEST_LIMIT);
+    .filter((limit) => limit <= most * MAX_LIMIT_FACTOR);
   return Math.max(most, ...limits) * 1.02;
 }
 
 /** The visible rows of the tree from top to bottom; siblings by share, the largest first. */
 export function roleTree(input: RoleTreeInput): readonly RoleNode[] {
   const waits = waitsByRole(input.jobs);
-  const roles = new Map([...input.roles].map((one) => [one.role, one]));
-  // A role may have an object while the one above it has neither an object nor tasks.
+  const roles = new Map([...input.roles].map((row) => [row.role, row]));
+  // Find the nearest existing ancestor: a role's direct parent may have neither an object nor
+  // tasks.
   const aboveOf = (path: string): string =>
-    pathAndAncestors(path).find((one) => one !== path && roles.has(one)) ?? '';
+    pathAndAncestors(path).find((ancestor) => ancestor !== path && roles.has(ancestor)) ?? '';
   const children = Map.groupBy(roles.values(), ({ role }) => aboveOf(role));
   const found =
     input.found && new Set([...input.found].flatMap(({ role }) => [...pathAndAncestors(role)]));
@@ -65,7 +78,7 @@ export function roleTree(input: RoleTreeInput): readonly RoleNode[] {
   const nodes: RoleNode[] = [];
   const add = (parent: string, depth: number, parentDue: number): void => {
     const siblings = children.get(parent) ?? [];
-    const dues = duesOf(siblings, waits);
+    const dues = fairSharesOf(siblings, waits);
     const scale = scaleOf(siblings, input.resource);
     const sorted = siblings
       .map((role) => ({ role, has: shareOf(role.allocated, input.total) }))
@@ -80,7 +93,7 @@ export function roleTree(input: RoleTreeInput): readonly RoleNode[] {
       const due = part === undefined ? undefined : parentDue * part;
       const isOpen =
         input.open.has(path) ||
-        (found !== undefined && children.get(path)?.some((one) => isShown(one.role)) === true);
+        (found !== undefined && children.get(path)?.some((child) => isShown(child.role)) === true);
       nodes.push({
         role,
         name: parent === '' ? path : path.slice(parent.length + 1),

@@ -39,7 +39,10 @@ interface TableProps {
 
 const columnsOf = ({ view }: TableProps) => ROLE_VIEWS[view] ?? [];
 
-/** A share above the fair share is marked as no problem: it only decides who gets offers later. */
+/**
+ * One row of the role tree. A share above the fair share is not flagged, because it only affects
+ * the order of future offers.
+ */
 const Row = (props: TableProps & { readonly node: RoleNode; readonly open: string }) => {
   const { node, open, resource } = props;
   const { role, has, due, waits } = node;
@@ -79,10 +82,10 @@ const Titles = (props: TableProps) => (
         class="right at-600"
         title="Its fair share by weight among those that use or request resources"
       >
-        Due
+        Fair share
       </th>
       <th scope="col" class="right" title="Its largest share of any resource">
-        Has
+        Share
       </th>
       {columnsOf(props).map(({ title, class: of }) => (
         <th key={title} scope="col" class={of}>
@@ -90,7 +93,7 @@ const Titles = (props: TableProps) => (
         </th>
       ))}
       <th scope="col" class="right">
-        Wait
+        Pending
       </th>
     </tr>
   </thead>

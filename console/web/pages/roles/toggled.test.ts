@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { toggled } from './toggled.ts';
 
-test('a role closes with all that is below it', () => {
+test('collapsing a role also collapses its descendants', () => {
   expect(toggled('', 'eng')).toBe('eng');
   expect(toggled('eng,ml', 'eng/web')).toBe('eng,eng/web,ml');
   expect(toggled('eng,eng/web,ml', 'eng')).toBe('ml');

@@ -1,9 +1,12 @@
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 
-/** Adds a name to a list in the address, such as `eng,ml`, or removes it with all names below it. */
+/**
+ * Adds a name to a comma-separated URL list such as `eng,ml`, or removes it along with its
+ * descendants.
+ */
 export function toggled(list: string, name: string): string {
-  const names = list.split(',').filter((one) => one !== '');
+  const names = list.split(',').filter((entry) => entry !== '');
   return names.includes(name)
-    ? names.filter((one) => !isWithin(one, name)).join(',')
+    ? names.filter((entry) => !isWithin(entry, name)).join(',')
     : [...names, name].toSorted().join(',');
 }

@@ -16,7 +16,7 @@ const pod = (usual?: string): Pod => ({
   },
 });
 
-test('the usual container comes first', () => {
+test('lists the default container first', () => {
   expect(containersOf(pod())).toEqual(['proxy', 'web', 'fetch']);
   expect(containersOf(pod('web'))).toEqual(['web', 'proxy', 'fetch']);
   expect(containersOf(pod('gone'))).toEqual(['proxy', 'web', 'fetch']);

@@ -14,6 +14,6 @@ test('warns if replacing a task brings its job below the minimum', () => {
   ]);
   expect(missingWithout(job(3, 2))).toEqual([]);
   expect(missingWithout(job(1))).toEqual([]);
-  // It fails at once, again and again: there is nothing to miss.
+  // A job with no running instances and no minimum gets no warning.
   expect(missingWithout(job(0))).toEqual([]);
 });

@@ -8,7 +8,7 @@ import { missingWithout } from './missing.ts';
 
 export function ReplaceButton(props: {
   readonly row: TaskRow;
-  /** Uid of its Pod. */
+  /** UID of the task's Pod. */
   readonly uid: string | undefined;
 }) {
   const { row, uid } = props;

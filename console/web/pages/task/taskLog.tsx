@@ -11,7 +11,10 @@ import { AddLogs } from './log/addLogs.tsx';
 import { LogView } from './log/logView.tsx';
 import { MAX_LOGS } from './log/mostLogs.ts';
 
-/** The log of a task, with those of others. The choice of a container applies to all, as they are mostly of one job. */
+/**
+ * A task's log, merged with any added logs. The selected container applies to all of them, because
+ * they usually belong to one job.
+ */
 export function Log(props: {
   readonly row: TaskRow;
   readonly pod: Loaded<Pod>;
@@ -22,7 +25,7 @@ export function Log(props: {
   const container = inQuery('container', containers[0]);
   const others = inQuery('with')
     .split(',')
-    .filter((one) => one !== '');
+    .filter((entry) => entry !== '');
   const pods = [row.task, ...others]
     .slice(0, MAX_LOGS)
     .map((task) => (containers.length < 2 ? task : `${task}/${container}`));
@@ -42,7 +45,7 @@ export function Log(props: {
       ) : row.started === undefined && inQuery('container') === '' ? (
         <p class="empty">
           {row.ended === undefined
-            ? 'It has not started yet; its log opens by itself.'
+            ? 'The task has not started yet; its log will open automatically.'
             : 'It never started, so it has no log.'}
         </p>
       ) : (

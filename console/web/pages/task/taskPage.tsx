@@ -26,7 +26,7 @@ import { LastWords, Log } from './taskLog.tsx';
 import { taskPath } from './taskPath.ts';
 import { UsedFacts } from './usedFacts.tsx';
 
-/** `Assigned 1 s › Starting 6 s › Running 32 s › Failed`. */
+/** Shows the task's state history: `Assigned 1 s › Starting 6 s › Running 32 s › Failed`. */
 function Path({ row, steps: known }: Pick<TaskDetails, 'row' | 'steps'>) {
   const steps = taskPath(row ?? undefined, known);
   return (
@@ -87,7 +87,7 @@ function TaskView({ task, details }: { readonly task: string; readonly details: 
   const path = last.current === null ? undefined : podPath(task);
   const pod = useKube<Pod>(path, { version: row?.state });
   const job = row?.job ?? undefined;
-  const attempt = attempts.find((one) => one.task === task);
+  const attempt = attempts.find((candidate) => candidate.task === task);
   const message = row?.message || attempt?.message;
   const isRunning = row !== null && row.started !== undefined && row.ended === undefined;
   const containers = containersOf(pod.data);

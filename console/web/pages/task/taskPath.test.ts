@@ -3,7 +3,7 @@ import { taskPath } from './taskPath.ts';
 
 const at = (state: string, second: number) => ({ state, time: second * 1_000 });
 
-test('each state has the time until the next one, the end has none', () => {
+test('each state lasts until the next one, and the terminal state has no duration', () => {
   const steps = [at('ASSIGNED', 2), at('STARTING', 3), at('RUNNING', 9), at('FAILED', 41)];
   expect(taskPath(undefined, steps).map(({ label, tookMs }) => [label, tookMs])).toEqual([
     ['Assigned', 1_000],
@@ -13,7 +13,7 @@ test('each state has the time until the next one, the end has none', () => {
   ]);
 });
 
-test('a final state is last, whatever its time', () => {
+test('sorts a terminal state last regardless of its timestamp', () => {
   const steps = [at('FAILED', 5), at('RUNNING', 9)];
   expect(taskPath(undefined, steps).map(({ label, tookMs }) => [label, tookMs])).toEqual([
     ['Running', 0],

@@ -13,7 +13,7 @@ export interface Step {
 
 type Row = Pick<TaskRow, 'state' | 'created' | 'started' | 'ended'>;
 
-/** The states in the row alone: placed, running, ended. */
+/** States that can be derived from the row alone: assigned, running and ended. */
 function stepsOf({ state, created, started, ended }: Row): readonly (readonly [string, number])[] {
   return [
     ['ASSIGNED', created],

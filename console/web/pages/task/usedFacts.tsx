@@ -14,15 +14,15 @@ const MEASURED = [
   ['mem', 'Memory used'],
 ] as const;
 const EVERY_MS = 10_000;
-/** An hour. */
-const MOST = 360;
+/** Maximum number of samples: one hour's worth. */
+const MAX_SAMPLES = 360;
 
-/** The measurements since the page was opened: nobody keeps those of single tasks. */
+/** Collects samples while the page is open, because no history is stored for individual tasks. */
 function useMeasured(data: PodUsage | undefined): readonly Resources[] {
   const measured = useRef<readonly Resources[]>([]);
   useEffect(() => {
     if (data?.used !== undefined)
-      measured.current = [...measured.current, parseResources(data.used)].slice(-MOST);
+      measured.current = [...measured.current, parseResources(data.used)].slice(-MAX_SAMPLES);
   }, [data]);
   return measured.current;
 }
@@ -30,7 +30,7 @@ function useMeasured(data: PodUsage | undefined): readonly Resources[] {
 /** Use of a task compared with its allocation; hidden while it does not run or is not measured. */
 export function UsedFacts(props: {
   readonly row: TaskRow;
-  /** Uid of its Pod. */
+  /** UID of the task's Pod. */
   readonly uid: string | undefined;
 }) {
   const { row, uid } = props;
@@ -45,7 +45,7 @@ export function UsedFacts(props: {
       {MEASURED.map(([resource, name]) => {
         const held = (row.resources[resource] ?? 0) + (row.revocable[resource] ?? 0);
         const amount = amounts[resource] ?? 0;
-        const used = before.map((one) => one[resource] ?? 0);
+        const used = before.map((sample) => sample[resource] ?? 0);
         return held === 0 ? null : (
           <Fact key={resource} name={name}>
             {partText(resource, amount, held)}

@@ -9,7 +9,7 @@ import { Age } from '../../parts/time.tsx';
 import { hrefOf } from '../../route/route.ts';
 import { heldOf, UsedCell } from './usedCell.tsx';
 
-/** Since when a task is in its state, as far as the row has it. */
+/** Best estimate, from its row, of when a task entered its current state. */
 export const sinceOf = ({ ended, started, created }: TaskRow): number =>
   ended ?? started ?? created;
 
@@ -47,7 +47,7 @@ const AGENT: Column<TaskRow> = {
     </a>
   ),
 };
-/** What a task uses of its allocation; sorted by that. */
+/** Column with a task's usage and allocation, sorted by allocation. */
 const amount = (resource: string, title: string, width: number): Column<TaskRow> => ({
   name: resource,
   title,

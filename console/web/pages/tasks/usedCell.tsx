@@ -20,7 +20,7 @@ function Running({ task, resource }: CellProps) {
   );
 }
 
-/** `0.41 of 2` while the task runs, else `– of 2`. */
+/** Shows `0.41 of 2` while the task runs, and `– of 2` otherwise. */
 export const UsedCell = ({ task, resource }: CellProps) =>
   task.started !== undefined && task.ended === undefined && heldOf(task, resource) > 0 ? (
     <Running task={task} resource={resource} />

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { heldNow } from './heldNow.ts';
 
-test('what is not measured is not called unused', () => {
+test('omits unmeasured rows instead of counting them as unused', () => {
   const rows = new Map<string, Pick<FeedRows['jobs'], 'allocated' | 'used'>>([
     ['a', { allocated: { cpus: 10 }, used: { cpus: 8 } }],
     ['b', { allocated: { cpus: 10 } }],

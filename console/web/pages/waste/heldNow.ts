@@ -2,7 +2,10 @@ import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { usedOf } from '../../../resources.ts';
 import type { WasteRow } from '../../../wire.ts';
 
-/** Current allocation and use of each row, without rows that are not measured: unknown is not unused. */
+/**
+ * Current allocation and usage of each row. Unmeasured rows are omitted, because unknown usage is
+ * not waste.
+ */
 export const heldNow = (
   rows: ReadonlyMap<string, Pick<FeedRows['jobs'], 'allocated' | 'used'>>,
   resource: string,

@@ -8,7 +8,7 @@ import { RowLink } from '../../parts/rowLink.tsx';
 import { hrefOf } from '../../route/route.ts';
 import { AGES, unansweredOffers } from './unansweredOffers.ts';
 
-/** Mezzo's own scheduler has no page. */
+/** A framework's name, linked to its page. Mezzo's own scheduler has no page. */
 function Name({ of }: { readonly of: string }) {
   const row = useRows('frameworks')?.get(of);
   return row?.namespace === undefined || row.object === undefined ? (
@@ -18,10 +18,10 @@ function Name({ of }: { readonly of: string }) {
   );
 }
 
-/** A phone has room for the oldest ones. */
+/** Narrow screens show only the column of the oldest offers. */
 const ageClass = (index: number): string => (index === AGES.length - 1 ? 'right' : 'right at-600');
 
-/** Resources in offers, by how long they have waited for an answer; nothing while there are none. */
+/** Resources in outstanding offers, grouped by age. Renders nothing if there are none. */
 export function OfferedUnused({ resource }: { readonly resource: string }) {
   const offers = useRows('offers');
   const rows = unansweredOffers(offers?.values() ?? [], resource, now.value);

@@ -4,7 +4,10 @@ import { useLoaded } from '../../data/loaded.ts';
 import { Answer, Empty } from '../../parts/states.tsx';
 import { WasteBlocks } from './wasteBlocks.tsx';
 
-/** Unused resources times hours: a job that runs at night counts for the night only. */
+/**
+ * Unused resource-hours over several days. A job that runs only at night counts only for those
+ * hours.
+ */
 export function OverDays({ days, resource }: { readonly days: string; readonly resource: string }) {
   const path = `api/waste?${new URLSearchParams({ days, resource }).toString()}`;
   const answer = useLoaded<Waste>(path, { everyMs: 60_000 });

@@ -8,7 +8,9 @@ import { unusedReservations } from './unusedReservations.ts';
 
 const MAX_ROWS = 25;
 
-/** Reservations that their role does not use; nothing for people who may not list them. */
+/**
+ * Reservations that their role does not fully use. Renders nothing for users who may not list them.
+ */
 export function ReservedUnused({ resource }: { readonly resource: string }) {
   const { data } = useObjects<ReservationObject>({ kind: 'Reservation' }, { everyMs: 60_000 });
   const rows = unusedReservations(data?.items ?? [], resource);
@@ -30,7 +32,9 @@ export function ReservedUnused({ resource }: { readonly resource: string }) {
         </tbody>
       </table>
       {rows.length <= MAX_ROWS ? null : (
-        <p class="muted">{countText(rows.length - MAX_ROWS, 'smaller one', 'smaller ones')}.</p>
+        <p class="muted">
+          {countText(rows.length - MAX_ROWS, 'smaller reservation', 'smaller reservations')}.
+        </p>
       )}
     </Block>
   );

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { strandedCpu } from './strandedCpu.ts';
 
-test('free CPU without memory for a usual task is stranded', () => {
+test('counts free CPU as stranded when its agent lacks the memory for a median task', () => {
   const agent = (mem: number, closed?: string) =>
     ({
       capacity: { cpus: 10, mem: 100 },

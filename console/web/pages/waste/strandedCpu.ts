@@ -2,7 +2,7 @@ import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 
 type AgentRow = FeedRows['agents'];
 
-export interface Stranded {
+export interface StrandedCpu {
   readonly agents: number;
   /** Free CPU on these agents, in thousandths. */
   readonly cpus: number;
@@ -11,7 +11,7 @@ export interface Stranded {
 }
 
 /** Free CPU that cannot be used, since the free memory of its agent is too little for the median task. */
-export function strandedCpu(agents: Iterable<AgentRow>): Stranded {
+export function strandedCpu(agents: Iterable<AgentRow>): StrandedCpu {
   const open = [...agents].filter(({ closed }) => closed === undefined);
   // Uses the mean of each agent, as the size of single tasks is unknown here.
   const sizes = open

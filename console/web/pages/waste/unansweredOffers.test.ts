@@ -27,7 +27,7 @@ test('the framework with the oldest offer comes first, with its amounts by age',
   ]);
 });
 
-test('offers without this resource waste none of it, and a clock behind the operator makes no age below zero', () => {
+test('ignores offers without the resource, and clamps ages to zero when the browser clock is behind', () => {
   expect(unansweredOffers([offer('spark', 2, 0)], 'cpus', NOW)).toEqual([]);
   expect(unansweredOffers([offer('spark', -3, 1)], 'cpus', NOW)).toMatchObject([{ oldestMs: 0 }]);
 });

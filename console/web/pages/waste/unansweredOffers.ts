@@ -2,31 +2,33 @@ import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 
 const SECOND = 1_000;
 
-/** Ages of offers, as on the page: up to, but not including, the second number. */
+/** Age buckets for offers. `toMs` is exclusive. */
 export const AGES = [
   { title: 'up to 10 s', fromMs: 0, toMs: 10 * SECOND },
   { title: 'up to 1 min', fromMs: 10 * SECOND, toMs: 60 * SECOND },
   { title: 'longer', fromMs: 60 * SECOND, toMs: Number.POSITIVE_INFINITY },
 ] as const;
 
-export interface Unanswered {
+export interface OutstandingOffers {
   readonly framework: string;
   readonly offers: number;
-  /** Amount in all its offers, and by their age: one for each of `AGES`. */
+  /** Total amount in the framework's offers. `byAge` splits it by the buckets in `AGES`. */
   readonly amount: number;
   readonly byAge: readonly number[];
   readonly oldestMs: number;
 }
 
-/** What frameworks are offered and have not answered: nobody else can use it. The oldest offers come first. */
+/**
+ * Sums outstanding offers per framework, oldest first. No other framework can use these resources.
+ */
 export function unansweredOffers(
   offers: Iterable<Pick<FeedRows['offers'], 'framework' | 'resources' | 'since'>>,
   resource: string,
   nowMs: number,
-): readonly Unanswered[] {
+): readonly OutstandingOffers[] {
   const byFramework = Map.groupBy(offers, ({ framework }) => framework);
   return [...byFramework]
-    .map(([framework, own]): Unanswered => {
+    .map(([framework, own]): OutstandingOffers => {
       const sized = own.map(({ since, resources }) => ({
         ageMs: Math.max(0, nowMs - since),
         amount: resources[resource] ?? 0,

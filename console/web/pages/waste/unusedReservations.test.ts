@@ -8,7 +8,7 @@ const reservation = (name: string, boundCount: number, cpus: string): Reservatio
   status: { boundCount, allocated: { cpus } },
 });
 
-test('what is reserved on all agents stands against what tasks hold of it', () => {
+test('subtracts task allocations from the amount reserved across all agents', () => {
   const all = [reservation('full', 2, '8'), reservation('a', 1, '1'), reservation('b', 3, '2')];
   expect(unusedReservations(all, 'cpus')).toEqual([
     { name: 'b', role: 'eng', reserved: 12_000, unused: 10_000 },

@@ -16,9 +16,9 @@ export function unusedReservations(
   resource: string,
 ): readonly UnusedReservation[] {
   return reservations
-    .map((one) => {
-      const { metadata, spec, status } = one;
-      const reserved = (keptOnEach(one)[resource] ?? 0) * (status?.boundCount ?? 0);
+    .map((reservation) => {
+      const { metadata, spec, status } = reservation;
+      const reserved = (keptOnEach(reservation)[resource] ?? 0) * (status?.boundCount ?? 0);
       const held = parseResources(status?.allocated)[resource] ?? 0;
       return { name: metadata.name, role: spec.role, reserved, unused: reserved - held };
     })

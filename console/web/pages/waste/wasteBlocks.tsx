@@ -7,12 +7,13 @@ import { hrefOf } from '../../route/route.ts';
 import { WasteTable } from './wasteTable.tsx';
 
 /**
- * Jobs and roles with the most unused resources, or `children` without any. Tasks of frameworks count only for their role.
+ * Lists the jobs and roles with the most unused resources, or renders `children` if there are none.
+ * Framework tasks count only toward their role.
  */
 export const WasteBlocks = (props: {
   readonly of: Waste;
   readonly resource: string;
-  /** Sum over the jobs. */
+  /** Heading with the total over all jobs. */
   readonly title: string;
   readonly children: ComponentChildren;
 }) => {

@@ -22,9 +22,9 @@ export function WasteTable(props: {
             Not used
           </th>
           <th scope="col" class="right at-600">
-            Of it
+            Unused %
           </th>
-          <th scope="col">Used and allocated, one scale</th>
+          <th scope="col">Used and allocated, same scale</th>
         </tr>
       </thead>
       <tbody>

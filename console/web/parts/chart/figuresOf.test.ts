@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { figuresOf } from './figuresOf.ts';
 
-test('a chart in few numbers; gaps are no zeros', () => {
+test('summarizes a history as a few averages, and does not count gaps as zero', () => {
   const series = { 'used.cpus': [1, 3, null, null, 5], 'allocated.cpus': [4, 4, 4, null, 8] };
   const history = { from: 1_000, stepMs: 10, knownSince: 0, series };
   expect(figuresOf(history, 'cpus', 3)).toEqual([

@@ -17,7 +17,7 @@ import { knownFrom } from './knownFrom.ts';
 import { lastOf } from './lastOf.ts';
 
 const RANGE_WORDS = { '1h': 'hour', '24h': 'day', '7d': 'week', '30d': 'month' } as const;
-/** The console itself measures no longer than a week. */
+/** Range that needs Prometheus, because the console stores at most a week itself. */
 const ONLY_PROMETHEUS = '30d';
 
 function Chart(props: {
@@ -69,8 +69,14 @@ function Chart(props: {
   );
 }
 
-/** Says since when a chart knows, if it is shorter than the person has chosen. */
-function Known({ history, range }: { readonly history: History; readonly range: HistoryRange }) {
+/** Notes when the data begin, if the chart covers less than the selected range. */
+function DataStartNote({
+  history,
+  range,
+}: {
+  readonly history: History;
+  readonly range: HistoryRange;
+}) {
   const from = knownFrom(history, range, now.value);
   return from === undefined ? null : (
     <p class="muted">
@@ -80,7 +86,10 @@ function Known({ history, range }: { readonly history: History; readonly range: 
   );
 }
 
-/** Chart of use and allocation: since the start of the console, or with a Prometheus for a month. */
+/**
+ * Chart of usage and allocation. Covers the time since the console started, or up to a month with
+ * Prometheus.
+ */
 export function HistoryChart(props: {
   readonly of: string;
   /** The limit, which is drawn as a line. */
@@ -88,7 +97,7 @@ export function HistoryChart(props: {
 }) {
   const { of, limit = {} } = props;
   const chosen = inQuery('range', '1h');
-  const range = HISTORY_RANGES.find((one) => one === chosen) ?? '1h';
+  const range = HISTORY_RANGES.find((candidate) => candidate === chosen) ?? '1h';
   const answer = useLoaded<History>(`api/history?of=${encodeURIComponent(of)}&range=${range}`, {
     everyMs: 60_000,
   });
@@ -97,10 +106,10 @@ export function HistoryChart(props: {
       title={
         <span class="chips">
           {HISTORY_RANGES.filter(
-            (one) => one !== ONLY_PROMETHEUS || session.value?.prometheus === true,
-          ).map((one) => (
-            <Chip key={one} name="range" value={one} usual="1h">
-              Last {RANGE_WORDS[one]}
+            (candidate) => candidate !== ONLY_PROMETHEUS || session.value?.prometheus === true,
+          ).map((option) => (
+            <Chip key={option} name="range" value={option} usual="1h">
+              Last {RANGE_WORDS[option]}
             </Chip>
           ))}
         </span>
@@ -119,7 +128,7 @@ export function HistoryChart(props: {
                 />
               ))}
             </div>
-            <Known history={history} range={range} />
+            <DataStartNote history={history} range={range} />
           </>
         )}
       </Answer>

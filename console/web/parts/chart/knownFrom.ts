@@ -1,6 +1,6 @@
 import { type History, type HistoryRange, RANGE_MS } from '../../../wire.ts';
 
-/** When the values of a chart begin, if that is later than the person asked for. */
+/** Returns when a chart's data begin, if that is later than the start of the selected range. */
 export function knownFrom(
   { from, stepMs, knownSince }: Pick<History, 'from' | 'stepMs' | 'knownSince'>,
   range: HistoryRange,

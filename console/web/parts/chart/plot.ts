@@ -18,12 +18,12 @@ function timeText(seconds: number, stepSeconds: number): string {
 }
 
 /** A limit above this multiple of the data is not drawn, since it would flatten the curves. */
-const FAR = 3;
+const MAX_LIMIT_FACTOR = 3;
 
-interface Plotted {
+interface PlotOptions {
   readonly history: History;
   readonly resource: string;
-  /** Drawn as a line. */
+  /** Limit to draw as a line. */
   readonly limit: number | undefined;
   /** Called with the index of the value under the pointer; undefined for none. */
   readonly setPoint: (index: number | undefined) => void;
@@ -32,7 +32,7 @@ interface Plotted {
 /** Draws use and allocation over time, from zero, with gaps. Returns a function that removes the chart. */
 export function plot(
   place: HTMLElement,
-  { history, resource, limit, setPoint }: Plotted,
+  { history, resource, limit, setPoint }: PlotOptions,
 ): () => void {
   const colour = colourReader();
   const series = (name: string): (number | null)[] => [
@@ -41,7 +41,7 @@ export function plot(
   const allocated = series('allocated');
   const times = allocated.map((_, index) => (history.from + index * history.stepMs) / 1_000);
   const held = Math.max(0, ...allocated.map((value) => value ?? 0));
-  const line = limit !== undefined && limit <= FAR * held ? limit : null;
+  const line = limit !== undefined && limit <= MAX_LIMIT_FACTOR * held ? limit : null;
   const isBytes = resource === 'mem' || resource === 'disk';
   const axis: uPlot.Axis = {
     stroke: colour('muted'),
@@ -68,7 +68,7 @@ export function plot(
           ...axis,
           size: 64,
           ...(isBytes ? { incrs: BYTE_STEPS } : {}),
-          values: (_, splits) => splits.map((one) => amountText(resource, one)),
+          values: (_, splits) => splits.map((tick) => amountText(resource, tick)),
         },
       ],
       series: [

@@ -10,14 +10,14 @@ import { visibleRows } from './visibleRows.ts';
 export interface Column<T> {
   readonly name: string;
   readonly title: string;
-  /** In pixels; columns without one share the rest. */
+  /** Width in pixels. Columns without a width share the remaining space. */
   readonly width?: number;
   /** Width on a phone. */
   readonly narrow?: number;
   readonly right?: boolean;
   /** Hidden on screens narrower than this. */
   readonly from?: 600 | 900;
-  /** Its content may overflow the cell, such as the marks of a bar. */
+  /** Whether content, such as the marks of a bar, may overflow the cell. */
   readonly open?: boolean;
   readonly sort?: (row: T) => SortValue;
   /** Sorts the largest first. */
@@ -28,7 +28,7 @@ export interface Column<T> {
 interface GridProps<T> {
   readonly label: string;
   readonly rows: ReadonlyMap<string, T> | readonly T[];
-  /** Changes whenever rows do, as the map is mutated. */
+  /** Changes whenever the rows change; needed because the map is mutated in place. */
   readonly revision: unknown;
   readonly keyOf: (row: T) => string;
   readonly columns: readonly Column<T>[];
@@ -131,7 +131,10 @@ function useDrawnRows<T>(byKey: ReadonlyMap<string, T>, columns: readonly Column
   };
 }
 
-/** Rows that fly past show only their names, in elements that stay: whole rows would take longer than a frame. */
+/**
+ * Placeholder row for fast scrolling. It shows only the first cell and reuses its element, because
+ * full rows would take longer than a frame to render.
+ */
 function passingRow<T>(row: T | undefined, [first]: readonly Column<T>[], slot: number): VNode {
   return (
     <tr key={slot}>
@@ -168,10 +171,10 @@ export function Grid<T>(props: GridProps<T>) {
       )}
       <table class="fixed" aria-label={label} aria-rowcount={keys.length + 1}>
         <colgroup>
-          {columns.map(({ name, width, narrow, from: least }) => (
+          {columns.map(({ name, width, narrow, from: minWidth }) => (
             <col
               key={name}
-              class={least === undefined ? '' : `at-${least}`}
+              class={minWidth === undefined ? '' : `at-${minWidth}`}
               {...(width === undefined
                 ? {}
                 : { style: { width: `${(isPhone() ? narrow : undefined) ?? width}px` } })}

@@ -13,7 +13,7 @@ const input = (rows: { readonly [key: string]: number }, more = {}): OrderInput<
   ...more,
 });
 
-test('at the top the order follows the rows', () => {
+test('re-sorts changed rows while the list is scrolled to the top', () => {
   const order = new HeldOrder<number>();
   order.update(input({ a: 3, b: 1 }));
   expect(order.keys).toEqual(['b', 'a']);
@@ -21,7 +21,7 @@ test('at the top the order follows the rows', () => {
   expect(order.keys).toEqual(['a', 'c', 'b']);
 });
 
-test('while somebody reads, rows stay, and the changed ones are counted', () => {
+test('keeps rows in place while the user is scrolled down, and counts the changes', () => {
   const order = new HeldOrder<number>();
   order.update(input({ a: 1, b: 2, c: 3 }));
   const changed = { a: 9, c: 3, d: 4 };
@@ -31,13 +31,13 @@ test('while somebody reads, rows stay, and the changed ones are counted', () => 
   expect(order.changed).toBe(0);
   order.update(input(changed, { isReading: true, nowMs: 6_000 }));
   expect(order.keys).toEqual(['a', 'c']);
-  // d comes, b goes, a moves.
+  // d is added, b is removed and a moves.
   expect(order.changed).toBe(3);
   order.update(input(changed, { nowMs: 6_100 }));
   expect([order.keys, order.changed]).toEqual([['c', 'd', 'a'], 0]);
 });
 
-test('another sort makes the order anew, also while somebody reads', () => {
+test('a new sort order applies immediately, even while the user is scrolled down', () => {
   const order = new HeldOrder<number>();
   order.update(input({ a: 1, b: 2 }));
   order.update(input({ a: 1, b: 2 }, { isReading: true, by: '-v', down: true }));

@@ -5,21 +5,21 @@ export interface OrderInput<T> {
   readonly rows: ReadonlyMap<string, T>;
   /** Changes whenever rows do. */
   readonly revision: unknown;
-  /** Sort and filter: if this changes, the order is computed again. */
+  /** Identifies the sort and filter. The order is recomputed when it changes. */
   readonly by: string;
   readonly value: (row: T) => SortValue;
   readonly down: boolean;
-  /** The person has scrolled down, so rows must not move. */
+  /** The user has scrolled down, so rows must not move. */
   readonly isReading: boolean;
-  /** Nobody reads the number of changes now, and counting them would cost a frame. */
+  /** The user is scrolling fast, so counting changes, which costs a frame, is skipped. */
   readonly isFlying: boolean;
   readonly nowMs: number;
 }
 
-/** Interval in which changed rows are counted while a person reads. */
+/** How often changed rows are counted while the user is scrolled down. */
 const CHECK_MS = 5_000;
 
-/** The order of a long table, which does not change while a person reads. */
+/** Row order of a long table, frozen while the user is scrolled down. */
 export class HeldOrder<T> {
   readonly #fresh = new SortedRows();
   #keys: readonly string[] = [];

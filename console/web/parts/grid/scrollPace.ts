@@ -1,9 +1,15 @@
-/** Without a move for so long, scrolling has ended. */
+/** Scrolling counts as ended after this long without movement. */
 export const RESTS_AFTER_MS = 120;
-/** In screens for each frame: from here on no row is seen in more than four frames. */
+/**
+ * Threshold for fast scrolling, in screens per frame. At this speed no row is visible for more than
+ * four frames.
+ */
 const LEAP = 0.25;
 
-/** Tells a scroll bar that is dragged through a long list from reading, and from a single jump. */
+/**
+ * Distinguishes dragging the scroll bar through a long list from normal scrolling and from a single
+ * jump.
+ */
 export class ScrollPace {
   #screens = 0;
   #atMs = Number.NEGATIVE_INFINITY;

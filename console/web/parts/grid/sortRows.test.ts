@@ -6,13 +6,13 @@ function sortedBy(order: SortedRows, values: object, down = false): string {
   return order.keys().join('');
 }
 
-test('unknown values come last either way, equal ones by their key', () => {
+test('sorts unknown values last in both directions, and breaks ties by key', () => {
   const order = new SortedRows();
   const values = { c: 2, a: undefined, b: 10, d: 2 };
   expect([sortedBy(order, values), sortedBy(order, values, true)]).toEqual(['cdba', 'bcda']);
 });
 
-test('rows come, go, move and come back between two sorts', () => {
+test('handles rows that are added, removed, moved and re-added between sorts', () => {
   const order = new SortedRows();
   expect(sortedBy(order, { a: 1, b: 2, c: 3 })).toBe('abc');
   expect(sortedBy(order, { a: 9, c: 3, d: 0 })).toBe('dca');
@@ -20,7 +20,7 @@ test('rows come, go, move and come back between two sorts', () => {
   expect(sortedBy(order, { a: 9, b: 5 })).toBe('ba');
 });
 
-test('a sort is written as it is read', () => {
+test('readSort and writeSort round-trip', () => {
   for (const text of ['age', '-age']) {
     const sort = readSort(text);
     expect(sort && writeSort(sort)).toBe(text);

@@ -5,7 +5,7 @@ export interface Sort {
   readonly down: boolean;
 }
 
-/** Parses the sort order in the address: `age`, or `-age` for descending. */
+/** Parses the sort order in the URL: `age`, or `-age` for descending. */
 export const readSort = (text: string): Sort | undefined =>
   text === '' ? undefined : { column: text.replace(/^-/, ''), down: text.startsWith('-') };
 export const writeSort = ({ column, down }: Sort): string => `${down ? '-' : ''}${column}`;
@@ -20,7 +20,7 @@ interface Entry {
   readonly key: string;
   value: SortValue;
   place: number;
-  /** The last sort in which its row was there. */
+  /** Number of the last sort that included this row. */
   round: number;
 }
 
@@ -35,8 +35,8 @@ function compareEntries(left: Entry, right: Entry, down: boolean): number {
 }
 
 /**
- * The order of rows that are sorted again and again. Each sort starts from the last and allocates next to nothing, so that long
- * lists in which few rows have changed are quick.
+ * Row order for repeated sorting. Each sort starts from the previous order and allocates very
+ * little, so long lists with few changes sort quickly.
  */
 export class SortedRows {
   readonly #byKey = new Map<string, Entry>();

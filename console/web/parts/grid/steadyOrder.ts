@@ -22,7 +22,10 @@ export interface SteadyOrder {
   readonly changed: number;
 }
 
-/** Keeps rows in place while a person reads them. */
+/**
+ * Keeps the displayed rows in place while the user reads, and counts how many a re-sort would
+ * change.
+ */
 export function steadyOrder(
   shown: readonly string[],
   fresh: Pick<SortedRows, 'size' | 'placeOf'>,

@@ -6,7 +6,7 @@ import type { View } from './visibleRows.ts';
 const FIRST: View = { top: 0, height: 1_000 };
 
 export interface ScrolledView extends View {
-  /** It scrolls too fast to be read. */
+  /** Whether the page is scrolling too fast to read. */
   readonly isFlying: boolean;
 }
 

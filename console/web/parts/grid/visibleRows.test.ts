@@ -14,6 +14,6 @@ test.each([
   expect(visibleRows(50_000, 28, view)).toEqual(expected);
 });
 
-test('no rows', () => {
+test('returns an empty range when there are no rows', () => {
   expect(visibleRows(0, 28, { top: 0, height: 100 })).toEqual({ from: 0, to: 0 });
 });

@@ -1,7 +1,10 @@
 import type { ComponentChildren } from 'preact';
 import { textParts } from './textParts.ts';
 
-/** Output of a program with its colours; control characters are made visible, as they could deceive. */
+/**
+ * Renders program output with its terminal colours. Control characters are made visible, because
+ * they could mislead the reader.
+ */
 export const drawnText = (text: string): ComponentChildren =>
   textParts(text).map(({ text: part, kind }) =>
     kind === undefined ? part : <span class={kind}>{part}</span>,

@@ -29,7 +29,7 @@ function styled(style: Style, codes: string): Style {
 
 const kindOf = ({ colour, isBold }: Style): string =>
   [colour === 0 ? '' : `ansi${colour}`, isBold ? 'strong' : '']
-    .filter((one) => one !== '')
+    .filter((name) => name !== '')
     .join(' ');
 
 /** Visible form of a control character: its Unicode picture, or a name for those that change the text direction. */

@@ -3,7 +3,7 @@ import { withCause, withoutCause } from './cause.ts';
 
 const JOB = { kind: 'ServiceJob', metadata: { name: 'web' }, spec: { role: 'eng' } };
 
-test('each edit has its own reason, or none', () => {
+test('stores a trimmed reason as the change cause, and stores none if it is blank', () => {
   const first = withCause(JOB, ' fix for #4411 ');
   expect(first).toEqual({
     ...JOB,
@@ -13,7 +13,7 @@ test('each edit has its own reason, or none', () => {
   expect(withCause(JOB, ' ')).toEqual(JOB);
 });
 
-test('nothing is left of a reason that the command mezzo wrote', () => {
+test('removes both the change cause and its timestamp, as written by the mezzo CLI', () => {
   const annotations = {
     'kubernetes.io/change-cause': 'release',
     'mezzo.dev/change-cause-at': '2026-01-01T00:00:00.000Z',
@@ -21,7 +21,7 @@ test('nothing is left of a reason that the command mezzo wrote', () => {
   expect(withoutCause({ ...JOB, metadata: { name: 'web', annotations } })).toEqual(JOB);
 });
 
-test('other annotations stay', () => {
+test('preserves other annotations', () => {
   const metadata = { name: 'web', annotations: { team: 'shop' } };
   expect(withoutCause(withCause({ ...JOB, metadata }, 'why'))).toEqual({ ...JOB, metadata });
 });

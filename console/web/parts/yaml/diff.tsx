@@ -2,7 +2,7 @@ import type { DiffLine } from './lineDiff.ts';
 
 const SIGNS = { same: ' ', gone: '−', new: '+' };
 
-/** `undefined` marks omitted lines. */
+/** Renders a line diff. `undefined` entries mark omitted lines. */
 export const Diff = ({ lines }: { readonly lines: readonly (DiffLine | undefined)[] }) => (
   <pre class="diff">
     {lines.map((line, index) => (

@@ -21,7 +21,7 @@ interface EditProps {
   readonly kind: Kind;
 }
 
-interface Checked {
+interface DryRunResult {
   readonly text: string;
   readonly lines: readonly (DiffLine | undefined)[];
 }
@@ -29,10 +29,10 @@ interface Checked {
 /** Edits an object as YAML: the API server validates it, the changes are shown, then it is written. */
 function Editor({ object: newest, kind, close }: EditProps & { readonly close: () => void }) {
   const yaml = useYaml();
-  // Keeps the version that the person edits, as the page is still updated.
+  // Pin the version being edited, because the page keeps receiving updates.
   const [object] = useState(newest);
   const [typed, setTyped] = useState<string>();
-  const [checked, setChecked] = useState<Checked>();
+  const [checked, setChecked] = useState<DryRunResult>();
   const [message, setMessage] = useState('');
   const [fault, setFault] = useState('');
   if (yaml === undefined) return <Loading />;
@@ -41,7 +41,7 @@ function Editor({ object: newest, kind, close }: EditProps & { readonly close: (
   const text = typed ?? before;
   const send = (isTrial: boolean): Promise<KubeObject> =>
     writeObject({ object, kind }, withCause(yaml.fromYaml(text), message), isTrial);
-  const kept = managerText(object);
+  const managerWarning = managerText(object);
   const run = async (step: () => Promise<void>): Promise<void> => {
     setFault('');
     await step().catch((error: unknown) => setFault(errorMessage(error)));
@@ -72,7 +72,7 @@ function Editor({ object: newest, kind, close }: EditProps & { readonly close: (
           onInput={({ currentTarget }) => setMessage(currentTarget.value)}
         />
       </label>
-      {kept === undefined ? null : <p class="warning">{kept}.</p>}
+      {managerWarning === undefined ? null : <p class="warning">{managerWarning}.</p>}
       <Fault text={fault} />
       {isChecked ? <Diff lines={checked.lines} /> : null}
       <div class="actions">

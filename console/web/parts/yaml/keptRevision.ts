@@ -12,6 +12,6 @@ export interface KeptRevisions {
   readonly items: readonly KeptRevision[];
 }
 
-/** Where the stored templates of a job are read. */
+/** Returns the API path that lists the stored templates of a job. */
 export const templatesPath = (uid: string, namespace: string): string =>
   `${KUBE_PREFIX}apis/apps/v1/namespaces/${namespace}/controllerrevisions?labelSelector=${encodeURIComponent(`${LABEL.jobUid}=${uid}`)}`;

@@ -3,8 +3,11 @@ export interface DiffLine {
   readonly text: string;
 }
 
-/** Objects have a few hundred lines. In longer texts everything between the common beginning and end counts as changed. */
-const MOST = 2_000;
+/**
+ * Maximum number of lines to compare; objects have a few hundred. In longer texts, everything
+ * between the common prefix and suffix counts as changed.
+ */
+const MAX_LINES = 2_000;
 
 /** The smallest line diff of two texts. */
 export function lineDiff(before: readonly string[], after: readonly string[]): readonly DiffLine[] {
@@ -28,7 +31,7 @@ export function lineDiff(before: readonly string[], after: readonly string[]): r
 }
 
 function middle(before: readonly string[], after: readonly string[]): readonly DiffLine[] {
-  if (before.length > MOST || after.length > MOST)
+  if (before.length > MAX_LINES || after.length > MAX_LINES)
     return [
       ...before.map((text) => ({ kind: 'gone' as const, text })),
       ...after.map((text) => ({ kind: 'new' as const, text })),
@@ -57,7 +60,7 @@ function middle(before: readonly string[], after: readonly string[]): readonly D
   return lines;
 }
 
-/** Length of the longest common subsequence from each pair of lines on. */
+/** Returns the length of the longest common subsequence that starts at each pair of lines. */
 function commonLengths(
   before: readonly string[],
   after: readonly string[],

@@ -15,7 +15,7 @@ export function TemplateDiff(props: { readonly before: object; readonly after: o
   return <Diff lines={aroundChanges(lineDiff(before, after))} />;
 }
 
-/** What changes between two revisions of a job. */
+/** Shows the difference between two revisions of a job. */
 export function RevisionDiff(props: {
   readonly uid: string;
   readonly namespace: string;
@@ -28,11 +28,11 @@ export function RevisionDiff(props: {
     <Answer of={answer} what="Reading the templates">
       {({ items }) => {
         const dataOf = (revision: number): object | undefined =>
-          items.find((one) => one.revision === revision)?.data;
+          items.find((stored) => stored.revision === revision)?.data;
         const [former, next] = [dataOf(before), dataOf(after)];
         return former === undefined || next === undefined ? (
           <p class="muted">
-            Their templates cannot be compared: Mezzo keeps those of ten revisions.
+            The templates cannot be compared: Mezzo stores templates for only ten revisions.
           </p>
         ) : (
           <TemplateDiff before={former} after={next} />

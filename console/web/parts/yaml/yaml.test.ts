@@ -18,12 +18,12 @@ test.each([
   expect(diff(before, after)).toBe(expected);
 });
 
-test('only what is near a change is shown', () => {
+test('the diff shows only the lines near a change', () => {
   const lines = lineDiff('abcdefghij'.split(''), 'abcdefghXj'.split(''));
   expect(aroundChanges(lines, 1).map((line) => line?.text)).toEqual(['h', 'i', 'X', 'j']);
 });
 
-test('keys and comments have their colours', () => {
+test('YAML keys and comments are highlighted', () => {
   expect(yamlLine('  - name: web:1').map(({ text }) => text)).toEqual(['  - ', 'name:', ' web:1']);
   expect(yamlLine('# why')).toEqual([{ text: '# why', kind: 'comment' }]);
   expect(yamlLine('  http://x')).toEqual([{ text: '  http://x' }]);

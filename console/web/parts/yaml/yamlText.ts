@@ -13,7 +13,7 @@ function editable(object: KubeObject): Open {
 const toYaml = (value: unknown): string =>
   dump(JSON.parse(JSON.stringify(value)), { lineWidth: 120, noRefs: true });
 
-/** Parses YAML. Errors name the fault and its position. */
+/** Parses YAML. Errors include the cause and its position. */
 function fromYaml(text: string): Open {
   const value = load(text);
   if (typeof value !== 'object' || value === null || Array.isArray(value))
@@ -21,5 +21,5 @@ function fromYaml(text: string): Open {
   return value as Open;
 }
 
-/** Loaded on demand, when a person opens YAML. */
+/** YAML functions, loaded on demand when the user opens a YAML view. */
 export const YAML = { editable, toYaml, fromYaml };

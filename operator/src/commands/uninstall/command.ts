@@ -9,18 +9,21 @@ import { uninstall } from './uninstall.ts';
 
 export const UNINSTALL_USAGE = `usage: operator uninstall --namespace NAME --deployment NAME [flags]
 
-  --tasks stop|keep             stop: delete jobs and frameworks and wait for their tasks; keep: tasks run on (default keep)
+  --tasks stop|keep             stop: delete jobs and frameworks and wait for their tasks; keep: leave tasks running (default keep)
   --stop-timeout-seconds N      how long tasks may take to stop (default 120)
   --lease NAME                  lease of the operator (default mezzo-operator)
   --operator-pods LABELS        how to find the operator's Pods when its Deployment is gone: a=b,c=d
                                 (default $MEZZO_OPERATOR_PODS)
   --task-namespaces A,B         where its jobs and tasks are (default everywhere)
-  --job NAME                    the Job that runs this, which has little time to start (default $MEZZO_UNINSTALL_JOB)
+  --job NAME                    the Job that runs this command; its short deadline is extended (default $MEZZO_UNINSTALL_JOB)
   --job-seconds N               how long that Job may take once it has started
                                 (default $MEZZO_UNINSTALL_JOB_SECONDS or 300)
 `;
 
-/** The subcommand `uninstall`. Exit codes: 0 done, 1 fault (run it again), 2 wrong flags. */
+/**
+ * Runs the `uninstall` subcommand. Exit codes: 0 success, 1 failure (run it again), 2 invalid
+ * flags.
+ */
 export async function uninstallCommand(
   args: readonly string[],
   tools: UninstallTools,
@@ -54,7 +57,10 @@ const JOBS: ResourceRef = {
   namespaced: true,
 };
 
-/** The deadline of the Job is short, in case its image cannot be pulled; once it runs, it gets the time it needs. */
+/**
+ * Extends the Job's deadline once it runs. The initial deadline is short in case its image cannot
+ * be pulled.
+ */
 async function prolongJob(
   { api }: UninstallTools,
   { job, namespace }: UninstallJob,
@@ -76,14 +82,16 @@ export function parseUninstallFlags(
   }
   const { namespace, deployment, lease, tasks } = values;
   if (namespace === undefined || deployment === undefined)
-    return refuse('--namespace and --deployment must say which operator is to go');
+    return refuse(
+      '--namespace and --deployment are required to identify the operator to uninstall',
+    );
   if (tasks !== 'stop' && tasks !== 'keep')
     return refuse(`--tasks must be stop or keep, not "${tasks}"`);
   const seconds = Number(values['stop-timeout-seconds']);
   const jobSeconds = Number(
     values['job-seconds'] ?? environment['MEZZO_UNINSTALL_JOB_SECONDS'] ?? 300,
   );
-  if (![seconds, jobSeconds].every((one) => Number.isInteger(one) && one >= 0))
+  if (![seconds, jobSeconds].every((value) => Number.isInteger(value) && value >= 0))
     return refuse(
       '--stop-timeout-seconds and --job-seconds must be a whole number of seconds, at least 0',
     );

@@ -8,7 +8,7 @@ import {
 const PAGE_SIZE = 500;
 const CONCURRENCY = 16;
 
-/** Undefined: everywhere. */
+/** A list of namespaces, or undefined for all namespaces. */
 export type Namespaces = readonly string[] | undefined;
 
 /** Objects of a namespaced kind in these namespaces, or everywhere. */
@@ -23,7 +23,10 @@ export async function listIn(
   return (await Promise.all(lists)).flat();
 }
 
-/** An empty list when the kind is not installed: then nothing of it can be in the way. */
+/**
+ * Lists all objects of a kind. Returns an empty list if the kind is not installed, because then
+ * there is nothing to clean up.
+ */
 export async function listAll<T extends KubeObject>(
   api: KubeApi,
   ref: ResourceRef,
@@ -50,7 +53,10 @@ export async function listAll<T extends KubeObject>(
   return items;
 }
 
-/** Ignores that the object is gone or has changed: then the call is not needed. */
+/**
+ * Ignores NotFound and Conflict errors. If the object is gone or has changed, the call is no longer
+ * needed.
+ */
 export async function ignoreMissing(call: Promise<unknown>): Promise<void> {
   try {
     await call;

@@ -26,7 +26,7 @@ interface Deployment extends KubeObject {
   readonly status?: { readonly readyReplicas?: number };
 }
 
-/** Whether an operator runs that ends the tasks of deleted jobs. */
+/** True if an operator is running and can therefore stop the tasks of deleted jobs. */
 export async function operatorRuns(
   { api }: UninstallTools,
   options: UninstallOptions,
@@ -62,7 +62,10 @@ export async function stopOperator(
   log.info('operator stopped', { deployment: options.deployment });
 }
 
-/** The labels of its Pods; undefined when the Deployment is gone. */
+/**
+ * Scales the operator to zero. Returns the label selector of its Pods, or undefined if the
+ * Deployment is gone.
+ */
 async function scaleToZero(
   { api, log }: UninstallTools,
   { namespace, deployment: name }: UninstallOptions,

@@ -11,9 +11,9 @@ export interface UninstallOptions {
   readonly lease: string;
   /** Namespaces whose jobs and tasks belong to this operator; absent: all. */
   readonly namespaces?: readonly string[] | undefined;
-  /** `keep`: tasks run on, without an operator, until Mezzo is installed again. */
+  /** With `keep`, tasks keep running without an operator until Mezzo is installed again. */
   readonly tasks: 'stop' | 'keep';
-  /** How long tasks may take to stop in order; then they are deleted without waiting. */
+  /** How long to wait for tasks to stop gracefully. After that they are deleted without waiting. */
   readonly stopTimeoutMs: number;
 }
 

@@ -17,7 +17,7 @@ const OPTIONS = {
   stopTimeoutMs: 0,
 } as const;
 
-test('works with the rights that an older chart gives, which cannot read the leases of others', async () => {
+test('works with the permissions of an older chart, which do not allow listing leases', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   all.pod(taskPod({}));
@@ -26,7 +26,7 @@ test('works with the rights that an older chart gives, which cannot read the lea
   expect(report.finalizersRemoved).toBe(1);
 });
 
-test('takes from variables what the images of older releases know no flags for', () => {
+test('reads from environment variables the options for which older images have no flags', () => {
   const args = ['--namespace', 'ns', '--deployment', 'd'];
   const environment = {
     MEZZO_OPERATOR_PODS: 'a=b',
@@ -43,7 +43,7 @@ test('takes from variables what the images of older releases know no flags for',
   });
 });
 
-test('leaves no task that kube-scheduler would wait for an operator to release', async () => {
+test("removes Mezzo's scheduling gate from task Pods and keeps other gates", async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const pod = taskPod({});

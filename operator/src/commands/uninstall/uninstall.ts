@@ -27,7 +27,7 @@ import { ignoreMissing, inParallel, listAll, listIn, type Namespaces } from './o
 import { operatorRuns, stopOperator } from './operatorPods.ts';
 import type { UninstallOptions, UninstallReport, UninstallTools } from './types.ts';
 
-/** Cron jobs first: they make ad-hoc jobs. */
+/** CronJobs are deleted first, because they create AdhocJobs. */
 const STOPPED_KINDS = [CRON_JOBS, SERVICE_JOBS, ADHOC_JOBS, FRAMEWORKS] as const;
 const ALL_KINDS = [
   ...STOPPED_KINDS,
@@ -41,22 +41,29 @@ const ALL_KINDS = [
 const POLL_MS = 500;
 const TASK_SELECTOR = LABEL.framework;
 const FINALIZER_PREFIX = `${GROUP}/`;
-/** Rounds over all objects: what changes between list and patch is met again in the next round. */
+/**
+ * Maximum number of passes over all objects. An object that changes between list and patch is
+ * retried in the next pass.
+ */
 const MAX_ROUNDS = 10;
 
 /**
- * What the chart's hook runs when the release is uninstalled: afterwards nothing in the cluster waits for an operator that is
- * gone. The hook runs before the release's objects go for `stop`, after them for `keep`.
+ * Run by the chart's uninstall hook. Afterwards nothing in the cluster waits for the removed
+ * operator. For `stop` the hook runs before the release's objects are deleted, and for `keep` it
+ * runs after.
  *
- * While another Mezzo runs in the cluster, jobs and tasks belong to that one, and only the lease is deleted.
+ * If another Mezzo runs in the cluster, jobs and tasks belong to it, and only the lease is deleted.
  *
- * 1. `stop` only: deletes all jobs and frameworks, and waits for their tasks if an operator runs that ends them.
- * 2. Scales the operator to zero if it is still there, and waits for its Pods: from here on nobody puts a finalizer back.
- * 3. `stop` only: deletes task Pods that are left.
- * 4. Takes Mezzo's finalizers off task Pods and Mezzo objects, and its scheduling gates off Pods.
- * 5. Takes Mezzo's extended resources off the nodes, and deletes the operator's lease.
+ * 1. `stop` only: deletes all jobs and frameworks, and waits for their tasks if an operator is
+ *    running to stop them.
+ * 2. Scales the operator to zero if it still exists, and waits for its Pods, so that finalizers are
+ *    not added again.
+ * 3. `stop` only: deletes the remaining task Pods.
+ * 4. Removes Mezzo's finalizers from task Pods and Mezzo objects, and its scheduling gates from
+ *    Pods.
+ * 5. Removes Mezzo's extended resources from the nodes, and deletes the operator's lease.
  *
- * Every step may be repeated, so a hook that was killed half-way is simply run again.
+ * Every step is idempotent, so an interrupted hook can simply run again.
  */
 export async function uninstall(
   tools: UninstallTools,
@@ -90,13 +97,16 @@ async function findOther(
   const { own, working } = await findMezzos({ api, clock, leaseName, namespace }).catch(
     ifForbidden,
   );
-  // The holder's name begins with that of its Pod; a lease that was given back names nobody.
+  // The holder identity begins with the name of its Pod. A released lease has no holder.
   const holder = own?.spec?.holderIdentity ?? '';
   const isOurs = holder === '' || holder.startsWith(`${deployment}-`);
   return working.find((lease) => lease !== own || !isOurs);
 }
 
-/** Older charts do not grant this permission: then it is assumed that no other Mezzo runs. */
+/**
+ * Older charts do not grant permission to list leases. In that case, assume that no other Mezzo
+ * runs.
+ */
 function ifForbidden(error: unknown): Awaited<ReturnType<typeof findMezzos>> {
   if (!isKubeError(error, 'forbidden')) throw error;
   return { own: undefined, working: [] };
@@ -176,7 +186,8 @@ async function removeFinalizer(api: KubeApi, ref: ResourceRef, object: KubeObjec
   const gates = ref === PODS ? ((object as Pod).spec.schedulingGates ?? []) : [];
   const body = {
     metadata: { finalizers: kept, resourceVersion },
-    // Nobody else would let kube-scheduler bind a task that was just created.
+    // Remove Mezzo's scheduling gates. Without an operator, a newly created task would otherwise
+    // never be scheduled.
     ...(gates.some(({ name }) => isOurs(name))
       ? { spec: { schedulingGates: gates.filter(({ name }) => !isOurs(name)) } }
       : {}),
@@ -184,7 +195,7 @@ async function removeFinalizer(api: KubeApi, ref: ResourceRef, object: KubeObjec
   try {
     await api.patch(ref, keyOf(object), 'merge', body);
   } catch (error) {
-    // Changed or gone since it was listed: the next round sees.
+    // The object changed or was deleted after it was listed. The next pass handles it.
     if (!isKubeError(error, 'notFound', 'conflict')) throw error;
   }
 }
@@ -215,7 +226,7 @@ async function cleanNodes({ api, log }: UninstallTools): Promise<number> {
   return nodes.length;
 }
 
-/** A merge patch removes a key by null. */
+/** Builds a merge patch that removes Mezzo's resources by setting them to null. */
 function nullsFor(amounts: { readonly [name: string]: string } = {}): Record<string, null> {
   return Object.fromEntries(
     Object.keys(amounts)

@@ -16,7 +16,7 @@ const CONNECTIONS = 4;
 const CONNECT_MS = 5_000;
 const ANSWER_MS = 10_000;
 
-/** A journal that another process keeps. */
+/** Creates a client for a journal that another process stores. */
 export const createHttpJournal = (place: HttpPlace): Journal => new HttpJournal(place);
 
 class HttpJournal implements Journal {
@@ -69,7 +69,7 @@ class HttpJournal implements Journal {
         body,
       });
     } catch (error) {
-      // New connections read the file of authorities again, which may have been the cause.
+      // Close the connections so that new ones reload the CA file, which may have caused the error.
       void this.close();
       throw error;
     }

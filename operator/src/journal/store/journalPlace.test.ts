@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { placeOf, shownPlace } from './journalPlace.ts';
 
-describe('where a journal is kept', () => {
+describe('journal location', () => {
   test.each([
     ['/var/lib/mezzo/journal.db', '/var/lib/mezzo/journal.db'],
     ['journal.db', 'journal.db'],
@@ -26,7 +26,7 @@ describe('where a journal is kept', () => {
     'postgres://mezzo@db:port/mezzo',
     'postgres://mezzo:5/hidden@db/mezzo',
     'postgres://mezzo:5#hidden@db/mezzo',
-  ])('%s is refused', (text) => {
+  ])('%s is rejected', (text) => {
     expect(placeOf(text)).toBeUndefined();
   });
 });

@@ -1,42 +1,50 @@
-/** Where a journal is kept. */
+/** The location of a journal. */
 export type JournalPlace =
   | {
       readonly kind: 'file';
       readonly path: string;
-      /** Once the file contains this much, new entries replace the oldest. */
+      /** Once the data in the file exceeds this size, new entries replace the oldest. */
       readonly maxBytes?: number | undefined;
     }
   | {
       readonly kind: 'postgres';
-      /** May have a password in it: show `shownPlace` instead. */
+      /** The URL may contain a password. Use `shownPlace` to display it. */
       readonly url: string;
-      /** Read at each new connection; wins over the URL's. */
+      /**
+       * File with the password, read for each new connection. It overrides the password in the URL.
+       */
       readonly passwordFile?: string | undefined;
     }
-  /** Another process keeps it: `operator journal serve`. */
+  /** A journal stored by another process, `operator journal serve`. */
   | {
       readonly kind: 'http';
       readonly url: string;
-      /** Has the bearer token; read at each call. */
+      /** File with the bearer token, read on each call. */
       readonly tokenFile?: string | undefined;
-      /** Has the authorities to trust; absent: the public ones. */
+      /** File with the CA certificates to trust. If absent, the public CAs are trusted. */
       readonly caFile?: string | undefined;
-      /** Name in its certificate; absent: that of the URL. */
+      /** Expected name in the server's certificate. Defaults to the host of the URL. */
       readonly tlsName?: string | undefined;
     };
 
-/** A place that this process writes itself. */
+/** A journal location that this process writes to directly. */
 export type SqlPlace = Exclude<JournalPlace, { readonly kind: 'http' }>;
 
-/** What a place must look like, for refusals. They never repeat what was typed, which may have a password in it. */
+/**
+ * Describes a valid journal location for error messages. They never repeat the input, which may
+ * contain a password.
+ */
 export const PLACE_RULE =
   'a file such as /var/lib/mezzo/journal.db, or the URL of a PostgreSQL database such as postgres://mezzo@db.example.com/mezzo (in a password, write % @ : / ? # as %25 %40 %3A %2F %3F %23)';
 
 const POSTGRES = /^(postgres(?:ql)?:\/\/)([^/?#]*)(\/[^?#]*)?/;
-/** Without a name or password, which it never has. */
+/** Matches an HTTP journal URL, which must not contain a user name or password. */
 const HTTP = /^https?:\/\/[^/?#@]+\/?$/;
 
-/** Undefined for what is neither a file nor such a URL. */
+/**
+ * Parses a journal location. Returns undefined if the text is neither a file path nor a supported
+ * URL.
+ */
 export function placeOf(text: string): JournalPlace | undefined {
   if (text === '') return undefined;
   if (!/^[A-Za-z][A-Za-z0-9+.-]+:/.test(text)) return { kind: 'file', path: text };
@@ -45,13 +53,17 @@ export function placeOf(text: string): JournalPlace | undefined {
   // A later @ means that the password contains / ? or #, and part of it would be read as host or database.
   if (start === undefined || text.slice(scheme.length + authority.length).includes('@'))
     return undefined;
-  // Without a host, it is in a parameter: `postgres:///mezzo?host=/run/postgresql`.
+  // The host may be empty and given as a parameter instead:
+  // `postgres:///mezzo?host=/run/postgresql`.
   const host = authority.slice(authority.lastIndexOf('@') + 1);
   if (!URL.canParse(`${scheme}${host || 'localhost'}`)) return undefined;
   return { kind: 'postgres', url: text };
 }
 
-/** The place for people to read: no password, nor parameters, which may have one too. */
+/**
+ * Formats a location for display. It omits the password and the URL parameters, which may also
+ * contain a password.
+ */
 export function shownPlace(place: JournalPlace): string {
   if (place.kind === 'file') return place.path;
   if (place.kind === 'http') return place.url;

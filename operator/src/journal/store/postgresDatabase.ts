@@ -5,7 +5,7 @@ import { type ClientConfig, Pool } from 'pg';
 import { parseIntoClientConfig } from 'pg-connection-string';
 import type { JournalPlace } from './journalPlace.ts';
 
-/** Of each thread: one writes, the other reads. */
+/** Maximum number of connections per thread. One thread writes and the other reads. */
 const CONNECTIONS = 3;
 const CONNECT_MS = 5_000;
 /** A connection without data for this long is closed, even while a query waits: its server may be gone. */
@@ -13,20 +13,23 @@ const SILENT_MS = 30_000;
 
 type PostgresPlace = Extract<JournalPlace, { kind: 'postgres' }>;
 
-/** Without a password in file or URL, `PGPASSWORD` counts. */
+/**
+ * Builds the connection settings. If neither the file nor the URL provides a password, `PGPASSWORD`
+ * is used.
+ */
 export function connectionTo({ url, passwordFile }: PostgresPlace): ClientConfig {
   const { password, ...config } = parseIntoClientConfig(url);
   const secret = passwordFile === undefined ? password : () => readPassword(passwordFile);
   return {
     ...config,
-    // An empty one would count as given.
+    // Omit an empty password, which would otherwise be treated as provided.
     ...(secret ? { password: secret } : {}),
     application_name: 'mezzo-journal',
     connectionTimeoutMillis: CONNECT_MS,
   };
 }
 
-/** Connects when it is needed. */
+/** Creates a PostgreSQL dialect that connects lazily. */
 export function postgresDialect(place: PostgresPlace): PostgresDialect {
   const pool = new Pool({
     ...connectionTo(place),
@@ -36,7 +39,7 @@ export function postgresDialect(place: PostgresPlace): PostgresDialect {
       return socket.setTimeout(SILENT_MS, () => socket.destroy(new Error('PostgreSQL is silent')));
     },
   });
-  // A connection that breaks while nobody uses it: the next call makes another.
+  // Ignore errors on idle connections. The next call opens a new connection.
   pool.on('error', () => undefined);
   return new PostgresDialect({ pool });
 }
@@ -46,7 +49,7 @@ const readPassword = (path: string): string => readFileSync(path, 'utf8').replac
 /** Data exceptions, broken constraints, exceeded limits. Source: PostgreSQL documentation, appendix A, error codes. */
 const REFUSALS: ReadonlySet<string> = new Set(['22', '23', '54']);
 
-/** True for an error about what was written. */
+/** True if the error was caused by the data being written. */
 export function isRefusedByPostgres(error: unknown): boolean {
   const { code } = error as { readonly code?: unknown };
   return typeof code === 'string' && /^[0-9A-Z]{5}$/.test(code) && REFUSALS.has(code.slice(0, 2));

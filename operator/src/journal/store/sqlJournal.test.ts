@@ -21,7 +21,7 @@ describe('a journal in a SQLite file', () => {
     };
   });
 
-  test('that is full keeps the newest entries, and does not grow', async () => {
+  test('keeps the newest entries and stops growing when it is full', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'journal-'));
     const path = join(folder, 'journal.db');
     const maxBytes = 1_000_000;
@@ -43,7 +43,7 @@ describe('a journal in a SQLite file', () => {
     ["role = 'eng'", 'journal_by_role'],
     ["namespace = 'web'", 'journal_by_namespace'],
     ["kind = 'preemption'", 'journal_of_preemption'],
-  ])('finds the few entries with %s by an index', async (filter, index) => {
+  ])('uses an index to find the few entries with %s', async (filter, index) => {
     const folder = mkdtempSync(join(tmpdir(), 'journal-'));
     const path = join(folder, 'journal.db');
     const journal = createSqlJournal({ kind: 'file', path });

@@ -15,23 +15,32 @@ import { addIndexes } from './postgresIndexes.ts';
 import { isRefusedBySqlite, openSqliteFile, type SqliteFile } from './sqliteFile.ts';
 import { INDEXES, indexing, type JournalRow, type JournalTables, MIGRATIONS } from './tables.ts';
 
-/** Removals after one write, each of twice as many entries: the old ones may be smaller. */
+/**
+ * Maximum number of prune rounds after a write. Each round removes twice as many entries as were
+ * written, because old entries may be smaller.
+ */
 const MAX_REMOVALS = 10;
 
-/** Each call blocks the thread while SQLite works: see `threadJournal.ts`. */
+/** Creates a SQL journal. With SQLite each call blocks the thread; see `threadJournal.ts`. */
 export const createSqlJournal = (place: SqlPlace): Journal =>
   new SqlJournal(place.kind === 'file' ? sqliteAt(place) : postgresAt(place));
 
-/** What differs between the databases. */
+/** The behaviour that differs between SQLite and PostgreSQL. */
 interface Database {
   readonly dialect: Dialect;
-  /** Whether an error is about what was written, so that the same would fail again. */
+  /** True if an error was caused by the data being written, so a retry would fail again. */
   readonly isRefused: (error: unknown) => boolean;
-  /** Absent where each run is a round trip, so that one statement with all rows is cheaper. */
+  /**
+   * Runs a statement once per row. Absent if each run is a network round trip, so that one
+   * multi-row statement is cheaper.
+   */
   readonly runForEach?: SqliteFile['runForEach'];
-  /** Absent where there is no bound. */
+  /** True if the size limit is exceeded. Absent if there is no limit. */
   readonly isFull?: () => boolean;
-  /** Adds indexes while entries are written, and returns a function that ends this. Absent where that is not possible. */
+  /**
+   * Adds indexes without blocking writes, and returns a function that cancels this. Absent if the
+   * database does not support it.
+   */
   readonly addIndexes?: () => () => void;
 }
 
@@ -55,7 +64,10 @@ function sqliteAt({ path, maxBytes }: Extract<SqlPlace, { readonly kind: 'file' 
   };
 }
 
-/** Opens the database at the first call, and again at the next one after that failed. */
+/**
+ * A journal in a SQL database. It opens the database on the first call, and retries on the next
+ * call if that fails.
+ */
 class SqlJournal implements Journal {
   readonly #database: Kysely<JournalTables>;
   readonly #isRefused: Database['isRefused'];
@@ -83,7 +95,10 @@ class SqlJournal implements Journal {
     return refused;
   }
 
-  /** All rows are stored or none, so refused ones are found by halving. */
+  /**
+   * Inserts rows and returns the rejected ones. An insert is atomic, so rejected rows are found by
+   * bisection.
+   */
   async #insert(rows: readonly JournalRow[]): Promise<readonly RefusedEntry[]> {
     const [first] = rows;
     if (first === undefined) return [];
@@ -115,7 +130,8 @@ class SqlJournal implements Journal {
     const { kind, sinceMs, untilMs, after, limit, ...equal } = asked;
     await this.#migrated();
     let query = this.#database.selectFrom('journal').selectAll();
-    // Not as a parameter: SQLite takes the index of one kind only where the statement names that.
+    // The kind is a literal, not a parameter, because SQLite uses a partial index only if the
+    // statement contains its value.
     if (kind !== undefined) query = query.where('kind', '=', sql.lit(kind));
     const leading = leadingOf(asked);
     for (const name of COLUMNS) {
@@ -184,7 +200,7 @@ class SqlJournal implements Journal {
       this.#endIndexing = this.#addIndexes();
       return;
     }
-    // Without one the journal is slower, and no less complete.
+    // Errors are ignored: without an index the journal is slower but still complete.
     for (const index of INDEXES) {
       const making = sql.raw(indexing(index)).execute(this.#database);
       await making.catch(() => undefined);
@@ -192,12 +208,13 @@ class SqlJournal implements Journal {
   }
 }
 
-/** The most selective first. */
+/** Filter columns, the most selective first. */
 const COLUMNS = ['subject', 'job', 'role', 'namespace'] as const;
 
 /**
- * The column whose index is used; undefined where that of the kind is better. SQLite has no statistics to choose by, so all other
- * columns are hidden from it.
+ * Returns the column whose index the query should use, or undefined if the index of the kind is
+ * better. SQLite has no statistics to choose an index, so all other columns are hidden from its
+ * planner.
  */
 function leadingOf({ kind, ...equal }: JournalQuery): (typeof COLUMNS)[number] | undefined {
   const first = COLUMNS.find((name) => equal[name] !== undefined);

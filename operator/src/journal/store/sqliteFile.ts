@@ -7,16 +7,21 @@ const BUSY_MS = 1_000;
 /** SQLITE_TOOBIG, SQLITE_CONSTRAINT, SQLITE_MISMATCH. Source: sqlite.org/rescode.html */
 const REFUSALS: ReadonlySet<number> = new Set([18, 19, 20]);
 
-/** True for an error about what was written. The low byte of an extended code is the primary one. */
+/**
+ * True if the error was caused by the data being written. The low byte of an extended error code is
+ * the primary code.
+ */
 export function isRefusedBySqlite(error: unknown): boolean {
   const { errcode } = error as { readonly errcode?: unknown };
   return typeof errcode === 'number' && REFUSALS.has(errcode & 0xff);
 }
 
 /**
- * In WAL mode readers and the writer do not wait for each other. With `synchronous = NORMAL` only a checkpoint waits for
- * the disk, so there is one per 64 MB instead of 4; a power cut may cost the last entries, never the file. The cache holds
- * the pages of the indexes that each batch changes. Source: sqlite.org/wal.html, sqlite.org/pragma.html
+ * SQLite settings. In WAL mode, readers and the writer do not block each other. With
+ * `synchronous = NORMAL`, only checkpoints wait for the disk, so they run every 64 MB instead of
+ * every 4 MB. A power failure may lose the latest entries but never corrupts the file. The cache
+ * holds the index pages that each batch changes.
+ * Source: sqlite.org/wal.html, sqlite.org/pragma.html
  */
 const SETTINGS = `
   PRAGMA journal_mode = WAL;
@@ -25,7 +30,10 @@ const SETTINGS = `
   PRAGMA cache_size = -32768;
 `;
 
-/** Pages that deleted rows have left are room for new ones. */
+/**
+ * Query for the bytes in use. It excludes free pages left by deleted rows, because new rows reuse
+ * them.
+ */
 const USED = `
   SELECT (page_count - freelist_count) * page_size AS bytes
   FROM pragma_page_count(), pragma_freelist_count(), pragma_page_size()
@@ -39,7 +47,10 @@ export interface SqliteFile extends SqliteDatabase {
 
 const inputs = (parameters: readonly unknown[]) => parameters as readonly SQLInputValue[];
 
-/** Opens or creates the file with Node's own SQLite, as Kysely expects a database. */
+/**
+ * Opens or creates the file with Node's built-in SQLite, and adapts it to the interface that Kysely
+ * expects.
+ */
 export function openSqliteFile(path: string): SqliteFile {
   const database = new DatabaseSync(path, { timeout: BUSY_MS });
   database.exec(SETTINGS);
@@ -52,7 +63,7 @@ export function openSqliteFile(path: string): SqliteFile {
         for (const list of lists) statement.run(...inputs(list));
         database.exec('COMMIT');
       } catch (error) {
-        // After some errors, such as a full disk, SQLite has done so itself.
+        // After some errors, such as a full disk, SQLite has already rolled back.
         if (database.isTransaction) database.exec('ROLLBACK');
         throw error;
       }

@@ -6,7 +6,7 @@ export interface JournalTables {
   readonly journal: JournalRow;
 }
 
-/** `JournalEntry` as stored: for SQLite and PostgreSQL alike. */
+/** The stored form of a `JournalEntry`, the same for SQLite and PostgreSQL. */
 export interface JournalRow {
   readonly id: string;
   /** PostgreSQL returns its `bigint` as text. */
@@ -23,7 +23,7 @@ export interface JournalRow {
   readonly details: string;
 }
 
-/** Applied in the order of their names. One that was released never changes. */
+/** Migrations, applied in the order of their names. A released migration must never change. */
 export const MIGRATIONS: Record<string, Migration> = {
   '0001-journal': {
     async up(database) {
@@ -42,14 +42,15 @@ export const MIGRATIONS: Record<string, Migration> = {
         .addColumn('scheduler', 'text', required)
         .addColumn('details', 'text', required)
         .execute();
-      // Each entry is written to every index, so there are few, and none repeats the long id.
+      // Each entry is written to every index, so there are few indexes and none includes the long
+      // id.
       const byTime = schema.createIndex('journal_by_time').on('journal');
       await byTime.columns(['timestamp_ms']).execute();
       const bySubject = schema.createIndex('journal_by_subject').on('journal');
       await bySubject.columns(['subject', 'timestamp_ms']).execute();
       const byJob = schema.createIndex('journal_by_job').on('journal');
       await byJob.columns(['job', 'timestamp_ms']).execute();
-      // Bills ask for a month of these few among millions of others.
+      // Billing queries a month of `use` entries, which are few among millions of other entries.
       const uses = schema.createIndex('journal_uses').on('journal').columns(['timestamp_ms']);
       await uses.where(sql.ref('kind'), '=', 'use').execute();
       for (const index of INDEXES) await sql.raw(indexing(index)).execute(database);
@@ -59,7 +60,10 @@ export const MIGRATIONS: Record<string, Migration> = {
 
 const required = (column: ColumnDefinitionBuilder): ColumnDefinitionBuilder => column.notNull();
 
-/** Most entries are about tasks, and `journal_uses` is the same for `use`. */
+/**
+ * Kinds that get a partial index. `task` is excluded because most entries have that kind, and `use`
+ * already has `journal_uses`.
+ */
 const RARE_KINDS = JOURNAL_KINDS.filter((kind) => kind !== 'task' && kind !== 'use');
 
 interface JournalIndex {
@@ -68,8 +72,8 @@ interface JournalIndex {
 }
 
 /**
- * More indexes, which are added where a table lacks them. They are no migrations: a version before them, as after a rollback, refuses a
- * database with a migration that it does not know.
+ * Additional indexes, created if the table lacks them. They are not migrations, because after a
+ * rollback an older version would reject a database with an unknown migration.
  */
 export const INDEXES: readonly JournalIndex[] = [
   { name: 'journal_by_role', on: 'journal (role, timestamp_ms)' },

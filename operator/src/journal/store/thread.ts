@@ -5,7 +5,10 @@ import type { JournalPlace } from './journalPlace.ts';
 import { createSqlJournal } from './sqlJournal.ts';
 import type { JournalCall, JournalReply } from './threadJournal.ts';
 
-/** The journal's own thread: neither SQLite nor the work on entries delays the operator. */
+/**
+ * Entry point of the journal's worker thread, which keeps SQLite and entry processing from blocking
+ * the operator.
+ */
 const place = workerData as JournalPlace;
 const journal = place.kind === 'http' ? createHttpJournal(place) : createSqlJournal(place);
 

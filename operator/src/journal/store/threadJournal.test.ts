@@ -5,7 +5,7 @@ import { expect, test } from '@jest/globals';
 import { entry } from '../../../../test/contract/journal.contract.ts';
 import { createThreadJournal } from './threadJournal.ts';
 
-test('a journal in a thread of its own works once its folder is there, and after it was closed', async () => {
+test('a journal in a worker thread recovers once its folder exists, and reopens after it was closed', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'journal-'));
   const journal = createThreadJournal({ kind: 'file', path: join(folder, 'late', 'journal.db') });
   await expect(journal.append([entry('a', 1)])).rejects.toThrow('unable to open database file');
@@ -18,7 +18,7 @@ test('a journal in a thread of its own works once its folder is there, and after
   rmSync(folder, { recursive: true });
 });
 
-test('no search holds up what is written', async () => {
+test('searches do not block writes', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'journal-'));
   const journal = createThreadJournal({ kind: 'file', path: join(folder, 'journal.db') });
   await journal.append(Array.from({ length: 10_000 }, (_, at) => entry(`entry-${at}`, at)));

@@ -22,9 +22,12 @@ export interface JournalReply {
   readonly fault?: string;
 }
 
-/** In the image each program is one file: `images/bundle.ts`. */
+/**
+ * Path of the worker script. In the container image each program is bundled into one file; see
+ * `images/bundle.ts`.
+ */
 const THREAD = import.meta.url.endsWith('.ts') ? './thread.ts' : './journal.mjs';
-/** Calls that wait for an answer; more are refused. */
+/** Maximum number of pending calls. Further calls are rejected. */
 const MAX_CALLS = 100;
 
 /** A journal that is written in one thread and read in another, so that searches do not delay writes. */
@@ -44,7 +47,10 @@ class TwoThreadJournal implements Journal {
     return await this.#writer.append(entries);
   }
 
-  /** The first read goes to the writer, which creates the tables: two threads at once would conflict. */
+  /**
+   * The first read goes to the writer, which creates the tables. Two threads that did this
+   * concurrently would conflict.
+   */
   async read(query: JournalQuery): Promise<JournalPage> {
     if (this.#isMade) return await this.#reader.read(query);
     const page = await this.#writer.read(query);
@@ -91,7 +97,8 @@ class ThreadJournal implements Journal {
   }
 
   async #call(method: keyof Journal, ...values: readonly unknown[]): Promise<unknown> {
-    if (this.#calls.size >= MAX_CALLS) throw new Error('too many calls wait for the journal');
+    if (this.#calls.size >= MAX_CALLS)
+      throw new Error('too many calls are waiting for the journal');
     this.#worker ??= this.#start();
     this.#lastId += 1;
     const id = this.#lastId;

@@ -113,8 +113,7 @@ function viewedAgents(
   const listed = world.reservations.list();
   const reservations = new Map(listed.map((object) => [object.metadata.name, object] as const));
   const pending = Map.groupBy(
-    world.reservations
-      .list()
+    listed
       .filter(reservesResources)
       .filter(
         (reservation) =>

@@ -3,12 +3,15 @@ import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';
 
 const EVERY_ADDRESS = '0.0.0.0';
 
-/** Whether two Pods cannot both use their port on one node. Source: Kubernetes `HostPortInfo.CheckConflict`. */
-export const isSamePort = (one: HostPort, other: HostPort): boolean =>
-  one.port === other.port &&
-  one.protocol === other.protocol &&
-  (one.address === other.address ||
-    one.address === EVERY_ADDRESS ||
+/**
+ * True if two host ports conflict when used on the same node.
+ * Source: Kubernetes `HostPortInfo.CheckConflict`.
+ */
+export const isSamePort = (first: HostPort, other: HostPort): boolean =>
+  first.port === other.port &&
+  first.protocol === other.protocol &&
+  (first.address === other.address ||
+    first.address === EVERY_ADDRESS ||
     other.address === EVERY_ADDRESS);
 
 /** Conflicts between the host ports of a Pod and those in use on nodes. */
@@ -35,7 +38,7 @@ export class HostPorts {
   /** Why the Pod cannot run on a node; undefined when it can. */
   faultOn({ name }: SeenNode): string | undefined {
     const taken = this.#takenOn(name);
-    const port = this.#wanted.find((wanted) => taken.some((one) => isSamePort(one, wanted)));
+    const port = this.#wanted.find((wanted) => taken.some((used) => isSamePort(used, wanted)));
     return port === undefined ? undefined : `HostPort:${port.port}`;
   }
 

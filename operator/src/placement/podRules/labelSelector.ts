@@ -7,7 +7,7 @@ export function selects(selector: LabelSelector | undefined, labels: Labels): bo
   if (selector === undefined) return false;
   const { matchLabels = {}, matchExpressions = [] } = selector;
   for (const key in matchLabels) if (labels[key] !== matchLabels[key]) return false;
-  return matchExpressions.every((one) => holds(one, labels[one.key]));
+  return matchExpressions.every((requirement) => holds(requirement, labels[requirement.key]));
 }
 
 /** True for a selector without conditions. */

@@ -17,7 +17,8 @@ export function selectsNode(
 }
 
 /**
- * Whether a node matches one of the terms, with all its conditions; a term without conditions matches no node.
+ * True if a node meets all conditions of at least one term. A term without conditions matches no
+ * node.
  * Source: Kubernetes `component-helpers/scheduling/corev1/nodeaffinity`.
  */
 export function matchesNode(
@@ -29,9 +30,9 @@ export function matchesNode(
     const ofFields = matchFields ?? [];
     return (
       ofLabels.length + ofFields.length > 0 &&
-      ofLabels.every((one) => holds(one, labels[one.key])) &&
+      ofLabels.every((requirement) => holds(requirement, labels[requirement.key])) &&
       // `metadata.name` is the only supported field.
-      ofFields.every((one) => holds(one, name))
+      ofFields.every((requirement) => holds(requirement, name))
     );
   });
 }

@@ -16,7 +16,7 @@ const antiAffinity = (term: object): PodLike['spec'] => ({
 });
 const ownHash = { key: 'pod-template-hash', operator: 'In', values: ['a1'] };
 
-test('a Pod that asks nothing has no placement', () => {
+test('returns no placement for a Pod without placement rules or labels', () => {
   expect(placementOf({ spec: { containers: [{ ports: [{ containerPort: 80 }] }] } }, 'shop')).toBe(
     undefined,
   );
@@ -24,7 +24,7 @@ test('a Pod that asks nothing has no placement', () => {
 
 test.each<[string, PodLike['spec'], Partial<PodPlacement>]>([
   [
-    'terms without namespaces mean the Pod’s own',
+    'a term without namespaces applies to the namespace of the Pod',
     antiAffinity({}),
     { podAntiAffinity: [{ topologyKey, selector, namespaces: ['shop'] }] },
   ],

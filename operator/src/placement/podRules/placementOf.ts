@@ -22,7 +22,10 @@ export interface PodLike {
   readonly spec: PodRules;
 }
 
-/** The placement rules of a Pod; undefined when it has none, and no labels because of which others could avoid it. */
+/**
+ * Returns the placement rules of a Pod. Returns undefined if it has no rules and no labels that the
+ * anti-affinity of other Pods could match.
+ */
 export function placementOf(pod: PodLike, namespace: string): PodPlacement | undefined {
   const placement = readPlacement(pod, namespace);
   return isEmpty(placement) ? undefined : placement;
@@ -36,8 +39,8 @@ export function readPlacement({ metadata, spec }: PodLike, namespace: string): P
   const nodes = nodeAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
   const spreadsBy = (action: SpreadConstraint['whenUnsatisfiable']): readonly SpreadRule[] =>
     (spec.topologySpreadConstraints ?? [])
-      .filter((one) => one.whenUnsatisfiable === action)
-      .map((one) => spreadRule(one, pod.labels));
+      .filter((constraint) => constraint.whenUnsatisfiable === action)
+      .map((constraint) => spreadRule(constraint, pod.labels));
   return {
     ...pod,
     nodeSelector: spec.nodeSelector ?? {},
@@ -61,23 +64,25 @@ function isEmpty({ preferred, os, nodeAffinity, ...asked }: PodPlacement): boole
   return (
     os === undefined &&
     nodeAffinity === undefined &&
-    Object.values(lists).every((one) => Object.keys(one).length === 0)
+    Object.values(lists).every((value) => Object.keys(value).length === 0)
   );
 }
 
 type Owner = Pick<PodPlacement, 'namespace' | 'labels'>;
 
 const requiredTerms = (affinity: PodAffinity | undefined, pod: Owner): readonly PodTerm[] =>
-  (affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).map((one) => podTerm(one, pod));
+  (affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).map((term) =>
+    podTerm(term, pod),
+  );
 
 const preferredTerms = (
   affinity: PodAffinity | undefined,
   pod: Owner,
   sign: 1 | -1,
 ): readonly Weighted<PodTerm>[] =>
-  (affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map((one) => ({
-    weight: sign * one.weight,
-    term: podTerm(one.podAffinityTerm, pod),
+  (affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map((weighted) => ({
+    weight: sign * weighted.weight,
+    term: podTerm(weighted.podAffinityTerm, pod),
   }));
 
 /**
@@ -100,18 +105,24 @@ function podTerm(term: PodAffinityTerm, { namespace, labels }: Owner): PodTerm {
 }
 
 /** Source: Kubernetes `filterTopologySpreadConstraints`, for the defaults. */
-function spreadRule(one: SpreadConstraint, labels: Labels): SpreadRule {
+function spreadRule(constraint: SpreadConstraint, labels: Labels): SpreadRule {
   return {
-    topologyKey: one.topologyKey,
-    maxSkew: one.maxSkew,
-    minDomains: one.minDomains ?? 1,
-    selector: withKeys(one.labelSelector, sameLabels(one.matchLabelKeys, labels, 'In')),
-    honorsAffinity: one.nodeAffinityPolicy !== 'Ignore',
-    honorsTaints: one.nodeTaintsPolicy === 'Honor',
+    topologyKey: constraint.topologyKey,
+    maxSkew: constraint.maxSkew,
+    minDomains: constraint.minDomains ?? 1,
+    selector: withKeys(
+      constraint.labelSelector,
+      sameLabels(constraint.matchLabelKeys, labels, 'In'),
+    ),
+    honorsAffinity: constraint.nodeAffinityPolicy !== 'Ignore',
+    honorsTaints: constraint.nodeTaintsPolicy === 'Honor',
   };
 }
 
-/** The API server does the same when a Pod is created. Source: Kubernetes `applyLabelKeysToLabelSelector`. */
+/**
+ * Adds requirements to a selector, as the API server does when a Pod is created.
+ * Source: Kubernetes `applyLabelKeysToLabelSelector`.
+ */
 function withKeys(
   selector: LabelSelector | undefined,
   added: readonly LabelRequirement[],
@@ -134,13 +145,15 @@ const sameLabels = (
 
 /** With hostNetwork, all ports of containers are host ports. Source: Kubernetes `GetHostPorts`, `defaultHostNetworkPorts`. */
 function hostPortsOf({ hostNetwork, containers, initContainers }: PodRules): readonly HostPort[] {
-  const sidecars = (initContainers ?? []).filter((one) => one.restartPolicy === 'Always');
+  const sidecars = (initContainers ?? []).filter(
+    (container) => container.restartPolicy === 'Always',
+  );
   return [...sidecars, ...(containers ?? [])]
-    .flatMap((one) => one.ports ?? [])
-    .map((one) => ({
-      port: one.hostPort || (hostNetwork === true ? one.containerPort : 0),
-      protocol: one.protocol || 'TCP',
-      address: one.hostIP || '0.0.0.0',
+    .flatMap((container) => container.ports ?? [])
+    .map((containerPort) => ({
+      port: containerPort.hostPort || (hostNetwork === true ? containerPort.containerPort : 0),
+      protocol: containerPort.protocol || 'TCP',
+      address: containerPort.hostIP || '0.0.0.0',
     }))
     .filter(({ port }) => port > 0);
 }

@@ -11,7 +11,7 @@ import { handCluster, seenOf } from '../../../../test/support/placement/handClus
 import { mayRun } from '../../../../test/support/placement/slowPlacement.ts';
 import { PlacementPass } from './placementPass.ts';
 
-test('the same nodes are open as by a plain reading of the rules, while Pods are placed one by one', () => {
+test('allows the same nodes as a naive reference implementation while Pods are placed one by one', () => {
   fc.assert(
     fc.property(
       anyNodes,
@@ -19,7 +19,7 @@ test('the same nodes are open as by a plain reading of the rules, while Pods are
       fc.array(anyPod, { minLength: 1, maxLength: 3 }),
       (allNodes, present, kinds) => {
         const pass = new PlacementPass(handCluster(allNodes, present, NAMESPACES));
-        const placements = kinds.map((one) => seenOf({ ...one, on: '' }).placement);
+        const placements = kinds.map((podKind) => seenOf({ ...podKind, on: '' }).placement);
         const placed = [...present];
         for (let turn = 0; turn < 2 * kinds.length; turn++) {
           const kind = kinds[turn % kinds.length] as (typeof kinds)[number];

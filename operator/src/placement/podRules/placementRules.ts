@@ -22,8 +22,8 @@ function nodeFaultFor(placement: PodPlacement, node: SeenNode): string | undefin
 }
 
 /**
- * Which nodes may run a Pod, by the rules of kube-scheduler except those for resources and volumes. Call `change` when Pods
- * are added or removed.
+ * Decides which nodes may run a Pod, using the rules of kube-scheduler except the rules for
+ * resources and volumes. Call `change` when Pods are added or removed.
  * A fault is the name of a rule, followed by a colon and the value that breaks it.
  */
 export class PlacementRules {
@@ -55,7 +55,7 @@ export class PlacementRules {
     );
   }
 
-  /** True when `podPoints` change with other Pods. */
+  /** True if `podPoints` depends on other Pods. */
   get hasMovingPreferences(): boolean {
     return this.#preferences.areMoving;
   }
@@ -81,7 +81,7 @@ export class PlacementRules {
     return node === undefined ? undefined : nodeFaultFor(this.#placement, node);
   }
 
-  /** Faults because of other Pods. */
+  /** Returns a fault caused by other Pods, if any. */
   podFault(name: string): string | undefined {
     if ((this.#ports ?? this.#spreading ?? this.#affinity) === undefined) return undefined;
     const node = this.#node(name);
@@ -91,13 +91,13 @@ export class PlacementRules {
     );
   }
 
-  /** How well a node suits the Pod, regardless of other Pods; higher is better. */
+  /** Scores a node for the Pod, ignoring other Pods. Higher is better. */
   nodePoints(name: string): number {
     const node = this.#node(name);
     return node === undefined ? 0 : this.#preferences.nodePoints(node);
   }
 
-  /** Further points, because of other Pods. */
+  /** Returns the additional score that depends on other Pods. */
   podPoints(name: string): number {
     const node = this.#preferences.areMoving ? this.#node(name) : undefined;
     return node === undefined ? 0 : this.#preferences.podPoints(node);

@@ -7,7 +7,7 @@ type Neighbour = Pick<PodPlacement, 'namespace' | 'labels'>;
 type Namespaces = Pick<SeenCluster, 'labelsOfNamespace'>;
 
 /** Whether a term selects this Pod. Source: Kubernetes `AffinityTerm.Matches`. */
-export function meansPod(term: PodTerm, pod: Neighbour, cluster: Namespaces): boolean {
+export function termMatchesPod(term: PodTerm, pod: Neighbour, cluster: Namespaces): boolean {
   const isInReach =
     term.namespaces.includes(pod.namespace) ||
     (term.namespaceSelector !== undefined &&
@@ -22,11 +22,11 @@ export function meansPod(term: PodTerm, pod: Neighbour, cluster: Namespaces): bo
 export class PodAffinity {
   readonly #placement: PodPlacement;
   readonly #cluster: SeenCluster;
-  /** Pods that match all terms of its affinity. */
+  /** Counts the Pods that match all of this Pod's affinity terms. */
   readonly #wanted = new TopologyCounts();
-  /** Pods that match a term of its anti-affinity. */
+  /** Counts the Pods that match one of this Pod's anti-affinity terms. */
   readonly #shunned = new TopologyCounts();
-  /** Pods whose anti-affinity excludes it. */
+  /** Counts the Pods whose anti-affinity excludes this Pod. */
   readonly #averse = new TopologyCounts();
 
   constructor(placement: PodPlacement, cluster: SeenCluster) {
@@ -64,11 +64,12 @@ export class PodAffinity {
   /** Why the Pod cannot run on a node; undefined when it can. */
   faultOn(node: SeenNode): string | undefined {
     const { podAffinity, podAntiAffinity } = this.#placement;
-    const lonely = podAffinity.find(
+    const unmetTerm = podAffinity.find(
       ({ topologyKey }) =>
         node.labels[topologyKey] === undefined || this.#wanted.at(topologyKey, node) === 0,
     );
-    if (lonely !== undefined && !this.#mayBeFirst(node)) return `PodAffinity:${lonely.topologyKey}`;
+    if (unmetTerm !== undefined && !this.#mayBeFirst(node))
+      return `PodAffinity:${unmetTerm.topologyKey}`;
     const shunned = podAntiAffinity.find((term) => this.#shunned.at(term.topologyKey, node) > 0);
     if (shunned !== undefined) return `PodAntiAffinity:${shunned.topologyKey}`;
     const shared = this.#averse.sharedWith(node);
@@ -90,6 +91,6 @@ export class PodAffinity {
   }
 
   #means(term: PodTerm, pod: Neighbour): boolean {
-    return meansPod(term, pod, this.#cluster);
+    return termMatchesPod(term, pod, this.#cluster);
   }
 }

@@ -1,19 +1,22 @@
 import type { PodPlacement, PodTerm, Weighted } from '../../../../common/model/podPlacement.ts';
 import { countUntoleratedSoftTaints } from '../../../../common/model/taints.ts';
 import { matchesNode } from './nodeSelector.ts';
-import { meansPod } from './podAffinity.ts';
+import { termMatchesPod } from './podAffinity.ts';
 import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';
 import { Spreading } from './spreading.ts';
 import { TopologyCounts } from './topologyCounts.ts';
 
-/** Compare the weights of preferred terms, which are 1 to 100. */
+/**
+ * Penalty per untolerated PreferNoSchedule taint. It outweighs a preferred term, whose weight is 1
+ * to 100.
+ */
 const TAINT_POINTS = 200;
-/** For each Pod in the same domain. */
+/** Penalty per matching Pod in the same topology domain. */
 const SPREAD_POINTS = 20;
 
 /**
- * How well a node suits a Pod, in points: the weights of matching preferred terms, minus points for taints and for Pods in
- * the same domain.
+ * Scores a node for a Pod: the weights of matching preferred terms, minus penalties for taints and
+ * for Pods in the same topology domain.
  * Does not: consider the preferences of existing Pods.
  */
 export class Preferences {
@@ -28,11 +31,11 @@ export class Preferences {
     this.#cluster = cluster;
     const { pods, spread } = placement.preferred;
     this.#spreading = spread.length === 0 ? undefined : new Spreading(placement, spread, cluster);
-    this.#near = pods.map((one) => ({ ...one, counts: new TopologyCounts() }));
+    this.#near = pods.map((weighted) => ({ ...weighted, counts: new TopologyCounts() }));
     for (const pod of pods.length === 0 ? [] : cluster.pods()) this.#count(pod, 1);
   }
 
-  /** Whether `podPoints` can be other than 0. */
+  /** True if `podPoints` can be non-zero. */
   get areMoving(): boolean {
     return this.#near.length > 0 || this.#spreading !== undefined;
   }
@@ -51,7 +54,7 @@ export class Preferences {
     return points;
   }
 
-  /** Points because of other Pods. */
+  /** Returns the score that depends on other Pods. */
   podPoints(node: SeenNode): number {
     let points = 0;
     for (const { counts, weight, term } of this.#near)
@@ -63,6 +66,6 @@ export class Preferences {
     const node = this.#cluster.node(name);
     if (node === undefined) return;
     for (const { counts, term } of this.#near)
-      if (meansPod(term, placement, this.#cluster)) counts.change(term.topologyKey, node, by);
+      if (termMatchesPod(term, placement, this.#cluster)) counts.change(term.topologyKey, node, by);
   }
 }

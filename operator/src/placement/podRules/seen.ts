@@ -1,7 +1,7 @@
 import type { PodPlacement } from '../../../../common/model/podPlacement.ts';
 import type { Taint } from '../../../../common/model/taints.ts';
 
-/** A node, as the placement rules need it. */
+/** The fields of a node that the placement rules need. */
 export interface SeenNode {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -11,19 +11,19 @@ export interface SeenNode {
 /** A Pod on a node, whether Mezzo's or not. */
 export interface SeenPod {
   readonly node: string;
-  /** It is being deleted, but counts until it is gone. */
+  /** True if the Pod is being deleted. It still counts until it is gone. */
   readonly leaving: boolean;
   readonly placement: PodPlacement;
 }
 
-/** The cluster, as the placement rules need it. */
+/** The view of the cluster that the placement rules need. */
 export interface SeenCluster {
   node(name: string): SeenNode | undefined;
   nodes(): readonly SeenNode[];
-  /** All Pods on nodes that have not ended. */
+  /** All Pods that are assigned to a node and have not ended. */
   pods(): readonly SeenPod[];
   podsOn(node: string): readonly SeenPod[];
-  /** Those with required anti-affinity. */
+  /** The Pods that have required anti-affinity. */
   podsThatAvoid(): readonly SeenPod[];
   labelsOfNamespace(name: string): Readonly<Record<string, string>>;
 }

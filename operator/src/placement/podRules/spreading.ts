@@ -47,7 +47,7 @@ class CountedRule {
   readonly topologyKey: string;
   readonly #rule: SpreadRule;
   readonly #placement: PodPlacement;
-  /** The domain of each node that counts. */
+  /** Topology domain of each eligible node. */
   readonly #domains = new Map<string, string>();
   readonly #counts = new Map<string, number>();
   #least: number | undefined;
@@ -80,7 +80,7 @@ class CountedRule {
   allows(node: SeenNode): boolean {
     if (node.labels[this.topologyKey] === undefined) return false;
     const own = selects(this.#rule.selector, this.#placement.labels) ? 1 : 0;
-    return this.countAt(node) + own - this.#leastCount() <= this.#rule.maxSkew;
+    return this.countAt(node) + own - this.#minCount() <= this.#rule.maxSkew;
   }
 
   countAt({ labels }: SeenNode): number {
@@ -88,9 +88,9 @@ class CountedRule {
     return domain === undefined ? 0 : (this.#counts.get(domain) ?? 0);
   }
 
-  #leastCount(): number {
+  #minCount(): number {
     if (this.#counts.size < this.#rule.minDomains) return 0;
-    this.#least ??= [...this.#counts.values()].reduce((least, one) => Math.min(least, one));
+    this.#least ??= [...this.#counts.values()].reduce((least, count) => Math.min(least, count));
     return this.#least;
   }
 }

@@ -9,11 +9,11 @@ test.each([
   ['OutOfcpu', false],
   ['NodePorts', false],
   [undefined, false],
-])('%s is the fault of the template: %s', (reason, expected) => {
+])('the reason %s is caused by the template: %s', (reason, expected) => {
   expect(isOfTemplate(reason)).toBe(expected);
 });
 
-describe('a failed Pod blames', () => {
+describe('podFailureOf identifies the cause of a Pod failure', () => {
   test.each<[string, string, string, PodFailure | undefined]>([
     [
       'a task that outgrew the disk of its container',
@@ -79,7 +79,7 @@ describe('a failed Pod blames', () => {
     'UnknownReason',
     'UnexpectedAdmissionError',
     'UnexpectedPredicateFailureType',
-  ])('an agent that refused it: %s', (reason) => {
+  ])('an agent that rejected the Pod: %s', (reason) => {
     expect(podFailureOf(reason)).toBe('refused');
   });
 });

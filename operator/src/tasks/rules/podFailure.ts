@@ -1,6 +1,6 @@
 /**
- * Why a Pod failed as a whole, which it reports instead of an exit code. Every reason but `outgrewDisk` is the agent's
- * fault, not the task's.
+ * The cause of a Pod-level failure, which the Pod reports instead of an exit code. Every cause
+ * except `outgrewDisk` is attributed to the agent, not the task.
  */
 export type PodFailure =
   | 'outgrewDisk'
@@ -17,9 +17,9 @@ interface Rule {
 }
 
 /**
- * By `status.reason` and `status.message`; the first match counts.
- * Source: Kubernetes `pkg/kubelet/eviction/helpers.go` and `pkg/kubelet/lifecycle/predicate.go`, the pod garbage
- * collector.
+ * Rules that classify a failure by `status.reason` and `status.message`. The first match applies.
+ * Source: Kubernetes `pkg/kubelet/eviction/helpers.go` and `pkg/kubelet/lifecycle/predicate.go`,
+ * the pod garbage collector.
  */
 const RULES: readonly Rule[] = [
   { reason: /^Evicted$/, message: /exceed(s|ed) (its|the) .*limit/, failure: 'outgrewDisk' },
@@ -37,21 +37,27 @@ const RULES: readonly Rule[] = [
       /^(OutOf.*|NodeAffinity|NodePorts|NodeName|TaintToleration|AppArmor|SysctlForbidden|SMTAlignmentError|TopologyAffinityError|InvalidNodeInfo|UnknownReason|UnexpectedAdmissionError|UnexpectedPredicateFailureType|VolumeAttachmentLimitExceeded|PodOSNotSupported|PodOSSelectorNodeLabelDoesNotMatch|PodFeatureUnsupported|PodLevelResourcesNotSupported|SupplementalGroupsPolicyNotSupported|InitContainerRestartPolicyForbidden)$/i,
     failure: 'refused',
   },
-  // Newer kubelets have more reasons, which start with this text.
+  // Newer kubelets have more rejection reasons, whose messages start with this text.
   { reason: /./, message: /^Pod was rejected: /, failure: 'refused' },
 ];
 
-/** Why a Pod failed, from its own reason; undefined when its containers have it. */
+/**
+ * Classifies a failure by the Pod's own reason. Returns undefined if the cause must be taken from
+ * its containers.
+ */
 export function podFailureOf(reason = '', message = ''): PodFailure | undefined {
-  return RULES.find((one) => one.reason.test(reason) && (one.message?.test(message) ?? true))
+  return RULES.find((rule) => rule.reason.test(reason) && (rule.message?.test(message) ?? true))
     ?.failure;
 }
 
-/** True for refusals that the Pod itself causes: every agent of the same kind repeats them. */
+/** True for rejections caused by the Pod's own spec, which every similar agent would repeat. */
 export const isOfTemplate = (reason = ''): boolean =>
   /^(SysctlForbidden|AppArmor|PodOS.*|.*NotSupported|.*Unsupported|InitContainerRestartPolicyForbidden)$/.test(
     reason,
   );
 
-/** The reason of a container that had disappeared when its kubelet checked it, so that its end is unknown. */
+/**
+ * The reason reported for a container that disappeared before the kubelet could observe how it
+ * ended.
+ */
 export const CONTAINER_UNKNOWN = 'ContainerStatusUnknown';

@@ -74,13 +74,13 @@ const ROWS: readonly Row[] = [
     reason: 'Evicted',
   },
   {
-    name: 'outgrew its own disk',
+    name: 'exceeded its disk limit',
     pod: { phase: 'Failed', podReason: 'Evicted', podMessage: OWN_DISK },
     state: 'FAILED',
     reason: 'DiskLimitExceeded',
   },
   {
-    name: 'outgrew its own disk, then released',
+    name: 'exceeded its disk limit, then released',
     pod: { phase: 'Failed', podReason: 'Evicted', podMessage: OWN_DISK, deletionTimestampMs: 5000 },
     state: 'FAILED',
     reason: 'DiskLimitExceeded',
@@ -140,7 +140,7 @@ const ROWS: readonly Row[] = [
     reason: 'Drained',
   },
   {
-    name: 'with an intent nobody knows, deleted',
+    name: 'deleted with an unknown intent',
     pod: { ...RUNNING, deletionTimestampMs: 1, annotations: { [ANNOTATION.intent]: 'toString' } },
     state: 'KILLING',
     reason: 'Killed',
@@ -195,7 +195,7 @@ describe('taskStateOf', () => {
     expect(taskStateOf({ ...POD, ...pod })).toMatchObject({ state, reason });
   });
 
-  test('says what the exit code was', () => {
+  test('includes the exit code in the message', () => {
     expect(taskStateOf({ ...POD, phase: 'Failed', exitCode: 3 }).message).toBe('exited with 3');
   });
 

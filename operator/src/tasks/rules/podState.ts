@@ -2,7 +2,10 @@ import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { TaskState } from '../../../../common/model/taskState.ts';
 import { CONTAINER_UNKNOWN, type PodFailure, podFailureOf } from './podFailure.ts';
 
-/** Values of the intent annotation, written before the deletion, and the task state each one means. */
+/**
+ * Maps each value of the intent annotation, which is written before a Pod is deleted, to a task
+ * state.
+ */
 export const INTENT_STATES = {
   kill: 'KILLING',
   preempt: 'PREEMPTING',
@@ -18,11 +21,14 @@ export interface PodView {
   readonly deletionGracePeriodMs?: number;
   /** The Pod's Ready condition. */
   readonly ready: boolean;
-  /** True when it was ready before and is not any more. */
+  /** True if the Pod was ready earlier and no longer is. */
   readonly wasReady?: boolean;
-  /** Killed for its health check while its CPU was limited for others. */
+  /**
+   * True if the Pod was killed for a failed health check while its CPU was throttled in favour of
+   * other Pods.
+   */
   readonly starved?: boolean;
-  /** It was deleted before it had a node. */
+  /** True if the Pod was deleted before it was assigned to a node. */
   readonly neverRuns?: boolean;
   /** True once any container, init containers included, has been started. */
   readonly containersStarted: boolean;
@@ -48,9 +54,14 @@ export interface PodTaskState {
   readonly message: string;
 }
 
-/** For waiting reasons without a message: a failing pull reports nothing for a minute. */
-const IS_CREATED = 'the node is fetching the image and creating the container';
-/** Waiting reasons of a Pod that is being prepared; Pods with init containers have the second one. */
+/**
+ * Default message for a waiting container. A failing image pull reports no message for a minute.
+ */
+const CREATING_MESSAGE = 'the node is fetching the image and creating the container';
+/**
+ * Waiting reasons of a Pod that is being prepared. Pods with init containers report
+ * `PodInitializing`.
+ */
 export const CREATING: ReadonlySet<string> = new Set(['ContainerCreating', 'PodInitializing']);
 
 /** A container exited, and waits for its restart. */
@@ -100,7 +111,9 @@ export function taskStateOf(pod: PodView): PodTaskState {
     reason: pod.waitingReason ?? 'Assigned',
     message:
       pod.waitingMessage ??
-      (CREATING.has(pod.waitingReason ?? '') ? IS_CREATED : 'placed on the node, not started yet'),
+      (CREATING.has(pod.waitingReason ?? '')
+        ? CREATING_MESSAGE
+        : 'placed on the node, not started yet'),
   };
 }
 
@@ -117,7 +130,8 @@ function endedStateOf(pod: PodView): PodTaskState {
   if (failure !== undefined) return { state: 'LOST', reason: pod.podReason ?? 'NodeLost', message };
   if (pod.podReason === undefined && pod.terminatedReason === CONTAINER_UNKNOWN)
     return { state: 'LOST', reason: CONTAINER_UNKNOWN, message: 'its agent lost track of it' };
-  // The program may be in order, and another agent may have the CPU for it.
+  // This is not counted as a failure: the program may be fine, and another agent may have enough
+  // CPU for it.
   if (pod.starved === true)
     return {
       state: 'KILLED',
@@ -131,7 +145,10 @@ function endedStateOf(pod: PodView): PodTaskState {
   };
 }
 
-/** The intent annotation alone does not prove it: the task may have ended before the deletion that follows. */
+/**
+ * True if the task was stopped. The intent annotation alone is not proof, because the task may have
+ * ended before the Pod was deleted.
+ */
 function wasStopped(pod: PodView, failure: PodFailure | undefined): boolean {
   if (pod.deletionTimestampMs === undefined)
     return (
@@ -139,7 +156,7 @@ function wasStopped(pod: PodView, failure: PodFailure | undefined): boolean {
     );
   // A Pod that its node refused or evicted has no containers with an end time.
   if (pod.finishedAtMs === undefined) return failure === undefined;
-  // The deletion timestamp lies one grace period after the request.
+  // The deletion timestamp is one grace period after the deletion request.
   return pod.finishedAtMs >= pod.deletionTimestampMs - (pod.deletionGracePeriodMs ?? 0);
 }
 
@@ -152,7 +169,7 @@ function intendedStateOf(pod: PodView): TaskState | undefined {
   return pod.deletionTimestampMs === undefined ? undefined : 'KILLING';
 }
 
-/** The reason of a stopped task whose Pod does not say why. */
+/** Default reason for a stopped task whose Pod records no reason. */
 export const UNEXPLAINED = 'Killed';
 
 /** The reason code for a deletion, from the intent annotation. */
@@ -181,5 +198,8 @@ function exitMessage(pod: PodView): string {
   return `exited with ${pod.exitCode}${lastLine ? `, last output: \`${lastLine}\`` : ''}`;
 }
 
-/** The longest part of a program's last line in a message; `status.recentFailures` has more. */
+/**
+ * Maximum length of a program's last output line in a message. `status.recentFailures` contains
+ * more output.
+ */
 const MAX_LINE = 200;

@@ -9,7 +9,8 @@ import {
   type Target,
 } from './taskLifecycle.ts';
 
-// The whole table once more, by hand: from > targets. "X>Y" means asked for X, entered Y.
+// A hand-written copy of the transition table, listing the targets of each state. "X>Y" means that
+// a request for X enters Y.
 const ALLOWED: Readonly<Record<TaskState, string>> = {
   INIT: 'PENDING THROTTLED',
   THROTTLED: 'PENDING KILLING>DELETED',
@@ -54,7 +55,7 @@ describe('task lifecycle', () => {
     },
   );
 
-  test('effects of every step stand in the listed order, each once', () => {
+  test('the effects of every transition follow EFFECT_ORDER, without duplicates', () => {
     for (const from of TASK_STATES)
       for (const to of TARGETS) {
         const places = step(from, to).effects.map((effect) => EFFECT_ORDER.indexOf(effect));
@@ -90,19 +91,19 @@ describe('task lifecycle', () => {
       if (STATE_TIMEOUT_MS[state] !== null) expect(step(state, 'LOST').kind).toBe('SUCCESS');
   });
 
-  test('a transient state times out after five minutes, a running task never', () => {
+  test('a transient state times out after five minutes, and a running task never does', () => {
     expect(hasTimedOut('ASSIGNED', 0, 299_999)).toBe(false);
     expect(hasTimedOut('ASSIGNED', 0, 300_000)).toBe(true);
     expect(hasTimedOut('RUNNING', 0, 1e12)).toBe(false);
   });
 });
 
-describe('what may be seen after what', () => {
+describe('isReachable: which state may be observed after another', () => {
   test.each<[TaskState, TaskState, boolean]>([
     ['RUNNING', 'RUNNING', true],
     ['ASSIGNED', 'RUNNING', true],
     ['ASSIGNED', 'KILLED', true],
-    // By way of PARTITIONED.
+    // Reachable via PARTITIONED.
     ['RUNNING', 'STARTING', true],
     ['LOST', 'KILLED', true],
     ['KILLED', 'FINISHED', false],

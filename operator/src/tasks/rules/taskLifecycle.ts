@@ -18,7 +18,7 @@ export type Target = TaskState | 'DELETED';
 
 interface Transition {
   readonly effects: readonly Effect[];
-  /** The state actually entered when it is not the one asked for. */
+  /** The state that is actually entered, if it differs from the requested state. */
   readonly becomes?: TaskState;
 }
 
@@ -32,7 +32,10 @@ const REPLACED = { effects: ['saveState', 'reschedule'] } as const satisfies Tra
 const LOST_AND_KILLED = {
   effects: ['saveState', 'killTask', 'reschedule'],
 } as const satisfies Transition;
-/** A partition must not block a drain, a restart or a preemption, so the task is LOST at once. */
+/**
+ * A partition must not block a drain, a restart or a preemption, so the task becomes LOST
+ * immediately.
+ */
 const GIVEN_UP = { ...LOST_AND_KILLED, becomes: 'LOST' } as const satisfies Transition;
 const LOST_FROM_PARTITION = {
   effects: ['saveState', 'killTask', 'rescheduleUnlessKilled'],
@@ -42,7 +45,7 @@ const GIVEN_UP_FROM_PARTITION = {
   becomes: 'LOST',
 } as const satisfies Transition;
 const DELETE = { effects: ['deleteRecord'] } as const satisfies Transition;
-/** A PENDING task has no Pod, so its kill needs no wait. */
+/** A PENDING task has no Pod, so it can be killed immediately. */
 const KILL_UNSTARTED = DELETE;
 
 const LEAVING = {
@@ -54,7 +57,10 @@ const LEAVING = {
   PARTITIONED: GIVEN_UP,
 } as const satisfies Partial<Record<Target, Transition>>;
 
-/** An eviction may be refused after all, when the PodDisruptionBudget is exhausted in the meantime. */
+/**
+ * These states can return to a live state, because the eviction may still be rejected if the
+ * PodDisruptionBudget is used up in the meantime.
+ */
 const LEAVING_FOR_OTHERS = {
   ...LEAVING,
   ASSIGNED: SAVE,
@@ -137,7 +143,10 @@ export const TASK_LIFECYCLE = {
   LOST: { DELETED: DELETE, FINISHED: SAVE, FAILED: SAVE, KILLED: SAVE },
 } as const satisfies Record<TaskState, Partial<Record<Target, Transition>>>;
 
-/** A live status of a terminal task belongs to a zombie: it is killed, the record stays. */
+/**
+ * A live status for a terminated task indicates a zombie. The zombie is killed and the task's
+ * record is unchanged.
+ */
 const ZOMBIE_STATUSES: ReadonlySet<Target> = new Set(['ASSIGNED', 'STARTING', 'RUNNING']);
 const OVER: ReadonlySet<TaskState> = new Set(['FINISHED', 'FAILED', 'KILLED', 'LOST']);
 
@@ -151,7 +160,10 @@ export type TransitionResult =
       readonly effects: readonly Effect[];
     };
 
-/** Applies the transition from `state` to `to`. An illegal one changes nothing; the caller counts it. */
+/**
+ * Applies the transition from `state` to `to`. An illegal transition leaves the state unchanged,
+ * and the caller counts it.
+ */
 export function step(state: TaskState, to: Target): TransitionResult {
   if (state === to) return { kind: 'NOOP', state, effects: [] };
   const row: Partial<Record<Target, Transition>> = TASK_LIFECYCLE[state];
@@ -175,7 +187,7 @@ export function isReachable(from: TaskState, to: TaskState): boolean {
 
 function reachableFrom(start: TaskState): ReadonlySet<TaskState> {
   const seen = new Set<TaskState>([start]);
-  // The loop includes elements that are added on the way.
+  // The loop also visits elements that are added during iteration.
   for (const from of seen)
     for (const to of TASK_STATES) {
       const result = step(from, to);

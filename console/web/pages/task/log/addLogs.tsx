@@ -9,12 +9,16 @@ import { inQuery, setQuery } from '../../../route/navigation.ts';
 import { usualTaskOrder } from '../../tasks/taskColumns.tsx';
 import { MAX_LOGS } from './mostLogs.ts';
 
-/** Others are found with the filter. */
+/** Maximum number of tasks listed. Use the filter to find others. */
 const MAX_SHOWN = 12;
 
-const othersIn = (list: string): readonly string[] => list.split(',').filter((one) => one !== '');
+const othersIn = (list: string): readonly string[] =>
+  list.split(',').filter((entry) => entry !== '');
 
-/** Tasks of the same job, or of the filter that the person types: the one of the tasks page. */
+/**
+ * Lists tasks of the same job, or those matching a typed filter, which has the same syntax as on
+ * the tasks page.
+ */
 function Choice({ row }: { readonly row: TaskRow }) {
   const [text, setText] = useState('');
   const alike = row.job === undefined ? `framework:"${row.framework}"` : `job:"${row.job}"`;
@@ -26,7 +30,9 @@ function Choice({ row }: { readonly row: TaskRow }) {
     .toSorted((left, right) => value(left) - value(right))
     .slice(0, MAX_SHOWN);
   const toggle = (task: string): void => {
-    const next = others.includes(task) ? others.filter((one) => one !== task) : [...others, task];
+    const next = others.includes(task)
+      ? others.filter((other) => other !== task)
+      : [...others, task];
     setQuery({ with: next.join(',') });
   };
   return (
@@ -35,7 +41,7 @@ function Choice({ row }: { readonly row: TaskRow }) {
         class="field"
         type="text"
         aria-label="Filter of tasks"
-        placeholder="Of this job, or: role:eng state:failed"
+        placeholder="Filter, such as role:eng state:failed"
         spellcheck={false}
         value={text}
         onInput={({ currentTarget }) => setText(currentTarget.value)}
@@ -64,7 +70,7 @@ function Choice({ row }: { readonly row: TaskRow }) {
   );
 }
 
-/** Shows the logs of other tasks beside that of this one. */
+/** Button that adds the logs of other tasks to this task's log. */
 export const AddLogs = ({ row }: { readonly row: TaskRow }) => (
   <PanelButton title="Add tasks" label="Tasks whose logs are added">
     {() => <Choice row={row} />}

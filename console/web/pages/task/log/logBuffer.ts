@@ -1,16 +1,19 @@
 import type { LogLine } from '../../../../wire.ts';
 
-/** Bounds the memory of the browser; the page shows how many lines were dropped. */
+/**
+ * Maximum number of buffered lines, which limits browser memory. The page shows how many were
+ * dropped.
+ */
 export const MAX_LINES = 50_000;
 
 /** The newest lines of one or more logs. */
 export class LogBuffer {
-  readonly #most: number;
+  readonly #maxLines: number;
   #lines: LogLine[] = [];
   #dropped = 0;
 
-  constructor(most: number = MAX_LINES) {
-    this.#most = most;
+  constructor(maxLines: number = MAX_LINES) {
+    this.#maxLines = maxLines;
   }
 
   get lines(): readonly LogLine[] {
@@ -25,11 +28,11 @@ export class LogBuffer {
     this.#dropped += lines;
   }
 
-  /** Drops many lines at once, since each cut copies the rest. */
+  /** Appends lines. Old lines are dropped in batches, because each trim copies the array. */
   add(lines: readonly LogLine[]): void {
     for (const line of lines) this.#lines.push(line);
-    if (this.#lines.length <= this.#most * 1.1) return;
-    const extra = this.#lines.length - this.#most;
+    if (this.#lines.length <= this.#maxLines * 1.1) return;
+    const extra = this.#lines.length - this.#maxLines;
     this.#lines = this.#lines.slice(extra);
     this.#dropped += extra;
   }

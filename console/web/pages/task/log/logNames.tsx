@@ -8,7 +8,10 @@ const COLOURS = 7;
 export const edgeOf = (pods: readonly string[], pod: string): string =>
   `of${pods.indexOf(pod) % COLOURS}`;
 
-/** Legend of the edges. All logs but the first, to which the page belongs, can be removed. */
+/**
+ * Legend of the log colours. Every log can be removed except the first, which belongs to the page's
+ * task.
+ */
 export function LogNames({ pods }: { readonly pods: readonly string[] }) {
   const others = inQuery('with').split(',');
   return (
@@ -26,7 +29,9 @@ export function LogNames({ pods }: { readonly pods: readonly string[] }) {
                 type="button"
                 class="button plain"
                 aria-label={`Remove ${name}`}
-                onClick={() => setQuery({ with: others.filter((one) => one !== task).join(',') })}
+                onClick={() =>
+                  setQuery({ with: others.filter((other) => other !== task).join(',') })
+                }
               >
                 ✕
               </button>

@@ -2,20 +2,23 @@ import { timeOf } from '../../../../words/times.ts';
 import { MAX_LINES } from './logBuffer.ts';
 
 const MINUTE = 60_000;
-const FEW = 1_000;
+const DEFAULT_LINES = 1_000;
 
-/** Options for the beginning of a log, by their value in the address. */
+/** Options for where a log starts, keyed by their value in the URL. */
 export const BEGINNINGS = {
-  '': { text: `last ${FEW.toLocaleString('en')} lines` },
+  '': { text: `last ${DEFAULT_LINES.toLocaleString('en')} lines` },
   '10m': { text: 'last 10 minutes', ms: 10 * MINUTE },
   '1h': { text: 'last hour', ms: 60 * MINUTE },
-  all: { text: 'all of it' },
+  all: { text: 'entire log' },
 } as const;
 
 const beginningOf = (given: string) =>
   Object.hasOwn(BEGINNINGS, given) ? BEGINNINGS[given as keyof typeof BEGINNINGS] : undefined;
 
-/** The value for the address: a time of its own instead of `10m`, so that a link shows the same later. */
+/**
+ * Returns the URL value for an option. A relative time such as `10m` becomes absolute, so that a
+ * link shows the same lines later.
+ */
 export function beginningFor(chosen: string, nowMs: number): string {
   const beginning = beginningOf(chosen);
   return beginning !== undefined && 'ms' in beginning
@@ -23,7 +26,7 @@ export function beginningFor(chosen: string, nowMs: number): string {
     : chosen;
 }
 
-/** When the log begins, if the address has a time. */
+/** Returns the log's start time, if the URL specifies one. */
 export function sinceOf(given: string, nowMs: number): number | undefined {
   const beginning = beginningOf(given);
   if (beginning === undefined) return timeOf(given);
@@ -37,6 +40,6 @@ export function logQuery(pods: readonly string[], given: string, nowMs: number):
   return new URLSearchParams([
     ...pods.map((pod) => ['pod', pod] as [string, string]),
     ...(since === undefined ? [] : [['since', String(since)] as [string, string]]),
-    ['tail', String(isWhole ? MAX_LINES : FEW)],
+    ['tail', String(isWhole ? MAX_LINES : DEFAULT_LINES)],
   ]).toString();
 }

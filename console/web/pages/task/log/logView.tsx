@@ -14,7 +14,10 @@ import { BEGINNINGS, beginningFor, sinceOf } from './logQuery.ts';
 import { type Logs, useLogs } from './useLogs.ts';
 
 const LINE = 18;
-/** Most wrapped lines: they have different heights, so all of them must be drawn. */
+/**
+ * Maximum number of lines shown when wrapping. Wrapped lines vary in height, so all of them must be
+ * rendered.
+ */
 const MAX_WRAPPED = 2_000;
 
 const Line = ({ line, pods }: { readonly line: LogLine; readonly pods: readonly string[] }) => (
@@ -30,7 +33,7 @@ const Line = ({ line, pods }: { readonly line: LogLine; readonly pods: readonly 
   </div>
 );
 
-/** The visible lines; scrolled to the end, the view follows new ones. */
+/** Renders the visible lines. When scrolled to the end, the view follows new lines. */
 function Lines(props: {
   readonly lines: readonly LogLine[];
   readonly pods: readonly string[];
@@ -96,7 +99,10 @@ function notesOf({ pods, buffer, isCut }: Logs): readonly string[] {
   ];
 }
 
-/** Chooses where the log begins. The address gets a time, which the list then shows too. */
+/**
+ * Selects where the log starts. The choice is stored in the URL as an absolute time, which the
+ * dropdown then shows too.
+ */
 function Beginning() {
   const given = inQuery('since');
   const since = Object.hasOwn(BEGINNINGS, given) ? undefined : sinceOf(given, 0);
@@ -121,7 +127,7 @@ function Beginning() {
   );
 }
 
-/** The logs of up to 20 tasks as one. */
+/** Merged view of the logs of up to 20 tasks. */
 export function LogView(props: {
   readonly pods: readonly string[];
   /** Further controls. */
@@ -173,7 +179,7 @@ export function LogView(props: {
             ? 'No line contains this text.'
             : logs.pods.size === 0
               ? 'Opening the log …'
-              : 'It has written nothing yet.'}
+              : 'No output yet.'}
         </p>
       ) : (
         <Lines lines={lines} pods={pods} isWrapped={isWrapped} />

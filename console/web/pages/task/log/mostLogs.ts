@@ -1,2 +1,2 @@
-/** Most logs that the server follows at once. */
+/** Maximum number of logs that the server follows concurrently. */
 export const MAX_LOGS = 20;

@@ -7,14 +7,14 @@ export interface TextEvent {
 export class EventText {
   #rest = '';
 
-  /** The events that are complete with this piece. */
+  /** Returns the events that this chunk completes. */
   push(piece: string): readonly TextEvent[] {
     const blocks = (this.#rest + piece).split('\n\n');
     this.#rest = blocks.pop() ?? '';
     return blocks.flatMap((block) => {
       const [, name] = /^event: (.*)$/m.exec(block) ?? [];
       const [, data = ''] = /^data: (.*)$/m.exec(block) ?? [];
-      // Others only keep the connection open.
+      // Blocks without an event name are keep-alives.
       return name === undefined ? [] : [{ name, data }];
     });
   }

@@ -8,16 +8,16 @@ import { Block } from '../../../parts/layout.tsx';
 import { drawnText } from '../../../parts/text/drawnText.tsx';
 import { endText, runInTask, withOutput } from './runInTask.ts';
 
-interface Ran {
+interface RunState {
   readonly isRunning: boolean;
   readonly output: readonly RunEvents['output'][];
-  /** How it ended. */
+  /** Description of how the command ended. */
   readonly end: string;
 }
 
-/** One command at a time; leaving the page stops it. */
+/** Runs one command at a time. Leaving the page closes its connection. */
 function useRun(pod: string, container: string | undefined) {
-  const [ran, setRan] = useState<Ran>();
+  const [ran, setRan] = useState<RunState>();
   const running = useRef<AbortController>(undefined);
   useEffect(() => () => running.current?.abort(), []);
   const run = async (command: string): Promise<void> => {
@@ -28,14 +28,16 @@ function useRun(pod: string, container: string | undefined) {
       setRan((former) => former && { ...former, output: withOutput(former.output, output) });
     const asked = { pod, command, ...(container === undefined ? {} : { container }) };
     const end = await runInTask(asked, stop.signal, hear).then(endText, (error: unknown) =>
-      stop.signal.aborted ? 'Stopped; the command may go on in its container' : errorMessage(error),
+      stop.signal.aborted
+        ? 'Stopped; the command may still be running in its container'
+        : errorMessage(error),
     );
     setRan((former) => former && { ...former, isRunning: false, end });
   };
   return { ran, run, stop: () => running.current?.abort() };
 }
 
-/** Runs commands in a task, one at a time: for more there is kubectl. */
+/** Form that runs commands in a task, one at a time. Use kubectl for anything more. */
 export function RunBlock(props: { readonly task: string; readonly container: string | undefined }) {
   const { task, container } = props;
   const { namespace, name } = parseKey(task);
@@ -91,7 +93,7 @@ export function RunBlock(props: { readonly task: string; readonly container: str
             ))}
           </pre>
           <p class="muted" role="status">
-            {isRunning ? 'Runs …' : ran.end}
+            {isRunning ? 'Running …' : ran.end}
           </p>
         </>
       )}

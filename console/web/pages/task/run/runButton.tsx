@@ -4,10 +4,10 @@ import { showToast } from '../../../actions/showToast.ts';
 import { session } from '../../../data/api.ts';
 import { inQuery, setQuery } from '../../../route/navigation.ts';
 
-/** The address says whether the page shows the field for commands. */
+/** Whether the command form is open, which is stored in the URL. */
 export const isRunOpen = (): boolean => inQuery('run') === 'yes';
 
-/** Opens the field for commands; without the permission it names the missing one. */
+/** Button that opens the command form. If the user lacks the permission, the button names it. */
 export function RunButton({ task }: { readonly task: string }) {
   const { namespace, name } = parseKey(task);
   const right = { group: '', resource: 'pods', subresource: 'exec', namespace, name } as const;

@@ -10,7 +10,7 @@ afterEach(() => {
 const RUN = { pod: 'shop/web', command: 'ls' };
 const { signal } = new AbortController();
 
-test('output is shown as it comes, up to the end of the command', async () => {
+test('streams output as it arrives and resolves with the exit code', async () => {
   let sent: unknown;
   globalThis.fetch = async (_input, init) => {
     sent = JSON.parse(init?.body as string);
@@ -23,7 +23,7 @@ test('output is shown as it comes, up to the end of the command', async () => {
   expect([sent, heard]).toEqual([RUN, [{ text: 'a\n', of: 'output' }]]);
 });
 
-test('a refusal and a broken connection are told apart from an end', async () => {
+test('throws if the request is rejected, and returns no exit code if the connection breaks', async () => {
   globalThis.fetch = async () => Response.json({ error: 'you may not' }, { status: 403 });
   await expect(runInTask(RUN, signal, () => undefined)).rejects.toThrow('you may not');
   globalThis.fetch = async () => new Response('');
@@ -41,7 +41,7 @@ test.each<[RunEvents['end'], string]>([
   expect(endText(end)).toBe(text);
 });
 
-test('errors stay apart from output', () => {
+test('merges adjacent output chunks but keeps stderr separate from stdout', () => {
   const pieces = ['a', 'b', 'X', 'c'].map((text) => ({
     text,
     of: text === 'X' ? ('errors' as const) : ('output' as const),

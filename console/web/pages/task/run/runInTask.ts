@@ -5,7 +5,10 @@ import { EventText } from './eventText.ts';
 
 type Output = RunEvents['output'];
 
-/** Runs a command with the permissions of the person. Resolves when it has ended; throws `ApiError` if it may not run. */
+/**
+ * Runs a command with the user's permissions. Resolves when it has ended; throws `ApiError` if the
+ * request is rejected.
+ */
 export async function runInTask(
   run: RunRequest,
   signal: AbortSignal,
@@ -23,12 +26,12 @@ export async function runInTask(
   return { code: null, text: 'the connection to the console broke' };
 }
 
-/** `Exit code 0`, or why there is none. */
+/** Returns `Exit code 0`, or the reason why there is no exit code. */
 export function endText({ code, text }: RunEvents['end']): string {
   return code === null ? refusalText(text ?? 'It was not run') : `Exit code ${code}`;
 }
 
-/** Adds output to what is shown; pieces of one kind become one. */
+/** Appends an output chunk, merging adjacent chunks of the same stream. */
 export function withOutput(shown: readonly Output[], next: Output): readonly Output[] {
   const last = shown.at(-1);
   return last?.of === next.of

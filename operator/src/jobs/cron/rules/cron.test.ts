@@ -28,7 +28,7 @@ const run = (scheduledMs: number, state: CronRun['state'] = 'active'): CronRun =
 });
 
 describe('decideCronRuns', () => {
-  test('nothing is due before the target, and the next one is reported', () => {
+  test('starts nothing before the scheduled time, and reports the next scheduled time', () => {
     expect(decide({ nowMs: 11 * HOUR - 1 })).toEqual({
       start: [],
       kill: [],
@@ -40,14 +40,14 @@ describe('decideCronRuns', () => {
     });
   });
 
-  test('a target starts once: the recorded decision does not repeat it', () => {
+  test('does not start a scheduled run again after the decision is recorded', () => {
     const first = decide({ nowMs: 11 * HOUR + 5 });
     expect(first).toMatchObject({ start: [11 * HOUR], missed: 0, lastScheduleMs: 11 * HOUR });
     const again = decide({ nowMs: 11 * HOUR + 6, lastScheduleMs: first.lastScheduleMs });
     expect(again.start).toEqual([]);
   });
 
-  test('an unrecorded decision is not repeated while its run is active', () => {
+  test('does not start an active run again even if the decision was not recorded', () => {
     const repeated = decide({
       nowMs: 11 * HOUR + 5,
       collision: 'ALLOW',
@@ -57,26 +57,31 @@ describe('decideCronRuns', () => {
   });
 
   test.each([
-    { name: 'skip starts none', catchUp: { kind: 'skip' as const }, start: [], missed: 4 },
     {
-      name: 'latest starts the newest',
+      name: 'catchUp skip starts no missed run',
+      catchUp: { kind: 'skip' as const },
+      start: [],
+      missed: 4,
+    },
+    {
+      name: 'catchUp latest starts the newest missed run',
       catchUp: { kind: 'latest' as const },
       start: [14],
       missed: 3,
     },
     {
-      name: 'all starts at most so many',
+      name: 'catchUp all starts missed runs up to its limit',
       catchUp: { kind: 'all' as const, most: 2 },
       start: [13, 14],
       missed: 2,
     },
-  ])('after a pause of hours, $name', ({ catchUp, start, missed }) => {
+  ])('after an outage of several hours, $name', ({ catchUp, start, missed }) => {
     const decision = decide({ nowMs: 14 * HOUR + 5 * MINUTE, catchUp, collision: 'ALLOW' });
     expect(decision.start).toEqual(start.map((hour) => hour * HOUR));
     expect(decision).toMatchObject({ missed, lastScheduleMs: 14 * HOUR });
   });
 
-  test('a restart of a minute is no miss', () => {
+  test('a run that is up to one minute late does not count as missed', () => {
     expect(decide({ nowMs: 11 * HOUR + ON_TIME_MS }).start).toEqual([11 * HOUR]);
     expect(decide({ nowMs: 11 * HOUR + ON_TIME_MS + 1 })).toMatchObject({ start: [], missed: 1 });
   });
@@ -92,7 +97,7 @@ describe('decideCronRuns', () => {
     expect(decision).toMatchObject({ start: [], kill: [], cancelled: 1, missed: 0 });
   });
 
-  test('KILL_EXISTING stops the old run, waits for its end, then starts, however long that took', () => {
+  test('KILL_EXISTING stops the old run and starts the new run after it ends, however long that takes', () => {
     const killing = decide({
       nowMs: 11 * HOUR,
       collision: 'KILL_EXISTING',
@@ -112,7 +117,7 @@ describe('decideCronRuns', () => {
     expect(started.waiting).toEqual([]);
   });
 
-  test('KILL_EXISTING: a newer target takes the place of the one that waits', () => {
+  test('KILL_EXISTING: a newer scheduled run replaces the waiting run', () => {
     const decision = decide({
       nowMs: 12 * HOUR,
       lastScheduleMs: 11 * HOUR,
@@ -123,7 +128,7 @@ describe('decideCronRuns', () => {
     expect(decision).toMatchObject({ start: [], waiting: [12 * HOUR], missed: 1 });
   });
 
-  test('while no run could start the latest target waits, and stops nothing', () => {
+  test('while the job is blocked, the latest scheduled run waits and no active run is stopped', () => {
     const blocked = decide({
       nowMs: 12 * HOUR,
       catchUp: { kind: 'latest' },
@@ -137,7 +142,7 @@ describe('decideCronRuns', () => {
   });
 
   test.each(['CANCEL_NEW', 'KILL_EXISTING'] as const)(
-    '%s: a run that cannot start is stopped for the next one, which starts when it is gone',
+    '%s: a stuck run is stopped when the next run is due, and the next run starts after it ends',
     (collision) => {
       const stopping = decide({ nowMs: 11 * HOUR, collision, runs: [run(10 * HOUR, 'stuck')] });
       expect(stopping).toMatchObject({ start: [], kill: ['r10'], waiting: [11 * HOUR] });
@@ -149,7 +154,7 @@ describe('decideCronRuns', () => {
     },
   );
 
-  test('ALLOW: runs that cannot start do not pile up', () => {
+  test('ALLOW: stuck runs are stopped so that they do not accumulate', () => {
     const decision = decide({
       nowMs: 11 * HOUR,
       collision: 'ALLOW',
@@ -158,16 +163,17 @@ describe('decideCronRuns', () => {
     expect(decision).toMatchObject({ start: [11 * HOUR], kill: ['r10'] });
   });
 
-  test('a run that cannot start goes on trying until the next one is due', () => {
+  test('a stuck run is not stopped until the next run is due', () => {
     const decision = decide({ nowMs: 11 * HOUR - 1, runs: [run(10 * HOUR, 'stuck')] });
     expect(decision).toMatchObject({ start: [], kill: [] });
   });
 
-  test('CANCEL_NEW makes up all missed runs, one after the other', () => {
+  test('CANCEL_NEW catches up on all missed runs sequentially', () => {
     const all = { catchUp: { kind: 'all' as const, most: 3 } };
     const first = decide({ ...all, nowMs: 14 * HOUR + 5 * MINUTE });
     expect(first).toMatchObject({ start: [12 * HOUR], waiting: [13 * HOUR, 14 * HOUR], missed: 1 });
-    // Runs that become due meanwhile wait, so that the outage costs no further run.
+    // Runs that become due during the catch-up wait, so that the outage does not cause more lost
+    // runs.
     const behind = decide({ ...all, ...first, nowMs: 15 * HOUR, runs: [run(13 * HOUR)] });
     expect(behind).toMatchObject({ start: [], waiting: [14 * HOUR, 15 * HOUR], cancelled: 0 });
     const next = decide({
@@ -177,13 +183,13 @@ describe('decideCronRuns', () => {
       runs: [run(13 * HOUR, 'ended')],
     });
     expect(next).toMatchObject({ start: [14 * HOUR], waiting: [15 * HOUR], missed: 0 });
-    // Once only runs that were not missed are left, collisions are dropped as ever.
+    // After all missed runs are done, colliding runs are dropped as usual.
     const last = { ...all, ...next, lastScheduleMs: 15 * HOUR, waiting: [] };
     const usual = decide({ ...last, nowMs: 16 * HOUR, runs: [run(15 * HOUR)] });
     expect(usual).toMatchObject({ start: [], waiting: [], cancelled: 1 });
   });
 
-  test('CANCEL_NEW: runs missed while one went on through the outage wait for its end', () => {
+  test('CANCEL_NEW: missed runs wait for a run that stayed active throughout the outage', () => {
     const decision = decide({
       nowMs: 12 * HOUR + 5 * MINUTE,
       catchUp: { kind: 'all', most: 3 },
@@ -192,7 +198,7 @@ describe('decideCronRuns', () => {
     expect(decision).toMatchObject({ waiting: [11 * HOUR, 12 * HOUR], cancelled: 0, missed: 0 });
   });
 
-  test('while suspended targets pass by; resuming does not make them up', () => {
+  test('skips scheduled runs while suspended, and does not catch up on them after resuming', () => {
     const paused = decide({ nowMs: 12 * HOUR, suspended: true });
     expect(paused).toMatchObject({ start: [], missed: 2, lastScheduleMs: 12 * HOUR });
     const resumed = decide({
@@ -203,7 +209,7 @@ describe('decideCronRuns', () => {
     expect(resumed.start).toEqual([]);
   });
 
-  test('a year of missed minutes costs bounded work and still finds the newest', () => {
+  test('finds the newest scheduled time with bounded work after a year of missed per-minute runs', () => {
     let calls = 0;
     const nextAfter = (afterMs: number) => {
       calls++;
@@ -216,12 +222,12 @@ describe('decideCronRuns', () => {
     expect(calls).toBeLessThan(3 * MAX_TARGETS);
   });
 
-  test('a schedule that never moves forward or never comes ends the search', () => {
+  test('terminates for a schedule that never advances or never fires', () => {
     expect(decide({ nextAfter: (afterMs) => afterMs, nowMs: 20 * HOUR }).start).toEqual([]);
     expect(decide({ nextAfter: () => undefined, nowMs: 20 * HOUR }).nextMs).toBeUndefined();
   });
 
-  test('each target is started at most once, is never early, and every one is accounted for', () => {
+  test('starts each scheduled run at most once and never early, and accounts for every scheduled time', () => {
     const steps = fc.array(
       fc.record({
         passMs: fc.nat(4 * HOUR).map((ms) => ms - HOUR),
@@ -266,8 +272,8 @@ describe('decideCronRuns', () => {
           for (const target of decision.start) expect(target).toBeLessThanOrEqual(latestMs);
           started.push(...decision.start);
           accounted += decision.start.length + decision.missed + decision.cancelled;
-          runs = [...runs, ...decision.start.map((target) => run(target))].map((one) =>
-            decision.kill.includes(one.id) ? { ...one, state: 'ending' as const } : one,
+          runs = [...runs, ...decision.start.map((target) => run(target))].map((cronRun) =>
+            decision.kill.includes(cronRun.id) ? { ...cronRun, state: 'ending' as const } : cronRun,
           );
           const { lastScheduleMs, waiting, madeUpUntilMs } = decision;
           state = {

@@ -20,59 +20,85 @@ export interface CronRun {
 }
 
 export interface CronInput {
-  /** The first target strictly after a time, by schedule and time zone; undefined when there is none. */
+  /**
+   * Returns the first target (scheduled start time) strictly after `afterMs`, or undefined if there
+   * is none. It applies the schedule and its time zone.
+   */
   readonly nextAfter: (afterMs: number) => number | undefined;
-  /** Targets up to and including this time have been decided on; at first the creation time of the object. */
+  /**
+   * Scheduled times up to and including this time have been handled. Initially the object's
+   * creation time.
+   */
   readonly lastScheduleMs: number;
-  /** Targets that wait for an earlier run to end, from the previous decision; the oldest first. */
+  /**
+   * Scheduled times that wait for an earlier run to end, oldest first. Taken from the previous
+   * decision.
+   */
   readonly waiting: readonly number[];
-  /** Targets up to this time were missed and are caught up (`catchUp` all), from the previous decision. */
+  /**
+   * Scheduled times up to this time were missed and are being caught up (`catchUp` all). Taken from
+   * the previous decision.
+   */
   readonly madeUpUntilMs?: number;
   readonly nowMs: number;
-  /** How late a run may start; absent: any time. */
+  /** How late a run may start. If absent, there is no deadline. */
   readonly startingDeadlineMs?: number;
   readonly collision: CollisionPolicy;
   readonly catchUp: CatchUp;
-  /** All known runs, ended ones included, so that no target gets a second run. */
+  /** All known runs, including ended runs, so that no scheduled time gets a second run. */
   readonly runs: readonly CronRun[];
   readonly suspended: boolean;
-  /** The template is invalid, so no run can start: targets wait until it is corrected. */
+  /** True if the template is invalid. Scheduled runs wait until it is corrected. */
   readonly blocked: boolean;
 }
 
 export interface CronDecision {
-  /** Targets to start a run for now, the oldest first. */
+  /** Scheduled times for which to start a run, oldest first. */
   readonly start: readonly number[];
   /** Ids of runs to stop. */
   readonly kill: readonly string[];
-  /** Targets skipped in this decision: too late, superseded, or suspended. */
+  /**
+   * Number of scheduled runs that this decision skips because they are too late, superseded or
+   * suspended.
+   */
   readonly missed: number;
-  /** Targets dropped because another run was active. */
+  /** Number of scheduled runs dropped because another run was active. */
   readonly cancelled: number;
-  /** Record it before any run is created. */
+  /**
+   * The latest scheduled time that has been handled. The caller must record it before creating any
+   * run.
+   */
   readonly lastScheduleMs: number;
   readonly waiting: readonly number[];
   readonly madeUpUntilMs?: number;
   readonly nextMs?: number;
 }
 
-/** A target this late is still on time, so that an operator restart or a leader change misses none. */
+/**
+ * A run may be this late and still count as on time, so that an operator restart or a leader change
+ * does not miss it.
+ */
 export const ON_TIME_MS = 60_000;
 
-/** The most targets of one decision; older ones are skipped, and `missed` is then a lower bound. */
+/**
+ * Maximum number of scheduled times in one decision. Older times are skipped, and `missed` is then
+ * a lower bound.
+ */
 export const MAX_TARGETS = 1000;
 
-/** The most runs that one decision starts, whatever `catchUp` says. */
+/** Maximum number of runs that one decision starts, regardless of `catchUp`. */
 export const MAX_STARTS = 100;
 
 /**
- * Decides for which targets of a schedule to start runs.
+ * Decides which targets (scheduled start times) of a schedule get a run.
  *
- * Guarantees: each target is decided once, provided `lastScheduleMs` and `waiting` of the decision are recorded. If that
- * fails, an existing run of the target is still not started again, since its name follows from the target. Nothing
- * starts twice when the clock jumps back. The work is bounded for any pause and schedule. A run that cannot start does
- * not delay others: it is stopped when the next one is due.
- * Source: Aurora `docs/features/cron-jobs.md` for the collision policies; Kubernetes CronJob for the starting deadline.
+ * Guarantees: each target is handled once, provided that the decision's `lastScheduleMs` and
+ * `waiting` are recorded. Even if recording fails, an existing run is not started again, because
+ * its name is derived from the target. Nothing starts twice when the clock jumps back. The work is
+ * bounded for any outage and schedule. A run that cannot start does not delay other runs: it is
+ * stopped when the next run is due.
+ * Source: Aurora `docs/features/cron-jobs.md` for the collision policies; Kubernetes CronJob for
+ * the starting deadline.
  */
 export function decideCronRuns(input: CronInput): CronDecision {
   const due = dueTargets(input);
@@ -105,14 +131,18 @@ function newestMissed(input: CronInput, fresh: readonly number[]): number | unde
   return fresh.findLast((target) => input.nowMs - target > ON_TIME_MS) ?? input.madeUpUntilMs;
 }
 
-/** Targets since the last decision, the oldest first; only the newest `MAX_TARGETS`. */
+/**
+ * Returns the scheduled times since the last decision, oldest first, limited to the newest
+ * `MAX_TARGETS`.
+ */
 function dueTargets(input: CronInput): {
   readonly targets: readonly number[];
   readonly skipped: number;
 } {
   const first = walk(input, input.lastScheduleMs);
   if (first.length < MAX_TARGETS) return { targets: first, skipped: 0 };
-  // Too many to list: search back from now in doubling steps for a window with targets.
+  // There are too many scheduled times to list. Search backwards from now, doubling the window
+  // until it contains some.
   let windowMs = ON_TIME_MS;
   const pauseMs = input.nowMs - input.lastScheduleMs;
   while (windowMs < pauseMs && walk(input, input.nowMs - windowMs, 1).length === 0) windowMs *= 2;
@@ -120,10 +150,10 @@ function dueTargets(input: CronInput): {
   return { targets, skipped: first.filter((target) => target < (targets[0] ?? 0)).length };
 }
 
-function walk(input: CronInput, fromMs: number, most = MAX_TARGETS): readonly number[] {
+function walk(input: CronInput, fromMs: number, limit = MAX_TARGETS): readonly number[] {
   const targets: number[] = [];
   let atMs = fromMs;
-  while (targets.length < most) {
+  while (targets.length < limit) {
     const next = input.nextAfter(atMs);
     // Guards against an endless loop.
     if (next === undefined || next <= atMs || next > input.nowMs) break;
@@ -150,9 +180,9 @@ function isBeforeDeadline(input: CronInput, target: number): boolean {
 }
 
 interface Candidates {
-  /** From the previous decision, the oldest first. */
+  /** Scheduled times still waiting from the previous decision, oldest first. */
   readonly waiting: readonly number[];
-  /** Newly due, the oldest first. */
+  /** Scheduled times that have just become due, oldest first. */
   readonly fresh: readonly number[];
 }
 
@@ -183,9 +213,10 @@ function resolveCollision(input: CronInput, candidates: Candidates): Outcome {
 }
 
 /**
- * Drops a new run while another is active, except while missed runs are caught up. Those run one after the other, and
- * runs that become due meanwhile wait, so that the outage costs no further run. After the last missed run new ones are
- * dropped again, so that runs longer than their period do not stay late for ever.
+ * Drops a new run while another is active, except during a catch-up. Missed runs execute
+ * sequentially, and runs that become due meanwhile wait, so that the outage does not cause more
+ * lost runs. After the last missed run, new runs are dropped again. Otherwise a job that takes
+ * longer than its period would stay behind forever.
  */
 function waitOrCancel(input: CronInput, { waiting, fresh }: Candidates): Outcome {
   if (input.catchUp.kind !== 'all')

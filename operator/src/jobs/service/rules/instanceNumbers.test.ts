@@ -23,35 +23,35 @@ interface Row {
 const ROWS: readonly Row[] = [
   { name: 'a new job begins at 0', count: 3, numbers: [0, 1, 2] },
   {
-    name: 'of those that work the highest goes',
+    name: 'removes the highest number among healthy instances',
     count: 2,
     before: [0, 1, 2],
     live: [pod(0), pod(1), pod(2)],
     numbers: [0, 1],
   },
   {
-    name: 'what has no Pod goes before what runs',
+    name: 'removes an instance without a Pod before a running instance',
     count: 2,
     before: [0, 1, 2, 3],
     live: [pod(2), pod(3)],
     numbers: [2, 3],
   },
   {
-    name: 'what is not ready goes before what is',
+    name: 'removes an unready instance before a ready instance',
     count: 2,
     before: [0, 1, 2, 3],
     live: [pod(0, UNREADY), pod(1, STARTING), pod(2), pod(3)],
     numbers: [2, 3],
   },
   {
-    name: 'what was never started goes before what is not ready',
+    name: 'removes an instance that never started before an unready instance',
     count: 1,
     before: [0, 1],
     live: [pod(0, ASSIGNED), pod(1, UNREADY)],
     numbers: [1],
   },
   {
-    name: 'what is being stopped goes before all that lives',
+    name: 'removes a stopping instance before any live instance',
     count: 1,
     before: [0, 1],
     live: [pod(0, STOPPING), pod(1, ASSIGNED)],
@@ -65,7 +65,7 @@ const ROWS: readonly Row[] = [
     numbers: [0, 1, 2, 5],
   },
   {
-    name: 'an instance between two Pods keeps its number',
+    name: 'an instance keeps its number while its Pod is being replaced',
     count: 2,
     before: [1, 5],
     live: [pod(1)],
@@ -79,7 +79,7 @@ const ROWS: readonly Row[] = [
     numbers: [1, 5],
   },
   {
-    name: 'a job whose numbers were never recorded keeps what lives',
+    name: 'a job without recorded numbers keeps the numbers of its live Pods',
     count: 3,
     live: [pod(0), pod(2)],
     numbers: [0, 1, 2],

@@ -5,22 +5,25 @@ export interface NumberedPod {
   readonly instance: number;
   readonly state: TaskState;
   readonly ready: boolean;
-  /** Of those that work as well it leaves first. */
+  /** Among equally healthy instances, this instance is stopped first. */
   readonly extra?: boolean;
 }
 
-/** 0 … count − 1. */
+/** Returns the numbers from 0 to `count` - 1. */
 export const firstNumbers = (count: number): readonly number[] =>
   Array.from({ length: count }, (_, instance) => instance);
 
 /**
- * Decides the numbers of a service's instances; ascending.
+ * Decides the instance numbers of a service, in ascending order.
  *
- * Instances keep their numbers. Surplus instances are removed in this order: those that do not run, those that are not
- * ready, extra ones, the highest numbers. So gaps may remain. New instances take the lowest free numbers. `before`: the previous
- * numbers. Record the result before anything is stopped, since nothing else shows an instance that has no Pod at the
- * moment. Numbers of live Pods are added, in case the record was lost. `givenUp`: numbers that others take the place of, since
- * their Pods never worked and will not go.
+ * Instances keep their numbers, so gaps may remain. Surplus instances are removed in this order:
+ * not running, not ready, extra, highest number. New instances take the lowest free numbers.
+ *
+ * `before` holds the previous numbers. The numbers of live Pods are added, in case that record was
+ * lost. `givenUp` holds numbers to replace because their Pods never worked and cannot be removed.
+ *
+ * Record the result before stopping anything, because it is the only record of instances that
+ * currently have no Pod.
  */
 export function decideInstanceNumbers(input: {
   readonly count: number;
@@ -44,7 +47,10 @@ export function decideInstanceNumbers(input: {
 
 const rankOf = (pod: NumberedPod): number => healthOf(pod) - (pod.extra === true ? 0.5 : 0);
 
-/** Orders instances: first those that are gone or being stopped, last those that work. */
+/**
+ * Returns a health rank: lowest for instances that are gone or stopping, highest for ready
+ * instances.
+ */
 function healthOf({ state, ready }: NumberedPod): number {
   switch (state) {
     case 'RUNNING':

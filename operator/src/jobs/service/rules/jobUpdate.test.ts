@@ -20,7 +20,7 @@ function instance(
     ...more,
   };
 }
-/** Its image cannot be pulled. */
+/** Returns an instance whose image cannot be pulled. */
 const broken = (number: number, hash: 'old' | 'new' = 'old'): UpdateInstance =>
   instance(number, hash, { state: 'ASSIGNED', ready: false });
 
@@ -39,8 +39,8 @@ function decide(instances: readonly UpdateInstance[], more: Partial<UpdateInput>
   });
 }
 
-describe('an instance that works', () => {
-  test('is stopped one at a time, the lowest first', () => {
+describe('a healthy instance', () => {
+  test('is stopped one at a time, lowest number first', () => {
     const decision = decide([instance(0, 'new'), instance(1, 'old'), instance(2, 'old')]);
     expect(decision).toMatchObject({ kind: 'Rolling', updated: 1, restart: [1], waitingFor: [] });
   });
@@ -49,12 +49,12 @@ describe('an instance that works', () => {
     { name: 'not ready', more: { ready: false } },
     { name: 'still starting', more: { state: 'STARTING' as const, ready: false } },
     { name: 'being stopped', more: { state: 'RESTARTING' as const } },
-  ])('stays while an updated one is $name', ({ more }) => {
+  ])('is not stopped while an updated instance is $name', ({ more }) => {
     const decision = decide([instance(0, 'new', more), instance(1, 'old'), instance(2, 'old')]);
     expect(decision).toMatchObject({ kind: 'Rolling', restart: [], waitingFor: [0] });
   });
 
-  test('stays while the successor of a replaced one is not made yet', () => {
+  test('is not stopped while a replaced instance has no successor yet', () => {
     const before = { replaced: new Set([0]), waiting: NONE };
     expect(decide([instance(1, 'old'), instance(2, 'old')], { before })).toMatchObject({
       restart: [],
@@ -63,7 +63,7 @@ describe('an instance that works', () => {
     });
   });
 
-  test('stays while an instance is held back because it fails on the new template', () => {
+  test('is not stopped while another instance is in back-off after failing on the new template', () => {
     const throttled = new Set([0]);
     expect(decide([instance(1, 'old'), instance(2, 'old')], { throttled })).toMatchObject({
       restart: [],
@@ -71,7 +71,7 @@ describe('an instance that works', () => {
     });
   });
 
-  test('stays until the one before it was watched, and it is said when to check again', () => {
+  test('is not stopped until the previous instance has been ready for watchMs, and the next check is scheduled', () => {
     const watched = instance(0, 'new', { sinceMs: NOW - 4000 });
     expect(decide([watched, instance(1, 'old'), instance(2, 'old')])).toMatchObject({
       restart: [],
@@ -88,7 +88,7 @@ describe('an instance that works', () => {
     });
   });
 
-  test('stays when its successor would find no room, and another is stopped', () => {
+  test('is skipped in favour of another instance if its successor would not fit', () => {
     const replaceable: UpdateInput['replaceable'] = ({ inTurn }) =>
       inTurn.filter((number) => number === 2);
     const all = [instance(0, 'old'), instance(1, 'old'), instance(2, 'old')];
@@ -110,14 +110,14 @@ describe('with waitForBatch', () => {
   const [arrived, arriving] = [instance(0, 'new'), instance(1, 'new', { sinceMs: NOW - 1000 })];
   const old = [instance(2, 'old'), instance(3, 'old')];
 
-  test('the next batch begins when all of the last one were watched', () => {
+  test('the next batch begins after all instances of the previous batch have been ready for watchMs', () => {
     const half = [arrived, arriving, ...old];
     expect(decide(half, { ...batch, waitForBatch: false })).toMatchObject({ restart: [2] });
     expect(decide(half, batch)).toMatchObject({ restart: [], waitingFor: [1] });
     expect(decide([arrived, instance(1, 'new'), ...old], batch)).toMatchObject({ restart: [2, 3] });
   });
 
-  test('one whose stop failed is stopped with its batch', () => {
+  test('an instance that could not be stopped is stopped again as part of its batch', () => {
     const before = { replaced: new Set([0, 1]), waiting: NONE };
     const leaving = instance(0, 'old', { state: 'RESTARTING' });
     expect(decide([leaving, instance(1, 'old'), ...old], { ...batch, before })).toMatchObject({
@@ -126,8 +126,8 @@ describe('with waitForBatch', () => {
   });
 });
 
-describe('an instance that waits for room', () => {
-  test('does not delay the update, which may make the room', () => {
+describe('an instance that waits for capacity', () => {
+  test('does not delay the update, which may free that capacity', () => {
     expect(decide([instance(0, 'old'), instance(1, 'old')])).toMatchObject({
       restart: [0],
       waitingFor: [],
@@ -135,7 +135,7 @@ describe('an instance that waits for room', () => {
     });
   });
 
-  test('and gets the room of a replaced one makes that one wait instead', () => {
+  test('takes the capacity freed by a replaced instance, which then waits instead', () => {
     const before = { replaced: new Set([0]), waiting: new Set([2]) };
     const starting = [instance(1, 'old'), broken(2, 'new')];
     expect(decide(starting, { before })).toMatchObject({
@@ -147,7 +147,7 @@ describe('an instance that waits for room', () => {
     expect(decide(arrived, { before })).toMatchObject({ restart: [1] });
   });
 
-  test('takes no room of one that is still being stopped', () => {
+  test('does not take the capacity of an instance that is still being stopped', () => {
     const before = { replaced: new Set([0]), waiting: new Set([2]) };
     const leaving = instance(0, 'old', { state: 'RESTARTING' });
     expect(decide([leaving, instance(1, 'old'), instance(2, 'new')], { before })).toMatchObject({
@@ -157,19 +157,19 @@ describe('an instance that waits for room', () => {
   });
 });
 
-describe('an instance that does not work', () => {
-  test('never delays its own replacement, however many there are', () => {
+describe('an unhealthy instance', () => {
+  test('is replaced immediately, regardless of how many instances are unhealthy', () => {
     expect(decide([broken(0), broken(1), broken(2)])).toMatchObject({ restart: [0, 1, 2] });
   });
 
-  test('is replaced first, and those that work stay until it is back', () => {
+  test('is replaced first, and healthy instances keep running until it is back', () => {
     const unready = instance(2, 'old', { ready: false });
     expect(decide([instance(0, 'old'), instance(1, 'old'), unready])).toMatchObject({
       restart: [2],
     });
   });
 
-  test('waits for its turn while the new template has been tried and never became ready', () => {
+  test('is subject to the batch size while no instance of the new template has become ready', () => {
     const unready = instance(2, 'old', { ready: false });
     expect(decide([broken(0, 'new'), instance(1, 'old'), unready])).toMatchObject({ restart: [] });
     expect(decide([broken(0, 'new'), instance(1, 'old'), unready], { batchSize: 2 })).toMatchObject(
@@ -177,7 +177,7 @@ describe('an instance that does not work', () => {
     );
   });
 
-  test('is replaced before any that work, even if several are replaced at once', () => {
+  test('is replaced before any healthy instance, even with a batch size above 1', () => {
     const mixed = [broken(0), broken(1), instance(2, 'old'), instance(3, 'old')];
     expect(decide(mixed, { wanted: [0, 1, 2, 3], batchSize: 2 })).toMatchObject({
       restart: [0, 1],
@@ -193,7 +193,7 @@ describe('an instance whose failure is tolerated', () => {
     { name: 'has a Pod that never got ready', live: [broken(0, 'new')], throttled: NONE },
     { name: 'waits for its back-off', live: [], throttled: tolerated },
     { name: 'is about to start again', live: [], throttled: NONE },
-  ])('delays no other when it $name', ({ live, throttled }) => {
+  ])('does not delay other instances when it $name', ({ live, throttled }) => {
     const more = { tolerated, throttled };
     expect(decide([...live, two, three], more)).toMatchObject({
       restart: [1],
@@ -208,7 +208,7 @@ describe('an instance whose failure is tolerated', () => {
     });
   });
 
-  test('counts towards the limit, and as any other once it works', () => {
+  test('counts towards the limit, and is treated like any other instance once it is healthy', () => {
     expect(decide([broken(0, 'new'), two, three], { tolerated, limit: 1 })).toMatchObject({
       restart: [],
     });
@@ -219,7 +219,7 @@ describe('an instance whose failure is tolerated', () => {
     });
   });
 
-  test('takes no room of a replaced one when it starts again', () => {
+  test('does not take the capacity of a replaced instance when it restarts', () => {
     const before = { replaced: new Set([1]), waiting: new Set([0]) };
     expect(decide([broken(0, 'new'), three], { tolerated, before })).toMatchObject({
       restart: [],
@@ -229,19 +229,19 @@ describe('an instance whose failure is tolerated', () => {
   });
 });
 
-describe('a limit', () => {
-  const [one, two, three] = [instance(0, 'new'), instance(1, 'old'), instance(2, 'old')];
+describe('the limit on updated instances', () => {
+  const [first, two, three] = [instance(0, 'new'), instance(1, 'old'), instance(2, 'old')];
 
-  test('keeps those that work where they are once so many have the new template', () => {
-    expect(decide([one, two, three], { limit: 1 })).toMatchObject({ restart: [], arrived: 1 });
-    expect(decide([one, two, three], { limit: 2, batchSize: 3 })).toMatchObject({ restart: [1] });
+  test('stops the update of healthy instances once it is reached', () => {
+    expect(decide([first, two, three], { limit: 1 })).toMatchObject({ restart: [], arrived: 1 });
+    expect(decide([first, two, three], { limit: 2, batchSize: 3 })).toMatchObject({ restart: [1] });
   });
 
-  test('holds for broken instances, and for those without a Pod', () => {
+  test('also applies to unhealthy instances and to instances without a Pod', () => {
     expect(decide([broken(0), broken(1), broken(2)], { limit: 1 })).toMatchObject({ restart: [0] });
     const behind = new Set([1, 2]);
-    expect(decide([one], { behind, limit: 2 })).toMatchObject({ restart: [], catchUp: [1] });
-    expect(decide([one], { behind, limit: 1 })).toMatchObject({ restart: [], catchUp: [] });
+    expect(decide([first], { behind, limit: 2 })).toMatchObject({ restart: [], catchUp: [1] });
+    expect(decide([first], { behind, limit: 1 })).toMatchObject({ restart: [], catchUp: [] });
   });
 
   test('counts an instance that was stopped and has no successor yet', () => {
@@ -257,19 +257,20 @@ describe('rolling update', () => {
     ready: fc.boolean(),
     sinceMs: fc.constantFrom(0, NOW - 5000),
   });
-  const isUp = (one: UpdateInstance | undefined): boolean => one?.state === 'RUNNING' && one.ready;
+  const isUp = (candidate: UpdateInstance | undefined): boolean =>
+    candidate?.state === 'RUNNING' && candidate.ready;
 
-  test('stops no more that work than batchSize, less those that are on their way', () => {
+  test('stops at most batchSize healthy instances, minus the instances that are already being updated', () => {
     fc.assert(
       fc.property(
         fc.array(anyInstance, { minLength: 1, maxLength: 6 }),
         fc.integer({ min: 1, max: 3 }),
         (drawn, batchSize) => {
-          const instances = drawn.map((one, index) => ({ ...one, instance: index }));
-          const wanted = instances.map((one) => one.instance);
+          const instances = drawn.map((fields, index) => ({ ...fields, instance: index }));
+          const wanted = instances.map((item) => item.instance);
           const decision = decide(instances, { wanted, batchSize });
           if (decision.kind === 'RolledForward') {
-            expect(instances.every((one) => one.templateHash === 'new' && one.ready)).toBe(true);
+            expect(instances.every((item) => item.templateHash === 'new' && item.ready)).toBe(true);
             return;
           }
           const stopped = decision.restart.filter((number) => isUp(instances[number])).length;
@@ -281,14 +282,14 @@ describe('rolling update', () => {
     );
   });
 
-  test('comes to its end from any state, once what starts becomes ready', () => {
+  test('completes from any state if started instances become ready', () => {
     fc.assert(
       fc.property(
         fc.array(fc.option(anyInstance, { nil: undefined }), { minLength: 1, maxLength: 6 }),
         (drawn) => {
           const wanted = drawn.map((_, index) => index);
-          let live: readonly UpdateInstance[] = drawn.flatMap((one, index) =>
-            one === undefined ? [] : [{ ...one, instance: index }],
+          let live: readonly UpdateInstance[] = drawn.flatMap((fields, index) =>
+            fields === undefined ? [] : [{ ...fields, instance: index }],
           );
           let before: UpdateInput['before'] = { replaced: NONE, waiting: NONE };
           for (let round = 0; round < 20; round++) {
@@ -297,11 +298,12 @@ describe('rolling update', () => {
             const { replaced, waiting } = decision.absences;
             before = { replaced: new Set([...replaced, ...decision.restart]), waiting };
             const staying = live.filter(
-              (one) =>
-                one.templateHash === 'old' && isUp(one) && !before.replaced.has(one.instance),
+              (item) =>
+                item.templateHash === 'old' && isUp(item) && !before.replaced.has(item.instance),
             );
             live = wanted.map(
-              (number) => staying.find((one) => one.instance === number) ?? instance(number, 'new'),
+              (number) =>
+                staying.find((item) => item.instance === number) ?? instance(number, 'new'),
             );
           }
           throw new Error('still rolling after 20 rounds');

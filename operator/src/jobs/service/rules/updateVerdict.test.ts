@@ -22,22 +22,22 @@ const starting = (instance: number, seconds: number): Attempt => ({
 });
 
 describe('an update', () => {
-  test('goes on while its instances start, and is checked when the first deadline ends', () => {
+  test('continues while its instances start, and is checked again at the earliest deadline', () => {
     expect(judge([starting(0, 10), starting(1, 20)])).toEqual({
       failed: new Set(),
       isOverBudget: false,
       nextWakeMs: NOW + 40_000,
     });
   });
-  test('fails with the first failure when none is forgiven', () => {
+  test('fails on the first failure when no failures are tolerated', () => {
     expect(judge([crashed(3)])).toEqual({ failed: new Set([3]), isOverBudget: true });
   });
-  test('forgives an instance as many failures as maxPerInstanceFailures', () => {
+  test('tolerates up to maxPerInstanceFailures failures of an instance', () => {
     const budget = { maxPerInstanceFailures: 2 };
     expect(judge([crashed(0, 1)], budget).isOverBudget).toBe(false);
     expect(judge([crashed(0, 2)], budget).isOverBudget).toBe(true);
   });
-  test('survives as many failed instances as maxFailedInstances, over all of its time', () => {
+  test('tolerates up to maxFailedInstances failed instances, counted over the whole update', () => {
     const budget = { maxFailedInstances: 1, failedBefore: new Set([5]) };
     expect(judge([crashed(5, 3)], budget).isOverBudget).toBe(false);
     expect(judge([crashed(0)], budget)).toMatchObject({
@@ -45,7 +45,7 @@ describe('an update', () => {
       isOverBudget: true,
     });
   });
-  test('fails when every instance has failed, however many are forgiven', () => {
+  test('fails when every instance has failed, regardless of maxFailedInstances', () => {
     const budget = { maxFailedInstances: 5, instances: 2 };
     expect(judge([crashed(0)], budget).isOverBudget).toBe(false);
     expect(judge([crashed(0), crashed(1)], budget).isOverBudget).toBe(true);

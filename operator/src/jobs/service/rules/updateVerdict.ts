@@ -1,11 +1,11 @@
 /** The newest task of one instance with the target template of an update. */
 export interface Attempt {
   readonly instance: number;
-  /** Consecutive failed runs of this template before it. */
+  /** Number of consecutive failed runs of this template before this attempt. */
   readonly failures: number;
-  /** It failed before it had been ready for long enough. */
+  /** True if the task failed before it had been ready for long enough. */
   readonly failed: boolean;
-  /** When it was placed, if it never became ready; absent once it has been ready, or has ended. */
+  /** When the task was placed. Absent once it has been ready or has ended. */
   readonly unreadySinceMs?: number;
 }
 
@@ -23,14 +23,14 @@ export interface VerdictInput {
 }
 
 export interface Verdict {
-  /** Includes those that had failed before. */
+  /** Failed instances, including those that had failed earlier. */
   readonly failed: ReadonlySet<number>;
   readonly isOverBudget: boolean;
-  /** When the next deadline ends; absent: only an event changes the verdict. */
+  /** The next deadline. If absent, only an event can change the verdict. */
   readonly nextWakeMs?: number;
 }
 
-/** Whether so many instances have failed that the update has. */
+/** True if so many instances have failed that the whole update fails. */
 export const isOverBudget = (
   { size }: ReadonlySet<number>,
   { maxFailedInstances, instances }: Pick<VerdictInput, 'maxFailedInstances' | 'instances'>,

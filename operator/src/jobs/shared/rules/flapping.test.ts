@@ -11,7 +11,7 @@ describe('flapping', () => {
     [4, 240_000],
     [5, 300_000],
     [1000, 300_000],
-  ])('after %i short runs in a row the next waits %i ms', (chain, delayMs) => {
+  ])('after %i consecutive short runs, the next run waits %i ms', (chain, delayMs) => {
     expect(backOffMs(DEFAULT_BACKOFF, chain)).toBe(delayMs);
   });
 

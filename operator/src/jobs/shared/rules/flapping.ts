@@ -7,7 +7,7 @@ export interface BackoffPolicy extends BackOff {
   readonly shortRunMs: number;
 }
 
-/** Aurora's figures. */
+/** The default values are the same as Aurora's. */
 export const DEFAULT_BACKOFF: BackoffPolicy = {
   firstMs: 30_000,
   longestMs: 300_000,
@@ -16,18 +16,20 @@ export const DEFAULT_BACKOFF: BackoffPolicy = {
 
 export interface EndedRun {
   readonly state: TerminalState;
-  /** Absent: no container was ever started. */
+  /** Absent if no container was ever started. */
   readonly startedAtMs?: number;
   readonly endedAtMs: number;
 }
 
 /**
- * True when a run was short and ended on its own.
+ * True if a run was short and ended on its own.
  *
- * KILLED never counts, whatever the cause: restart, drain, preemption or user. LOST does not count once the task had
- * started (its node failed); before that its node refused it, and would refuse it again at once.
- * Source: Aurora `RescheduleCalculator`, with three differences: it checks the run that ended, not its predecessor; it
- * measures the length from the start, not from the latest active event; preempted runs do not count.
+ * KILLED never counts, whether the cause was a restart, a drain, a preemption or a user. LOST does
+ * not count if the task had started, because then its node failed. LOST counts if the task never
+ * started, because its node rejected it and would immediately reject it again.
+ * Source: Aurora `RescheduleCalculator`, with three differences: it checks the run that ended, not
+ * its predecessor; it measures the length from the start, not from the latest active event;
+ * preempted runs do not count.
  */
 export function isFlap(run: EndedRun, policy: BackoffPolicy): boolean {
   if (run.state === 'KILLED') return false;

@@ -56,7 +56,7 @@ const bounded = (
   restart: { kind: 'completion', maxRetries: 1, finished: '', failed: '', ...more },
 });
 
-/** The decision in short: `pending` as instance/generation, the rest as Pod names. */
+/** Summarises the decision, with `pending` as instance/generation and the rest as Pod names. */
 function check(given: SlotsInput) {
   const decision = decideSlots(given);
   return {
@@ -75,7 +75,7 @@ describe('decideSlots for a service', () => {
   });
 
   test.each(TASK_STATES.filter((state) => !isTerminal(state)))(
-    'a Pod in %s occupies its slot, even while it leaves',
+    'a Pod in %s occupies its slot, even while it is being deleted',
     (state) => {
       expect(check(input(1, [pod(0, 3, state, { deleting: true })])).pending).toEqual([]);
     },
@@ -86,7 +86,7 @@ describe('decideSlots for a service', () => {
     expect(check(input(1, pods)).pending).toEqual(['0/5']);
   });
 
-  test('a dead Pod keeps its name until its successor exists and the retention is over', () => {
+  test('a terminated Pod is released only after its successor exists and the retention period has passed', () => {
     expect(check(input(1, [pod(0, 0, 'KILLED', OLD)])).release).toEqual([]);
     expect(check(input(1, [pod(0, 0, 'KILLED'), pod(0, 1, 'RUNNING')])).release).toEqual([]);
     expect(check(input(1, [pod(0, 0, 'KILLED', OLD), pod(0, 1, 'RUNNING')])).release).toEqual([
@@ -94,7 +94,7 @@ describe('decideSlots for a service', () => {
     ]);
   });
 
-  test('asks to be woken when the retention of a superseded Pod ends', () => {
+  test("schedules a wake-up for the end of a superseded Pod's retention period", () => {
     const decision = decideSlots(input(1, [pod(0, 0, 'KILLED'), pod(0, 1, 'RUNNING')]));
     expect(decision.nextWakeMs).toBe(NOW - 1000 + 120_000);
   });
@@ -122,14 +122,14 @@ describe('decideSlots for a service', () => {
     });
   });
 
-  test('of two live Pods of one instance the lower generation stays', () => {
+  test('keeps the lower generation when an instance has two live Pods', () => {
     const pods = [pod(0, 1, 'RUNNING'), pod(0, 0, 'RUNNING')];
     expect(check(input(1, pods)).kill).toEqual(['0/1 Duplicate']);
     const leaving = [pod(0, 0, 'KILLING', { deleting: true }), pod(0, 1, 'RUNNING')];
     expect(check(input(1, leaving)).kill).toEqual([]);
   });
 
-  test('Pods of a former job of the same name are killed and released, never replaced from', () => {
+  test('kills and releases Pods of an earlier job with the same name, and ignores their generations', () => {
     const pods = [
       pod(0, 7, 'RUNNING', { jobUidHash: 'u0' }),
       pod(1, 7, 'KILLED', { jobUidHash: 'u0', ...OLD }),
@@ -141,7 +141,7 @@ describe('decideSlots for a service', () => {
     });
   });
 
-  test('a stopping job wants nothing; only a deleted one need not wait for the retention', () => {
+  test('a stopping job requests no Pods, and only a deleted job skips the retention period', () => {
     const pods = [pod(0, 0, 'RUNNING'), pod(1, 0, 'KILLED')];
     expect(check(input(2, pods, { stopping: true }))).toEqual({
       pending: [],
@@ -156,7 +156,7 @@ describe('decideSlots for a service', () => {
     expect(check(input(1, [lost]))).toEqual({ pending: ['0/1'], kill: ['0/0 Lost'], release: [] });
   });
 
-  test('a short run throttles its successor, twice as long each time; a long one clears the record', () => {
+  test('each consecutive short run doubles the back-off, and a long run resets it', () => {
     const crashed = { startedAtMs: NOW - 2000, terminalAtMs: NOW - 1000 };
     const first = decideSlots(input(1, [pod(0, 0, 'FAILED', crashed)])).pending[0];
     expect(first).toMatchObject({ flaps: 1, failures: 1, notBeforeMs: NOW - 1000 + 30_000 });
@@ -166,7 +166,7 @@ describe('decideSlots for a service', () => {
     expect(healthy).toEqual({ instance: 0, generation: 3, flaps: 0, failures: 1 });
   });
 
-  test('short runs of another template hold nothing back', () => {
+  test('short runs of a different template cause no back-off', () => {
     const crashed = { startedAtMs: NOW - 2000, terminalAtMs: NOW - 1000, flaps: 3 };
     const mended = input(1, [pod(0, 3, 'FAILED', crashed)], { templateHash: 'h2' });
     expect(decideSlots(mended).pending).toEqual([
@@ -174,7 +174,7 @@ describe('decideSlots for a service', () => {
     ]);
   });
 
-  test('short runs from before the job was scaled to 0 hold nothing back', () => {
+  test('short runs from before the job was scaled to 0 cause no back-off', () => {
     const crashed = (createdAtMs: number): SlotPod =>
       pod(0, 3, 'FAILED', { createdAtMs, startedAtMs: NOW - 2000, flaps: 3 });
     const rested = { restedAtMs: NOW - 5000 };
@@ -188,7 +188,7 @@ describe('decideSlots for a service', () => {
 });
 
 describe('decideSlots for a bounded job', () => {
-  test('finished instances stay finished; their Pods vanish only once that is recorded', () => {
+  test('finished instances are not rerun, and their Pods are released only after the result is recorded', () => {
     const pods = [pod(0, 0, 'FINISHED', OLD), pod(1, 0, 'RUNNING')];
     const seen = decideSlots(input(2, pods, bounded()));
     expect(seen).toMatchObject({ pending: [], kill: [], release: [], finished: '0', failed: '' });
@@ -196,13 +196,13 @@ describe('decideSlots for a bounded job', () => {
     expect(check(input(2, [], bounded({ finished: '0-1' }))).pending).toEqual([]);
   });
 
-  test('an unrecorded result survives scaling down and suspending', () => {
+  test('keeps a Pod whose result is not yet recorded when the job is scaled down or suspended', () => {
     const pods = [pod(1, 0, 'FINISHED', OLD)];
     expect(check(input(1, pods, bounded())).release).toEqual([]);
     expect(check(input(2, pods, { ...bounded(), stopping: true })).release).toEqual([]);
   });
 
-  test('a failed instance is retried with back-off, then given up', () => {
+  test('retries a failed instance with back-off, then marks it as failed', () => {
     const retry = decideSlots(input(1, [pod(0, 0, 'FAILED')], bounded()));
     expect(retry.pending).toEqual([
       { instance: 0, generation: 1, flaps: 0, failures: 1, notBeforeMs: NOW - 1000 + 30_000 },
@@ -211,24 +211,24 @@ describe('decideSlots for a bounded job', () => {
     expect(over).toMatchObject({ pending: [], failed: '0' });
   });
 
-  test('a retry with other settings does not wait, and still counts as one', () => {
+  test('a retry with a different template has no back-off, but still counts as a retry', () => {
     const retry = decideSlots(
       input(1, [pod(0, 0, 'FAILED')], { ...bounded(), templateHash: 'h2' }),
     );
     expect(retry.pending).toEqual([{ instance: 0, generation: 1, flaps: 0, failures: 1 }]);
   });
 
-  test('one attempt that finished outweighs another that failed for good', () => {
+  test('an instance counts as finished if one attempt finished, even if another failed permanently', () => {
     const pods = [pod(0, 1, 'FAILED', { failures: 1 }), pod(0, 2, 'FINISHED')];
     expect(decideSlots(input(1, pods, bounded()))).toMatchObject({ finished: '0', failed: '' });
   });
 
-  test('a killed or lost attempt costs no retry', () => {
+  test('a killed or lost attempt does not use up a retry', () => {
     const after = decideSlots(input(1, [pod(0, 3, 'LOST', { failures: 1 })], bounded()));
     expect(after.pending).toEqual([{ instance: 0, generation: 4, flaps: 0, failures: 1 }]);
   });
 
-  test('no more run at once than the parallelism allows, lowest instances first', () => {
+  test('limits concurrent instances to the parallelism, starting with the lowest numbers', () => {
     const pods = [pod(0, 0, 'FINISHED'), pod(1, 0, 'RUNNING')];
     expect(check(input(5, pods, bounded({ parallelism: 2 }))).pending).toEqual(['2/0']);
   });
@@ -239,7 +239,7 @@ describe('decideSlots for a bounded job', () => {
   });
 });
 
-describe('decideSlots, whatever the Pods', () => {
+describe('decideSlots for arbitrary Pods', () => {
   const anyPod = fc
     .record({
       instance: fc.nat(3),
@@ -263,7 +263,7 @@ describe('decideSlots, whatever the Pods', () => {
       replicas: fc.nat(4),
       pods: fc.uniqueArray(anyPod, {
         maxLength: 8,
-        selector: (one) => `${one.jobUidHash} ${one.instance} ${one.generation}`,
+        selector: (slotPod) => `${slotPod.jobUidHash} ${slotPod.instance} ${slotPod.generation}`,
       }),
       stopping: fc.boolean(),
       jobDeleted: fc.boolean(),
@@ -279,14 +279,14 @@ describe('decideSlots, whatever the Pods', () => {
     })
     .map(({ replicas, pods, ...more }) => input(replicas, pods, more));
 
-  test('never wants a second live Pod, nor a name that is taken or was taken later', () => {
+  test('never requests a second live Pod for an instance, and always uses a generation above all existing generations', () => {
     fc.assert(
       fc.property(inputs, (given) => {
-        const own = given.pods.filter((one) => one.jobUidHash === JOB);
+        const own = given.pods.filter((slotPod) => slotPod.jobUidHash === JOB);
         for (const slot of decideSlots(given).pending) {
-          const same = own.filter((one) => one.instance === slot.instance);
-          expect(same.every((one) => isTerminal(one.state))).toBe(true);
-          expect(same.every((one) => one.generation < slot.generation)).toBe(true);
+          const same = own.filter((slotPod) => slotPod.instance === slot.instance);
+          expect(same.every((slotPod) => isTerminal(slotPod.state))).toBe(true);
+          expect(same.every((slotPod) => slotPod.generation < slot.generation)).toBe(true);
           expect(slot.instance).toBeLessThan(Number(given.replicas));
         }
       }),
@@ -294,7 +294,7 @@ describe('decideSlots, whatever the Pods', () => {
     );
   });
 
-  test('never releases a live Pod, one inside its retention that nobody deletes, or the last name of a slot it asks for', () => {
+  test('never releases a live Pod, an undeleted Pod within its retention period, or the latest Pod of a pending slot', () => {
     fc.assert(
       fc.property(inputs, (given) => {
         const decision = decideSlots(given);
@@ -304,10 +304,10 @@ describe('decideSlots, whatever the Pods', () => {
           if (given.jobDeleted !== true && !dead.deleting)
             expect(NOW - (dead.terminalAtMs ?? NOW)).toBeGreaterThanOrEqual(given.retentionMs);
           const isLast = !given.pods.some(
-            (one) =>
-              one.jobUidHash === dead.jobUidHash &&
-              one.instance === dead.instance &&
-              one.generation > dead.generation,
+            (otherPod) =>
+              otherPod.jobUidHash === dead.jobUidHash &&
+              otherPod.instance === dead.instance &&
+              otherPod.generation > dead.generation,
           );
           if (dead.jobUidHash === JOB && wanted.has(dead.instance)) expect(isLast).toBe(false);
         }
@@ -316,17 +316,19 @@ describe('decideSlots, whatever the Pods', () => {
     );
   });
 
-  test('kills leave at most one live Pod per instance that is not being deleted', () => {
+  test('after the kills, each instance has at most one live Pod that is not being deleted', () => {
     fc.assert(
       fc.property(inputs, (given) => {
         const killed = new Set(
           decideSlots(given).kill.map(({ pod: victim }) => victim.name + victim.jobUidHash),
         );
         const staying = given.pods.filter(
-          (one) =>
-            !isTerminal(one.state) && !one.deleting && !killed.has(one.name + one.jobUidHash),
+          (slotPod) =>
+            !isTerminal(slotPod.state) &&
+            !slotPod.deleting &&
+            !killed.has(slotPod.name + slotPod.jobUidHash),
         );
-        const instances = staying.map((one) => one.instance);
+        const instances = staying.map((slotPod) => slotPod.instance);
         expect(new Set(instances).size).toBe(instances.length);
         expect(instances.every((instance) => instance < Number(given.replicas))).toBe(true);
       }),

@@ -23,16 +23,19 @@ export type KillWhy =
   | 'InstanceDone';
 
 export interface SlotsDecision {
-  /** By instance, ascending. */
+  /** Slots that need a Pod, in ascending order of instance. */
   readonly pending: readonly PendingSlot[];
   readonly kill: readonly { readonly pod: SlotPod; readonly why: KillWhy }[];
-  /** Dead Pods to delete now, with their finalizer. */
+  /** Terminated Pods to delete immediately, removing their finalizer. */
   readonly release: readonly SlotPod[];
-  /** `completion` only: every instance finished, recorded or newly seen, as index ranges. Record before releasing. */
+  /**
+   * All finished instances, recorded or newly seen, as index ranges (`completion` jobs only).
+   * Record this before releasing Pods.
+   */
   readonly finished: string;
-  /** `completion` only: every instance failed for good, as index ranges. */
+  /** All permanently failed instances, as index ranges (`completion` jobs only). */
   readonly failed: string;
-  /** When to decide again without an event; absent: never. */
+  /** When to decide again if no event arrives. If absent, no timer is needed. */
   readonly nextWakeMs?: number;
 }
 
@@ -120,7 +123,7 @@ function endedInstances(input: SlotsInput, own: readonly SlotPod[]): Ended {
     if (pod.state === 'FAILED' && pod.failures + 1 > input.restart.maxRetries)
       failed.add(pod.instance);
   }
-  // An instance with a finished and a failed attempt has finished.
+  // An instance with both a finished and a failed attempt counts as finished.
   for (const instance of finished) failed.delete(instance);
   return { finished, failed, recorded: new Set([...recordedFinished, ...recordedFailed]) };
 }
@@ -143,7 +146,8 @@ function pendingSlots(
   }
   if (input.restart.kind === 'service' || input.restart.parallelism === undefined) return open;
   let free = input.restart.parallelism - occupied;
-  // Throttled slots do not count as parallel; they are decided again when they are due.
+  // Throttled slots do not count against the parallelism. They are evaluated again when their
+  // back-off ends.
   return open.filter((slot) => slot.notBeforeMs !== undefined || free-- > 0);
 }
 
@@ -162,7 +166,7 @@ interface OpenSlot {
 }
 
 function replacementFor(input: SlotsInput, { instance, coming, last }: OpenSlot): PendingSlot {
-  // A Pod being created keeps its name: with another name there would be two.
+  // Reuse the generation of a Pod that is being created. A different name would result in two Pods.
   const generation = Math.max((last?.generation ?? -1) + 1, coming ?? 0);
   if (last === undefined) return { instance, generation, flaps: 0, failures: 0 };
   // A node whose clock is ahead must not delay the instance.
@@ -183,7 +187,8 @@ function replacementFor(input: SlotsInput, { instance, coming, last }: OpenSlot)
     );
   const flaps = flapped ? last.flaps + 1 : 0;
   const failures = last.failures + (last.state === 'FAILED' ? 1 : 0);
-  // A failed attempt of a job that completes is retried with back-off, however long it ran.
+  // A failed attempt of a run-to-completion job is retried with back-off, regardless of how long it
+  // ran.
   const isRetry = !isForgiven && input.restart.kind === 'completion' && last.state === 'FAILED';
   const chain = isRetry ? Math.max(flaps, failures) : flaps;
   const notBeforeMs = endedAtMs + backOffMs(input.backoff, chain);

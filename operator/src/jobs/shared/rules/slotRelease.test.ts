@@ -6,7 +6,7 @@ import type { SlotPod, SlotsInput } from './slots.ts';
 const NOW_MS = 10_000_000;
 const RETENTION_MS = 120_000;
 
-/** A task that was stopped a second ago by somebody who deleted its Pod. */
+/** Returns a task that stopped a second ago because its Pod was deleted. */
 const deleted = (generation: number, more: Partial<SlotPod> = {}): SlotPod => ({
   name: `web-u1-0-${generation}`,
   uid: `uid-${generation}`,
@@ -37,7 +37,7 @@ interface Row {
   readonly pods: readonly SlotPod[];
   readonly more?: Partial<SlotsInput>;
   readonly release: readonly number[];
-  /** Generations of the Pods that are asked for. */
+  /** Generations of the Pods that are expected to be requested. */
   readonly pending: readonly number[];
   readonly wakeInMs?: number;
 }
@@ -140,7 +140,7 @@ const ROWS: readonly Row[] = [
   },
 ];
 
-describe('when a dead Pod vanishes', () => {
+describe('when a terminated Pod is released', () => {
   test.each(ROWS)('$sentence', ({ pods, more, release, pending, wakeInMs }) => {
     const decision = decideSlots({
       replicas: 1,

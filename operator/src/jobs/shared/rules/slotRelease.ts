@@ -9,13 +9,16 @@ import {
 } from './slots.ts';
 
 /**
- * When a dead Pod may be deleted with its finalizer; undefined while an event must come first.
+ * Returns when a terminated Pod may be deleted and its finalizer removed, or undefined if an event
+ * must happen first.
  *
- * Until then the Pod keeps what is recorded nowhere else: how its instance ended, the number of failures, and its name,
- * which makes a late create fail.
- * - A Pod without a deletion stays until it has a successor or needs none, and two minutes (`retentionMs`) for its logs.
- * - A Pod that is being deleted goes at once, unless a create in flight needs its name to stay taken. The creates of a
- *   former leader are unknown, so after a change of leader all names stay taken until those have arrived or timed out.
+ * Until then the Pod is the only record of how its instance ended and of the number of failures.
+ * Its name also makes a late create fail.
+ * - A Pod that is not being deleted stays until it has a successor or needs none, and for two
+ *   minutes (`retentionMs`) so that its logs are available.
+ * - A Pod that is being deleted is released immediately, unless a create in flight needs its name
+ *   to stay taken. The creates of a previous leader are unknown, so after a leader change all names
+ *   stay taken until those creates have arrived or timed out.
  * - No deletion waits longer than those two minutes.
  */
 export function releaseAtMs(
@@ -73,7 +76,7 @@ function deletedUntilMs(
   return Math.max(readyMs, input.strangersUntilMs ?? input.nowMs);
 }
 
-/** The next attempt takes the number of failures from this Pod. */
+/** True if the next attempt needs this Pod for its failure count. */
 function countsFailures({ restart }: SlotsInput, { state, failures }: SlotPod): boolean {
   return restart.kind === 'completion' && (state === 'FAILED' || failures > 0);
 }

@@ -15,7 +15,10 @@ export interface SlotPod {
   readonly deleting: boolean;
   /** LOST only: the Pod's phase is not terminal, so it may still run behind a partition. */
   readonly mayStillRun?: boolean;
-  /** kube-scheduler did not bind it: its successor has to know where. */
+  /**
+   * True if kube-scheduler did not bind the Pod. Its successor needs to know on which node that
+   * happened.
+   */
   readonly notBound?: boolean;
   readonly createdAtMs: number;
   readonly startedAtMs?: number;
@@ -35,9 +38,9 @@ export type RestartPolicy =
       readonly maxRetries: number;
       /** Instances already recorded as finished in the job's status, as index ranges ('0-3,5'). */
       readonly finished: string;
-      /** Instances already recorded as failed for good. */
+      /** Instances already recorded as permanently failed. */
       readonly failed: string;
-      /** At most this many instances at once; absent: all. */
+      /** Maximum number of concurrent instances. If absent, there is no limit. */
       readonly parallelism?: number;
     };
 
@@ -51,23 +54,32 @@ export interface SlotsInput {
   readonly retentionMs: number;
   readonly restart: RestartPolicy;
   readonly backoff: BackoffPolicy;
-  /** The template of replacements: failures of other templates do not delay them. */
+  /** Hash of the template for replacement Pods. Failures of other templates do not delay them. */
   readonly templateHash: string;
   /** Instances whose replacements use another template, with its hash. */
   readonly otherTemplates?: ReadonlyMap<number, string>;
-  /** When the job was last scaled to 0; failures of earlier Pods do not delay replacements either. */
+  /**
+   * When the job was last scaled to 0. Failures of Pods created before then do not delay
+   * replacements.
+   */
   readonly restedAtMs?: number | undefined;
   /** True when the job is being deleted or suspended: no instance is wanted. */
   readonly stopping?: boolean;
-  /** True when the job object is being deleted: as `stopping`, and dead Pods need not keep their names taken. */
+  /**
+   * True if the job object is being deleted. It implies `stopping`, and terminated Pods no longer
+   * need to keep their names taken.
+   */
   readonly jobDeleted?: boolean;
-  /** Creates of this process that may still arrive. */
+  /** Pod creations from this process that may still be in flight. */
   readonly coming?: readonly ComingPod[];
-  /** Until then unknown creates of a former leader may arrive; absent: there was none. */
+  /**
+   * Pod creations from a previous leader may arrive until this time. Absent if there was no
+   * previous leader.
+   */
   readonly strangersUntilMs?: number | undefined;
 }
 
-/** A Pod that is being created, or whose create got no answer. */
+/** A Pod whose create request is in flight or got no response. */
 export interface ComingPod {
   readonly instance: number;
   readonly generation: number;
@@ -75,7 +87,7 @@ export interface ComingPod {
 
 export interface Slot {
   readonly instance: number;
-  /** Ascending by generation. */
+  /** The slot's Pods, in ascending order of generation. */
   readonly pods: readonly SlotPod[];
 }
 

@@ -3,11 +3,14 @@ import * as fc from '../../../../../test/support/fastCheck.ts';
 import { decideSuggestion } from './rightSizing.ts';
 import { EMPTY_HISTORY, PERIODS, withRequest, withTime, withUse } from './useHistory.ts';
 
-/** Any history of a job: instances start, settle, burst, are killed, and ask for other amounts. */
+/**
+ * Tests arbitrary job histories in which instances start, settle, burst, are killed, and change
+ * their requests.
+ */
 
 const PERIOD_MS = 86_400_000;
 const MIB = 2 ** 20;
-/** Of the last starts only these many periods are kept for sure. */
+/** Number of periods for which start-up peaks are guaranteed to be retained. */
 const START_PERIODS = 2;
 
 const amounts = fc.record({
@@ -28,7 +31,7 @@ interface Seen {
   readonly mem: number;
 }
 
-test('a job is never advised to request less than it used in a whole week, or was killed at', () => {
+test("never suggests less than the job's peak usage in the last week, or than a limit at which it was OOM-killed", () => {
   let judged = 0;
   fc.assert(
     fc.property(amounts, fc.array(anyEvent, { maxLength: 80, size: 'max' }), (first, events) => {
@@ -53,9 +56,9 @@ test('a job is never advised to request less than it used in a whole week, or wa
         if (suggestion === undefined) continue;
         judged += 1;
         const { cpus = 0, mem = 0 } = suggestion.suggested;
-        for (const one of seen.filter((use) => period - use.period <= use.keptFor)) {
-          expect(cpus).toBeGreaterThanOrEqual(one.cpus);
-          expect(mem).toBeGreaterThanOrEqual(one.mem);
+        for (const sample of seen.filter((use) => period - use.period <= use.keptFor)) {
+          expect(cpus).toBeGreaterThanOrEqual(sample.cpus);
+          expect(mem).toBeGreaterThanOrEqual(sample.mem);
         }
       }
     }),

@@ -1,39 +1,44 @@
 import { max, type Resources, resources, subtract } from '../../../../../common/model/resources.ts';
 import { type Highs, highestOf, PERIODS, type Peak, roundedUp, SIZED } from './useHistory.ts';
 
-/** The requests that suit an instance, from the usage of all. */
+/** Suggested requests for one instance, based on the usage of all instances. */
 export interface Suggestion {
-  /** The highest usage in the whole window, starts included. */
+  /** The highest usage in the whole window, including start-up. */
   readonly peak: Peak;
-  /** Never below the peak. */
+  /** The suggested request, which is never below the peak. */
   readonly suggested: Resources;
-  /** What one instance would give back. */
+  /** Resources that one instance would free. */
   readonly saves: Resources;
-  /** The resource of which it requests more than twice what was needed in the whole window. */
+  /** The resource whose request is more than twice the need over the whole window, if any. */
   readonly oversized: 'cpus' | 'mem' | undefined;
 }
 
-/** Room above a peak, in percent. */
+/** Headroom above a peak, in percent. */
 const MARGIN = 15;
-/** Larger above a limit at which the kernel killed, since the real need is unknown. */
+/**
+ * Headroom above a limit that caused an OOM kill, in percent. It is larger because the real need is
+ * unknown.
+ */
 const KILLED_MARGIN = 20;
 const MIB = 2 ** 20;
-const LEAST = { cpus: 10, mem: 16 * MIB };
+const MIN_REQUEST = { cpus: 10, mem: 16 * MIB };
 /** Smaller differences are not worth a change. */
-const WORTH = { cpus: 50, mem: 64 * MIB };
+const MIN_SAVING = { cpus: 50, mem: 64 * MIB };
 
 /**
- * Undefined until a whole window was measured, since a quiet day is not typical of a week. Only a job that was killed for
- * want of memory is advised at once, to request more.
+ * Suggests requests for a job. Returns undefined until a whole window has been measured, because a
+ * quiet day is not typical of a week. The exception is an OOM-killed job, which is immediately
+ * advised to request more memory.
  *
- * Guarantees: lowers one resource at a time, CPU first: a heap that shrinks with its limit needs more CPU.
+ * Guarantees: lowers one resource at a time, CPU first, because a heap that shrinks with its limit
+ * needs more CPU.
  */
 export function decideSuggestion(requested: Resources, highs: Highs): Suggestion | undefined {
   const peak = highestOf(highs);
   const needed = {
-    cpus: Math.max(LEAST.cpus, withMargin(peak.used['cpus'] ?? 0, MARGIN, 10)),
+    cpus: Math.max(MIN_REQUEST.cpus, withMargin(peak.used['cpus'] ?? 0, MARGIN, 10)),
     mem: Math.max(
-      LEAST.mem,
+      MIN_REQUEST.mem,
       withMargin(peak.used['mem'] ?? 0, MARGIN, MIB),
       withMargin(peak.killedAtBytes, KILLED_MARGIN, MIB),
     ),
@@ -53,7 +58,7 @@ export function decideSuggestion(requested: Resources, highs: Highs): Suggestion
 type Sized = { readonly [name in (typeof SIZED)[number]]: number };
 
 const isLarge = (asked: Sized, needed: Sized, name: keyof Sized): boolean =>
-  asked[name] > 2 * needed[name] && asked[name] - needed[name] >= WORTH[name];
+  asked[name] > 2 * needed[name] && asked[name] - needed[name] >= MIN_SAVING[name];
 
 const withMargin = (value: number, percent: number, unit: number): number =>
   roundedUp((value * (100 + percent)) / 100, unit);

@@ -5,21 +5,27 @@ import { isEmpty, max, type Resources, resources } from '../../../../../common/m
 export interface Peak {
   /** CPU and memory. */
   readonly used: Resources;
-  /** Memory limit at which the kernel killed an instance; 0: it killed none. */
+  /** Memory limit at which an instance was OOM-killed, or 0 if none was. */
   readonly killedAtBytes: number;
 }
 
 /** The usage of a job's instances, in periods of measured time; time without measurements does not count. */
 export interface UseHistory {
-  /** Peaks of steady instances, the current period first. */
+  /** Peak usage of instances past their start-up, one entry per period, current period first. */
   readonly peaks: readonly Peak[];
-  /** Peaks of instances in their first minutes, likewise, but only for periods with starts. */
+  /**
+   * Peak usage of instances in their first minutes, newest first. Only periods in which instances
+   * started have an entry.
+   */
   readonly starts: readonly Resources[];
   /** Measured time in the current period. */
   readonly newestMs: number;
   /** The requests of an instance. */
   readonly requested: Resources;
-  /** Usage of steady instances. In memory only, so a new process starts without values. */
+  /**
+   * Usage histograms of instances past their start-up. They are in memory only, so a new process
+   * starts with empty histograms.
+   */
   readonly cpus: Histogram;
   readonly mem: Histogram;
 }
@@ -43,10 +49,10 @@ export const EMPTY_HISTORY: UseHistory = {
 
 /** One measurement of one instance. */
 export interface InstanceUse {
-  /** Absent: not measured. */
+  /** Absent if usage was not measured. */
   readonly used?: Resources | undefined;
   readonly killedAtBytes?: number | undefined;
-  /** It started long ago, so its usage is typical. */
+  /** True if the instance started long enough ago for its usage to be typical. */
   readonly isSteady: boolean;
 }
 
@@ -75,7 +81,10 @@ function withStart(starts: readonly Resources[], used: Resources): readonly Reso
   return highest === newest && starts.length > 0 ? starts : [highest, ...older];
 }
 
-/** Rounded up to two digits, so that the stored value rarely changes. */
+/**
+ * Returns the higher usage, rounded up to two significant digits so that the stored value rarely
+ * changes.
+ */
 function higherOf(before: Resources, used: Resources): Resources {
   const [cpus, mem] = [used['cpus'] ?? 0, used['mem'] ?? 0];
   const isHigher = cpus > (before['cpus'] ?? 0) || mem > (before['mem'] ?? 0);
@@ -108,8 +117,9 @@ export function withTime(history: UseHistory, elapsedMs: number, periodMs: numbe
 }
 
 /**
- * The history after a change of the requests. After an increase, only a whole new window shows whether it is needed; until
- * then, the previous peak counts as the current one.
+ * Returns the history after a change of the requests. After an increase, it takes a whole new
+ * window to tell whether the increase is needed. Until then, the previous peak is used as the
+ * current peak.
  */
 export function withRequest(history: UseHistory, requested: Resources): UseHistory {
   const before = history.requested;
@@ -122,7 +132,7 @@ export function withRequest(history: UseHistory, requested: Resources): UseHisto
 /** Resources whose use is measured; CPU is lowered first. */
 export const SIZED = ['cpus', 'mem'] as const;
 
-/** False for the first known request. */
+/** True if any request has increased. False if no earlier request is known. */
 export const asksForMore = (requested: Resources, before: Resources): boolean =>
   !isEmpty(before) && SIZED.some((name) => (requested[name] ?? 0) > (before[name] ?? 0));
 
@@ -134,7 +144,10 @@ export const highestOf = ({ peaks, starts }: Highs): Peak => ({
   killedAtBytes: Math.max(0, ...peaks.map(({ killedAtBytes }) => killedAtBytes)),
 });
 
-/** The usage that `permille` of the measurements of steady instances did not exceed; undefined without any. */
+/**
+ * Returns the `permille` quantile of the usage of instances past their start-up, or undefined if
+ * there are no measurements.
+ */
 export function usualUse({ cpus, mem }: UseHistory, permille: number): Resources | undefined {
   if (cpus.weights.length === 0) return undefined;
   return { cpus: quantileOf(cpus, permille), mem: quantileOf(mem, permille) * MIB };
@@ -142,7 +155,7 @@ export function usualUse({ cpus, mem }: UseHistory, permille: number): Resources
 
 const MIB = 2 ** 20;
 
-/** Rounds up to two digits, in multiples of `unit`. */
+/** Rounds up to two significant digits, in multiples of `unit`. */
 export function roundedUp(value: number, unit: number): number {
   const units = Math.ceil(value / unit);
   const step = 10 ** Math.max(0, Math.floor(Math.log10(Math.max(units, 1))) - 1);
