@@ -50,7 +50,7 @@ export class ControllersByHand {
         ...options.config,
       },
       epoch: () => 1,
-      strangersUntilMs: () => undefined,
+      previousLeaderWritesUntilMs: () => undefined,
       mayAct: () => !this.#stopping.signal.aborted,
       signal: this.#stopping.signal,
       observePod: () => undefined,

@@ -52,7 +52,7 @@ export function factsOf<Spec extends object, Status extends object>(
     parseTime: (iso) => Date.parse(iso),
     retentionMs: 120_000,
     coming: [],
-    strangersUntilMs: undefined,
+    previousLeaderWritesUntilMs: undefined,
     ...more,
   };
 }

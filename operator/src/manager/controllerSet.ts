@@ -79,7 +79,7 @@ export interface ControllerSetOptions {
    * Time until which a previous leader's requests may still take effect; undefined if there was no
    * previous leader.
    */
-  readonly strangersUntilMs: () => number | undefined;
+  readonly previousLeaderWritesUntilMs: () => number | undefined;
   readonly mayAct: () => boolean;
   readonly signal: AbortSignal;
   /** Puts a Pod that was read from the server into the cache. */
@@ -193,7 +193,10 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     CONTROLLER_NAMES.map((name) => [name, (key: string) => controllers[name].reconcile(key)]),
   ) as ControllerSet['reconcile'];
   const revoker = new Revoker(options);
-  const lateCreates = { coming: parts.coming, strangersUntilMs: options.strangersUntilMs };
+  const lateCreates = {
+    coming: parts.coming,
+    previousLeaderWritesUntilMs: options.previousLeaderWritesUntilMs,
+  };
   return {
     reconcile,
     scheduling,
@@ -353,7 +356,7 @@ function jobControllers(
     recorder,
     causes,
     config,
-    strangersUntilMs,
+    previousLeaderWritesUntilMs,
     webhook = NO_WEBHOOK,
     enqueue,
   }: ControllerSetOptions,
@@ -367,7 +370,7 @@ function jobControllers(
     readonly coming: LateCreates['coming'];
   },
 ) {
-  const lateCreates = { coming, strangersUntilMs };
+  const lateCreates = { coming, previousLeaderWritesUntilMs };
   const { retentionMs } = config;
   const readiness = new ReadinessWatch(clock);
   const pace = new StatusPace(clock);

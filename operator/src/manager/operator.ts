@@ -345,7 +345,7 @@ class OperatorProcess implements Operator {
       usage: this.usage,
       recorder: { event: (...about) => this.#recorder.record(objectEvent(...about)) },
       epoch: () => this.#election.epoch() ?? 0,
-      strangersUntilMs: () => this.#previousLeaderWritesUntilMs(),
+      previousLeaderWritesUntilMs: () => this.#previousLeaderWritesUntilMs(),
       mayAct: () => this.#acting && this.#election.isLeader(),
       signal: this.#stopping.signal,
       observePod: (pod) => this.#watches.observe(PODS, pod),

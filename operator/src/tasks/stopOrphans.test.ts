@@ -29,8 +29,8 @@ const runs = (instance: number, metadata: Partial<Pod['metadata']> = {}): Pod =>
   all.pod(taskPod({ instance, status: RUNNING, metadata }));
 const some = (count: number): readonly Pod[] =>
   Array.from({ length: count }, (_, instance) => runs(instance));
-const stop = (pods: readonly Pod[], isLabelTrue = true, client = kube): Promise<void> =>
-  stopOrphans({ kube: client, isLabelTrue: () => isLabelTrue, atOnce: 8 }, pods);
+const stop = (pods: readonly Pod[], labelMatchesOwner = true, client = kube): Promise<void> =>
+  stopOrphans({ kube: client, labelMatchesOwner: () => labelMatchesOwner, atOnce: 8 }, pods);
 const count = (start: string): number => asked.filter((what) => what.startsWith(start)).length;
 /** Instances whose Pods are not being deleted. */
 const left = (): readonly string[] =>
@@ -73,7 +73,7 @@ test('stops thousands of orphans with the same write concurrency as launches, an
   });
   const startMs = clock.monotonicMs();
   let isDone = false;
-  void stopOrphans({ kube: slow, isLabelTrue: () => true, atOnce: 24 }, pods).finally(() => {
+  void stopOrphans({ kube: slow, labelMatchesOwner: () => true, atOnce: 24 }, pods).finally(() => {
     isDone = true;
   });
   await clock.runUntil(() => isDone, 60_000);

@@ -13,7 +13,7 @@ interface StopOptions {
   /**
    * Whether all Pods labelled with this job uid really belong to the job. Users can edit labels.
    */
-  readonly isLabelTrue: (jobUid: string) => boolean;
+  readonly labelMatchesOwner: (jobUid: string) => boolean;
   /** Maximum number of concurrent writes. */
   readonly atOnce: number;
 }
@@ -78,14 +78,14 @@ function labelledJobUid(pod: Pod): string | undefined {
  * Output: false when each must be deleted separately.
  */
 async function deleteTogether(
-  { kube, isLabelTrue }: StopOptions,
+  { kube, labelMatchesOwner }: StopOptions,
   jobUid: string,
   pods: readonly Pod[],
 ): Promise<boolean> {
   const instances = pods.flatMap(({ metadata }) => metadata.labels?.[LABEL.instance] ?? []);
   const namespace = pods[0]?.metadata.namespace;
   const areNamed = namespace !== undefined && instances.length === pods.length;
-  if (!areNamed || pods.length === 1 || !isLabelTrue(jobUid)) return false;
+  if (!areNamed || pods.length === 1 || !labelMatchesOwner(jobUid)) return false;
   const labelSelector = `${LABEL.jobUid}=${jobUid},${LABEL.instance} in (${instances.join(',')})`;
   const resourceVersion = pods
     .map(({ metadata }) => metadata.resourceVersion ?? '0')

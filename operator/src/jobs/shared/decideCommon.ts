@@ -55,7 +55,7 @@ export function decideCommon<Spec, Status>(
     nowMs: facts.nowMs,
     retentionMs: facts.retentionMs,
     coming: facts.coming,
-    strangersUntilMs: facts.strangersUntilMs,
+    previousLeaderWritesUntilMs: facts.previousLeaderWritesUntilMs,
     restart: options.restart,
     backoff: DEFAULT_BACKOFF,
     templateHash: facts.templateHash,

@@ -245,7 +245,7 @@ const optionsAfter = (waitedMs: number, coming: readonly Pod[] = []): GatherOpti
   nowMs: 100_000,
   pendingSinceMs: 100_000 - waitedMs,
   retentionMs: 120_000,
-  lateCreates: { coming: () => coming, strangersUntilMs: () => undefined },
+  lateCreates: { coming: () => coming, previousLeaderWritesUntilMs: () => undefined },
   standsSinceMs: () => 0,
 });
 

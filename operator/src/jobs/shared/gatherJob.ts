@@ -72,7 +72,7 @@ export interface LateCreates {
    * Time until which Pod creations by the previous leader may still arrive. Undefined if there was
    * no previous leader.
    */
-  readonly strangersUntilMs: () => number | undefined;
+  readonly previousLeaderWritesUntilMs: () => number | undefined;
 }
 
 /** What was read from the API server before the decision about a job. */
@@ -222,13 +222,16 @@ const refusalBy = (trial: Trial | undefined): JobFault | undefined =>
   trial?.kind === 'refused' ? trial.fault : undefined;
 
 const comingOf = (
-  { coming, strangersUntilMs }: LateCreates,
+  { coming, previousLeaderWritesUntilMs }: LateCreates,
   jobUid: string,
-): { readonly coming: readonly TaskView[]; readonly strangersUntilMs: number | undefined } => ({
+): {
+  readonly coming: readonly TaskView[];
+  readonly previousLeaderWritesUntilMs: number | undefined;
+} => ({
   coming: coming()
     .filter((pod) => pod.metadata.labels?.[LABEL.jobUid] === jobUid)
     .map(taskViewOf),
-  strangersUntilMs: strangersUntilMs(),
+  previousLeaderWritesUntilMs: previousLeaderWritesUntilMs(),
 });
 
 /** The job as it would be with this template. */

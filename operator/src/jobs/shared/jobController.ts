@@ -3,7 +3,6 @@ import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
 import { parseKey } from '../../../../common/model/keys.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type ResourceRef } from '../../../../common/ports/kubeApi.ts';
-import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { OperatorError } from '../../../../common/system/errors.ts';
 import { FIRST_PENDING_REPORT_MS, WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
@@ -23,28 +22,21 @@ import {
   type JobTemplateFields,
   podTemplateOf,
 } from '../../tasks/podTemplateOf.ts';
-import { stopOrphans } from '../../tasks/stopOrphans.ts';
-import {
-  isEndingSlowerThan,
-  isUnexplainedDeletion,
-  type TaskView,
-  taskViewOf,
-} from '../../tasks/taskView.ts';
+import { isEndingSlowerThan, isUnexplainedDeletion, type TaskView } from '../../tasks/taskView.ts';
 import {
   explainDeletion,
   killTask,
   releaseTask,
-  removeTaskFinalizer,
   shortenGracePeriod,
 } from '../../tasks/taskWrites.ts';
 import { bindingPlanOf } from '../claims/bindingPlan.ts';
 import type { ReadinessWatch } from '../service/readinessWatch.ts';
 import { checkTemplates } from './checkTemplates.ts';
 import { droppedCondition, withDropped } from './decideDropped.ts';
-import { describeKept, withKept } from './decideKept.ts';
-import { decideOrphan, type OrphanStep } from './decideOrphan.ts';
+import { withKept } from './decideKept.ts';
 import { type GatherOptions, gatherJob, type Prepared } from './gatherJob.ts';
 import { jobOwner } from './jobOwner.ts';
+import { CONCURRENT_STOPS, orphanedTasks, stopOrphanedTasks } from './orphanedTasks.ts';
 import type { PodTrials } from './podTrials.ts';
 import type { StatusPace } from './statusPace.ts';
 import type { DemandSlot, JobFacts, JobPlan, KillOrder } from './types.ts';
@@ -142,13 +134,13 @@ async function reconcileKey<T extends JobObject>(
     options.readiness.forget(jobKey);
     options.pace.forget(jobKey);
   }
-  const former = orphanedTasks(options, jobKey, object?.metadata.uid);
-  const checkMs = former.length > 0 ? options.clock.nowMs() + ORPHAN_CHECK_MS : undefined;
+  const orphans = orphanedTasks(options, jobKey, object?.metadata.uid);
+  const checkMs = orphans.length > 0 ? options.clock.nowMs() + ORPHAN_CHECK_MS : undefined;
   let result = nextCheck(options, checkMs);
   let kept: string | undefined;
   const steps = [
     async () => {
-      kept = await stopFormer(options, jobKey, object, former);
+      kept = await stopOrphanedTasks(options, jobKey, object, orphans);
     },
     // Must also run if a task of the deleted job cannot be stopped.
     async () => {
@@ -158,25 +150,6 @@ async function reconcileKey<T extends JobObject>(
   ];
   await tryEach(steps, (step) => step());
   return result;
-}
-
-/**
- * Stops tasks of deleted jobs. If that is refused, returns a message for the current job's
- * condition, or throws if there is no current job.
- */
-async function stopFormer<T extends JobObject>(
-  options: JobControllerOptions<T>,
-  jobKey: string,
-  present: T | undefined,
-  former: readonly TaskView[],
-): Promise<string | undefined> {
-  try {
-    await releaseOrphans(options, former);
-    return undefined;
-  } catch (error) {
-    if (present === undefined || !isKubeError(error, 'forbidden', 'undecided')) throw error;
-    return describeKept(orphanedTasks(options, jobKey, present.metadata.uid), error.message);
-  }
 }
 
 /** Returns the result that requeues sooner, with the `restMs` of `right`. */
@@ -193,11 +166,6 @@ function sooner(left: WorkResult, right: WorkResult): WorkResult {
  */
 const REST_FACTOR = 4;
 
-/**
- * Number of tasks stopped concurrently. It equals the number created concurrently, so that jobs
- * stop as fast as they start.
- */
-const CONCURRENT_STOPS = 24;
 /** Interval of checks of the Pods of a deleted job. */
 const ORPHAN_CHECK_MS = 30_000;
 
@@ -452,40 +420,6 @@ function isNewReason({ status }: JobObject, now: ConditionValue): boolean {
     before.reason !== now.reason ||
     (before.message.includes(WAITING_FOR_OFFER) && !now.message.includes(WAITING_FOR_OFFER))
   );
-}
-
-/** Pods of deleted jobs with this name. */
-function orphanedTasks<T extends JobObject>(
-  options: JobControllerOptions<T>,
-  jobKey: string,
-  uid: string | undefined,
-): readonly TaskView[] {
-  return options.world.pods
-    .byIndex('job', jobKey)
-    .map(taskViewOf)
-    .filter((task) => task.jobUid !== uid);
-}
-
-async function releaseOrphans<T extends JobObject>(
-  { kube, clock, world }: JobControllerOptions<T>,
-  tasks: readonly TaskView[],
-): Promise<void> {
-  const nowMs = clock.nowMs();
-  const due = Map.groupBy(tasks, (task) => decideOrphan(task, nowMs));
-  const podsTo = (step: OrphanStep): readonly Pod[] => due.get(step)?.map(({ pod }) => pod) ?? [];
-  const isLabelTrue = (jobUid: string): boolean =>
-    world.pods.byIndex('jobLabel', jobUid).every((pod) => taskViewOf(pod).jobUid === jobUid);
-  const steps = [
-    () =>
-      tryEach(
-        podsTo('letGo'),
-        async (pod) => void (await removeTaskFinalizer(kube, pod)),
-        CONCURRENT_STOPS,
-      ),
-    () => stopOrphans({ kube, isLabelTrue, atOnce: CONCURRENT_STOPS }, podsTo('stop')),
-    () => tryEach(podsTo('release'), (pod) => releaseTask(kube, pod), CONCURRENT_STOPS),
-  ];
-  await tryEach(steps, (step) => step());
 }
 
 function nextCheck(options: { readonly clock: Clock }, wakeAtMs: number | undefined): WorkResult {

@@ -103,7 +103,7 @@ export interface JobFacts<Spec, Status> extends ClaimStarts {
    * Time until which Pod creations by the previous leader may still arrive. Undefined if there was
    * no previous leader.
    */
-  readonly strangersUntilMs: number | undefined;
+  readonly previousLeaderWritesUntilMs: number | undefined;
 }
 
 export interface DemandSlot {

@@ -97,7 +97,7 @@ const ROWS: readonly Row[] = [
     sentence:
       'after a change of leader every name stays taken until what the former one sent has landed',
     pods: [deleted(0)],
-    more: { strangersUntilMs: NOW_MS + 30_000 },
+    more: { previousLeaderWritesUntilMs: NOW_MS + 30_000 },
     release: [],
     pending: [1],
     wakeInMs: 30_000,

@@ -73,7 +73,7 @@ function deletedUntilMs(
   const isNeeded = pod.notBound === true || countsFailures(input, pod);
   const hasToWait = pod.mayStillRun === true || (isNeeded && !isSuperseded(pod, slot));
   const readyMs = hasToWait ? afterItsEndMs(input, pod) : input.nowMs;
-  return Math.max(readyMs, input.strangersUntilMs ?? input.nowMs);
+  return Math.max(readyMs, input.previousLeaderWritesUntilMs ?? input.nowMs);
 }
 
 /** True if the next attempt needs this Pod for its failure count. */

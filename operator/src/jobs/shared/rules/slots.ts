@@ -76,7 +76,7 @@ export interface SlotsInput {
    * Pod creations from a previous leader may arrive until this time. Absent if there was no
    * previous leader.
    */
-  readonly strangersUntilMs?: number | undefined;
+  readonly previousLeaderWritesUntilMs?: number | undefined;
 }
 
 /** A Pod whose create request is in flight or got no response. */

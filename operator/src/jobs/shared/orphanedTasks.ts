@@ -1,0 +1,76 @@
+import type { Clock } from '../../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { tryEach } from '../../runtime/tryEach.ts';
+import type { World } from '../../runtime/world.ts';
+import { stopOrphans } from '../../tasks/stopOrphans.ts';
+import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { releaseTask, removeTaskFinalizer } from '../../tasks/taskWrites.ts';
+import { describeKept } from './decideKept.ts';
+import { decideOrphan, type OrphanStep } from './decideOrphan.ts';
+
+/**
+ * Number of tasks stopped concurrently. It equals the number created concurrently, so that jobs
+ * stop as fast as they start.
+ */
+export const CONCURRENT_STOPS = 24;
+
+interface OrphanTools {
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  readonly world: World;
+}
+
+/**
+ * Stops tasks of deleted jobs. If that is refused, returns a message for the current job's
+ * condition, or throws if there is no current job.
+ */
+export async function stopOrphanedTasks(
+  options: OrphanTools,
+  jobKey: string,
+  present: JobObject | undefined,
+  orphans: readonly TaskView[],
+): Promise<string | undefined> {
+  try {
+    await releaseOrphans(options, orphans);
+    return undefined;
+  } catch (error) {
+    if (present === undefined || !isKubeError(error, 'forbidden', 'undecided')) throw error;
+    return describeKept(orphanedTasks(options, jobKey, present.metadata.uid), error.message);
+  }
+}
+
+/** Pods of deleted jobs with this name. */
+export function orphanedTasks(
+  options: OrphanTools,
+  jobKey: string,
+  uid: string | undefined,
+): readonly TaskView[] {
+  return options.world.pods
+    .byIndex('job', jobKey)
+    .map(taskViewOf)
+    .filter((task) => task.jobUid !== uid);
+}
+
+async function releaseOrphans(
+  { kube, clock, world }: OrphanTools,
+  tasks: readonly TaskView[],
+): Promise<void> {
+  const nowMs = clock.nowMs();
+  const due = Map.groupBy(tasks, (task) => decideOrphan(task, nowMs));
+  const podsTo = (step: OrphanStep): readonly Pod[] => due.get(step)?.map(({ pod }) => pod) ?? [];
+  const labelMatchesOwner = (jobUid: string): boolean =>
+    world.pods.byIndex('jobLabel', jobUid).every((pod) => taskViewOf(pod).jobUid === jobUid);
+  const steps = [
+    () =>
+      tryEach(
+        podsTo('letGo'),
+        async (pod) => void (await removeTaskFinalizer(kube, pod)),
+        CONCURRENT_STOPS,
+      ),
+    () => stopOrphans({ kube, labelMatchesOwner, atOnce: CONCURRENT_STOPS }, podsTo('stop')),
+    () => tryEach(podsTo('release'), (pod) => releaseTask(kube, pod), CONCURRENT_STOPS),
+  ];
+  await tryEach(steps, (step) => step());
+}
