@@ -1,7 +1,6 @@
 import { rolePath } from '../../common/model/ids.ts';
 import { jobKeyOf } from '../../common/model/job.ts';
 import type { JobFacts } from '../../operator/src/jobs/shared/types.ts';
-import { isoTime } from '../../operator/src/runtime/rules/conditions.ts';
 import { taskViewOf } from '../../operator/src/tasks/taskView.ts';
 import { type TaskShape, taskPod } from './operatorWorld.ts';
 
@@ -48,8 +47,6 @@ export function factsOf<Spec extends object, Status extends object>(
     standsSinceMs: ({ readySinceMs, createdAtMs }) => readySinceMs ?? createdAtMs,
     pendingSinceMs: NOW_MS - 90_000,
     nowMs: NOW_MS,
-    isoOf: isoTime,
-    parseTime: (iso) => Date.parse(iso),
     retentionMs: 120_000,
     coming: [],
     previousLeaderWritesUntilMs: undefined,

@@ -193,10 +193,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     CONTROLLER_NAMES.map((name) => [name, (key: string) => controllers[name].reconcile(key)]),
   ) as ControllerSet['reconcile'];
   const revoker = new Revoker(options);
-  const lateCreates = {
-    coming: parts.coming,
-    previousLeaderWritesUntilMs: options.previousLeaderWritesUntilMs,
-  };
+  const lateCreates = { ...options, coming: parts.coming };
   return {
     reconcile,
     scheduling,

@@ -31,7 +31,7 @@ const bind = (
   reservations: readonly ReservationObject[],
   agents: readonly BindAgent[],
   nowMs = NOW_MS,
-) => bindReservations({ reservations, agents, nowMs, parseTime: (iso) => Date.parse(iso) });
+) => bindReservations({ reservations, agents, nowMs });
 
 describe('a reservation is bound', () => {
   test('on the agent it names', () => {

@@ -11,6 +11,7 @@ import {
   sumOf,
 } from '../../../common/model/resources.ts';
 import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
+import { parseTime } from '../../../common/model/timestamps.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { formatQuantity, parseResources } from '../../../common/schema/quantity.ts';
 import { isVolume, sourcesOf, type VolumeSource } from './volumeObjects.ts';
@@ -52,7 +53,6 @@ export interface BindInput {
   readonly reservations: readonly ReservationObject[];
   readonly agents: readonly BindAgent[];
   readonly nowMs: number;
-  readonly parseTime: (iso: string) => number;
 }
 
 /** How long a reservation stays bound to a missing agent, which may come back. */
@@ -244,7 +244,7 @@ function formerAgents(
       continue;
     }
     const since = status?.missing?.find((entry) => entry.name === name)?.since;
-    const sinceMs = since === undefined ? input.nowMs : input.parseTime(since);
+    const sinceMs = since === undefined ? input.nowMs : parseTime(since);
     if (input.nowMs - sinceMs < KEEP_MISSING_MS) missing.push({ name, sinceMs });
   }
   return { present, missing };
@@ -356,9 +356,7 @@ function depthOf(
 function isExpired(input: BindInput, reservation: ReservationObject): boolean {
   const { ttlSeconds } = reservation.spec;
   if (ttlSeconds === undefined) return false;
-  return (
-    input.nowMs >= input.parseTime(reservation.metadata.creationTimestamp ?? '') + ttlSeconds * 1000
-  );
+  return input.nowMs >= parseTime(reservation.metadata.creationTimestamp ?? '') + ttlSeconds * 1000;
 }
 
 function byAge(left: ReservationObject, right: ReservationObject): number {

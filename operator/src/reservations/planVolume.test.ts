@@ -124,7 +124,7 @@ describe('CREATE', () => {
       object.spec.volume === undefined ? object : { metadata: object.metadata, spec: object.spec },
     );
     const bind = (reservations: readonly ReservationObject[]) =>
-      [...bindReservations({ reservations, agents, nowMs: 0, parseTime: Date.parse })].map(
+      [...bindReservations({ reservations, agents, nowMs: 0 })].map(
         ([, binding]) => binding.reason,
       );
     expect(bind(unbound)).toEqual(['Bound', 'Bound', 'Bound']);

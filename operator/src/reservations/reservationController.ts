@@ -1,5 +1,6 @@
 import { equalJson } from '../../../common/model/hash.ts';
 import { type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
+import { isoTime } from '../../../common/model/timestamps.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { RESERVATIONS, type ReservationObject } from '../../../common/schema/mezzoKinds.ts';
@@ -9,7 +10,7 @@ import { formatWithZeros } from '../capacity/amountsInStatus.ts';
 import type { Ledger } from '../capacity/ledger.ts';
 import { unknownRole } from '../capacity/roleTable.ts';
 import { rememberFor } from '../runtime/rememberFor.ts';
-import { type ConditionValue, isoTime, withCondition } from '../runtime/rules/conditions.ts';
+import { type ConditionValue, withCondition } from '../runtime/rules/conditions.ts';
 import { writeStatus } from '../runtime/statusWriter.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
 import type { World } from '../runtime/world.ts';
@@ -105,7 +106,6 @@ function bindingsNow(options: ReservationOptions, ledger: Ledger): ReadonlyMap<s
       ),
     agents: bindAgents(options.world, ledger),
     nowMs: options.clock.nowMs(),
-    parseTime: (iso) => Date.parse(iso),
   });
 }
 

@@ -1,5 +1,5 @@
+import { microTime } from '../../../common/model/timestamps.ts';
 import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
-import { microTime } from '../../../common/system/timestamps.ts';
 
 /** The object an event is about. */
 export interface EventSubject {

@@ -1,5 +1,5 @@
+import { microTime } from '../../../common/model/timestamps.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { microTime } from '../../../common/system/timestamps.ts';
 
 export interface LeaseSpec {
   readonly holderIdentity?: string;

@@ -1,9 +1,9 @@
+import { microTime } from '../../../common/model/timestamps.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { OperatorError } from '../../../common/system/errors.ts';
-import { microTime } from '../../../common/system/timestamps.ts';
 import type { LeaderElection } from './leaderElection.ts';
 
 /** Annotation of the lease: until this time no Pod is deleted. */

@@ -1,8 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
+import { isoTime } from '../../../common/model/timestamps.ts';
 import { ROLES, type RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../test/support/operatorWorld.ts';
-import { isoTime, type StoredCondition, withCondition } from './rules/conditions.ts';
+import { type StoredCondition, withCondition } from './rules/conditions.ts';
 import { writeStatus } from './statusWriter.ts';
 
 const condition = (type: string, status: 'True' | 'False', at: string): StoredCondition => ({

@@ -1,5 +1,5 @@
+import { isoTime } from '../../../common/model/timestamps.ts';
 import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
-import { isoTime } from '../runtime/rules/conditions.ts';
 
 /**
  * Returns the time from which an instance pending since `sinceMs` may preempt other tasks, or

@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { isoTime } from '../../../common/model/timestamps.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { ended, OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
-import { isoTime } from '../runtime/rules/conditions.ts';
 import { hasEndedFirst, withEarlierEnds } from './endedFirst.ts';
 import { createEndRecorder } from './endRecorder.ts';
 import { taskViewOf } from './taskView.ts';

@@ -1,12 +1,12 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
+import { isoTime } from '../../../common/model/timestamps.ts';
 import { type KubeApi, KubeApiError, type KubeObject } from '../../../common/ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock, SIMULATION_START_MS } from '../../../test/support/fakeClock.ts';
 import { ended, OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
-import { isoTime } from '../runtime/rules/conditions.ts';
 import { isEndingSlowerThan, isUnexplainedDeletion, taskViewOf } from './taskView.ts';
 import {
   explainDeletion,

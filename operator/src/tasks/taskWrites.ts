@@ -1,11 +1,11 @@
 import { keyOf } from '../../../common/model/keys.ts';
 import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
+import { isoTime } from '../../../common/model/timestamps.ts';
 import { type DeleteOptions, isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { OperatorError } from '../../../common/system/errors.ts';
 import { missingRight } from '../runtime/missingRight.ts';
-import { isoTime } from '../runtime/rules/conditions.ts';
 import { hasLeft } from './discovery.ts';
 import { jobOfPod } from './jobOfPod.ts';
 import type { Intent } from './rules/podState.ts';

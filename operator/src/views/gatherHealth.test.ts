@@ -1,5 +1,6 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { rolePath } from '../../../common/model/ids.ts';
+import { isoTime } from '../../../common/model/timestamps.ts';
 import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import {
@@ -12,7 +13,6 @@ import {
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import type { RoleConsumption } from '../allocator/quotaCheck.ts';
-import { isoTime } from '../runtime/rules/conditions.ts';
 import { type ClusterHealth, clusterHealth } from './gatherHealth.ts';
 
 /** Tests of the figures on which cluster alerts are based. */

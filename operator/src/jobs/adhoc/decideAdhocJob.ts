@@ -1,4 +1,5 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -74,7 +75,7 @@ export function expiryOf(facts: JobFacts<Spec, Status>): number | undefined {
   const finishedAt = facts.status.finishedAt;
   return ttl === undefined || finishedAt === undefined
     ? undefined
-    : facts.parseTime(finishedAt) + ttl * 1000;
+    : parseTime(finishedAt) + ttl * 1000;
 }
 
 interface Counts {
@@ -98,7 +99,7 @@ function statusOf(
 ): Status {
   const { pending: _pending, recentFailures: _failures, ...kept } = facts.status;
   const failures = recentFailures(facts);
-  const nowIso = facts.isoOf(facts.nowMs);
+  const nowIso = isoTime(facts.nowMs);
   const hasStarted = facts.tasks.some((task) => task.startedAtMs !== undefined);
   return {
     ...kept,
@@ -169,13 +170,12 @@ function resultOf(counts: {
  * still ends. Time spent waiting for capacity does not count.
  */
 export function deadlineOf(
-  facts: Pick<AdhocJobFacts, 'spec' | 'status' | 'startedAtMs' | 'parseTime'>,
+  facts: Pick<AdhocJobFacts, 'spec' | 'status' | 'startedAtMs'>,
 ): number | undefined {
   const { maxRunSeconds } = facts.spec;
   const { placedAt, result } = facts.status;
   if (maxRunSeconds === undefined || result !== undefined) return undefined;
-  const sinceMs =
-    facts.startedAtMs ?? (placedAt === undefined ? undefined : facts.parseTime(placedAt));
+  const sinceMs = facts.startedAtMs ?? (placedAt === undefined ? undefined : parseTime(placedAt));
   return sinceMs === undefined ? undefined : sinceMs + maxRunSeconds * 1000;
 }
 

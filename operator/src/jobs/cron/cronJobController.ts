@@ -1,5 +1,6 @@
 import type { JobFault } from '../../../../common/model/job.ts';
 import { parseKey } from '../../../../common/model/keys.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { startedNote } from '../../../../common/schema/cronRun.ts';
@@ -8,11 +9,11 @@ import { parseResources } from '../../../../common/schema/quantity.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { missingRight } from '../../runtime/missingRight.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
-import { isoTime, withCondition } from '../../runtime/rules/conditions.ts';
+import { withCondition } from '../../runtime/rules/conditions.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
-import { jobFault } from '../shared/gatherJob.ts';
+import { decideJobFault } from '../shared/decideJobFault.ts';
 import { groupOf } from '../shared/groupOf.ts';
 import type { SizingBook } from '../sizing/sizingBook.ts';
 import { withSizing } from '../sizing/sizingStatus.ts';
@@ -111,7 +112,7 @@ async function reportForbidden(
 function templateFault(world: World, cron: CronJobObject, nowMs: number): JobFault | undefined {
   const run = runObject(cron, nowMs);
   const roles = roleTableOf(world.roles.list(), world.quotas.list());
-  return jobFault(run, groupOf('AdhocJob', run), roles);
+  return decideJobFault(run, groupOf('AdhocJob', run), roles);
 }
 
 async function runCron(

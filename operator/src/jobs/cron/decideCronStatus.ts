@@ -1,6 +1,7 @@
 import type { JobFault } from '../../../../common/model/job.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { type ConditionValue, isoTime, withCondition } from '../../runtime/rules/conditions.ts';
+import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
 import type { ScheduleMemory } from './decideScheduleMemory.ts';
 import type { CronRuns, RunView } from './gatherCronRuns.ts';
 import { type CronDecision, ON_TIME_MS } from './rules/cron.ts';

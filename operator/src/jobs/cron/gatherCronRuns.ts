@@ -79,7 +79,7 @@ function hasEnded(run: AdhocJobObject, tasks: readonly TaskView[], nowMs: number
   const { metadata, spec, status = {} } = run;
   if (status.result !== undefined) return true;
   const startedAtMs = timeOf(status.startedAt);
-  const deadlineMs = deadlineOf({ spec, status, startedAtMs, parseTime: Date.parse });
+  const deadlineMs = deadlineOf({ spec, status, startedAtMs });
   if (deadlineMs !== undefined && deadlineMs <= nowMs) return true;
   const uidHash = shortHash(metadata.uid ?? '');
   const { finished, failed } = decideSlots({

@@ -1,3 +1,4 @@
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { scheduledRunOf } from '../../../../common/schema/cronRun.ts';
 import {
@@ -5,7 +6,7 @@ import {
   type AdhocJobObject,
   type CronJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
-import { isoTime, withCondition } from '../../runtime/rules/conditions.ts';
+import { withCondition } from '../../runtime/rules/conditions.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import { type RunView, SCHEDULED_AT } from './gatherCronRuns.ts';
 

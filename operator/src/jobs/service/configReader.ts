@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { stableJson } from '../../../../common/model/hash.ts';
 import { isSameButConfig } from '../../../../common/model/templateHash.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import {
   isKubeError,
@@ -13,7 +14,6 @@ import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 import { rememberFor } from '../../runtime/rememberFor.ts';
-import { isoTime } from '../../runtime/rules/conditions.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import { configCondition } from './configCondition.ts';
 import { type ConfigSnapshot, decideFollowed } from './decideFollowed.ts';

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import { factsOf, NOW_MS } from '../../../../test/support/jobFacts.ts';
 import {
   ended,
@@ -7,7 +8,6 @@ import {
   RUNNING,
   type TaskShape,
 } from '../../../../test/support/operatorWorld.ts';
-import { isoTime } from '../../runtime/rules/conditions.ts';
 import { decideServiceJob } from './decideServiceJob.ts';
 import type { ServiceJobFacts } from './types.ts';
 

@@ -1,4 +1,5 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { mustLeaveFirst } from '../../tasks/discovery.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -44,7 +45,7 @@ export function decideServiceJob(facts: ServiceJobFacts): JobPlan<Status> {
     replicas: new Set(instances),
     restart: { kind: 'service' },
     behind,
-    restedAtMs: restedAt === undefined ? undefined : facts.parseTime(restedAt),
+    restedAtMs: restedAt === undefined ? undefined : parseTime(restedAt),
   });
   const rolling = decideRolling(facts, {
     instances,
@@ -131,12 +132,9 @@ function numbersOf(facts: ServiceJobFacts, desired: number): readonly number[] {
 }
 
 /** Scaling a job to 0 and back resets its back-off. */
-function restedAtOf(
-  { status, nowMs, isoOf }: ServiceJobFacts,
-  desired: number,
-): string | undefined {
+function restedAtOf({ status, nowMs }: ServiceJobFacts, desired: number): string | undefined {
   const isNew = desired === 0 && status.counts?.desired !== 0;
-  return isNew ? isoOf(nowMs) : status.restedAt;
+  return isNew ? isoTime(nowMs) : status.restedAt;
 }
 
 interface ReadinessInput {

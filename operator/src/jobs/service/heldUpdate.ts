@@ -1,4 +1,5 @@
 import { isSameButConfig } from '../../../../common/model/templateHash.ts';
+import { parseTime } from '../../../../common/model/timestamps.ts';
 import { isAborted, isStopped } from './currentUpdate.ts';
 import { patchLine } from './patchLine.ts';
 import type { ServiceJobFacts, UpdateStatus } from './types.ts';
@@ -53,7 +54,7 @@ export function missedPulse(
 
 /** When the next pulse is due; undefined if no pulse is required. */
 export function pulseDueMs(
-  { spec, parseTime }: ServiceJobFacts,
+  { spec }: ServiceJobFacts,
   pulsedAt: string | undefined,
 ): number | undefined {
   const { pulseSeconds } = spec.update ?? {};

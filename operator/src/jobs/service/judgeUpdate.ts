@@ -1,5 +1,6 @@
 import { decodeIndexRanges, encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { isSameButConfig } from '../../../../common/model/templateHash.ts';
+import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { TASK_CONTAINER } from '../../tasks/containerFacts.ts';
 import { lastCrashOf } from '../../tasks/crashes.ts';
 import { diedUnhealthy, endedLikeUnhealthy } from '../../tasks/taskHealth.ts';
@@ -36,8 +37,8 @@ export function judgeUpdate(facts: ServiceJobFacts, own: UpdateStatus | undefine
   const deadlineMs = (update.progressDeadlineSeconds ?? DEFAULT_DEADLINE_SECONDS) * 1000;
   const isBack = isReturning(facts);
   const sinceMs = isBack
-    ? facts.parseTime(own.failedAt ?? own.startedAt)
-    : facts.parseTime(own.startedAt) - CLOCK_SKEW_MS;
+    ? parseTime(own.failedAt ?? own.startedAt)
+    : parseTime(own.startedAt) - CLOCK_SKEW_MS;
   const tasks = [...newestTasks(facts.tasks).values()].filter(
     (task) => task.templateHash === facts.templateHash && task.createdAtMs >= sinceMs,
   );
@@ -88,7 +89,7 @@ export function failedUpdate(
   cause: string,
 ): Partial<UpdateStatus> {
   const isBack = isReturning(facts);
-  const failedAt = own?.failedAt ?? facts.isoOf(facts.nowMs);
+  const failedAt = own?.failedAt ?? isoTime(facts.nowMs);
   const good = facts.templates?.good;
   const change = isSameButConfig(good?.hash, facts.templateHash) ? configChange(facts) : undefined;
   const why =

@@ -1,5 +1,6 @@
 import { encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import {
   type ConditionValue,
   type StoredCondition,
@@ -61,7 +62,7 @@ export function statusOf(facts: ServiceJobFacts, decided: StatusDecisions): Stat
     requested: requestedNow(facts),
     instances: decided.counts.desired ?? 0,
     generation: facts.generation,
-    iso: facts.isoOf(facts.nowMs),
+    iso: isoTime(facts.nowMs),
   });
 }
 
@@ -74,10 +75,10 @@ const requestedNow = ({ tasks, templateHash, group }: ServiceJobFacts): Resource
 const OPTIONAL_CONDITIONS: ReadonlySet<string> = new Set([DISCOVERABLE, CONFIG_FOLLOWED]);
 
 function conditionsOf(
-  { status, discoverable, config, generation, isoOf, nowMs }: ServiceJobFacts,
+  { status, discoverable, config, generation, nowMs }: ServiceJobFacts,
   ready: ConditionValue,
 ): StoredCondition[] {
-  const nowIso = isoOf(nowMs);
+  const nowIso = isoTime(nowMs);
   const others = [discoverable, config?.condition].filter((condition) => condition !== undefined);
   const kept = status.conditions?.filter(
     ({ type }) => !OPTIONAL_CONDITIONS.has(type) || others.some((other) => other.type === type),

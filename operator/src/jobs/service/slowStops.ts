@@ -1,4 +1,5 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { parseTime } from '../../../../common/model/timestamps.ts';
 import { podViewOf, type TaskView } from '../../tasks/taskView.ts';
 import type { ServiceJobFacts } from './types.ts';
 
@@ -16,7 +17,7 @@ interface SlowStop {
  * that is pulling an image stops the Pod only after the pull has failed. Source: Kubernetes
  * `Kubelet.SyncPod`, which cannot be cancelled.
  */
-function slowStopsOf({ spec, tasks, exclusiveClaim, parseTime }: ServiceJobFacts): SlowStop[] {
+function slowStopsOf({ spec, tasks, exclusiveClaim }: ServiceJobFacts): SlowStop[] {
   if (spec.strictNumbers === true || exclusiveClaim !== undefined) return [];
   return tasks.flatMap((task) => {
     if (!task.deleting || task.terminal || hasWorked(task)) return [];

@@ -1,3 +1,4 @@
+import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { ownUpdate } from './currentUpdate.ts';
 import type { ServiceJobFacts, Stall } from './types.ts';
@@ -16,8 +17,8 @@ const DEFAULT_MAX_WAIT_SECONDS = 3600;
 export function judgeStall(facts: ServiceJobFacts, stall: Stall | undefined): StallVerdict {
   if (stall?.maxWaitSeconds === undefined) return { kind: 'Waits' };
   const { maxWaitSeconds, lack, detail } = stall;
-  const stalledAt = ownUpdate(facts)?.stalledAt ?? facts.isoOf(facts.nowMs);
-  const dueMs = facts.parseTime(stalledAt) + maxWaitSeconds * 1000;
+  const stalledAt = ownUpdate(facts)?.stalledAt ?? isoTime(facts.nowMs);
+  const dueMs = parseTime(stalledAt) + maxWaitSeconds * 1000;
   return facts.nowMs < dueMs
     ? { kind: 'Waits', stalledAt, dueMs }
     : { kind: 'Failed', cause: `${lack} within ${maxWaitSeconds} s (maxWaitSeconds): ${detail}` };

@@ -1,9 +1,9 @@
 import { backOffMs } from '../../../../common/model/backOff.ts';
 import { errorMessage } from '../../../../common/model/errorMessage.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import type { Webhook, WebhookAnswer } from '../../../../common/ports/webhook.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { isoTime } from '../../runtime/rules/conditions.ts';
 import type { StepAnswer } from '../shared/types.ts';
 import { isAllowedAddress } from './isAllowedAddress.ts';
 import { imagesOf } from './updateMessages.ts';

@@ -1,3 +1,4 @@
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { ServiceJobFacts, UpdateStatus } from './types.ts';
 
 type UpdateEvent = NonNullable<UpdateStatus['events']>[number];
@@ -7,12 +8,12 @@ const MAX_MESSAGE_LENGTH = 512;
 
 /** Adds events to the update for any change since `former`, the last recorded status. */
 export function withEvents(
-  { isoOf, nowMs }: Pick<ServiceJobFacts, 'isoOf' | 'nowMs'>,
+  { nowMs }: Pick<ServiceJobFacts, 'nowMs'>,
   former: UpdateStatus | undefined,
   update: UpdateStatus | undefined,
 ): UpdateStatus | undefined {
   if (update === undefined || update === former) return update;
-  const at = isoOf(nowMs);
+  const at = isoTime(nowMs);
   const isOther = former?.targetHash !== update.targetHash;
   const isCutShort = isOther && former !== undefined && former.finishedAt === undefined;
   const by = update.revision === undefined ? 'another template' : `revision ${update.revision}`;

@@ -7,6 +7,7 @@ import {
   sumOf,
 } from '../../../../common/model/resources.ts';
 import { isSameButConfig } from '../../../../common/model/templateHash.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { askedHashOf, isPinned, isRollback, ownUpdate } from './currentUpdate.ts';
@@ -33,7 +34,7 @@ export function ended(
   const message = isPinned(facts)
     ? `spec.update.revision asks for revision ${facts.spec.update?.revision}`
     : `${what} was changed back`;
-  return { ...former, state: 'ABORTED', finishedAt: facts.isoOf(facts.nowMs), message };
+  return { ...former, state: 'ABORTED', finishedAt: isoTime(facts.nowMs), message };
 }
 
 /**
@@ -58,7 +59,7 @@ export function finished(
   return {
     ...rest,
     state: isRollback(facts) ? 'ROLLED_BACK' : 'ROLLED_FORWARD',
-    finishedAt: facts.isoOf(facts.nowMs),
+    finishedAt: isoTime(facts.nowMs),
     ...(message === '' ? {} : { message: message.slice(0, 1024) }),
   };
 }
@@ -104,7 +105,7 @@ export function begun(
     updatedInstances: updated,
     // A finished update restarts if a task with another template appears late.
     startedAt:
-      own === undefined || own.finishedAt !== undefined ? facts.isoOf(facts.nowMs) : own.startedAt,
+      own === undefined || own.finishedAt !== undefined ? isoTime(facts.nowMs) : own.startedAt,
   };
 }
 
@@ -135,7 +136,7 @@ const scaled = (of: Resources, factor: number): Resources =>
 
 /** The last pulse, and when it was seen. The start of an update counts as a pulse. */
 function pulseStatus(
-  { spec, isoOf, nowMs }: ServiceJobFacts,
+  { spec, nowMs }: ServiceJobFacts,
   own: UpdateStatus | undefined,
 ): Pick<UpdateStatus, 'pulse' | 'pulsedAt'> {
   const { pulseSeconds, pulse } = spec.update ?? {};
@@ -143,6 +144,6 @@ function pulseStatus(
   const isSeen = own?.pulsedAt !== undefined && own.pulse === pulse;
   return {
     ...(pulse === undefined ? {} : { pulse }),
-    pulsedAt: isSeen ? own.pulsedAt : isoOf(nowMs),
+    pulsedAt: isSeen ? own.pulsedAt : isoTime(nowMs),
   };
 }

@@ -6,7 +6,8 @@ import type { World } from '../../runtime/world.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import type { ClaimsVerdict } from '../claims/decideClaims.ts';
 import { gatherClaims } from '../claims/gatherClaims.ts';
-import { jobFault, type Prepared, tasksOf, withTemplate } from './gatherJob.ts';
+import { decideJobFault } from './decideJobFault.ts';
+import { type Prepared, tasksOf, withTemplate } from './gatherJob.ts';
 import { groupOf } from './groupOf.ts';
 import { isStarting } from './isStarting.ts';
 import type { PodTrials, Trial } from './podTrials.ts';
@@ -105,7 +106,7 @@ async function checkUpdate(
   try {
     const checks = await check(options, job, template);
     const group = groupOf(kind, updated, { hash: template.hash, trial: checks.trial });
-    const fault = jobFault(updated, group, roles);
+    const fault = decideJobFault(updated, group, roles);
     if (fault !== undefined) return fault;
     // A `spec.template` needs a dry run too, because the update stops an instance before it creates
     // the first new Pod.

@@ -1,4 +1,5 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { parseTime } from '../../../../common/model/timestamps.ts';
 import { withoutHopeless } from '../../placement/refusals.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { hasLeft } from '../../tasks/discovery.ts';
@@ -147,7 +148,7 @@ function begunKills<Spec, Status>(
     const intent = annotations[ANNOTATION.intent];
     const isBegun = intent !== undefined && !task.terminal && !task.deleting;
     if (!isBegun || !Object.hasOwn(INTENT_STATES, intent)) return [];
-    const sinceMs = facts.parseTime(annotations[ANNOTATION.killedAt] ?? '') || 0;
+    const sinceMs = parseTime(annotations[ANNOTATION.killedAt] ?? '') || 0;
     const why = annotations[ANNOTATION.killReason] ?? 'an earlier stop request was not completed';
     const graceSeconds = isStoppedByDeadline(task.pod)
       ? (task.pod.spec.terminationGracePeriodSeconds ?? 30)

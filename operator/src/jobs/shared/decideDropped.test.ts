@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { isoTime, type StoredCondition } from '../../runtime/rules/conditions.ts';
+import type { StoredCondition } from '../../runtime/rules/conditions.ts';
 import type { JobTemplateFields } from '../../tasks/podTemplateOf.ts';
 import { droppedCondition, withDropped } from './decideDropped.ts';
 import { droppedFields } from './droppedFields.ts';
@@ -59,7 +59,7 @@ describe('the FieldsDropped condition', () => {
   }
   const admitted = (spec: object): Trial => ({ kind: 'admitted', pod: { spec } as Pod });
   const decide = (status: Status, spec: object, trial: Trial | undefined): Status => {
-    const facts = { spec: spec as JobTemplateFields, generation: 1, isoOf: isoTime, nowMs: 0 };
+    const facts = { spec: spec as JobTemplateFields, generation: 1, nowMs: 0 };
     return withDropped({ status } as JobPlan<Status>, facts, trial).status;
   };
   const job = { podTemplate: { spec: WHOLE_POD } };

@@ -1,3 +1,4 @@
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import {
   type ConditionValue,
   type StoredCondition,
@@ -26,7 +27,7 @@ interface JobStatus {
   readonly conditions?: readonly StoredCondition[] | undefined;
 }
 
-type Facts = Pick<JobFacts<JobTemplateFields, unknown>, 'spec' | 'generation' | 'isoOf' | 'nowMs'>;
+type Facts = Pick<JobFacts<JobTemplateFields, unknown>, 'spec' | 'generation' | 'nowMs'>;
 
 /** The condition FieldsDropped of a job, if it has one. */
 export const droppedCondition = (status: JobStatus | undefined): ConditionValue | undefined =>
@@ -38,7 +39,7 @@ export const droppedCondition = (status: JobStatus | undefined): ConditionValue 
  */
 export function withDropped<Status extends JobStatus>(
   plan: JobPlan<Status>,
-  { spec: { podTemplate }, generation, isoOf, nowMs }: Facts,
+  { spec: { podTemplate }, generation, nowMs }: Facts,
   trial: Trial | undefined,
 ): JobPlan<Status> {
   const { status } = plan;
@@ -49,7 +50,7 @@ export function withDropped<Status extends JobStatus>(
   const conditions =
     dropped.length === 0
       ? status.conditions?.filter(({ type }) => type !== FIELDS_DROPPED)
-      : withCondition(status.conditions, describeDropped(dropped), generation, isoOf(nowMs));
+      : withCondition(status.conditions, describeDropped(dropped), generation, isoTime(nowMs));
   return { ...plan, status: { ...status, conditions } };
 }
 

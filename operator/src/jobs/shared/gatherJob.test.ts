@@ -10,7 +10,8 @@ import {
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
-import { type GatherOptions, gatherJob, jobFault } from './gatherJob.ts';
+import { decideJobFault } from './decideJobFault.ts';
+import { type GatherOptions, gatherJob } from './gatherJob.ts';
 import { groupOf } from './groupOf.ts';
 import { templateHashOf } from './revision.ts';
 
@@ -48,7 +49,7 @@ const faultOf = (
   object: ServiceJobObject,
   roles: readonly RoleObject[] = [role('eng'), role('eng/web')],
   quotas: readonly QuotaObject[] = [],
-) => jobFault(object, groupOf('ServiceJob', object), roleTableOf(roles, quotas));
+) => decideJobFault(object, groupOf('ServiceJob', object), roleTableOf(roles, quotas));
 
 interface Row {
   readonly sentence: string;

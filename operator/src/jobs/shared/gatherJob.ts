@@ -2,8 +2,7 @@ import { shortHash } from '../../../../common/model/hash.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { JobFault, JobKind, TaskGroup } from '../../../../common/model/job.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
-import { amountOf, isEmpty, subtract } from '../../../../common/model/resources.ts';
-import { isWithin } from '../../../../common/model/rolePaths.ts';
+import { isEmpty, subtract } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
@@ -13,7 +12,7 @@ import { attributesOf } from '../../capacity/agents.ts';
 import { emptiedAgents } from '../../capacity/emptiedAgents.ts';
 import { type KeptRoom, keptForUpdates, withKeptRoom } from '../../capacity/keptRoom.ts';
 import { reservedForOthers } from '../../capacity/reservedForOthers.ts';
-import { DEFAULT_ROLE, type RoleTable, roleTableOf } from '../../capacity/roleTable.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
 import { allocationsOn, type GatheredSnapshot } from '../../capacity/snapshot.ts';
 import { clusterFigures, keptAt, kindsOf, type TaskKind } from '../../placement/clusterFigures.ts';
 import {
@@ -27,7 +26,7 @@ import { CachedCluster } from '../../placement/gather/seenCluster.ts';
 import { groupPlacement } from '../../placement/groupPlacement.ts';
 import { PlacementRules } from '../../placement/podRules/placementRules.ts';
 import { refusalsOf } from '../../placement/refusals.ts';
-import { type ConditionValue, isoTime } from '../../runtime/rules/conditions.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import type { World } from '../../runtime/world.ts';
 import { whyNotPreempting } from '../../scheduler/mayPreempt.ts';
 import { roomBeingMade } from '../../scheduler/roomBeingMade.ts';
@@ -43,11 +42,11 @@ import {
 import type { ChosenTemplates } from '../service/chooseTemplate.ts';
 import type { ConfigFacts } from '../service/followedConfig.ts';
 import type { MeasuredUsage } from '../sizing/sizingStatus.ts';
+import { decideJobFault } from './decideJobFault.ts';
 import { groupOf } from './groupOf.ts';
 import { isLeftToScheduler } from './leftToScheduler.ts';
 import type { Trial } from './podTrials.ts';
 import { type Revision, type RevisionSpec, templateHashOf } from './revision.ts';
-import { templateFault } from './templateFault.ts';
 import type { JobFacts, JobTemplate, StepAnswer } from './types.ts';
 
 export interface GatherOptions {
@@ -110,7 +109,7 @@ export function gatherJob<T extends JobObject>(
   const tasks = tasksOf(options.world, group.jobUid);
   const status = (object.status ?? {}) as NonNullable<T['status']>;
   const roles = roleTableOf(options.world.roles.list(), options.world.quotas.list());
-  const ownFault = jobFault(object, group, roles) ?? refusalBy(trial);
+  const ownFault = decideJobFault(object, group, roles) ?? refusalBy(trial);
   // If neither template can start, the user has to correct the requested template.
   const fault = ownFault && { ...ownFault, ...rest.refusal };
   const storedSince = options.isWaitOver === true ? undefined : status.pending?.since;
@@ -169,13 +168,10 @@ export function gatherJob<T extends JobObject>(
     standsSinceMs: options.standsSinceMs,
     pendingSinceMs,
     nowMs: options.nowMs,
-    ...TIMES,
     retentionMs: options.retentionMs,
     ...late,
   };
 }
-
-const TIMES = { isoOf: isoTime, parseTime: (iso: string): number => Date.parse(iso) };
 
 /**
  * True if instances may have been pending long enough to need a pending report. The report is
@@ -265,66 +261,6 @@ const templateOf = (
 
 export function tasksOf(world: World, jobUid: string): readonly TaskView[] {
   return world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
-}
-
-/** The first reason why the job cannot run as written. */
-export function jobFault(
-  object: JobObject,
-  group: TaskGroup,
-  roles: RoleTable,
-): JobFault | undefined {
-  const role = roles.roleOf.get(group.role);
-  if (role === undefined && group.role !== DEFAULT_ROLE) {
-    const known = [...roles.roleOf.keys()].slice(0, 8).join(', ');
-    return {
-      reason: 'RoleNotFound',
-      message: `spec.role \`${group.role}\` does not exist; create a Role object with spec.path \`${group.role}\`${known === '' ? '' : `, or use one of: ${known}`}`,
-    };
-  }
-  const namespace = object.metadata.namespace ?? '';
-  const { namespaces, tiers } = role?.spec ?? {};
-  if (namespaces !== undefined && namespaces.length > 0 && !namespaces.includes(namespace)) {
-    return {
-      reason: 'NamespaceNotAllowed',
-      message: `role \`${group.role}\` may not be used from namespace ${namespace}; its spec.namespaces allows: ${namespaces.slice(0, 8).join(', ')}`,
-    };
-  }
-  if (tiers !== undefined && tiers.length > 0 && !tiers.includes(group.tier)) {
-    return {
-      reason: 'TierNotAllowed',
-      message: `spec.tier \`${group.tier}\` is not allowed in role \`${group.role}\`; its spec.tiers allows: ${tiers.join(', ')}`,
-    };
-  }
-  const amountIn = (name: string): string =>
-    object.spec.template === undefined
-      ? `requests of ${name} in spec.podTemplate`
-      : `spec.template.resources.${name}`;
-  return templateFault(object.spec) ?? overLimit(group, roles, amountIn);
-}
-
-/**
- * Returns a fault if a single instance exceeds a limit of its role or of an ancestor role, and so
- * can never run.
- */
-function overLimit(
-  group: TaskGroup,
-  roles: RoleTable,
-  where: (name: string) => string,
-): JobFault | undefined {
-  for (const spec of roles.specs) {
-    if (!isWithin(group.role, spec.path)) continue;
-    for (const name in spec.limits) {
-      const limit = amountOf(spec.limits, name);
-      const needed = amountOf(group.resources, name);
-      if (needed <= limit) continue;
-      const text = (amount: number): string => formatResources({ [name]: amount })[name] ?? '';
-      return {
-        reason: 'QuotaExceeded',
-        message: `${where(name)}: one instance needs ${text(needed)}, the limit of role \`${spec.path}\` is ${text(limit)}; lower it or raise the Quota`,
-      };
-    }
-  }
-  return undefined;
 }
 
 /** The snapshot without the tasks that the group may preempt. */

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import { factsOf, NOW_MS } from '../../../../test/support/jobFacts.ts';
 import { ended, type TaskShape } from '../../../../test/support/operatorWorld.ts';
-import { isoTime } from '../../runtime/rules/conditions.ts';
 import { recentFailures } from './recentFailures.ts';
 
 const failed = (instance: number, secondsAgo: number, message?: string): TaskShape => {

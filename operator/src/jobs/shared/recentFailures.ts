@@ -1,3 +1,4 @@
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { failedStatusOf } from '../../tasks/containerFacts.ts';
 import { lastCrashOf } from '../../tasks/crashes.ts';
@@ -16,15 +17,14 @@ const MAX_TEXT_LENGTH = 1024;
 export function recentFailures({
   status,
   tasks,
-  isoOf,
 }: Pick<
   JobFacts<unknown, { readonly recentFailures?: RecentFailures | undefined }>,
-  'status' | 'tasks' | 'isoOf'
+  'status' | 'tasks'
 >): RecentFailures | undefined {
   const before = status.recentFailures ?? [];
   const known = new Map(before.map((failure) => [failure.pod, failure]));
   const added = tasks
-    .flatMap((task) => failureOf(task, isoOf))
+    .flatMap((task) => failureOf(task))
     .filter(({ pod, at }) => (known.get(pod)?.at ?? '') < at);
   if (added.length === 0) return status.recentFailures;
   const renewed = new Set(added.map((failure) => failure.pod));
@@ -39,7 +39,7 @@ function lastFirst(left: RecentFailures[number], right: RecentFailures[number]):
 }
 
 /** The failure of a task, or its last crash if its containers are restarted in place. */
-function failureOf(task: TaskView, isoOf: (ms: number) => string): RecentFailures {
+function failureOf(task: TaskView): RecentFailures {
   const crash = lastCrashOf(task.pod);
   if (task.state.state !== 'FAILED' && crash === undefined) return [];
   const { reason, message } = crash ?? task.state;
@@ -48,7 +48,7 @@ function failureOf(task: TaskView, isoOf: (ms: number) => string): RecentFailure
     {
       pod: task.pod.metadata.name,
       agent: task.agent,
-      at: isoOf(crash?.atMs ?? task.terminalAtMs ?? task.createdAtMs),
+      at: isoTime(crash?.atMs ?? task.terminalAtMs ?? task.createdAtMs),
       reason,
       message: message.slice(0, MAX_TEXT_LENGTH),
       ...(lastWords === '' ? {} : { lastWords }),

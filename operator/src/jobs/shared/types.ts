@@ -94,8 +94,6 @@ export interface JobFacts<Spec, Status> extends ClaimStarts {
    */
   readonly pendingSinceMs: number;
   readonly nowMs: number;
-  readonly isoOf: (ms: number) => string;
-  readonly parseTime: (iso: string) => number;
   readonly retentionMs: number;
   /** Pods of this job that are being created. */
   readonly coming: readonly ComingPod[];

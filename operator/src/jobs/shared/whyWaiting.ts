@@ -1,4 +1,5 @@
 import type { PendingSlot } from '../../../../common/model/job.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import { WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
 import type { JobFacts } from './types.ts';
 
@@ -12,7 +13,7 @@ export interface WaitingInstances {
 
 type Facts = Pick<
   JobFacts<unknown, unknown>,
-  'fault' | 'rejection' | 'pendingReport' | 'pendingSinceMs' | 'isoOf'
+  'fault' | 'rejection' | 'pendingReport' | 'pendingSinceMs'
 >;
 
 /**
@@ -53,12 +54,12 @@ export function pendingStatus(
     .flatMap((slot) => slot.notBeforeMs ?? [])
     .toSorted((left, right) => left - right);
   const nextMs = cause === undefined ? backingOffMs[0] : cause.retryAtMs;
-  const next = nextMs === undefined ? '' : `; next try at ${facts.isoOf(nextMs)}`;
+  const next = nextMs === undefined ? '' : `; next try at ${isoTime(nextMs)}`;
   // The per-agent checks apply only if some instance could start now.
   const isUpToAgents = cause === undefined && backingOffMs.length < waiting.slots.length;
   return {
     instances: waiting.slots.length + (waiting.queue?.instances ?? 0),
-    since: facts.isoOf(facts.pendingSinceMs),
+    since: isoTime(facts.pendingSinceMs),
     summary: `${whyWaiting(facts, waiting)}${next}`.slice(0, MAX_SUMMARY),
     ...(report === undefined || !isUpToAgents
       ? {}

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
   ended,
@@ -7,7 +8,6 @@ import {
   type TaskShape,
   taskPod,
 } from '../../../../test/support/operatorWorld.ts';
-import { isoTime } from '../../runtime/rules/conditions.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../../tasks/taskView.ts';
 import { decideMemoryShares } from './decideMemoryShares.ts';
 

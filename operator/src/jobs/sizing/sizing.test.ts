@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { LABEL } from '../../../../common/model/labels.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { KubeApi, KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -21,7 +22,6 @@ import {
   type TaskShape,
   taskPod,
 } from '../../../../test/support/operatorWorld.ts';
-import { isoTime } from '../../runtime/rules/conditions.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { SizingBook } from './sizingBook.ts';
 import { type SizingStatus, withSizing } from './sizingStatus.ts';

@@ -22,7 +22,8 @@ import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { type ClaimsVerdict, withClaims } from '../claims/decideClaims.ts';
 import { gatherClaims } from '../claims/gatherClaims.ts';
-import { jobFault, type LateCreates, reportInput, tasksOf } from '../shared/gatherJob.ts';
+import { decideJobFault } from '../shared/decideJobFault.ts';
+import { type LateCreates, reportInput, tasksOf } from '../shared/gatherJob.ts';
 import { groupOf } from '../shared/groupOf.ts';
 import { hostnameOf } from '../shared/hostnameOf.ts';
 import type { ImaginedJob, WhatIf } from './types.ts';
@@ -69,7 +70,7 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
   const roles = roleTableOf(world.roles.list(), world.quotas.list());
   // Claims in use by its own tasks matter only if it asks for more instances.
   const busy = asked === 0 ? undefined : claims?.busy;
-  const fault = faultText(jobFault(job, group, roles), imagined) ?? claims?.fault ?? busy;
+  const fault = faultText(decideJobFault(job, group, roles), imagined) ?? claims?.fault ?? busy;
   if (fault !== undefined) return { ...counts, starts: [], why: fault };
   if (asked === 0) return { ...counts, starts: [] };
   const nowMs = clock.nowMs();

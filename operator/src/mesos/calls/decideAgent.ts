@@ -1,11 +1,11 @@
 import { LABEL } from '../../../../common/model/labels.ts';
 import { objectNameFor } from '../../../../common/model/objectName.ts';
 import { ok } from '../../../../common/model/result.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import { NODES } from '../../../../common/schema/kubeKinds.ts';
 import { printable } from '../../../../common/schema/mesos/framework.ts';
 import type { OperatorCallOf } from '../../../../common/schema/mesos/operatorCall.ts';
 import { AGENTS, FRAMEWORKS, MAINTENANCE_WINDOWS } from '../../../../common/schema/mezzoKinds.ts';
-import { isoTime } from '../../runtime/rules/conditions.ts';
 import type { ClusterView, ViewedAgent } from '../state/types.ts';
 import { creation, refuseAs } from './planning.ts';
 import type { CallPlan, PlannedWrite } from './types.ts';

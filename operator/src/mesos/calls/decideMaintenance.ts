@@ -1,5 +1,6 @@
 import { shortHash } from '../../../../common/model/hash.ts';
 import { ok, type Result } from '../../../../common/model/result.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import { printable } from '../../../../common/schema/mesos/framework.ts';
 import type {
   Machine,
@@ -7,7 +8,6 @@ import type {
   Schedule,
 } from '../../../../common/schema/mesos/operatorCall.ts';
 import { MAINTENANCE_WINDOWS } from '../../../../common/schema/mezzoKinds.ts';
-import { isoTime } from '../../runtime/rules/conditions.ts';
 import type { ClusterView, ViewedWindow } from '../state/types.ts';
 import { creation, refuseAs } from './planning.ts';
 import type { CallPlan, CallRefusal, PlannedWrite } from './types.ts';

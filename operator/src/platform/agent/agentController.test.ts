@@ -1,5 +1,6 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { NODES } from '../../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -8,7 +9,6 @@ import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { nodeOf, OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { DEFAULT_CONFIG } from '../../manager/operatorConfig.ts';
-import { isoTime } from '../../runtime/rules/conditions.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY } from '../../tasks/taskView.ts';
 
 const GIB = 2 ** 30;

@@ -7,6 +7,7 @@ import {
   resources,
   sumOf,
 } from '../../../../common/model/resources.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { NODES } from '../../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -21,7 +22,7 @@ import {
 import { hardwareLabels } from '../../capacity/hardwareLabels.ts';
 import type { AgentFigures } from '../../capacity/snapshot.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
-import { type ConditionValue, isoTime, withCondition } from '../../runtime/rules/conditions.ts';
+import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import { REVOCABLE_CPU, REVOCABLE_MEMORY, timeOf } from '../../tasks/taskView.ts';

@@ -1,9 +1,9 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
-import { isoTime } from '../../runtime/rules/conditions.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';

@@ -1,4 +1,5 @@
 import { parseJobKey } from '../../../../common/model/keys.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -10,7 +11,7 @@ import {
 import type { InverseAnswerRow } from '../../allocator/inverseOfferBook.ts';
 import { emptiedBy } from '../../capacity/emptiedAgents.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
-import { isoTime, withCondition } from '../../runtime/rules/conditions.ts';
+import { withCondition } from '../../runtime/rules/conditions.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';

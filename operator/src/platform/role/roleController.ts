@@ -1,4 +1,5 @@
 import type { Resources } from '../../../../common/model/resources.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import {
@@ -12,7 +13,6 @@ import { ledgerOf } from '../../capacity/ledger.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
 import { rememberFor } from '../../runtime/rememberFor.ts';
-import { isoTime } from '../../runtime/rules/conditions.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';

@@ -32,7 +32,3 @@ export function withCondition(
     left.type < right.type ? -1 : 1,
   );
 }
-
-export const isoTime = (ms: number): string =>
-  // oxlint-disable-next-line no-restricted-globals -- formats the given time and reads no clock
-  `${new Date(ms).toISOString().slice(0, -'.000Z'.length)}Z`;

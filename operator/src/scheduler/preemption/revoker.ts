@@ -1,6 +1,7 @@
 import { keyOf } from '../../../../common/model/keys.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { add, amountOf } from '../../../../common/model/resources.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import { type Clock, sleep } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
@@ -10,7 +11,6 @@ import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
-import { isoTime } from '../../runtime/rules/conditions.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';

@@ -1,4 +1,5 @@
 import { beforeEach, expect, test } from '@jest/globals';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import { FEED_COLUMNS, type FeedTable } from '../../../../common/schema/http/feed.ts';
 import { NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import { CRON_JOBS, ROLES, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
@@ -12,7 +13,6 @@ import {
   taskPod,
 } from '../../../../test/support/operatorWorld.ts';
 import { DEFAULT_CONFIG } from '../../manager/operatorConfig.ts';
-import { isoTime } from '../../runtime/rules/conditions.ts';
 import type { FeedRun } from './feedRun.ts';
 
 const TASK = { name: 'shop-0-0', namespace: 'apps' };

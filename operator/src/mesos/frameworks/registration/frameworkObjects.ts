@@ -2,6 +2,7 @@ import type { z } from 'zod';
 import { stableJson } from '../../../../../common/model/hash.ts';
 import { type FrameworkId, frameworkId, rolePath } from '../../../../../common/model/ids.ts';
 import { parseKey } from '../../../../../common/model/keys.ts';
+import { isoTime } from '../../../../../common/model/timestamps.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type ObjectKey } from '../../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../../common/ports/logger.ts';
@@ -18,7 +19,7 @@ import {
 } from '../../../../../common/schema/mezzoKinds.ts';
 import { OperatorError } from '../../../../../common/system/errors.ts';
 import type { CacheReader } from '../../../runtime/cache.ts';
-import { type ConditionValue, isoTime, withCondition } from '../../../runtime/rules/conditions.ts';
+import { type ConditionValue, withCondition } from '../../../runtime/rules/conditions.ts';
 import type { WorkQueue } from '../../../runtime/workQueue.ts';
 import { frameworkObjectName } from '../names.ts';
 import type { FrameworkPlace, FrameworkProfile } from '../types.ts';

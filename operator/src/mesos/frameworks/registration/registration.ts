@@ -1,8 +1,8 @@
 import type { Resources } from '../../../../../common/model/resources.ts';
+import { isoTime } from '../../../../../common/model/timestamps.ts';
 import type { CancelTimer } from '../../../../../common/ports/clock.ts';
 import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../../common/schema/quantity.ts';
-import { isoTime } from '../../../runtime/rules/conditions.ts';
 import type { OperationStatuses } from '../accept/operationStatuses.ts';
 import type { EventSink, FrameworkPlace, FrameworkProfile } from '../types.ts';
 import { failoverSeconds, type StatusFields } from './frameworkObjects.ts';

@@ -1,0 +1,83 @@
+import type { JobFault, TaskGroup } from '../../../../common/model/job.ts';
+import { amountOf } from '../../../../common/model/resources.ts';
+import { isWithin } from '../../../../common/model/rolePaths.ts';
+import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { formatResources } from '../../../../common/schema/quantity.ts';
+import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
+import { templateFault } from './templateFault.ts';
+
+type JobCheck = (job: JobObject, group: TaskGroup, roles: RoleTable) => JobFault | undefined;
+
+/** The reasons why a job starts nothing, in the order in which they are reported. */
+const JOB_CHECKS: readonly JobCheck[] = [
+  roleNotFound,
+  namespaceNotAllowed,
+  tierNotAllowed,
+  (job) => templateFault(job.spec),
+  instanceExceedsLimit,
+];
+
+/** Returns the first reason why the job cannot run as written. */
+export function decideJobFault(
+  job: JobObject,
+  group: TaskGroup,
+  roles: RoleTable,
+): JobFault | undefined {
+  for (const check of JOB_CHECKS) {
+    const fault = check(job, group, roles);
+    if (fault !== undefined) return fault;
+  }
+  return undefined;
+}
+
+/** Maximum number of roles or namespaces that a message lists. */
+const MAX_LISTED = 8;
+
+function roleNotFound(_job: JobObject, { role }: TaskGroup, { roleOf }: RoleTable) {
+  if (roleOf.has(role) || role === DEFAULT_ROLE) return undefined;
+  const known = [...roleOf.keys()].slice(0, MAX_LISTED).join(', ');
+  return {
+    reason: 'RoleNotFound',
+    message: `spec.role \`${role}\` does not exist; create a Role object with spec.path \`${role}\`${known === '' ? '' : `, or use one of: ${known}`}`,
+  };
+}
+
+function namespaceNotAllowed(job: JobObject, { role }: TaskGroup, { roleOf }: RoleTable) {
+  const { namespace = '' } = job.metadata;
+  const allowed = roleOf.get(role)?.spec.namespaces ?? [];
+  if (allowed.length === 0 || allowed.includes(namespace)) return undefined;
+  return {
+    reason: 'NamespaceNotAllowed',
+    message: `role \`${role}\` may not be used from namespace ${namespace}; its spec.namespaces allows: ${allowed.slice(0, MAX_LISTED).join(', ')}`,
+  };
+}
+
+function tierNotAllowed(_job: JobObject, { role, tier }: TaskGroup, { roleOf }: RoleTable) {
+  const allowed = roleOf.get(role)?.spec.tiers ?? [];
+  if (allowed.length === 0 || allowed.includes(tier)) return undefined;
+  return {
+    reason: 'TierNotAllowed',
+    message: `spec.tier \`${tier}\` is not allowed in role \`${role}\`; its spec.tiers allows: ${allowed.join(', ')}`,
+  };
+}
+
+/** A single instance that exceeds a limit of its role or of an ancestor role can never run. */
+function instanceExceedsLimit({ spec }: JobObject, group: TaskGroup, roles: RoleTable) {
+  for (const { path, limits } of roles.specs) {
+    if (!isWithin(group.role, path)) continue;
+    for (const name in limits) {
+      const [needed, limit] = [amountOf(group.resources, name), amountOf(limits, name)];
+      if (needed <= limit) continue;
+      const text = (amount: number): string => formatResources({ [name]: amount })[name] ?? '';
+      const field =
+        spec.template === undefined
+          ? `requests of ${name} in spec.podTemplate`
+          : `spec.template.resources.${name}`;
+      return {
+        reason: 'QuotaExceeded',
+        message: `${field}: one instance needs ${text(needed)}, the limit of role \`${path}\` is ${text(limit)}; lower it or raise the Quota`,
+      };
+    }
+  }
+  return undefined;
+}
