@@ -1,36 +1,21 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
-import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { mustLeaveFirst } from '../../tasks/discovery.ts';
-import type { TaskView } from '../../tasks/taskView.ts';
-import {
-  countStates,
-  decideCommon,
-  faultCondition,
-  findProblemTask,
-} from '../shared/decideCommon.ts';
-import { describeUnready } from '../shared/describeTask.ts';
+import { countStates, decideCommon } from '../shared/decideCommon.ts';
+import { firstNumbers } from '../shared/rules/slots.ts';
 import type { JobPlan, KillOrder } from '../shared/types.ts';
-import { type WaitingInstances, whyWaiting } from '../shared/whyWaiting.ts';
-import { askedHashOf, isPinned, isStopped } from './currentUpdate.ts';
+import { type WaitingInstances } from '../shared/whyWaiting.ts';
+import { askedHashOf, isStopped } from './currentUpdate.ts';
+import { decideReadyCondition } from './decideReadyCondition.ts';
 import { decideRolling } from './decideRolling.ts';
 import { extraForDrain } from './extraInstances.ts';
-import { troubleOf } from './lostImage.ts';
-import { decideInstanceNumbers, firstNumbers } from './rules/instanceNumbers.ts';
+import { decideInstanceNumbers } from './rules/instanceNumbers.ts';
 import { statusOf } from './serviceJobStatus.ts';
 import { servicesCheckMs } from './servicesOf.ts';
 import { givenUp, nextGivenUpMs } from './slowStops.ts';
 import type { ServiceJobFacts } from './types.ts';
 import { behindOf, surgeOf } from './updateInstances.ts';
-import {
-  configCause,
-  pinText,
-  refusalProblem,
-  type UpdateBlocker,
-  type UpdateProblem,
-  updateProblem,
-  whyHeld,
-} from './updateMessages.ts';
+import { configCause, updateProblem, whyHeld } from './updateMessages.ts';
 
 type Status = ServiceJobFacts['status'];
 
@@ -69,7 +54,7 @@ export function decideServiceJob(facts: ServiceJobFacts): JobPlan<Status> {
     throttled,
     updated: common.live.filter((task) => task.templateHash === updatedHash).length,
   };
-  const condition = readyCondition(facts, {
+  const condition = decideReadyCondition(facts, {
     counts,
     live: common.live,
     waiting,
@@ -135,79 +120,4 @@ function numbersOf(facts: ServiceJobFacts, desired: number): readonly number[] {
 function restedAtOf({ status, nowMs }: ServiceJobFacts, desired: number): string | undefined {
   const isNew = desired === 0 && status.counts?.desired !== 0;
   return isNew ? isoTime(nowMs) : status.restedAt;
-}
-
-interface ReadinessInput {
-  readonly counts: {
-    readonly desired: number;
-    readonly running: number;
-    readonly pending: number;
-    readonly updated: number;
-  };
-  readonly live: readonly TaskView[];
-  readonly waiting: WaitingInstances;
-  readonly updateHeld: UpdateBlocker | undefined;
-  /** Why an update failed, and what to do. */
-  readonly update: UpdateProblem | undefined;
-  /** Reason why instances are replaced although the template is unchanged. */
-  readonly cause: string | undefined;
-  /** Extra instances during a drain. */
-  readonly forDrain: number;
-}
-
-/** The condition shown by `kubectl get`: the first case that applies. */
-function readyCondition(
-  facts: ServiceJobFacts,
-  { counts, live, waiting, updateHeld, update, cause, forDrain }: ReadinessInput,
-): ConditionValue {
-  const fault = faultCondition('Ready', facts);
-  const refusal = refusalProblem(facts);
-  if (fault !== undefined && refusal === undefined) return fault;
-  const figures = `${counts.running} of ${counts.desired} instances run`;
-  const not = (reason: string, standing: string): ConditionValue => ({
-    type: 'Ready',
-    status: 'False',
-    reason,
-    message: `${figures}${standing}`,
-  });
-  const { length: missing } = waiting.slots;
-  const waits = missing === 0 ? '' : `, ${missing} wait: ${whyWaiting(facts, waiting)}`;
-  if (refusal !== undefined) return not(refusal.reason, `${waits}; ${refusal.message}`);
-  if (update !== undefined) return not(update.reason, `; ${update.message}`);
-  const stuck = findProblemTask(facts.tasks);
-  if (counts.running < counts.desired && stuck !== undefined)
-    return not(
-      stuck.terminal ? 'InstancesFailing' : stuck.state.reason,
-      `${waits}; ${troubleOf(facts, stuck)}`,
-    );
-  // A pending extra instance of an update does not count as missing.
-  if (missing > 0 && counts.running < counts.desired)
-    return not(counts.pending > 0 ? 'InstancesPending' : 'InstancesThrottled', waits);
-  // A deleted instance is also missing, but that does not count as an update.
-  if (updateHeld !== undefined || live.some((task) => task.templateHash !== facts.templateHash)) {
-    const updated = live.filter(
-      (task) => task.state.state === 'RUNNING' && task.templateHash === facts.templateHash,
-    ).length;
-    const { exclusiveClaim: claim } = facts;
-    const order =
-      claim === undefined
-        ? ''
-        : `; each stops before its successor starts, as PersistentVolumeClaim ${claim} can be mounted on one agent only`;
-    const target = isPinned(facts)
-      ? `revision ${facts.spec.update?.revision}`
-      : 'the newest template';
-    const since = cause === undefined ? `with ${target}` : `since ${cause}`;
-    const progress = `, ${updated} of them ${since}${describeUnready(live)}${order}`;
-    return updateHeld === undefined
-      ? not('Updating', progress)
-      : not(updateHeld.reason, `${progress}; ${updateHeld.message}`);
-  }
-  if (counts.running < counts.desired) return not('InstancesStarting', describeUnready(live));
-  const extra = forDrain === 0 ? '' : `; ${forDrain} extra while an agent is drained`;
-  return {
-    type: 'Ready',
-    status: 'True',
-    reason: 'AllInstancesRunning',
-    message: `${figures}${pinText(facts) || extra}`,
-  };
 }

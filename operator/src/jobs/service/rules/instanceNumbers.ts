@@ -9,10 +9,6 @@ export interface NumberedPod {
   readonly extra?: boolean;
 }
 
-/** Returns the numbers from 0 to `count` - 1. */
-export const firstNumbers = (count: number): readonly number[] =>
-  Array.from({ length: count }, (_, instance) => instance);
-
 /**
  * Decides the instance numbers of a service, in ascending order.
  *

@@ -2,11 +2,11 @@ import { backOffMs } from '../../../../../common/model/backOff.ts';
 import { decodeIndexRanges, encodeIndexRanges } from '../../../../../common/model/indexRanges.ts';
 import type { PendingSlot } from '../../../../../common/model/job.ts';
 import { isTerminal } from '../../../../../common/model/taskState.ts';
-import { firstNumbers } from '../../service/rules/instanceNumbers.ts';
 import { isFlap } from './flapping.ts';
 import { releaseAtMs } from './slotRelease.ts';
 import {
   type Ended,
+  firstNumbers,
   hasInstance,
   isStopping,
   type Slot,

@@ -105,3 +105,7 @@ export function hasInstance({ replicas }: SlotsInput, instance: number): boolean
 export function isStopping(input: SlotsInput): boolean {
   return input.stopping === true || input.jobDeleted === true;
 }
+
+/** Returns the numbers from 0 to `count` - 1. */
+export const firstNumbers = (count: number): readonly number[] =>
+  Array.from({ length: count }, (_, instance) => instance);

@@ -1,0 +1,130 @@
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import { faultCondition, findProblemTask } from '../shared/decideCommon.ts';
+import { describeUnready } from '../shared/describeTask.ts';
+import { type WaitingInstances, whyWaiting } from '../shared/whyWaiting.ts';
+import { isPinned } from './currentUpdate.ts';
+import { troubleOf } from './lostImage.ts';
+import type { ServiceJobFacts } from './types.ts';
+import {
+  pinText,
+  refusalProblem,
+  type UpdateBlocker,
+  type UpdateProblem,
+} from './updateMessages.ts';
+
+interface ReadinessInput {
+  readonly counts: {
+    readonly desired: number;
+    readonly running: number;
+    readonly pending: number;
+    readonly updated: number;
+  };
+  readonly live: readonly TaskView[];
+  readonly waiting: WaitingInstances;
+  readonly updateHeld: UpdateBlocker | undefined;
+  /** Why an update failed, and what to do. */
+  readonly update: UpdateProblem | undefined;
+  /** Reason why instances are replaced although the template is unchanged. */
+  readonly cause: string | undefined;
+  /** Extra instances during a drain. */
+  readonly forDrain: number;
+}
+
+/** Why a job is not ready. `detail` continues the sentence "2 of 3 instances run". */
+interface NotReady {
+  readonly reason: string;
+  readonly detail: string;
+}
+
+type ReadinessCheck = (facts: ServiceJobFacts, input: ReadinessInput) => NotReady | undefined;
+
+/** The reasons why a job is not ready. The first that applies is reported. */
+const READINESS_CHECKS: readonly ReadinessCheck[] = [
+  templateRefused,
+  updateFailed,
+  instancesFailing,
+  instancesPending,
+  updating,
+  instancesStarting,
+];
+
+/** Decides the condition that `kubectl get` shows. */
+export function decideReadyCondition(
+  facts: ServiceJobFacts,
+  input: ReadinessInput,
+): ConditionValue {
+  const fault = faultCondition('Ready', facts);
+  if (fault !== undefined && refusalProblem(facts) === undefined) return fault;
+  const figures = `${input.counts.running} of ${input.counts.desired} instances run`;
+  for (const check of READINESS_CHECKS) {
+    const found = check(facts, input);
+    if (found !== undefined)
+      return {
+        type: 'Ready',
+        status: 'False',
+        reason: found.reason,
+        message: figures + found.detail,
+      };
+  }
+  const extra = input.forDrain === 0 ? '' : `; ${input.forDrain} extra while an agent is drained`;
+  const message = figures + (pinText(facts) || extra);
+  return { type: 'Ready', status: 'True', reason: 'AllInstancesRunning', message };
+}
+
+const describeWaiting = (facts: ServiceJobFacts, waiting: WaitingInstances): string =>
+  waiting.slots.length === 0 ? '' : `, ${waiting.slots.length} wait: ${whyWaiting(facts, waiting)}`;
+
+function templateRefused(facts: ServiceJobFacts, { waiting }: ReadinessInput) {
+  const refusal = refusalProblem(facts);
+  if (refusal === undefined) return undefined;
+  return {
+    reason: refusal.reason,
+    detail: `${describeWaiting(facts, waiting)}; ${refusal.message}`,
+  };
+}
+
+function updateFailed(_facts: ServiceJobFacts, { update }: ReadinessInput) {
+  return update && { reason: update.reason, detail: `; ${update.message}` };
+}
+
+function instancesFailing(facts: ServiceJobFacts, { counts, waiting }: ReadinessInput) {
+  const task = counts.running < counts.desired ? findProblemTask(facts.tasks) : undefined;
+  if (task === undefined) return undefined;
+  return {
+    reason: task.terminal ? 'InstancesFailing' : task.state.reason,
+    detail: `${describeWaiting(facts, waiting)}; ${troubleOf(facts, task)}`,
+  };
+}
+
+/** A pending extra instance of an update does not count as missing. */
+function instancesPending(facts: ServiceJobFacts, { counts, waiting }: ReadinessInput) {
+  if (waiting.slots.length === 0 || counts.running >= counts.desired) return undefined;
+  return {
+    reason: counts.pending > 0 ? 'InstancesPending' : 'InstancesThrottled',
+    detail: describeWaiting(facts, waiting),
+  };
+}
+
+function updating(facts: ServiceJobFacts, { live, updateHeld, cause }: ReadinessInput) {
+  const current = live.filter((task) => task.templateHash === facts.templateHash);
+  if (updateHeld === undefined && current.length === live.length) return undefined;
+  const updated = current.filter((task) => task.state.state === 'RUNNING').length;
+  const order =
+    facts.exclusiveClaim === undefined
+      ? ''
+      : `; each stops before its successor starts, as PersistentVolumeClaim ${facts.exclusiveClaim} can be mounted on one agent only`;
+  const target = isPinned(facts)
+    ? `revision ${facts.spec.update?.revision}`
+    : 'the newest template';
+  const since = cause === undefined ? `with ${target}` : `since ${cause}`;
+  const progress = `, ${updated} of them ${since}${describeUnready(live)}${order}`;
+  return updateHeld === undefined
+    ? { reason: 'Updating', detail: progress }
+    : { reason: updateHeld.reason, detail: `${progress}; ${updateHeld.message}` };
+}
+
+function instancesStarting(_facts: ServiceJobFacts, { counts, live }: ReadinessInput) {
+  if (counts.running >= counts.desired) return undefined;
+  return { reason: 'InstancesStarting', detail: describeUnready(live) };
+}
