@@ -56,7 +56,7 @@ import { TransientHolds } from '../scheduler/preemption/transientHolds.ts';
 import { StartTimes } from '../scheduler/startTimes.ts';
 import { createEndRecorder } from '../tasks/endRecorder.ts';
 import { createLauncher, type LaunchQueue } from '../tasks/launcher.ts';
-import { timeOf } from '../tasks/taskView.ts';
+import { timeOf } from '../tasks/podTimes.ts';
 import { Feed } from '../views/feed/feed.ts';
 import { roleViews, type ViewInput } from '../views/gatherViews.ts';
 import type { OperatorConfig } from './operatorConfig.ts';

@@ -14,7 +14,7 @@ import { type ConditionValue, withCondition } from '../runtime/rules/conditions.
 import { writeStatus } from '../runtime/statusWriter.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
 import type { World } from '../runtime/world.ts';
-import { timeOf } from '../tasks/taskView.ts';
+import { timeOf } from '../tasks/podTimes.ts';
 import { type BindAgent, type Binding, bindReservations } from './bindReservations.ts';
 import { reservesResources } from './operationRecords.ts';
 import { reservedByAgent } from './reservedByAgent.ts';

@@ -5,8 +5,8 @@ import type {
   ContainerStatus,
   Pod,
 } from '../../../common/schema/kubeObjects.ts';
+import { timeOf } from './podTimes.ts';
 import { CONTAINER_UNKNOWN } from './rules/podFailure.ts';
-import { timeOf } from './taskView.ts';
 
 /** Helpers that read one container of a Pod. */
 

@@ -1,6 +1,6 @@
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { foreignGateOf, isGated, isUnbound } from './agentOfPod.ts';
-import { timeOf } from './taskView.ts';
+import { timeOf } from './podTimes.ts';
 
 /** The next step for a task that kube-scheduler binds. */
 export type BindingStep =

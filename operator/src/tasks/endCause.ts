@@ -11,9 +11,9 @@ import {
   wasEndRequested,
 } from './containerFacts.ts';
 import { hasEndedFirst } from './endedFirst.ts';
+import { timeOf } from './podTimes.ts';
 import { CONTAINER_UNKNOWN, type PodFailure, podFailureOf } from './rules/podFailure.ts';
 import { diedUnhealthy } from './taskHealth.ts';
-import { timeOf } from './taskView.ts';
 
 export interface TaskEnd {
   readonly cause: EndCause;

@@ -10,7 +10,7 @@ import {
   statusOf,
 } from './containerFacts.ts';
 import { KILL_CODES } from './crashes.ts';
-import { timeOf } from './taskView.ts';
+import { timeOf } from './podTimes.ts';
 
 /** The current result of the health check or check of a running task. */
 export interface HealthVerdict {

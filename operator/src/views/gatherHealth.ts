@@ -8,8 +8,8 @@ import { GuaranteeTree } from '../platform/role/judgeQuotas.ts';
 import type { World } from '../runtime/world.ts';
 import { requestsAsked } from '../tasks/podRequests.ts';
 import { podTemplateOf } from '../tasks/podTemplateOf.ts';
+import { timeOf } from '../tasks/podTimes.ts';
 import { needsOf } from '../tasks/shortTemplate.ts';
-import { timeOf } from '../tasks/taskView.ts';
 import { decideOwedTasks, type WaitingInstances } from './decideOwedTasks.ts';
 
 /** Pending instances of a role. */

@@ -1,5 +1,5 @@
 import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { timeOf } from '../../tasks/taskView.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
 
 /** Records which scheduled starts have already been handled. */
 export interface ScheduleMemory {

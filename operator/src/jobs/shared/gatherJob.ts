@@ -30,7 +30,8 @@ import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import type { World } from '../../runtime/world.ts';
 import { whyNotPreempting } from '../../scheduler/mayPreempt.ts';
 import { roomBeingMade } from '../../scheduler/roomBeingMade.ts';
-import { type TaskView, taskViewOf, timeOf } from '../../tasks/taskView.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
+import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import {
   type ClaimStarts,
   type ClaimsVerdict,

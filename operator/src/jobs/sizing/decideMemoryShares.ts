@@ -4,7 +4,8 @@ import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { nodeCapacity } from '../../capacity/agents.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import { podRequests } from '../../tasks/podRequests.ts';
-import { isTaskPod, type TaskView, taskViewOf, timeOf } from '../../tasks/taskView.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
+import { isTaskPod, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 
 export interface MemorySharesInput {
   readonly node: Node;

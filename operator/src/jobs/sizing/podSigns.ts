@@ -1,7 +1,7 @@
 import type { Container, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
 import { podRequests } from '../../tasks/podRequests.ts';
-import { timeOf } from '../../tasks/taskView.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
 
 /**
  * Returns the Pod's highest memory use at an OOM kill of one of its containers since `sinceMs`;

@@ -9,7 +9,8 @@ import { parseResources } from '../../../../common/schema/quantity.ts';
 import { nodeCapacity } from '../../capacity/agents.ts';
 import type { PodUsage } from '../../capacity/usage.ts';
 import type { World } from '../../runtime/world.ts';
-import { isTaskPod, type TaskView, taskViewOf, timeOf } from '../../tasks/taskView.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
+import { isTaskPod, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { killedAtBytes, mayBeThrottled } from './podSigns.ts';
 import { decideSuggestion, type Suggestion } from './rules/rightSizing.ts';
 import {

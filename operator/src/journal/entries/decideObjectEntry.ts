@@ -1,6 +1,6 @@
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
 import { type KubeObject, WRITTEN_BY } from '../../../../common/ports/kubeApi.ts';
-import { timeOf } from '../../tasks/taskView.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
 import { describeChanges } from './describeChanges.ts';
 import { objectSubject } from './objectSubject.ts';
 

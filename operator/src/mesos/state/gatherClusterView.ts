@@ -9,7 +9,7 @@ import type { Offer } from '../../offers/types.ts';
 import { reservesResources } from '../../reservations/operationRecords.ts';
 import { isOnOneAgent } from '../../reservations/planOperation.ts';
 import type { World } from '../../runtime/world.ts';
-import { timeOf } from '../../tasks/taskView.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
 import type { ViewInput } from '../../views/gatherViews.ts';
 import { DEFAULT_AGENT_PORT, hostnameOf, ipOf } from '../frameworks/accept/wireOffer.ts';
 import type { PortRange } from '../frameworks/pod/podConfig.ts';

@@ -18,7 +18,8 @@ import type { CacheEvent } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import type { Launcher } from '../../tasks/launcher.ts';
-import { isTaskPod, timeOf } from '../../tasks/taskView.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
+import { isTaskPod } from '../../tasks/taskView.ts';
 
 export interface AgentCacheSources {
   readonly world: World;

@@ -7,7 +7,8 @@ import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
-import { isTaskPod, taskViewOf, timeOf } from '../../tasks/taskView.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
+import { isTaskPod, taskViewOf } from '../../tasks/taskView.ts';
 
 export interface LostOptions {
   readonly world: World;

@@ -4,7 +4,7 @@ import { isLendingLimit, type LendingLimit } from '../../../../common/schema/len
 import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
 import { isRecent, revocableTarget } from '../../capacity/agents.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
-import { timeOf } from '../../tasks/taskView.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
 
 /** Messages that explain why no CPU is lent, with the remedy if something is wrong. */
 const LIMIT_MESSAGES = {

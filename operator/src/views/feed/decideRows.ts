@@ -13,7 +13,8 @@ import type { RoleSpec } from '../../allocator/types.ts';
 import type { AgentFigures } from '../../capacity/snapshot.ts';
 import type { Offer } from '../../offers/types.ts';
 import { ZONE } from '../../placement/jobPlaces.ts';
-import { type TaskView, timeOf } from '../../tasks/taskView.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 
 // Builds the rows of the feed from the objects they show. Readers see these rows change with their objects.
 

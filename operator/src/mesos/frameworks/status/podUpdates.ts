@@ -13,8 +13,8 @@ import { resourcesFromKube } from '../../../../../common/schema/quantity.ts';
 import { specOf, startedAtOf, stateOf, TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
 import { endOf } from '../../../tasks/endCause.ts';
 import { hasEndedFirst } from '../../../tasks/endedFirst.ts';
+import { timeOf } from '../../../tasks/podTimes.ts';
 import { type HealthVerdict, verdictOf } from '../../../tasks/taskHealth.ts';
-import { timeOf } from '../../../tasks/taskView.ts';
 import { ENDINGS, type EndingRule } from './endings.ts';
 
 /**

@@ -1,7 +1,7 @@
 import type { AgentId } from '../../../../../common/model/ids.ts';
 import type { Node } from '../../../../../common/schema/kubeObjects.ts';
 import type { CacheEvent } from '../../../runtime/cache.ts';
-import { timeOf } from '../../../tasks/taskView.ts';
+import { timeOf } from '../../../tasks/podTimes.ts';
 
 /** Tracks nodes whose Ready condition is Unknown because their kubelet has stopped reporting. */
 export class UnreachableAgents {
