@@ -1,8 +1,9 @@
+import { EventEmitter } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { Request, Response } from 'express';
+import type { WebSocket } from 'ws';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import type { Cluster, Upgrades } from '../kube/cluster.ts';
@@ -14,7 +15,7 @@ import { execHandler } from './execRoute.ts';
 let server: Server;
 /** The user's permissions, such as `create pods/exec`. */
 let may: Set<string>;
-let sockets: PassThrough[];
+let sockets: EventEmitter[];
 
 const cluster: Cluster & Upgrades = {
   name: 'try',
@@ -30,9 +31,9 @@ const cluster: Cluster & Upgrades = {
     return Promise.resolve();
   },
   upgrade: () => {
-    const socket = new PassThrough();
+    const socket = Object.assign(new EventEmitter(), { resume() {}, terminate() {} });
     sockets.push(socket);
-    return Promise.resolve({ kind: 'open', socket });
+    return Promise.resolve({ kind: 'open', socket: socket as unknown as WebSocket });
   },
 };
 
@@ -69,9 +70,9 @@ async function post(body: object): Promise<Awaited<ReturnType<typeof fetch>>> {
   return await fetch(url, { method: 'POST', body: JSON.stringify(body) });
 }
 const LS = { pod: 'shop/web', command: 'ls' };
-const finish = (socket: PassThrough | undefined): void => {
+const finish = (socket: EventEmitter | undefined): void => {
   const result = `\u0003${JSON.stringify({ status: 'Success' })}`;
-  socket?.write(Buffer.concat([Buffer.from([0x82, result.length]), Buffer.from(result)]));
+  socket?.emit('message', Buffer.from(result));
 };
 
 test('a user without create pods/exec gets a 403 that names the missing permission', async () => {

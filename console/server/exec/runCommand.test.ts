@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -11,6 +12,9 @@ import { runCommand } from './runCommand.ts';
 // A minimal fake API server that supports only exec.
 
 type Answer = (socket: Duplex, query: URLSearchParams) => void;
+
+/** Source: RFC 6455, section 1.3. */
+const WEBSOCKET_GUID = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11';
 
 let server: Server;
 let cluster: ReturnType<typeof createClusterClient>;
@@ -51,8 +55,14 @@ beforeAll(async () => {
       socket.end(`HTTP/1.1 403 Forbidden\r\nContent-Length: ${body.length}\r\n\r\n${body}`);
       return;
     }
+    const accept = hash(
+      'sha1',
+      `${request.headers['sec-websocket-key']}${WEBSOCKET_GUID}`,
+      'base64',
+    );
     socket.write(
-      'HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\n',
+      'HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n' +
+        `Sec-WebSocket-Accept: ${accept}\r\nSec-WebSocket-Protocol: v5.channel.k8s.io\r\n\r\n`,
     );
     answer(socket, searchParams);
   });
@@ -113,7 +123,7 @@ test("runs a command with the user's credentials and decodes its output as text"
     output: 'sh -c ls "$HOME" in app\né',
     errors: 'no such file',
   });
-  expect(heads).toEqual(['Bearer ana websocket v5.channel.k8s.io, v4.channel.k8s.io']);
+  expect(heads).toEqual(['Bearer ana websocket v5.channel.k8s.io,v4.channel.k8s.io']);
 });
 
 test('reassembles long output however it is split into frames and chunks', async () => {

@@ -1,9 +1,8 @@
-import type { Duplex } from 'node:stream';
+import type { WebSocket } from 'ws';
 import { reasonOf } from '../../../common/http/reasons.ts';
 import { parseKey } from '../../../common/model/keys.ts';
 import type { RunEvents } from '../../wire.ts';
 import type { Identity, Upgrades } from '../kube/cluster.ts';
-import { MessageReader, pongFor } from './messages.ts';
 
 export interface CommandRequest {
   /** `namespace/name`. */
@@ -57,15 +56,14 @@ function pathOf({ pod, container, command }: CommandRequest): string {
   return `/api/v1/namespaces/${namespace}/pods/${name}/exec?${query.toString()}`;
 }
 
-function followOutput(socket: Duplex, { signal, onOutput }: RunContext): Promise<End> {
+function followOutput(socket: WebSocket, { signal, onOutput }: RunContext): Promise<End> {
   return new Promise((resolve) => {
-    const reader = new MessageReader();
     // One decoder per channel, because a character may be split between two messages.
     const decoders = { [OUTPUT]: new TextDecoder(), [ERRORS]: new TextDecoder() };
     let chars = 0;
     const end = (how: End): void => {
       signal.removeEventListener('abort', stop);
-      socket.destroy();
+      socket.removeAllListeners('message').terminate();
       resolve(how);
     };
     // Closing the connection does not stop the command in Kubernetes.
@@ -85,12 +83,9 @@ function followOutput(socket: Duplex, { signal, onOutput }: RunContext): Promise
       if (chars > MAX_CHARS)
         end({ code: null, text: `stopped after ${MAX_CHARS} characters; use kubectl exec` });
     };
-    socket.on('data', (chunk: Buffer) => {
+    socket.on('message', (bytes: Buffer) => {
       try {
-        for (const message of reader.push(chunk)) {
-          if (message.kind === 'ping') socket.write(pongFor(message));
-          else if (message.kind === 'data') take(message.bytes);
-        }
+        take(bytes);
       } catch (error) {
         end({ code: null, text: String(error) });
       }
@@ -99,6 +94,7 @@ function followOutput(socket: Duplex, { signal, onOutput }: RunContext): Promise
     socket.once('error', isCut).once('close', isCut);
     signal.addEventListener('abort', stop, { once: true });
     if (signal.aborted) stop();
+    else socket.resume();
   });
 }
 

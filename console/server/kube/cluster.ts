@@ -1,4 +1,4 @@
-import type { Duplex } from 'node:stream';
+import type { WebSocket } from 'ws';
 import type { ReplyReader } from '../../../common/kube/exchange.ts';
 
 /** Pattern of a name of an object or namespace. */
@@ -35,7 +35,7 @@ export interface Cluster {
 
 /** The reply to a request for a WebSocket. */
 export type UpgradeResult =
-  | { readonly kind: 'open'; readonly socket: Duplex }
+  | { readonly kind: 'open'; readonly socket: WebSocket }
   | ({ readonly kind: 'refused' } & ClusterReply);
 
 /** Opens WebSockets to the API server with a given user's credentials. */

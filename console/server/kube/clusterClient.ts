@@ -114,12 +114,13 @@ class Access {
     { path, signal, protocols }: Parameters<Upgrades['upgrade']>[1],
   ): ReturnType<Upgrades['upgrade']> {
     const credential = await this.#credentials.current();
-    const headers = {
-      ...headersOf(identity, credential),
-      'sec-websocket-protocol': protocols.join(', '),
+    const request = {
+      protocols,
+      headers: headersOf(identity, credential),
+      tls: credential.tls,
+      signal,
     };
-    const pool = this.#pool({ method: 'GET', path, signal, isStream: true }, credential);
-    return await upgrade(pool, { origin: this.server, path, headers, signal }).catch(unavailable);
+    return await upgrade(new URL(this.server).origin + path, request).catch(unavailable);
   }
 
   #pool({ method, isStream }: ClusterCall, { tls, tlsFingerprint }: Credential): Dispatcher {

@@ -1,54 +1,45 @@
-import { randomBytes } from 'node:crypto';
-import type { Dispatcher } from 'undici';
-import type { ClusterReply, UpgradeResult } from './cluster.ts';
+import { WebSocket } from 'ws';
+import type { TlsMaterial } from '../../../common/kube/credentials.ts';
+import type { UpgradeResult } from './cluster.ts';
 
 interface UpgradeRequest {
-  readonly origin: string;
-  readonly path: string;
+  readonly protocols: readonly string[];
   readonly headers: Readonly<Record<string, string>>;
+  readonly tls: TlsMaterial;
   readonly signal: AbortSignal;
 }
 
+/** Maximum message size. The API server sends command output in messages of about 32 KiB. */
+const MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
 /** Maximum length of an error response. These are short `Status` objects. */
-const MAX_CHARS = 64 * 1024;
+const MAX_REFUSAL_CHARS = 64 * 1024;
 
 /**
- * Requests a WebSocket upgrade. Uses undici's handler interface, because undici's WebSocket hides
- * the body of an error response. Rejects if the server does not respond.
+ * Opens a WebSocket, paused so that no message arrives before the caller listens. Rejects if the
+ * server does not respond.
  */
 export function upgrade(
-  pool: Dispatcher,
-  { origin, path, headers, signal }: UpgradeRequest,
+  url: string,
+  { protocols, headers, tls, signal }: UpgradeRequest,
 ): Promise<UpgradeResult> {
   return new Promise((resolve, reject) => {
-    const refusal = { status: 0, text: '' } satisfies ClusterReply;
-    let stop = (): void => undefined;
-    const settle = (act: () => void): void => {
-      signal.removeEventListener('abort', stop);
-      act();
-    };
-    const handler: Dispatcher.DispatchHandler = {
-      onRequestStart(controller) {
-        stop = () => controller.abort(signal.reason as Error);
-        if (signal.aborted) stop();
-        else signal.addEventListener('abort', stop, { once: true });
-      },
-      onRequestUpgrade: (_controller, _status, _headers, socket) =>
-        settle(() => resolve({ kind: 'open', socket })),
-      onResponseStart(_controller, status) {
-        refusal.status = status;
-      },
-      onResponseData(_controller, chunk) {
-        if (refusal.text.length < MAX_CHARS) refusal.text += chunk.toString('utf8');
-      },
-      onResponseEnd: () => settle(() => resolve({ kind: 'refused', ...refusal })),
-      onResponseError: (_controller, error) => settle(() => reject(error)),
-    };
-    const asked = {
-      ...headers,
-      'sec-websocket-key': randomBytes(16).toString('base64'),
-      'sec-websocket-version': '13',
-    };
-    pool.dispatch({ origin, path, method: 'GET', upgrade: 'websocket', headers: asked }, handler);
+    const options = { ...tls, headers, signal, maxPayload: MAX_MESSAGE_BYTES };
+    const socket = new WebSocket(url, [...protocols], { ...options, perMessageDeflate: false });
+    socket.on('error', reject);
+    socket.once('open', () => {
+      socket.pause();
+      resolve({ kind: 'open', socket });
+    });
+    socket.once('unexpected-response', (request, response) => {
+      let text = '';
+      response.setEncoding('utf8').on('error', reject);
+      response.on('data', (chunk: string) => {
+        if (text.length < MAX_REFUSAL_CHARS) text += chunk;
+      });
+      response.once('end', () => {
+        resolve({ kind: 'refused', status: response.statusCode ?? 0, text });
+        request.destroy();
+      });
+    });
   });
 }
