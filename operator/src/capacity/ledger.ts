@@ -5,7 +5,7 @@ import { add, NO_RESOURCES, type Resources } from '../../../common/model/resourc
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { agentOfPod, neverRuns } from '../tasks/agentOfPod.ts';
 import { podRequests } from '../tasks/podRequests.ts';
-import { isTaskPod, type TaskView, taskViewOf } from '../tasks/taskView.ts';
+import { chargedTaskOf, isCreatedByMezzo, type TaskView } from '../tasks/taskView.ts';
 
 /** The allocated resources of nodes, always computed from live Pods. */
 export interface Ledger {
@@ -31,11 +31,12 @@ export function ledgerOf(pods: readonly Pod[], assumed: readonly Pod[]): Ledger 
     const agent = agentId(agentOfPod(pod) ?? '');
     if (agent === '' || hasEnded(pod)) return;
     podCount.set(agent, (podCount.get(agent) ?? 0) + 1);
-    if (isTaskPod(pod)) tasks.push(taskViewOf(pod));
+    const task = chargedTaskOf(pod);
+    if (task !== undefined) tasks.push(task);
     else foreign.set(agent, add(foreign.get(agent) ?? NO_RESOURCES, podRequests(pod)));
   };
   for (const pod of pods) {
-    if (isTaskPod(pod)) known.add(launchKeyOf(pod));
+    if (isCreatedByMezzo(pod)) known.add(launchKeyOf(pod));
     count(pod);
   }
   for (const pod of assumed) if (!known.has(launchKeyOf(pod))) count(pod);

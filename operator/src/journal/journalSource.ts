@@ -12,7 +12,7 @@ import { inSlices } from '../runtime/inSlices.ts';
 import type { OwnDeletions } from '../runtime/ownDeletions.ts';
 import { mezzoCaches, type World } from '../runtime/world.ts';
 import { findJob } from '../scheduler/preemption/records.ts';
-import { isTaskPod, type TaskView, taskViewOf } from '../tasks/taskView.ts';
+import { isCreatedByMezzo, type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import { decideActionEntry } from './entries/decideActionEntry.ts';
 import { decideEventEntry } from './entries/decideEventEntry.ts';
 import { decideObjectEntry, type SpecObject } from './entries/decideObjectEntry.ts';
@@ -121,7 +121,7 @@ export class JournalSource {
 
   #recordPod(world: World, event: CacheEvent<Pod>, here: EntryContext): void {
     const pod = event.object;
-    if (!isTaskPod(pod)) return;
+    if (!isCreatedByMezzo(pod)) return;
     if (!isGroupPod(pod)) this.#recordTask(world, event, here);
     this.#recordAll(decideSharedPodEntries({ ...changeIn(event), pod, ...here }));
   }

@@ -19,7 +19,7 @@ import type { World } from '../runtime/world.ts';
 import { findJob, isOpen } from '../scheduler/preemption/records.ts';
 import { jobOfPod } from '../tasks/jobOfPod.ts';
 import { isReachable } from '../tasks/rules/taskLifecycle.ts';
-import { isAmbiguousEnd, isTaskPod, taskViewOf } from '../tasks/taskView.ts';
+import { isAmbiguousEnd, isCreatedByMezzo, taskViewOf } from '../tasks/taskView.ts';
 import type { ControllerName } from './controllerSet.ts';
 
 export interface RoutingTargets {
@@ -73,7 +73,7 @@ export function routeEvents(
       const refusal = refusalIn(event);
       if (refusal !== undefined) refused(refusal);
       judgeTransition(event, illegal);
-      const job = isTaskPod(object) ? jobOfPod(object)?.key : undefined;
+      const job = isCreatedByMezzo(object) ? jobOfPod(object)?.key : undefined;
       if (job !== undefined && !(isLeaving(event) && findJob(world, job) === undefined)) {
         const [kind, ...key] = job.split('/');
         enqueue(kind === 'ServiceJob' ? 'serviceJob' : 'adhocJob', key.join('/'));
@@ -181,13 +181,16 @@ function servicesOn({ pods }: World, agents: readonly string[]): ReadonlySet<str
 /** Returns the volume whose folder the Pod manages, and the volumes that its task uses. */
 function volumesAbout(pod: Pod): readonly string[] {
   const own = pod.metadata.labels?.[VOLUME_LABEL];
-  return [...(own === undefined ? [] : [own]), ...(isTaskPod(pod) ? taskViewOf(pod).volumes : [])];
+  return [
+    ...(own === undefined ? [] : [own]),
+    ...(isCreatedByMezzo(pod) ? taskViewOf(pod).volumes : []),
+  ];
 }
 
 /** The reason when a task's Pod has just failed and none of its containers had started. */
 function refusalIn({ kind, object, previous }: Change<Pod>): string | undefined {
   const isNew = kind === 'modified' && previous?.status?.phase !== 'Failed';
-  if (!isNew || object.status?.phase !== 'Failed' || !isTaskPod(object)) return undefined;
+  if (!isNew || object.status?.phase !== 'Failed' || !isCreatedByMezzo(object)) return undefined;
   const { state, startedAtMs } = taskViewOf(object);
   return state.state === 'LOST' && startedAtMs === undefined ? state.reason : undefined;
 }
@@ -196,7 +199,7 @@ function judgeTransition(
   { kind, object, previous }: Change<Pod>,
   illegal: RoutingTargets['illegal'],
 ): void {
-  if (kind !== 'modified' || previous === undefined || !isTaskPod(object)) return;
+  if (kind !== 'modified' || previous === undefined || !isCreatedByMezzo(object)) return;
   if (isAmbiguousEnd(object) || isAmbiguousEnd(previous)) return;
   const from = taskViewOf(previous).state.state;
   const to = taskViewOf(object).state.state;

@@ -13,7 +13,7 @@ import { isVolumeOperation, planVolume, type VolumeOperation } from '../reservat
 import type { World } from '../runtime/world.ts';
 import { isGated } from '../tasks/agentOfPod.ts';
 import type { Launcher } from '../tasks/launcher.ts';
-import { isTaskPod, taskViewOf } from '../tasks/taskView.ts';
+import { isCreatedByMezzo, taskViewOf } from '../tasks/taskView.ts';
 import type { AcceptedPool } from './acceptedPool.ts';
 import type { ConnectedFrameworks } from './connectedFrameworks.ts';
 import { LaunchRoom } from './launchRoom.ts';
@@ -150,7 +150,7 @@ export class Operations {
   #isInUse(agent: AgentId, volume: string): boolean {
     const { world, launcher } = this.#options;
     return [...world.pods.byIndex('node', agent), ...launcher.assumed()].some((pod) => {
-      const task = isTaskPod(pod) ? taskViewOf(pod) : undefined;
+      const task = isCreatedByMezzo(pod) ? taskViewOf(pod) : undefined;
       return task !== undefined && !task.terminal && task.volumes.includes(volume);
     });
   }

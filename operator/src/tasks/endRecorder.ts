@@ -5,7 +5,7 @@ import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
 import type { World } from '../runtime/world.ts';
-import { isTaskPod } from './taskView.ts';
+import { isCreatedByMezzo } from './taskView.ts';
 import { isGoneOrReplaced } from './taskWrites.ts';
 
 export interface EndRecorderOptions {
@@ -55,4 +55,4 @@ const DONE: WorkResult = { kind: 'awaitChange' };
  * nothing to record.
  */
 const isHeldTask = (pod: Pod): boolean =>
-  isTaskPod(pod) && pod.metadata.finalizers?.includes(TASK_FINALIZER) === true;
+  isCreatedByMezzo(pod) && pod.metadata.finalizers?.includes(TASK_FINALIZER) === true;

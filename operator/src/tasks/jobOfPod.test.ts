@@ -4,7 +4,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
 import { taskPod } from '../../../test/support/operatorWorld.ts';
 import { jobOfPod } from './jobOfPod.ts';
-import { isTaskPod, taskViewOf } from './taskView.ts';
+import { isCreatedByMezzo, taskViewOf } from './taskView.ts';
 
 const owner = {
   apiVersion: API_VERSION,
@@ -30,7 +30,7 @@ test.each([
 ])("a Pod remains its job's instance when the label %s is edited or removed", (label) => {
   const { [label]: _removed, ...rest } = plain.metadata.labels ?? {};
   for (const pod of [made({ ...rest, [label]: '7' }), made(rest), made({})]) {
-    expect(isTaskPod(pod)).toBe(true);
+    expect(isCreatedByMezzo(pod)).toBe(true);
     expect(jobOfPod(pod)).toEqual(IDENTITY);
     expect(taskViewOf(pod)).toMatchObject({
       framework: 'mezzo-jobs',
@@ -43,7 +43,7 @@ test.each([
 
 test('a Pod that another client created with the job as owner is not an instance', () => {
   const pod = made({ app: 'helper' }, 'shop-helper');
-  expect([isTaskPod(pod), jobOfPod(pod)]).toEqual([false, undefined]);
+  expect([isCreatedByMezzo(pod), jobOfPod(pod)]).toEqual([false, undefined]);
 });
 
 test('a Pod without an owner is identified by its labels', () => {

@@ -70,10 +70,18 @@ export interface TaskView {
 const views = new WeakMap<Pod, TaskView>();
 
 /**
- * True for Pods that Mezzo created: they have its framework label, or a job or framework owns them.
- * For other Pods, Mezzo only counts the resources.
+ * Answers which role pays for a Pod: the `role` of the returned task. Such a Pod counts towards the
+ * role's share and quota, is listed as a task, and can be preempted. Returns undefined if no role
+ * pays; the Pod then only reduces the capacity of its agent.
  */
-export function isTaskPod(pod: Pod): boolean {
+export const chargedTaskOf = (pod: Pod): TaskView | undefined =>
+  isCreatedByMezzo(pod) ? taskViewOf(pod) : undefined;
+
+/**
+ * True if the Pod has Mezzo's framework label, or a job or framework owns it. Mezzo manages the
+ * lifecycle of such a Pod: it launches, drains and releases the Pod, and records how it ended.
+ */
+export function isCreatedByMezzo(pod: Pod): boolean {
   return (
     pod.metadata.labels?.[LABEL.framework] !== undefined ||
     ownerOf(pod) !== undefined ||

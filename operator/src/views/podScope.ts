@@ -1,5 +1,5 @@
 import type { World } from '../runtime/world.ts';
-import { isTaskPod, taskViewOf } from '../tasks/taskView.ts';
+import { chargedTaskOf } from '../tasks/taskView.ts';
 import type { PodScope, Views } from './types.ts';
 
 /** Finds a Pod by name or uid. A lookup by uid scans all Pods. */
@@ -10,6 +10,6 @@ export function podScope(
   const pod =
     'uid' in key ? pods.list().find(({ metadata }) => metadata.uid === key.uid) : pods.get(key);
   if (pod === undefined) return undefined;
-  const framework = isTaskPod(pod) ? taskViewOf(pod).framework : undefined;
+  const framework = chargedTaskOf(pod)?.framework;
   return { namespace: pod.metadata.namespace ?? '', framework };
 }

@@ -5,7 +5,7 @@ import { nodeCapacity } from '../../capacity/agents.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import { podRequests } from '../../tasks/podRequests.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
-import { isTaskPod, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 
 export interface MemorySharesInput {
   readonly node: Node;
@@ -34,7 +34,7 @@ export function decideMemoryShares(input: MemorySharesInput): MemoryShares {
   for (const pod of input.pods) {
     if (hasEnded(pod)) continue;
     const { uid = '' } = pod.metadata;
-    const task = isTaskPod(pod) ? taskViewOf(pod) : undefined;
+    const task = chargedTaskOf(pod);
     const borrowsBytes = amountOf(task?.revocable ?? NO_RESOURCES, 'mem');
     const ownsBytes = amountOf(task?.resources ?? podRequests(pod), 'mem');
     // Memory that a borrower requests normally is not subtracted: it stays free for that borrower.

@@ -10,7 +10,7 @@ import { nodeCapacity } from '../../capacity/agents.ts';
 import type { PodUsage } from '../../capacity/usage.ts';
 import type { World } from '../../runtime/world.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
-import { isTaskPod, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { isCreatedByMezzo, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { killedAtBytes, mayBeThrottled } from './podSigns.ts';
 import { decideSuggestion, type Suggestion } from './rules/rightSizing.ts';
 import {
@@ -110,7 +110,7 @@ export class SizingBook {
     const isFull = this.#isFull(node, pods, nodeMillis);
     const seen = new Map<string, Subject>();
     for (const pod of world.pods.byIndex('node', node)) {
-      if (!isTaskPod(pod)) continue;
+      if (!isCreatedByMezzo(pod)) continue;
       const task = taskViewOf(pod);
       // Revocable tasks request no resources that could be freed for other tasks.
       if (task.jobKey === undefined || task.tier === 'revocable') continue;

@@ -1,6 +1,6 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { isTaskPod, taskViewOf } from '../../tasks/taskView.ts';
+import { isCreatedByMezzo, taskViewOf } from '../../tasks/taskView.ts';
 import type { ViewedExecutor } from './types.ts';
 
 /**
@@ -12,7 +12,7 @@ export function viewedExecutors(pods: readonly Pod[]): readonly ViewedExecutor[]
   for (const pod of pods) {
     const { annotations = {}, namespace = '' } = pod.metadata;
     const id = annotations[ANNOTATION.executorId];
-    if (id === undefined || !isTaskPod(pod)) continue;
+    if (id === undefined || !isCreatedByMezzo(pod)) continue;
     const { agent, framework, terminal } = taskViewOf(pod);
     if (terminal) continue;
     const type = annotations[ANNOTATION.executorInfo] === undefined ? 'DEFAULT' : 'CUSTOM';

@@ -7,7 +7,7 @@ import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import { TASK_CONTAINER } from '../../tasks/containerFacts.ts';
 import { verdictOf } from '../../tasks/taskHealth.ts';
-import { isTaskPod, splitRevocable, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { chargedTaskOf, splitRevocable, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { portsIn } from '../frameworks/executor/executorPorts.ts';
 import {
   type ExecutorView,
@@ -45,7 +45,8 @@ export function viewedTasks(
   sent: SentStates,
   usage: UsageBoard,
 ): readonly ViewedTask[] {
-  return pods.filter(isTaskPod).flatMap((pod) => {
+  return pods.flatMap((pod) => {
+    if (chargedTaskOf(pod) === undefined) return [];
     const executor = executorViewOf(pod);
     if (executor !== undefined) return executorTasks(pod, executor, sent, usage);
     const members = podTasks(pod);

@@ -19,7 +19,7 @@ import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import type { Launcher } from '../../tasks/launcher.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
-import { isTaskPod } from '../../tasks/taskView.ts';
+import { isCreatedByMezzo } from '../../tasks/taskView.ts';
 
 export interface AgentCacheSources {
   readonly world: World;
@@ -246,7 +246,9 @@ export class AgentCache {
   #isCached(pod: Pod): boolean {
     const { namespace = '', name } = pod.metadata;
     const cached = this.#sources.world.pods.get({ namespace, name });
-    return cached !== undefined && isTaskPod(cached) && launchKeyOf(cached) === launchKeyOf(pod);
+    return (
+      cached !== undefined && isCreatedByMezzo(cached) && launchKeyOf(cached) === launchKeyOf(pod)
+    );
   }
 
   #compareAssumed(): void {

@@ -8,7 +8,7 @@ import { tryEach } from '../../runtime/tryEach.ts';
 import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
-import { isTaskPod, taskViewOf } from '../../tasks/taskView.ts';
+import { isCreatedByMezzo, taskViewOf } from '../../tasks/taskView.ts';
 
 export interface LostOptions {
   readonly world: World;
@@ -39,7 +39,7 @@ export function notReadySinceMs(node: Node): number | undefined {
 
 /** Live tasks on a node that are not declared lost yet. Omits tasks that are not bound to it, which may still start elsewhere. */
 function losable(pods: readonly Pod[]): readonly Pod[] {
-  return pods.filter((pod) => isTaskPod(pod) && hasNode(pod) && !taskViewOf(pod).terminal);
+  return pods.filter((pod) => isCreatedByMezzo(pod) && hasNode(pod) && !taskViewOf(pod).terminal);
 }
 
 /**

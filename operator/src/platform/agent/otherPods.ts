@@ -2,13 +2,13 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { VOLUME_LABEL } from '../../reservations/volumes/volumeNames.ts';
 import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
-import { isTaskPod } from '../../tasks/taskView.ts';
+import { isCreatedByMezzo } from '../../tasks/taskView.ts';
 
 /** Pods on an agent that are neither tasks nor daemons. */
 export function otherPodsOn({ pods }: Pick<World, 'pods'>, agent: string): readonly Pod[] {
   return pods
     .byIndex('node', agent)
-    .filter((pod) => hasNode(pod) && !isTaskPod(pod) && !isDaemon(pod) && !hasEnded(pod));
+    .filter((pod) => hasNode(pod) && !isCreatedByMezzo(pod) && !isDaemon(pod) && !hasEnded(pod));
 }
 
 const hasEnded = ({ status }: Pod): boolean =>

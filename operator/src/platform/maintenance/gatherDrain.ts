@@ -4,7 +4,7 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { MaintenanceWindowObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { World } from '../../runtime/world.ts';
 import { hasLeft } from '../../tasks/discovery.ts';
-import { isTaskPod, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { isCreatedByMezzo, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import type { DrainInput, DrainTask } from './decideDrain.ts';
 import { isBeingReplaced } from './waitingJobs.ts';
 import { agentsOf, startOf } from './windows.ts';
@@ -13,7 +13,7 @@ import { agentsOf, startOf } from './windows.ts';
 export function tasksOn(world: World, agent: string): readonly TaskView[] {
   return world.pods
     .byIndex('node', agent)
-    .filter(isTaskPod)
+    .filter(isCreatedByMezzo)
     .map(taskViewOf)
     .filter((task) => !task.terminal);
 }

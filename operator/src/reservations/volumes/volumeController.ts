@@ -22,7 +22,7 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
-import { isTaskPod, taskViewOf } from '../../tasks/taskView.ts';
+import { isCreatedByMezzo, taskViewOf } from '../../tasks/taskView.ts';
 import { recordsOn, UNACKNOWLEDGED } from '../operationRecords.ts';
 import {
   DESTROYED,
@@ -231,7 +231,7 @@ async function deletePod(kube: KubeApi, key: ObjectKey, pod: Pod): Promise<void>
 /** Live task Pods that use the volume. */
 function holdersOf(world: Pick<World, 'pods'>, object: ReservationObject): readonly Pod[] {
   return world.pods.byIndex('node', object.spec.agent ?? '').filter((pod) => {
-    const task = isTaskPod(pod) ? taskViewOf(pod) : undefined;
+    const task = isCreatedByMezzo(pod) ? taskViewOf(pod) : undefined;
     return task !== undefined && !task.terminal && task.volumes.includes(object.metadata.name);
   });
 }

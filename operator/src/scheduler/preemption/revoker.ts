@@ -15,7 +15,7 @@ import { tryEach } from '../../runtime/tryEach.ts';
 import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
 import { hasHealthCheck } from '../../tasks/starved.ts';
-import { isTaskPod, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { killTask } from '../../tasks/taskWrites.ts';
 import { type BorrowingTask, decideRevocation, type RevocationNeed } from './decideRevocation.ts';
 import { recordLoss } from './recordLoss.ts';
@@ -112,8 +112,8 @@ export class Revoker {
   #borrowing(node: string): readonly Borrower[] {
     return this.#options.world.pods
       .byIndex('node', node)
-      .filter((pod) => isTaskPod(pod) && hasNode(pod))
-      .map(taskViewOf)
+      .filter(hasNode)
+      .flatMap((pod) => chargedTaskOf(pod) ?? [])
       .filter((task) => task.tier === 'revocable' && !task.terminal)
       .map((task) => {
         const used = this.#options.usage.usedBy(task.pod.metadata.uid ?? '');
@@ -197,7 +197,7 @@ export class Revoker {
     const pod = this.#options.world.pods.byIndex('node', node).find(isOwner);
     if (pod === undefined) return undefined;
     const { namespace = '', name } = pod.metadata;
-    return (isTaskPod(pod) ? taskViewOf(pod).jobKey : undefined) ?? `Pod/${namespace}/${name}`;
+    return chargedTaskOf(pod)?.jobKey ?? `Pod/${namespace}/${name}`;
   }
 }
 

@@ -5,7 +5,7 @@ import { hasEnded } from '../../capacity/ledger.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
-import { isTaskPod, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { chargedTaskOf, type TaskView } from '../../tasks/taskView.ts';
 import { taskRow } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
 import type { Part, Sums } from './sums.ts';
@@ -83,7 +83,7 @@ export class TaskRows {
     const { pods, usage, tables, ownerOf } = this.#options;
     const key = cacheKey(of);
     const pod = pods.get(of);
-    const task = pod !== undefined && isTaskPod(pod) ? taskViewOf(pod) : undefined;
+    const task = pod && chargedTaskOf(pod);
     const former = this.#counted.get(key);
     if (task === former) {
       if (task !== undefined) this.#measure(task);
