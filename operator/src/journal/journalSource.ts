@@ -3,6 +3,7 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { findJob } from '../jobs/shared/jobWorkloads.ts';
 import type { WrittenCall } from '../mesos/calls/types.ts';
 import type { ActingFramework, FrameworkAction } from '../mesos/frameworks/types.ts';
 import type { CacheEvent, CacheReader } from '../runtime/cache.ts';
@@ -11,7 +12,6 @@ import { type EventInput, seriesKey } from '../runtime/eventSeries.ts';
 import { inSlices } from '../runtime/inSlices.ts';
 import type { OwnDeletions } from '../runtime/ownDeletions.ts';
 import { mezzoCaches, type World } from '../runtime/world.ts';
-import { findJob } from '../scheduler/preemption/records.ts';
 import { isCreatedByMezzo, type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import { decideActionEntry } from './entries/decideActionEntry.ts';
 import { decideEventEntry } from './entries/decideEventEntry.ts';
@@ -173,6 +173,6 @@ function* inBatches<T>(objects: readonly T[], take: (object: T) => void): Genera
 /** Whether the task's job was deleted or is being deleted. */
 function isJobGone(world: World, { jobKey, jobUid }: TaskView): boolean {
   if (jobKey === undefined) return false;
-  const { metadata } = findJob(world, jobKey)?.job ?? {};
+  const { metadata } = findJob(world, jobKey) ?? {};
   return metadata?.uid !== jobUid || metadata?.deletionTimestamp !== undefined;
 }

@@ -21,6 +21,7 @@ import { prepareServiceJobs } from '../jobs/service/prepareServiceJobs.ts';
 import { ReadinessWatch } from '../jobs/service/readinessWatch.ts';
 import { type GatherOptions, type LateCreates } from '../jobs/shared/gatherJob.ts';
 import { createJobController } from '../jobs/shared/jobController.ts';
+import { JobWorkloads } from '../jobs/shared/jobWorkloads.ts';
 import { PodTrials } from '../jobs/shared/podTrials.ts';
 import { StatusPace } from '../jobs/shared/statusPace.ts';
 import { decideMemoryShares } from '../jobs/sizing/decideMemoryShares.ts';
@@ -45,7 +46,6 @@ import type { Recorder } from '../runtime/recorder.ts';
 import { rememberFor } from '../runtime/rememberFor.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
 import type { World } from '../runtime/world.ts';
-import { createJobFramework, type JobFramework } from '../scheduler/jobFramework.ts';
 import {
   createPreemptionController,
   type PreemptionController,
@@ -54,6 +54,7 @@ import { holdsOf } from '../scheduler/preemption/records.ts';
 import { Revoker } from '../scheduler/preemption/revoker.ts';
 import { TransientHolds } from '../scheduler/preemption/transientHolds.ts';
 import { StartTimes } from '../scheduler/startTimes.ts';
+import { createWorkloadScheduler, type WorkloadScheduler } from '../scheduler/workloadScheduler.ts';
 import { createEndRecorder } from '../tasks/endRecorder.ts';
 import { createLauncher, type LaunchQueue } from '../tasks/launcher.ts';
 import { timeOf } from '../tasks/podTimes.ts';
@@ -110,7 +111,7 @@ export interface ControllerSet {
   readonly scheduling: SchedulingLoop;
   readonly audit: LedgerAudit;
   readonly suspects: Pick<SuspectAgents, 'heard'>;
-  readonly jobs: JobFramework;
+  readonly scheduler: WorkloadScheduler;
   readonly preemption: PreemptionController;
   readonly sizing: SizingBook;
   readonly revoker: Revoker;
@@ -139,7 +140,8 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   });
   const frameworkReservations = createFrameworkReservations(options);
   const transientHolds = new TransientHolds(clock);
-  const holds = () => [...holdsOf(world), ...transientHolds.list()];
+  const workloads = new JobWorkloads({ ...options, enqueue: (key) => enqueueJob(options, key) });
+  const holds = () => [...holdsOf(world, workloads), ...transientHolds.list()];
   const suspects = suspectAgents(options, () => scheduling.trigger());
   const scheduling = createScheduling({
     ...options,
@@ -158,14 +160,9 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     priorityClasses: config.priorityClasses,
     allocate: { minAllocatable: MIN_ALLOCATABLE, mode: 'mezzo', fairnessExclude: [] },
   });
-  const jobs = jobFramework(options, scheduling, holds);
-  const preemption = createPreemptionController({
-    ...options,
-    scheduling,
-    jobs,
-    transientHolds,
-    delayMs: config.preemptionDelayMs,
-  });
+  const scheduler = workloadScheduler(options, scheduling, workloads, holds);
+  const queue = { scheduler, workloads, transientHolds, delayMs: config.preemptionDelayMs };
+  const preemption = createPreemptionController({ ...options, ...queue, scheduling });
   const maintenance = createMaintenanceController({
     ...options,
     inverseAnswers: () => scheduling.inverseAnswers(),
@@ -178,7 +175,8 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   };
   // Only used to report why instances wait.
   const forReports = rememberFor(clock, FIGURES_MS, () => scheduling.snapshot());
-  const parts = { jobs, sizing, snapshot: forReports, coming: () => launcher.coming() };
+  const coming = () => launcher.coming();
+  const parts = { scheduler, workloads, sizing, snapshot: forReports, coming };
   const controllers = {
     ...jobControllers(options, parts),
     agent: agentController(options, scheduling),
@@ -192,17 +190,16 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   const reconcile = Object.fromEntries(
     CONTROLLER_NAMES.map((name) => [name, (key: string) => controllers[name].reconcile(key)]),
   ) as ControllerSet['reconcile'];
-  const revoker = new Revoker(options);
-  const lateCreates = { ...options, coming: parts.coming };
+  const lateCreates = { ...options, coming };
   return {
     reconcile,
     scheduling,
     audit: auditOf(options, scheduling),
     suspects,
-    jobs,
+    scheduler,
     preemption,
     sizing,
-    revoker,
+    revoker: new Revoker({ ...options, workloads }),
     memoryOn: (node) => memoryOn(options, sizing, node),
     feed: new Feed({ ...options, scheduling }),
     launcher,
@@ -219,19 +216,21 @@ function suspectAgents(options: ControllerSetOptions, trigger: () => void): Susp
   return new SuspectAgents({ ...options, onChange });
 }
 
-function jobFramework(
+function workloadScheduler(
   options: ControllerSetOptions,
   scheduling: SchedulingLoop,
+  workloads: JobWorkloads,
   holds: () => readonly CapacityHold[],
-): JobFramework {
+): WorkloadScheduler {
   const { world, clock, log } = options;
   const starts = new StartTimes(options);
   world.pods.subscribe((event) => starts.see(event));
-  return createJobFramework({
+  return createWorkloadScheduler({
     scheduling,
     world,
     clock,
     log,
+    workloads,
     starts,
     // A hold whose instance was placed is used up, even if its record has not been updated yet.
     holds: () => scheduling.unspent(holds()),
@@ -241,7 +240,6 @@ function jobFramework(
         ? undefined
         : new KeptRoomMeter(consumptionWithoutOffers(scheduling.snapshot().snapshot), kept);
     },
-    onRejection: (jobKey) => enqueueJob(options, jobKey),
   });
 }
 
@@ -362,7 +360,8 @@ function jobControllers(
     sizing,
     ...parts
   }: Pick<GatherOptions, 'snapshot'> & {
-    readonly jobs: JobFramework;
+    readonly scheduler: WorkloadScheduler;
+    readonly workloads: JobWorkloads;
     readonly sizing: SizingBook;
     readonly coming: LateCreates['coming'];
   },

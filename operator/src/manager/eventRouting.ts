@@ -13,10 +13,11 @@ import type {
 } from '../../../common/schema/mezzoKinds.ts';
 import { emptiedBy } from '../capacity/emptiedAgents.ts';
 import { isLeftToKubelet } from '../jobs/shared/decideOrphan.ts';
+import { findJob } from '../jobs/shared/jobWorkloads.ts';
 import { isFiguresOnly } from '../jobs/shared/statusPace.ts';
 import { VOLUME_LABEL } from '../reservations/volumes/volumeNames.ts';
 import type { World } from '../runtime/world.ts';
-import { findJob, isOpen } from '../scheduler/preemption/records.ts';
+import { isOpen } from '../scheduler/preemption/records.ts';
 import { jobOfPod } from '../tasks/jobOfPod.ts';
 import { isReachable } from '../tasks/rules/taskLifecycle.ts';
 import { isAmbiguousEnd, isCreatedByMezzo, taskViewOf } from '../tasks/taskView.ts';

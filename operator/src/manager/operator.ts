@@ -318,7 +318,7 @@ class OperatorProcess implements Operator {
   #planPass(): void {
     this.#pass = this.#options.clock.setTimer(PREEMPTION_PASS_MS, () => {
       const done =
-        this.#controllers.jobs.waiting().length === 0
+        this.#controllers.scheduler.waiting().length === 0
           ? Promise.resolve()
           : this.#controllers.preemption.consider();
       done.then(

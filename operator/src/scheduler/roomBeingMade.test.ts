@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { roomBeingMade } from './roomBeingMade.ts';
 
-const victim = { pod: 'apps/batch-0-0', uid: 'u', job: 'AdhocJob/apps/batch', role: 'eng' };
+const victim = { pod: 'apps/batch-0-0', uid: 'u', job: 'Batch/apps/batch', role: 'eng' };
 
 test('reports the number of tasks being preempted, and their agents', () => {
   expect(roomBeingMade()).toBeUndefined();

@@ -1,13 +1,12 @@
-import type { z } from 'zod';
-import type { PreemptionRecord } from '../../../common/schema/crd/common.ts';
-
-type Preemption = Pick<z.infer<typeof PreemptionRecord>, 'phase' | 'agent' | 'victims'>;
+import type { Preemption } from './workload.ts';
 
 /** Phases in which victims are being stopped. */
 const LEAVING: ReadonlySet<Preemption['phase']> = new Set(['Intended', 'Evicting']);
 
-/** Describes the tasks that are being stopped for pending instances of a job; undefined without any. */
-export function roomBeingMade(preemptions: readonly Preemption[] = []): string | undefined {
+/** Describes the tasks that are being stopped for pending instances, if there are any. */
+export function roomBeingMade(
+  preemptions: readonly Pick<Preemption, 'phase' | 'agent' | 'victims'>[] = [],
+): string | undefined {
   const open = preemptions.filter(({ phase }) => LEAVING.has(phase));
   if (open.length === 0) return undefined;
   const count = open.flatMap(({ victims }) => victims).length;

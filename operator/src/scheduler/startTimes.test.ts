@@ -6,7 +6,7 @@ import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { ended, PULL_FAILS, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import { StartTimes } from './startTimes.ts';
 
-const SHOP = 'ServiceJob/apps/shop';
+const SHOP = 'Batch/apps/shop';
 const TASK: PendingTask = {
   group: {
     jobKey: SHOP,

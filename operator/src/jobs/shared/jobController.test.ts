@@ -297,7 +297,7 @@ test('tracks how long an instance has been pending before the status is written'
   await operator.reconcile('serviceJob', 'apps/shop');
   await clock.advance(500);
   await operator.reconcile('serviceJob', 'apps/shop');
-  expect(operator.set.jobs.waiting()).toMatchObject([{ sinceMs }]);
+  expect(operator.set.scheduler.waiting()).toMatchObject([{ sinceMs }]);
 });
 
 test('retries a forbidden read after a delay, not immediately', async () => {

@@ -14,8 +14,8 @@ import { writeStatus } from '../../runtime/statusWriter.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
-import type { Demand, JobFramework } from '../../scheduler/jobFramework.ts';
-import { buildTaskPod, graceSecondsOf } from '../../tasks/buildTaskPod.ts';
+import type { WorkloadScheduler } from '../../scheduler/workloadScheduler.ts';
+import { graceSecondsOf } from '../../tasks/buildTaskPod.ts';
 import { handOver } from '../../tasks/handOver.ts';
 import {
   hashedTemplateOf,
@@ -36,6 +36,7 @@ import { droppedCondition, withDropped } from './decideDropped.ts';
 import { withKept } from './decideKept.ts';
 import { type GatherOptions, gatherJob, type Prepared } from './gatherJob.ts';
 import { jobOwner } from './jobOwner.ts';
+import type { JobDemand, JobWorkloads } from './jobWorkloads.ts';
 import { CONCURRENT_STOPS, orphanedTasks, stopOrphanedTasks } from './orphanedTasks.ts';
 import type { PodTrials } from './podTrials.ts';
 import type { StatusPace } from './statusPace.ts';
@@ -49,7 +50,8 @@ export interface JobControllerOptions<T extends JobObject> {
   readonly kube: KubeApi;
   readonly clock: Clock;
   readonly recorder: Recorder;
-  readonly jobs: JobFramework;
+  readonly scheduler: WorkloadScheduler;
+  readonly workloads: JobWorkloads;
   readonly snapshot: GatherOptions['snapshot'];
   readonly retentionMs: number;
   readonly lateCreates: GatherOptions['lateCreates'];
@@ -123,13 +125,14 @@ async function reconcileKey<T extends JobObject>(
   const jobKey = jobKeyOf(options.kind, namespace, name);
   if (options.cache.isUnreadable({ namespace, name })) {
     // The job still exists: its Pods keep running, and nothing is started or stopped until it can be read.
-    options.jobs.setDemand(jobKey, []);
+    setPending(options, jobKey, []);
     return { kind: 'awaitChange' };
   }
   const object = options.cache.get({ namespace, name });
   // Stopping the tasks of a deleted job may take long or fail; meanwhile it must not start more.
-  options.jobs.endFormerDemand(jobKey, object?.metadata.uid);
+  options.scheduler.sync(jobKey);
   if (object === undefined) {
+    options.workloads.setPending(jobKey, []);
     options.forget?.(key);
     options.readiness.forget(jobKey);
     options.pace.forget(jobKey);
@@ -180,10 +183,10 @@ async function reconcileJob<T extends JobObject>(
   const gather = {
     world: options.world,
     snapshot: options.snapshot,
-    rejectionOf: (key: string) => options.jobs.rejectionOf(key) ?? forbidden,
+    rejectionOf: (key: string) => options.scheduler.rejectionOf(key) ?? forbidden,
     nowMs: options.clock.nowMs(),
     // The status may be written seconds later.
-    pendingSinceMs: options.jobs.pendingSinceMs(jobKey),
+    pendingSinceMs: options.scheduler.pendingSinceMs(jobKey),
     isWaitOver: options.pace.isWaitOver(jobKey),
     retentionMs: options.retentionMs,
     lateCreates: options.lateCreates,
@@ -193,7 +196,8 @@ async function reconcileJob<T extends JobObject>(
   const facts = gatherJob<T>(options.kind, object, gather, prepared);
   const plan = withDropped(withKept(options.decide(facts), kept), facts, prepared?.trial);
   // Must come before the first await: the plan does not know launches that begin meanwhile.
-  options.jobs.setDemand(
+  setPending(
+    options,
     facts.key,
     plan.demand.map((slot) => demandOf(options, facts, slot)),
   );
@@ -368,33 +372,41 @@ const isCalled = (
     template.podTemplate !== undefined &&
     podTemplateOf(template).spec.containers.some(({ ports = [] }) => ports.length > 0));
 
+function setPending<T extends JobObject>(
+  { workloads, scheduler }: JobControllerOptions<T>,
+  jobKey: string,
+  pending: readonly JobDemand[],
+): void {
+  workloads.setPending(jobKey, pending);
+  scheduler.sync(jobKey);
+}
+
 function demandOf<T extends JobObject>(
   options: JobControllerOptions<T>,
   facts: FactsOf<T>,
   slot: DemandSlot,
-): Demand {
+): JobDemand {
   const { spec } = facts;
   const { hash: templateHash, spec: fields } = slot.former ?? { hash: facts.templateHash, spec };
   return {
     task: slot.task,
     notBeforeMs: slot.notBeforeMs,
     templateHash,
-    buildPod: () =>
-      buildTaskPod({
-        task: slot.task,
-        namespace: facts.namespace,
-        jobName: facts.name,
-        jobKind: options.kind,
-        owner: jobOwner(options.kind, facts),
-        template: hashedTemplateOf(fields, templateHash),
-        templateHash,
-        flaps: slot.flaps,
-        failures: slot.failures,
-        isDiscoverable: isDiscoverable(spec),
-        isCalled: isCalled(options.kind, spec, fields),
-        isBoundLater: (slot.former ?? facts).boundLater === true,
-        extraEnv: 'parameters' in spec ? (spec.parameters ?? []) : [],
-      }),
+    podInput: () => ({
+      task: slot.task,
+      namespace: facts.namespace,
+      jobName: facts.name,
+      jobKind: options.kind,
+      owner: jobOwner(options.kind, facts),
+      template: hashedTemplateOf(fields, templateHash),
+      templateHash,
+      flaps: slot.flaps,
+      failures: slot.failures,
+      isDiscoverable: isDiscoverable(spec),
+      isCalled: isCalled(options.kind, spec, fields),
+      isBoundLater: (slot.former ?? facts).boundLater === true,
+      extraEnv: 'parameters' in spec ? (spec.parameters ?? []) : [],
+    }),
   };
 }
 

@@ -5,7 +5,7 @@ import { nodeCapacity } from '../../capacity/agents.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import { podRequests } from '../../tasks/podRequests.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
-import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { chargedTaskOf, type TaskView } from '../../tasks/taskView.ts';
 
 export interface MemorySharesInput {
   readonly node: Node;

@@ -5,25 +5,29 @@ import { roleTableOf } from '../../capacity/roleTable.ts';
 import { byUrgency } from '../../placement/decideMatch.ts';
 import type { World } from '../../runtime/world.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';
-import { findJob, isOpen } from './records.ts';
+import type { Workloads } from '../workload.ts';
+import { openPreemptions } from './records.ts';
 
-/** A job with this many open preemptions starts no more. */
+/** A workload with this many open preemptions starts no more. */
 const MAX_OPEN = 5;
+
+interface CandidateSources {
+  readonly world: World;
+  readonly workloads: Workloads;
+  readonly clock: Clock;
+  readonly delayMs: number;
+}
 
 /** The waiting tasks of one group that may preempt now, most urgent first. */
 export function gatherCandidates(
-  {
-    world,
-    clock,
-    delayMs,
-  }: { readonly world: World; readonly clock: Clock; readonly delayMs: number },
+  { world, workloads, clock, delayMs }: CandidateSources,
   group: TaskGroup,
   {
     tasks,
     held,
   }: { readonly tasks: readonly PendingTask[]; readonly held: readonly CapacityHold[] },
 ): readonly PendingTask[] {
-  const open = findJob(world, group.jobKey)?.job.status?.preemptions?.filter(isOpen) ?? [];
+  const open = openPreemptions(workloads, group.jobKey);
   if (group.tier === 'revocable' || open.length >= MAX_OPEN) return [];
   const holds = held.filter((hold) => hold.jobKey === group.jobKey);
   const underWay = new Set([...open, ...holds].map(({ instance }) => instance));

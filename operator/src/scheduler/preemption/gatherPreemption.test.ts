@@ -6,7 +6,7 @@ import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { evictionCheck } from './gatherPreemption.ts';
 
 const group = (tier: Tier, priority = 0): TaskGroup => ({
-  jobKey: 'ServiceJob/apps/vip',
+  jobKey: 'Batch/apps/vip',
   jobUid: 'uid-vip',
   role: rolePath('web'),
   tier,

@@ -1,4 +1,3 @@
-import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { parseKey } from '../../../../common/model/keys.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
@@ -7,7 +6,6 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Metrics } from '../../../../common/ports/metrics.ts';
-import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { decidePreemption } from '../../allocator/preemption/decidePreemption.ts';
 import type { NoPreemption, PreemptionPlan } from '../../allocator/preemption/types.ts';
@@ -17,19 +15,19 @@ import type { Ledger } from '../../capacity/ledger.ts';
 import { type PodPlaces, podLimitOf } from '../../capacity/podPlaces.ts';
 import type { SchedulingLoop } from '../../offers/scheduling.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
-import { writeStatus } from '../../runtime/statusWriter.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
-import { timeOf } from '../../tasks/podTimes.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { killTask } from '../../tasks/taskWrites.ts';
-import type { JobFramework } from '../jobFramework.ts';
+import type { Preemption, Workload, Workloads } from '../workload.ts';
+import type { WorkloadScheduler } from '../workloadScheduler.ts';
+import { decideStep } from './decideStep.ts';
 import { type Contender, decideBudget, decideTurns, queuesOf } from './decideTurns.ts';
 import { gatherCandidates } from './gatherCandidates.ts';
 import { evictionCheck, gatherPreemption, type Rank } from './gatherPreemption.ts';
 import { recordLoss } from './recordLoss.ts';
-import { claimsOf, findJob, isOpen, liveVictims, type Preemption, withRecord } from './records.ts';
+import { claimsOf, liveVictims, openPreemptions, withRecord } from './records.ts';
 import { taskShareOf } from './taskShare.ts';
 import type { TransientHolds } from './transientHolds.ts';
 
@@ -41,7 +39,8 @@ export interface PreemptionOptions {
   readonly metrics: Metrics;
   readonly recorder: Recorder;
   readonly scheduling: SchedulingLoop;
-  readonly jobs: JobFramework;
+  readonly scheduler: Pick<WorkloadScheduler, 'waiting' | 'nudge'>;
+  readonly workloads: Workloads;
   readonly transientHolds: TransientHolds;
   /** Minimum time that a task must wait before it may preempt. Its role may require more. */
   readonly delayMs: number;
@@ -50,8 +49,8 @@ export interface PreemptionOptions {
 export interface PreemptionController {
   /** Checks whether waiting tasks may preempt others; starts at most a few preemptions. */
   consider(): Promise<void>;
-  /** Continues the open preemptions of one job. */
-  reconcile(jobKey: string): Promise<WorkResult>;
+  /** Continues the open preemptions of one workload. */
+  reconcile(key: string): Promise<WorkResult>;
   /**
    * Returns the preemption that would make room for a task if it had waited long enough, without
    * changing anything. `besides` lists other allocations that would start now.
@@ -61,8 +60,6 @@ export interface PreemptionController {
 
 /** Maximum number of preemptions that one pass starts. */
 const MAX_STARTS = 5;
-/** Time after which unused freed capacity is released. */
-const HOLD_MS = 180_000;
 const CHECK_MS = 1_000;
 
 export function createPreemptionController(options: PreemptionOptions): PreemptionController {
@@ -79,7 +76,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
         considering = false;
       }
     },
-    reconcile: (jobKey) => drive(options, jobKey),
+    reconcile: (key) => drive(options, key),
     propose(task, besides) {
       const { gathered, ...present } = presentState(options, transientHolds.list());
       const allocations = [...gathered.snapshot.allocations, ...besides];
@@ -104,7 +101,7 @@ interface Turns {
  */
 async function runPass(options: PreemptionOptions, turns: Turns): Promise<void> {
   const held = options.transientHolds.list();
-  const waiting = [...Map.groupBy(options.jobs.waiting(), (task) => task.group)].map(
+  const waiting = [...Map.groupBy(options.scheduler.waiting(), (task) => task.group)].map(
     ([group, tasks]) => ({ group, tasks: gatherCandidates(options, group, { tasks, held }) }),
   );
   if (waiting.every(({ tasks }) => tasks.length === 0)) return;
@@ -115,7 +112,7 @@ async function runPass(options: PreemptionOptions, turns: Turns): Promise<void> 
   let decisions = decideBudget(snapshot.agents.length + ledger.tasks.length);
   let starts = MAX_STARTS;
   for (const { queues, tasks } of decideTurns(contenders, turns.last)) {
-    // The turn counts before the writes, so that a job whose writes fail does not stay first.
+    // The turn counts before the writes, so a workload whose writes fail does not stay first.
     for (const queue of queues) turns.last.set(queue, turns.pass);
     for (const task of tasks) {
       const plan = decidePreemption(gatherPreemption(task, present.gathered, present));
@@ -160,7 +157,7 @@ async function applyPlan(
   if (plan.victims.length > 0) return await beginPreemption(options, task, plan);
   options.transientHolds.add(holdFor(task, plan));
   options.scheduling.rescind(plan.rescind);
-  options.jobs.nudge(task.group.role);
+  options.scheduler.nudge(task.group.role);
 }
 
 /** The number of further Pods that agents accept, from the ledger. */
@@ -176,14 +173,17 @@ const placesIn = ({ nodes }: World, { podCount }: Ledger): Pick<PodPlaces, 'left
  * Gathers the input for the decisions of a pass. It stays valid until a decision changes the
  * cluster.
  */
-function presentState({ scheduling, world }: PreemptionOptions, held: readonly CapacityHold[]) {
+function presentState(
+  { scheduling, world, workloads }: PreemptionOptions,
+  held: readonly CapacityHold[],
+) {
   return {
     gathered: scheduling.snapshot(),
     offers: scheduling.offers(),
     places: scheduling.podPlaces(),
     cluster: scheduling.cluster(),
-    claims: [...claimsOf(world), ...held.map((hold) => ({ hold, victims: [] }))],
-    rankOf: rankNow(world),
+    claims: [...claimsOf(world, workloads), ...held.map((hold) => ({ hold, victims: [] }))],
+    rankOf: rankNow(workloads),
   };
 }
 
@@ -191,16 +191,14 @@ function presentState({ scheduling, world }: PreemptionOptions, held: readonly C
  * A changed tier or priority applies immediately, also to running tasks. Only whether a task is revocable is fixed when
  * its Pod is created.
  */
-function rankNow(world: World): (task: TaskView) => Rank {
-  const jobs = new Map<string, JobObject | undefined>();
-  return (task) => {
-    const { jobUid = '', jobKey = '', tier, priority } = task;
-    if (!jobs.has(jobUid)) jobs.set(jobUid, findJob(world, jobKey)?.job);
-    const job = jobs.get(jobUid);
-    if (job === undefined || job.metadata.uid !== jobUid) return { tier, priority };
-    const tierNow = job.spec.tier ?? 'preemptible';
-    const isLent = tier === 'revocable' || tierNow === 'revocable';
-    return { tier: isLent ? tier : tierNow, priority: job.spec.priority ?? 0 };
+function rankNow(workloads: Workloads): (task: TaskView) => Rank {
+  const byUid = new Map<string, Workload | undefined>();
+  return ({ jobUid = '', jobKey = '', tier, priority }) => {
+    if (!byUid.has(jobUid)) byUid.set(jobUid, workloads.get(jobKey));
+    const workload = byUid.get(jobUid);
+    if (workload?.object.metadata.uid !== jobUid) return { tier, priority };
+    const isLent = tier === 'revocable' || workload.tier === 'revocable';
+    return { tier: isLent ? tier : workload.tier, priority: workload.priority };
   };
 }
 
@@ -210,7 +208,7 @@ function holdFor(task: PendingTask, plan: PreemptionPlan): CapacityHold {
 }
 
 /**
- * Records the preemption before any Pod is changed. The status update puts the job into the work
+ * Records the preemption before any Pod is changed. The write puts the workload into the work
  * queue, which continues the preemption. After a crash, the next leader continues it.
  */
 async function beginPreemption(
@@ -218,10 +216,10 @@ async function beginPreemption(
   task: PendingTask,
   plan: PreemptionPlan,
 ): Promise<void> {
-  const found = findJob(options.world, task.group.jobKey);
-  if (found === undefined) return;
-  const record = newRecord(options, found.job, task, plan);
-  await saveRecord(options, task.group.jobKey, record);
+  const workload = options.workloads.get(task.group.jobKey);
+  if (workload === undefined) return;
+  const record = newRecord(options, workload, task, plan);
+  await saveRecord(workload, record);
   options.metrics.preemption('Intended');
   options.scheduling.rescind(plan.rescind);
   options.log.info('preemption intended', {
@@ -234,13 +232,13 @@ async function beginPreemption(
 
 function newRecord(
   options: PreemptionOptions,
-  job: JobObject,
+  workload: Workload,
   task: PendingTask,
   plan: PreemptionPlan,
 ): Preemption {
   // Attempt numbers come from the ids, not from the list length, because older attempts may have
   // been dropped.
-  const attempts = (job.status?.preemptions ?? [])
+  const attempts = workload.records.preemptions
     .filter((record) => record.id.startsWith(`${task.podName}.`))
     .map((record) => Number(record.id.slice(task.podName.length + 1)) || 0);
   const nowMs = options.clock.nowMs();
@@ -277,86 +275,46 @@ function shareOf({ scheduling }: PreemptionOptions, role: string): string {
   return taskShareOf(role, ledger.tasks, snapshot.agents);
 }
 
-async function drive(options: PreemptionOptions, jobKey: string): Promise<WorkResult> {
-  const open = (findJob(options.world, jobKey)?.job.status?.preemptions ?? []).filter(isOpen);
-  await tryEach(open, async (record) => {
-    const next = await advance(options, jobKey, record);
-    if (next.phase !== record.phase) {
-      await saveRecord(options, jobKey, next);
-      report(options, jobKey, next);
-    }
-    if (next.phase === 'Held')
-      options.jobs.nudge(
-        findJob(options.world, jobKey)?.job.spec.role as Parameters<JobFramework['nudge']>[0],
-      );
-  });
+async function drive(options: PreemptionOptions, key: string): Promise<WorkResult> {
+  const open = openPreemptions(options.workloads, key);
+  await tryEach(open, (record) => advance(options, key, record));
   return open.length === 0 ? { kind: 'awaitChange' } : { kind: 'requeueAfter', delayMs: CHECK_MS };
 }
 
-async function advance(
-  options: PreemptionOptions,
-  jobKey: string,
-  record: Preemption,
-): Promise<Preemption> {
-  const nowMs = options.clock.nowMs();
-  const finished = (phase: 'Completed' | 'Abandoned', message: string): Preemption => ({
-    ...record,
-    phase,
-    finishedAt: isoTime(nowMs),
-    message,
-    ...(phase === 'Completed'
-      ? { shareAfter: shareOf(options, findJob(options.world, jobKey)?.job.spec.role ?? '') }
-      : {}),
+/** Gathers the facts about one open preemption, and applies the step that `decideStep` returns. */
+async function advance(options: PreemptionOptions, key: string, record: Preemption): Promise<void> {
+  const { world, workloads, clock } = options;
+  const workload = workloads.get(key);
+  if (workload === undefined) return;
+  const { evict, next } = decideStep(record, {
+    nowMs: clock.nowMs(),
+    placedOn: liveInstance(world, workload, record.instance)?.agent,
+    isNeeded: workload.needs(record.instance),
+    victims: liveVictims(world, record),
   });
-  const job = findJob(options.world, jobKey)?.job;
-  const placed = liveInstance(options.world, job, record.instance);
-  if (placed !== undefined)
-    return finished('Completed', `instance ${record.instance} was placed on ${placed.agent}`);
-  if (job === undefined || !isWanted(job, record.instance))
-    return finished('Abandoned', `instance ${record.instance} is no longer needed`);
-  // The time limit for using the freed capacity starts after the grace period of the victims.
-  const freeAtMs = Math.max(timeOf(record.startedAt) ?? 0, timeOf(record.graceDeadline) ?? 0);
-  if (nowMs - freeAtMs > HOLD_MS) {
-    return finished(
-      'Abandoned',
-      `instance ${record.instance} was not placed within ${HOLD_MS / 1000} s after the victims' grace period; the capacity is offered to all roles again`,
-    );
+  await tryEach(evict, (victim) => evictVictim(options, workload, record, victim));
+  // The workload may have changed during the evictions.
+  const current = workloads.get(key);
+  if (current === undefined) return;
+  if (next.phase !== record.phase) {
+    const share = next.phase === 'Completed' ? { shareAfter: shareOf(options, current.role) } : {};
+    await saveRecord(current, { ...next, ...share });
+    report(options, current, next);
   }
-  const running = liveVictims(options.world, record);
-  if (running.length === 0) return { ...record, phase: 'Held' };
-  const staying = running.filter((task) => !task.deleting);
-  await tryEach(staying, (task) => evict(options, jobKey, record, task));
-  return { ...record, phase: 'Evicting' };
-}
-
-/** False when the job was scaled down, is being deleted, or has ended, so that it must not evict tasks. */
-function isWanted(job: JobObject, instance: number): boolean {
-  const hasEnded = job.status !== undefined && 'result' in job.status;
-  return (
-    job.metadata.deletionTimestamp === undefined &&
-    !hasEnded &&
-    job.spec.instances !== 0 &&
-    hasInstance(job, instance)
-  );
-}
-
-function hasInstance({ spec, status = {} }: JobObject, instance: number): boolean {
-  return 'numbers' in status && status.numbers !== undefined
-    ? decodeIndexRanges(status.numbers).has(instance)
-    : instance < (spec.instances ?? 1);
+  if (next.phase === 'Held') options.scheduler.nudge(current.role);
 }
 
 /**
- * Evicts a victim. The eviction is first recorded on the victim's job, unless a PodDisruptionBudget
- * refuses it.
+ * Evicts a victim. The eviction is first recorded on the victim's workload, unless a
+ * PodDisruptionBudget refuses it.
  */
-async function evict(
+async function evictVictim(
   options: PreemptionOptions,
-  jobKey: string,
+  preemptor: Workload,
   record: Preemption,
   task: TaskView,
 ): Promise<void> {
-  const why = `preempted by ${jobKey} (${record.rule}, record ${record.id})`;
+  const why = `preempted by ${preemptor.key} (${record.rule}, record ${record.id})`;
   const nowMs = options.clock.nowMs();
   const { id, rule } = record;
   const outcome = await killTask(options.kube, task, {
@@ -367,53 +325,35 @@ async function evict(
     onAllowed: () =>
       recordLoss(options, {
         task,
-        record: { id, by: jobKey, rule, at: isoTime(nowMs) },
+        record: { id, by: preemptor.key, rule, at: isoTime(nowMs) },
         event: { reason: 'TaskPreempted', why },
       }),
   });
-  const preemptor = findJob(options.world, jobKey)?.job;
-  if (outcome.kind === 'blocked' && preemptor !== undefined)
+  if (outcome.kind === 'blocked')
     options.recorder.event(
-      preemptor,
+      preemptor.object,
       'Warning',
       'PreemptionBlocked',
       `${task.key} on ${task.agent} cannot be evicted yet: ${outcome.message}`,
     );
 }
 
-function liveInstance(
-  world: World,
-  job: JobObject | undefined,
-  instance: number,
-): TaskView | undefined {
+function liveInstance(world: World, { object }: Workload, instance: number): TaskView | undefined {
   return world.pods
-    .byIndex('jobUid', job?.metadata.uid ?? '')
+    .byIndex('jobUid', object.metadata.uid ?? '')
     .map(taskViewOf)
     .find((task) => task.instance === instance && !task.terminal);
 }
 
-async function saveRecord(
-  options: PreemptionOptions,
-  jobKey: string,
-  record: Preemption,
-): Promise<void> {
-  const found = findJob(options.world, jobKey);
-  if (found === undefined) return;
-  const preemptions = withRecord(found.job.status?.preemptions, record);
-  await writeStatus<JobObject>(options.kube, found.ref, found.job, {
-    ...found.job.status,
-    preemptions,
-  });
-}
+const saveRecord = (workload: Workload, record: Preemption): Promise<void> =>
+  workload.saveRecords({ preemptions: withRecord(workload.records.preemptions, record) });
 
-function report(options: PreemptionOptions, jobKey: string, record: Preemption): void {
-  const job = findJob(options.world, jobKey)?.job;
-  if (job === undefined) return;
+function report(options: PreemptionOptions, { object }: Workload, record: Preemption): void {
   const pods = record.victims.map((victim) => victim.pod).join(', ');
   switch (record.phase) {
     case 'Evicting':
       options.recorder.event(
-        job,
+        object,
         'Normal',
         'PreemptionStarted',
         `evicts ${pods} on ${record.agent} for instance ${record.instance} (${record.rule})`,
@@ -423,7 +363,7 @@ function report(options: PreemptionOptions, jobKey: string, record: Preemption):
     case 'Abandoned':
       options.metrics.preemption(record.phase);
       options.recorder.event(
-        job,
+        object,
         record.phase === 'Completed' ? 'Normal' : 'Warning',
         `Preemption${record.phase}`,
         record.message ?? '',

@@ -1,10 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
-import { isOpen, type Preemption, withPreempted, withRecord } from './records.ts';
+import type { Preemption } from '../workload.ts';
+import { isOpen, withPreempted, withRecord } from './records.ts';
 
 const record = (id: string, phase: Preemption['phase']): Preemption => ({
   id,
   phase,
-  preemptor: 'ServiceJob/apps/vip',
+  preemptor: 'Batch/apps/vip',
   instance: 0,
   rule: 'TierAboveVictims',
   agent: 'node-1',
@@ -18,7 +19,7 @@ const many = (count: number, phase: Preemption['phase']): Preemption[] =>
 const idsOf = (records: readonly { readonly id: string }[]): string[] =>
   records.map((entry) => entry.id);
 
-describe("the preemption history in a job's status", () => {
+describe('the preemption history of a workload', () => {
   test('adds a record, or replaces the record with the same id', () => {
     expect(idsOf(withRecord(undefined, record('a', 'Intended')))).toEqual(['a']);
     const changed = withRecord(
@@ -52,7 +53,7 @@ describe("the preemption history in a job's status", () => {
   });
 });
 
-describe("the history of a job's preempted tasks", () => {
+describe("the history of a workload's preempted tasks", () => {
   const lost = (id: string) => ({
     id,
     pod: 'apps/p',

@@ -1,48 +1,26 @@
-import type { z } from 'zod';
-import { agentId, rolePath } from '../../../../common/model/ids.ts';
-import type { JobKind } from '../../../../common/model/job.ts';
-import { jobKeyOf } from '../../../../common/model/job.ts';
-import { parseJobKey, parseKey } from '../../../../common/model/keys.ts';
+import { agentId } from '../../../../common/model/ids.ts';
+import { parseKey } from '../../../../common/model/keys.ts';
 import { subtract, sumOf } from '../../../../common/model/resources.ts';
-import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
-import type { PreemptedRecord, PreemptionRecord } from '../../../../common/schema/crd/common.ts';
-import { ADHOC_JOBS, type JobObject, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { CapacityHold } from '../../capacity/capacityHold.ts';
 import type { World } from '../../runtime/world.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import type { Preempted, Preemption, Workloads } from '../workload.ts';
 
-export type Preemption = z.infer<typeof PreemptionRecord>;
-export type Preempted = z.infer<typeof PreemptedRecord>;
-
-/** Maximum number of records in a status (the newest are kept), so that the object stays small. */
+/** Maximum number of records in a list (the newest are kept), so that the object stays small. */
 const MAX_RECORDS = 10;
 
 const OPEN: ReadonlySet<Preemption['phase']> = new Set(['Intended', 'Evicting', 'Held']);
 
 export const isOpen = (record: Preemption): boolean => OPEN.has(record.phase);
 
-/** The job with a key, of any kind. */
-export function findJob(
-  world: World,
-  jobKey: string,
-): { readonly ref: ResourceRef; readonly job: JobObject } | undefined {
-  const { kind, namespace, name } = parseJobKey(jobKey);
-  if (kind === 'ServiceJob') {
-    const job = world.serviceJobs.get({ namespace, name });
-    return job === undefined ? undefined : { ref: SERVICE_JOBS, job };
-  }
-  const job = kind === 'AdhocJob' ? world.adhocJobs.get({ namespace, name }) : undefined;
-  return job === undefined ? undefined : { ref: ADHOC_JOBS, job };
-}
-
 /**
  * Capacity that open preemptions hold for their instances; derived from the objects, so it survives a restart.
  * Capacity that live victims still use is not held yet: the hold grows as they end, so that nothing is charged twice to
  * an agent or a role's limit.
  */
-export function holdsOf(world: World): readonly CapacityHold[] {
-  return claimsOf(world).map(({ hold, victims }) => ({
+export function holdsOf(world: World, workloads: Workloads): readonly CapacityHold[] {
+  return claimsOf(world, workloads).map(({ hold, victims }) => ({
     ...hold,
     resources: subtract(hold.resources, sumOf(victims.map((task) => task.resources))),
   }));
@@ -54,30 +32,25 @@ export interface Claim {
   readonly victims: readonly TaskView[];
 }
 
-/** Open preemptions of all jobs. */
-export function claimsOf(world: World): readonly Claim[] {
-  return [
-    ...world.serviceJobs.list().flatMap((job) => claimsOfJob(world, 'ServiceJob', job)),
-    ...world.adhocJobs.list().flatMap((job) => claimsOfJob(world, 'AdhocJob', job)),
-  ];
+/** Open preemptions of all workloads. */
+export function claimsOf(world: World, workloads: Workloads): readonly Claim[] {
+  return workloads.preempting().flatMap(({ key, role, records }) =>
+    records.preemptions.filter(isOpen).map((record) => ({
+      hold: {
+        agent: agentId(record.agent),
+        role,
+        jobKey: key,
+        instance: record.instance,
+        resources: parseResources(record.resources),
+      },
+      victims: liveVictims(world, record),
+    })),
+  );
 }
 
-const NO_CLAIMS: readonly Claim[] = [];
-
-function claimsOfJob(world: World, kind: JobKind, job: JobObject): readonly Claim[] {
-  const { preemptions } = job.status ?? {};
-  if (preemptions === undefined || preemptions.length === 0) return NO_CLAIMS;
-  return preemptions.filter(isOpen).map((record) => ({
-    hold: {
-      agent: agentId(record.agent),
-      role: rolePath(job.spec.role),
-      jobKey: jobKeyOf(kind, job.metadata.namespace ?? '', job.metadata.name),
-      instance: record.instance,
-      resources: parseResources(record.resources),
-    },
-    victims: liveVictims(world, record),
-  }));
-}
+/** Returns the open preemptions of a workload, or none if the workload no longer exists. */
+export const openPreemptions = (workloads: Workloads, key: string): readonly Preemption[] =>
+  workloads.get(key)?.records.preemptions.filter(isOpen) ?? [];
 
 /** Victims of a record that still hold resources. */
 export function liveVictims(world: World, record: Preemption): readonly TaskView[] {

@@ -17,11 +17,13 @@ import { hasNode } from '../../tasks/agentOfPod.ts';
 import { hasHealthCheck } from '../../tasks/starved.ts';
 import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { killTask } from '../../tasks/taskWrites.ts';
+import type { Workloads } from '../workload.ts';
 import { type BorrowingTask, decideRevocation, type RevocationNeed } from './decideRevocation.ts';
 import { recordLoss } from './recordLoss.ts';
 
 export interface RevokerOptions {
   readonly world: World;
+  readonly workloads: Workloads;
   readonly kube: KubeApi;
   readonly clock: Clock;
   readonly log: Logger;

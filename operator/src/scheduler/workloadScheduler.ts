@@ -14,7 +14,6 @@ import { isEmpty, subtract } from '../../../common/model/resources.ts';
 import type { Toleration } from '../../../common/model/taints.ts';
 import type { CancelTimer, Clock } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { attributesOf } from '../capacity/agents.ts';
 import { type CapacityHold } from '../capacity/capacityHold.ts';
 import type { FrameworkCallbacks, LaunchRequest, Offer, Scheduling } from '../offers/types.ts';
@@ -28,41 +27,32 @@ import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import { NodeNames } from './nodeNames.ts';
 import { OfferPace } from './offerPace.ts';
 import type { StartTimes } from './startTimes.ts';
+import type { Demand, Workload, Workloads } from './workload.ts';
 
-export interface Demand {
-  readonly task: PendingTask;
-  readonly notBeforeMs: number | undefined;
-  /** After a change of the template, a refused task is retried immediately. */
-  readonly templateHash: string;
-  /** Builds the Pod of the task, complete except for its node. */
-  readonly buildPod: () => Pod;
-}
-
-/** Mezzo's own job scheduler, as controllers see it. It receives offers like any other framework. */
-export interface JobFramework {
-  /** Sets the pending tasks of one job; an empty list removes them. */
-  setDemand(jobKey: string, demand: readonly Demand[]): void;
-  /**
-   * Removes the pending tasks of a deleted job with this name. `uid` is the uid of the current job,
-   * if any.
-   */
-  endFormerDemand(jobKey: string, uid: string | undefined): void;
+/**
+ * Mezzo's own framework, as controllers see it. It queues the pending tasks of workloads and
+ * receives offers for them like any other framework.
+ */
+export interface WorkloadScheduler {
+  /** Queues the current pending tasks of a workload, or none if the workload no longer exists. */
+  sync(key: string): void;
   /** Returns the tasks that may start now and are not placed yet, most urgent first. */
   waiting(): readonly PendingTask[];
   /**
-   * Returns the time since which the job's instances have been pending, according to its last
+   * Returns the time since which the workload's instances have been pending, according to its last
    * demand. Undefined if none are pending.
    */
-  pendingSinceMs(jobKey: string): number | undefined;
-  /** Why the API server refused the last Pod of the job; undefined when it did not. */
-  rejectionOf(jobKey: string): JobFault | undefined;
+  pendingSinceMs(key: string): number | undefined;
+  /** Why the API server refused the last Pod of the workload; undefined when it did not. */
+  rejectionOf(key: string): JobFault | undefined;
   /** Requests offers for this role in one of the next cycles, since capacity was freed for one of its tasks. */
   nudge(role: RolePath): void;
 }
 
-export interface JobFrameworkOptions {
+export interface WorkloadSchedulerOptions {
   readonly scheduling: Scheduling;
   readonly world: World;
+  readonly workloads: Pick<Workloads, 'get'>;
   readonly clock: Clock;
   readonly log: Logger;
   readonly starts: StartTimes;
@@ -71,8 +61,6 @@ export interface JobFrameworkOptions {
    * Returns the capacity that updates have set aside for a rollback, or undefined if there is none.
    */
   readonly kept?: () => MatchInput['kept'];
-  /** Called when a job's rejection changed, so that its condition is updated. */
-  readonly onRejection: (jobKey: string) => void;
 }
 
 /**
@@ -81,7 +69,7 @@ export interface JobFrameworkOptions {
  */
 const REFUSE_MS = 5_000;
 /**
- * Maximum number of tasks being created concurrently. With more, jobs would start slowly, each job
+ * Maximum number of tasks being created concurrently. With more, workloads would start slowly, each workload
  * would update its status many times, and an urgent task would have to wait for all the others.
  */
 const MAX_LAUNCHING = 500;
@@ -89,7 +77,7 @@ const MAX_LAUNCHING = 500;
 const NEXT_LAUNCHING = MAX_LAUNCHING / 2;
 const REJECTION_BASE_MS = 2_000;
 /**
- * Maximum back-off of the one task that probes for a refused job. Probing is needed because no
+ * Maximum back-off of the one task that probes for a refused workload. Probing is needed because no
  * watch reports a granted permission or freed quota.
  */
 const PROBE_MAX_MS = 10_000;
@@ -99,27 +87,29 @@ const PROBE_MAX_MS = 10_000;
  */
 const UNAVAILABLE_MAX_MS = 66_000;
 /**
- * Maximum back-off of a refused job's other tasks, which are also retried as soon as the first task
+ * Maximum back-off of a refused workload's other tasks, which are also retried as soon as the first task
  * succeeds.
  */
 const REJECTION_MAX_MS = 120_000;
 
 interface Rejection extends JobFault {
-  readonly jobKey: string;
+  /** The key of the workload. */
+  readonly key: string;
   readonly templateHash: string;
   readonly count: number;
   readonly untilMs: number;
 }
 
-export function createJobFramework(options: JobFrameworkOptions): JobFramework {
-  return new JobScheduler(options);
+export function createWorkloadScheduler(options: WorkloadSchedulerOptions): WorkloadScheduler {
+  return new WorkloadQueue(options);
 }
 
-class JobScheduler implements JobFramework, FrameworkCallbacks {
-  readonly #options: JobFrameworkOptions;
-  readonly #demand = new Map<string, readonly Demand[]>();
-  /** The task groups in each job's demand. Tasks with the same template share a group. */
-  readonly #groupsByJob = new Map<string, ReadonlySet<TaskGroup>>();
+class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
+  readonly #options: WorkloadSchedulerOptions;
+  /** The workloads with pending tasks, as of their last `sync`. */
+  readonly #queued = new Map<string, Workload>();
+  /** The task groups in each workload's demand. Tasks with the same template share a group. */
+  readonly #groupsByWorkload = new Map<string, ReadonlySet<TaskGroup>>();
   /** Launched tasks whose Pod is not in the cache yet, by `taskKey`. */
   readonly #launching = new Map<string, LaunchingTask>();
   readonly #rejections = new Map<string, Rejection>();
@@ -132,14 +122,14 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
   #inbox: Offer[] = [];
   #drainPlanned = false;
   #roles: readonly RolePath[] = [];
-  /** Tolerations of all pending jobs, as JSON to detect a change. */
+  /** Tolerations of all pending workloads, as JSON to detect a change. */
   #tolerated = NO_TOLERATIONS;
   #wake: CancelTimer | undefined;
   /** Time at which the timer fires, or infinity if no timer is set. */
   #wakeAtMs = Number.POSITIVE_INFINITY;
   readonly #pace: OfferPace;
 
-  constructor(options: JobFrameworkOptions) {
+  constructor(options: WorkloadSchedulerOptions) {
     this.#options = options;
     this.#nodeNames = new NodeNames(options.clock);
     this.#pace = new OfferPace(options.clock, (roles) =>
@@ -147,26 +137,23 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
     );
   }
 
-  setDemand(jobKey: string, demand: readonly Demand[]): void {
-    const before = this.#demand.get(jobKey);
-    if (before === undefined && demand.length === 0) return;
-    if (demand.length === 0) {
-      this.#demand.delete(jobKey);
-      this.#groupsByJob.delete(jobKey);
+  sync(key: string): void {
+    const before = this.#queued.get(key)?.pending;
+    const workload = this.#options.workloads.get(key);
+    const demand = workload?.pending ?? [];
+    if (demand === before || (before === undefined && demand.length === 0)) return;
+    if (workload === undefined || demand.length === 0) {
+      this.#queued.delete(key);
+      this.#groupsByWorkload.delete(key);
     } else {
-      this.#demand.set(jobKey, demand);
-      this.#groupsByJob.set(jobKey, new Set(demand.map(({ task }) => task.group)));
+      this.#queued.set(key, workload);
+      this.#groupsByWorkload.set(key, new Set(demand.map(({ task }) => task.group)));
     }
-    this.#options.starts.want(jobKey, demand);
-    this.#forgetRejections(jobKey, before ?? [], demand);
+    this.#options.starts.want(key, demand);
+    this.#forgetRejections(key, before ?? [], demand);
     const added = addedTo(demand, before ?? []);
     if (added.length > 0 || demand.length !== before?.length) this.#announce(added);
     this.#planWake(demand);
-  }
-
-  endFormerDemand(jobKey: string, uid: string | undefined): void {
-    const demand = this.#demand.get(jobKey) ?? [];
-    if (demand.some(({ task }) => task.group.jobUid !== uid)) this.setDemand(jobKey, []);
   }
 
   waiting(): readonly PendingTask[] {
@@ -179,12 +166,12 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
     return kept === undefined ? tasks : tasks.filter(({ group }) => !kept.isKept(group));
   }
 
-  pendingSinceMs(jobKey: string): number | undefined {
-    return this.#demand.get(jobKey)?.[0]?.task.sinceMs;
+  pendingSinceMs(key: string): number | undefined {
+    return this.#queued.get(key)?.pending[0]?.task.sinceMs;
   }
 
-  rejectionOf(jobKey: string): JobFault | undefined {
-    const found = [...this.#rejections.values()].find((rejection) => rejection.jobKey === jobKey);
+  rejectionOf(key: string): JobFault | undefined {
+    const found = [...this.#rejections.values()].find((rejection) => rejection.key === key);
     if (found === undefined) return undefined;
     const { reason, message, untilMs, templateHash } = found;
     return { reason, message, retryAtMs: untilMs, templateHash };
@@ -213,19 +200,19 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
   }
 
   /**
-   * Records that a task has started. If it had been refused before, the job's other tasks are
+   * Records that a task has started. If it had been refused before, the workload's other tasks are
    * retried immediately.
    */
-  #started(task: string, { jobKey, role }: TaskGroup): void {
+  #started(task: string, { jobKey: key, role }: TaskGroup): void {
     const launched = this.#launching.get(task);
     if (launched?.sinceMs !== undefined)
       this.#options.starts.assign(launched.task, launched.sinceMs);
     this.#endLaunch(task);
     if (!this.#rejections.delete(task)) return;
     for (const [other, rejection] of this.#rejections)
-      if (rejection.jobKey === jobKey) this.#rejections.delete(other);
+      if (rejection.key === key) this.#rejections.delete(other);
     this.nudge(role);
-    this.#options.onRejection(jobKey);
+    this.#queued.get(key)?.requestReport();
   }
 
   #endLaunch(task: string): void {
@@ -235,13 +222,12 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
 
   onLaunchFailed(task: string, failure: LaunchFailure): void {
     this.#endLaunch(task);
-    const demand = [...this.#demand.values()].flat().find((entry) => taskKey(entry.task) === task);
+    const demand = this.#demand().find((entry) => taskKey(entry.task) === task);
     if (demand === undefined) return;
     const count = (this.#rejections.get(task)?.count ?? 0) + 1;
-    const jobKey = demand.task.group.jobKey;
-    if (failure.isForNode === true) this.#nodeNames.noteRefusal(namespaceOf(jobKey));
-    const first =
-      [...this.#rejections].find(([, rejection]) => rejection.jobKey === jobKey)?.[0] ?? task;
+    const key = demand.task.group.jobKey;
+    if (failure.isForNode === true) this.#nodeNames.noteRefusal(namespaceOf(key));
+    const first = [...this.#rejections].find(([, rejection]) => rejection.key === key)?.[0] ?? task;
     const probeMs = failure.reason === 'Unavailable' ? UNAVAILABLE_MAX_MS : PROBE_MAX_MS;
     const maxMs = first === task ? probeMs : REJECTION_MAX_MS;
     const waitMs = backOffMs({ firstMs: REJECTION_BASE_MS, longestMs: maxMs }, count);
@@ -249,14 +235,14 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
     const reason = `Pod${failure.reason}`;
     const message = podRefusal(failure.message, demand.task.group.tier);
     const { templateHash } = demand;
-    this.#rejections.set(task, { jobKey, templateHash, count, untilMs, reason, message });
+    this.#rejections.set(task, { key, templateHash, count, untilMs, reason, message });
     this.#options.log.warn('task Pod refused', {
-      job: jobKey,
+      job: key,
       pod: demand.task.podName,
       reason,
       message: failure.message,
     });
-    this.#options.onRejection(jobKey);
+    this.#queued.get(key)?.requestReport();
     this.#planWake([demand]);
   }
 
@@ -328,23 +314,26 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
   }
 
   #launchRequest({ task }: Placement): readonly LaunchRequest[] {
-    const demand = this.#demand
-      .get(task.group.jobKey)
-      ?.find((entry) => entry.task.podName === task.podName);
-    if (demand === undefined) return [];
+    const workload = this.#queued.get(task.group.jobKey);
+    const demand = workload?.pending.find((entry) => entry.task.podName === task.podName);
+    if (workload === undefined || demand === undefined) return [];
     const { resources, revocable, constraints } = task.group;
-    const pod = this.#nodeNames.fit(demand.buildPod());
+    const pod = this.#nodeNames.fit(workload.buildPod(demand));
     const added = subtract(resources, taskViewOf(pod).resources);
     const id = taskId(taskKey(task));
-    // kube-scheduler knows which nodes the claims allow, but not the job's constraints.
+    // kube-scheduler knows which nodes the claims allow, but not the workload's constraints.
     const isOnlyHere = constraints.some(isWritten);
     const more = isEmpty(added) ? {} : { added };
     return [{ task: id, resources, revocable, pod, isOnlyHere, ...more }];
   }
 
+  #demand(): readonly Demand[] {
+    return [...this.#queued.values()].flatMap((workload) => workload.pending);
+  }
+
   #ready(): readonly Demand[] {
     const nowMs = this.#options.clock.nowMs();
-    return [...this.#demand.values()].flat().filter((demand) => {
+    return this.#demand().filter((demand) => {
       const key = taskKey(demand.task);
       if (this.#exists(demand.task) || this.#launching.has(key)) return false;
       return (
@@ -353,7 +342,7 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
     });
   }
 
-  /** A launch is complete once its Pod is in the cache; then the job's controller decides again. */
+  /** A launch is complete once its Pod is in the cache; then the workload's controller decides again. */
   #exists(task: PendingTask): boolean {
     const namespace = namespaceOf(task.group.jobKey);
     if (this.#options.world.pods.get({ name: task.podName, namespace }) === undefined) return false;
@@ -383,8 +372,8 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
   }
 
   /**
-   * Requests offers of tainted agents while a pending job tolerates their taints. Each offer is
-   * still checked against each job.
+   * Requests offers of tainted agents while a pending workload tolerates their taints. Each offer is
+   * still checked against each workload.
    */
   #tolerate(): void {
     const tolerations = new Map<string, Toleration>();
@@ -409,7 +398,7 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
 
   /** The groups of all pending tasks. */
   *#groups(): Generator<TaskGroup> {
-    for (const groups of this.#groupsByJob.values()) yield* groups;
+    for (const groups of this.#groupsByWorkload.values()) yield* groups;
   }
 
   /** Sets the timer for throttled and refused tasks. `changed`: tasks that may be due earlier than the current timer. */
@@ -429,12 +418,12 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
     this.#wake = this.#options.clock.setTimer(nextMs - nowMs, () => {
       this.#wakeAtMs = Number.POSITIVE_INFINITY;
       for (const role of this.#wantedRoles()) this.nudge(role);
-      this.#planWake([...this.#demand.values()].flat());
+      this.#planWake(this.#demand());
     });
   }
 
   /** Removes refusals of tasks that are no longer wanted or have a new template. */
-  #forgetRejections(jobKey: string, before: readonly Demand[], demand: readonly Demand[]): void {
+  #forgetRejections(key: string, before: readonly Demand[], demand: readonly Demand[]): void {
     const former = new Map(before.map((entry) => [taskKey(entry.task), entry.templateHash]));
     const same = new Set(
       demand
@@ -442,7 +431,7 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
         .map((entry) => taskKey(entry.task)),
     );
     for (const [task, rejection] of this.#rejections) {
-      if (rejection.jobKey === jobKey && !same.has(task)) this.#rejections.delete(task);
+      if (rejection.key === key && !same.has(task)) this.#rejections.delete(task);
     }
   }
 
@@ -457,7 +446,7 @@ class JobScheduler implements JobFramework, FrameworkCallbacks {
     return this.#options.world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
   }
 
-  /** The agents of a job's instances, including those whose Pods are being created. */
+  /** The agents of a workload's instances, including those whose Pods are being created. */
   #agentsOf(jobUid: string): readonly AgentId[] {
     const tasks = this.#tasksOf(jobUid);
     const seen = new Set(tasks.map((task) => task.pod.metadata.name));
@@ -480,7 +469,7 @@ interface LaunchingTask {
   readonly sinceMs: number | undefined;
 }
 
-const namespaceOf = (jobKey: string): string => parseJobKey(jobKey).namespace;
+const namespaceOf = (key: string): string => parseJobKey(key).namespace;
 const taskKey = (task: PendingTask): string => `${task.group.jobKey}#${task.podName}`;
 
 /** Tasks that are new or changed since `before`. */

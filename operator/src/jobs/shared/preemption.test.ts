@@ -13,7 +13,8 @@ import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING } from '../../../../test/support/operatorWorld.ts';
 import { PodPlaces } from '../../capacity/podPlaces.ts';
-import { holdsOf } from './records.ts';
+import { holdsOf } from '../../scheduler/preemption/records.ts';
+import { JobWorkloads } from './jobWorkloads.ts';
 
 const VIP = 'ServiceJob/apps/vip';
 
@@ -48,6 +49,11 @@ const spec = (instances: number, tier: string, cpus: string, more: object = {}) 
 const job = (name: string): ServiceJobObject =>
   all.api.get(SERVICE_JOBS, { name, namespace: 'apps' }) as ServiceJobObject;
 const records = (name = 'vip') => job(name).status?.preemptions ?? [];
+const holds = () =>
+  holdsOf(
+    all.world,
+    new JobWorkloads({ world: all.world, kube: all.kube, enqueue: () => undefined }),
+  );
 const podsOf = (name: string): Pod[] =>
   ([...all.api.all(PODS)] as Pod[])
     .filter((pod) => pod.metadata.labels?.['mezzo.dev/job'] === name)
@@ -216,7 +222,7 @@ describe('a preemption', () => {
     await operator.reconcile('preemption', VIP);
     const victims = podsOf('batch').filter((pod) => pod.metadata.deletionTimestamp !== undefined);
     expect(victims).toHaveLength(2);
-    const held = (): number => holdsOf(all.world)[0]?.resources['cpus'] ?? 0;
+    const held = (): number => holds()[0]?.resources['cpus'] ?? 0;
     expect(held()).toBe(0);
     await die(victims[0] as Pod);
     expect(held()).toBe(1000);
@@ -234,7 +240,7 @@ describe('a preemption', () => {
       finishedAt: expect.any(String),
       shareAfter: '100.0%',
     });
-    expect(holdsOf(all.world)).toEqual([]);
+    expect(holds()).toEqual([]);
     expect(phases).toEqual(['Intended', 'Completed']);
   });
 
@@ -352,7 +358,7 @@ describe('instances that cannot run', () => {
     all.make(SERVICE_JOBS, 'first', spec(1, 'production', '1', { role: 'full', priority: 9 }));
     await runAll('first');
     await backlog([stuck]);
-    expect(operator.set.jobs.waiting()).toHaveLength(51);
+    expect(operator.set.scheduler.waiting()).toHaveLength(51);
     // Two groups on two agents.
     expect(await verdictsOfPass()).toBeLessThanOrEqual(4);
     expect(records()).toHaveLength(1);
@@ -510,7 +516,7 @@ describe('a preemption is abandoned', () => {
     expect(operator.events.lines.join('\n')).toMatch(
       /vip: Warning PreemptionAbandoned: instance 0 was not placed/,
     );
-    expect(holdsOf(all.world)).toEqual([]);
+    expect(holds()).toEqual([]);
   });
 });
 

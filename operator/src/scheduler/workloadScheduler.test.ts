@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { JOBS_FRAMEWORK, rolePath } from '../../../common/model/ids.ts';
 import type { PlacementConstraint } from '../../../common/model/job.ts';
+import { parseJobKey } from '../../../common/model/keys.ts';
 import type { Toleration } from '../../../common/model/taints.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
@@ -12,10 +13,15 @@ import { OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import { readPlacement } from '../placement/podRules/placementOf.ts';
 import type { LaunchFailure } from '../tasks/launcher.ts';
-import { createJobFramework, type Demand, type JobFramework } from './jobFramework.ts';
 import { StartTimes } from './startTimes.ts';
+import type { Demand, Workload } from './workload.ts';
+import {
+  createWorkloadScheduler,
+  type WorkloadScheduler,
+  type WorkloadSchedulerOptions,
+} from './workloadScheduler.ts';
 
-const SHOP = 'ServiceJob/apps/shop';
+const SHOP = 'Batch/apps/shop';
 const WEB = rolePath('web');
 const SIZE = { cpus: 4000, mem: 2 ** 32 };
 const FORBIDDEN: LaunchFailure = { reason: 'Forbidden', message: 'exceeded quota: pods' };
@@ -23,7 +29,8 @@ const FORBIDDEN: LaunchFailure = { reason: 'Forbidden', message: 'exceeded quota
 let clock: FakeClock;
 let all: OperatorWorld;
 let scheduling: HandScheduling;
-let jobs: JobFramework;
+let scheduler: WorkloadScheduler;
+let workloads: Map<string, Workload>;
 let rejected: string[];
 let holds: CapacityHold[];
 let waits: number[];
@@ -39,16 +46,43 @@ beforeEach(() => {
   waits = [];
   const metrics = { taskAssigned: (_: string, ms: number) => waits.push(ms), taskRunning() {} };
   starts = new StartTimes({ clock, metrics });
-  jobs = createJobFramework({
+  workloads = new Map();
+  scheduler = newScheduler();
+});
+
+const newScheduler = (more: Partial<WorkloadSchedulerOptions> = {}): WorkloadScheduler =>
+  createWorkloadScheduler({
     scheduling,
     world: all.world,
+    workloads,
     clock,
     log: silentLog,
     starts,
     holds: () => holds,
-    onRejection: (jobKey) => rejected.push(jobKey),
+    ...more,
   });
-});
+
+function setPending(key: string, pending: readonly Demand[]): void {
+  const { name, namespace } = parseJobKey(key);
+  workloads.set(key, {
+    key,
+    object: { metadata: { name, namespace } },
+    role: pending[0]?.task.group.role ?? WEB,
+    tier: 'preemptible',
+    priority: 0,
+    pending,
+    buildPod({ task: { instance } }) {
+      const { spec, ...pod } = taskPod({ job: name, instance });
+      const { nodeName: _chosenLater, ...rest } = spec;
+      return { ...pod, spec: rest };
+    },
+    requestReport: () => rejected.push(key),
+    needs: () => true,
+    records: { preemptions: [], preempted: [] },
+    saveRecords: () => Promise.reject(new Error('placement stores no records')),
+  });
+  scheduler.sync(key);
+}
 
 interface Wish {
   readonly job?: string;
@@ -65,7 +99,7 @@ const demand = (instance: number, wish: Wish = {}): Demand => {
   return {
     task: {
       group: {
-        jobKey: `ServiceJob/apps/${job}`,
+        jobKey: `Batch/apps/${job}`,
         jobUid: `uid-${job}`,
         role: rolePath(wish.role ?? 'web'),
         tier: 'preemptible',
@@ -84,11 +118,6 @@ const demand = (instance: number, wish: Wish = {}): Demand => {
     },
     notBeforeMs: wish.notBeforeMs,
     templateHash: wish.hash ?? 'hash-1',
-    buildPod: () => {
-      const { spec, ...pod } = taskPod({ job, instance });
-      const { nodeName: _chosenLater, ...rest } = spec;
-      return { ...pod, spec: rest };
-    },
   };
 };
 
@@ -97,33 +126,33 @@ const offer = async (role = WEB): Promise<void> => {
   await clock.settle();
 };
 const pods = (): string[] => [...all.api.all(PODS)].map((pod) => pod.metadata.name);
-const waiting = (): string[] => jobs.waiting().map((task) => task.podName);
+const waiting = (): string[] => scheduler.waiting().map((task) => task.podName);
 const count = (text: string): number =>
   scheduling.log.filter((line) => line.startsWith(text)).length;
 
-describe('job demand', () => {
+describe('pending tasks', () => {
   test('registers the framework with the first role and asks for offers', () => {
-    jobs.setDemand(SHOP, [demand(0)]);
+    setPending(SHOP, [demand(0)]);
     expect(scheduling.registrationOf(JOBS_FRAMEWORK)?.roles).toEqual(['web']);
     expect(scheduling.log.at(-1)).toBe('revive mezzo-jobs [web]');
   });
   test('creates Pods for placed tasks and removes them from the waiting list', async () => {
-    jobs.setDemand(SHOP, [demand(0), demand(1)]);
+    setPending(SHOP, [demand(0), demand(1)]);
     expect(waiting()).toEqual(['shop-0-0', 'shop-1-0']);
     await offer();
     expect(pods()).toEqual(['shop-0-0', 'shop-1-0']);
     expect(waiting()).toEqual([]);
   });
   test('measures the wait from when a task could start until its Pod exists', async () => {
-    jobs.setDemand(SHOP, [demand(0)]);
+    setPending(SHOP, [demand(0)]);
     await clock.advance(3_000);
-    jobs.setDemand(SHOP, [demand(0)]);
+    setPending(SHOP, [demand(0)]);
     await offer();
     expect(waiting()).toEqual([]);
     expect(waits).toEqual([3_000]);
   });
   test('declines all offers in one call, with a filter, when no task fits', async () => {
-    jobs.setDemand(SHOP, [demand(0, { cpus: 9000 })]);
+    setPending(SHOP, [demand(0, { cpus: 9000 })]);
     for (const agent of ['node-1', 'node-2'])
       scheduling.offer(JOBS_FRAMEWORK, { agent, resources: SIZE });
     await clock.settle();
@@ -132,20 +161,13 @@ describe('job demand', () => {
   });
   test('does not evaluate the cluster when no task is waiting', async () => {
     let reads = 0;
-    const calm = createJobFramework({
-      scheduling,
-      world: all.world,
-      clock,
-      log: silentLog,
-      starts,
-      holds: () => [],
+    scheduler = newScheduler({
       kept: () => {
         reads += 1;
         return undefined;
       },
-      onRejection: () => undefined,
     });
-    calm.setDemand(SHOP, [demand(0, { notBeforeMs: clock.nowMs() + 30_000 })]);
+    setPending(SHOP, [demand(0, { notBeforeMs: clock.nowMs() + 30_000 })]);
     await offer();
     expect([reads, scheduling.log.at(-1)]).toEqual([0, 'decline 1-1 5000']);
     await clock.advance(30_000);
@@ -153,69 +175,57 @@ describe('job demand', () => {
     expect(reads).toBe(1);
   });
   test('revives offers when the demand changes, not when it is repeated', () => {
-    jobs.setDemand(SHOP, [demand(0)]);
-    jobs.setDemand(SHOP, [demand(0)]);
+    setPending(SHOP, [demand(0)]);
+    setPending(SHOP, [demand(0)]);
     expect(count('revive')).toBe(1);
-    jobs.setDemand(SHOP, [demand(0), demand(1)]);
+    setPending(SHOP, [demand(0), demand(1)]);
     expect(count('revive')).toBe(2);
-    jobs.setDemand(SHOP, [demand(0), demand(1, { hash: 'hash-2' })]);
+    setPending(SHOP, [demand(0), demand(1, { hash: 'hash-2' })]);
     expect(count('revive')).toBe(3);
   });
   test('does not revive offers when the demand shrinks', () => {
-    jobs.setDemand(SHOP, [demand(0), demand(1)]);
-    jobs.setDemand(SHOP, [demand(1)]);
-    jobs.setDemand(SHOP, []);
+    setPending(SHOP, [demand(0), demand(1)]);
+    setPending(SHOP, [demand(1)]);
+    setPending(SHOP, []);
     expect(count('revive')).toBe(1);
   });
+  test('drops the tasks of a workload that no longer exists', () => {
+    setPending(SHOP, [demand(0)]);
+    workloads.delete(SHOP);
+    scheduler.sync(SHOP);
+    expect(waiting()).toEqual([]);
+  });
   test('suppresses a role without demand after an offer goes unused', async () => {
-    jobs.setDemand(SHOP, [demand(0)]);
-    jobs.setDemand('ServiceJob/apps/batch', [
-      demand(0, { job: 'batch', role: 'batch', cpus: 9000 }),
-    ]);
-    jobs.setDemand(SHOP, []);
+    setPending(SHOP, [demand(0)]);
+    setPending('Batch/apps/batch', [demand(0, { job: 'batch', role: 'batch', cpus: 9000 })]);
+    setPending(SHOP, []);
     await offer();
     expect(scheduling.log).toContain('suppress mezzo-jobs [web]');
   });
   test('does not launch a task twice while its Pod is being created', async () => {
     const never = new Promise<never>(() => undefined);
     const slow = new HandScheduling({ ...all.kube, create: () => never }, all.world);
-    const waitingForReply = createJobFramework({
-      scheduling: slow,
-      world: all.world,
-      clock,
-      log: silentLog,
-      starts,
-      holds: () => [],
-      onRejection: () => undefined,
-    });
-    waitingForReply.setDemand(SHOP, [demand(0)]);
+    scheduler = newScheduler({ scheduling: slow });
+    setPending(SHOP, [demand(0)]);
     for (let round = 0; round < 2; round += 1) {
       slow.offer(JOBS_FRAMEWORK, { resources: SIZE });
       await clock.settle();
     }
     expect(slow.log.filter((line) => line.startsWith('accept'))).toHaveLength(1);
-    expect(waitingForReply.waiting()).toEqual([]);
+    expect(scheduler.waiting()).toEqual([]);
   });
   test('launches a large demand in batches, starting the next batch when half of the Pods exist', async () => {
     const replies: (() => void)[] = [];
     const create = (...asked: Parameters<KubeApi['create']>): Promise<never> =>
       new Promise((done) => replies.push(() => done(all.kube.create(...asked) as never)));
     const slow = new HandScheduling({ ...all.kube, create }, all.world);
-    const many = createJobFramework({
-      scheduling: slow,
-      world: all.world,
-      clock,
-      log: silentLog,
-      starts,
-      holds: () => [],
-      onRejection: () => undefined,
-    });
+    scheduler = newScheduler({ scheduling: slow });
     const revives = (): number => slow.log.filter((line) => line.startsWith('revive')).length;
     const answer = async (some: number): Promise<void> => {
       for (const reply of replies.splice(0, some)) reply();
       await clock.settle();
     };
-    many.setDemand(
+    setPending(
       SHOP,
       Array.from({ length: 600 }, (_, instance) => demand(instance, { cpus: 1 })),
     );
@@ -223,7 +233,7 @@ describe('job demand', () => {
     await clock.settle();
     expect(replies).toHaveLength(500);
     // These tasks are only queued, so nothing needs to be preempted for them.
-    expect(many.waiting()).toEqual([]);
+    expect(scheduler.waiting()).toEqual([]);
     await answer(249);
     expect(revives()).toBe(1);
     await answer(1);
@@ -235,17 +245,9 @@ describe('job demand', () => {
   test('counts a task for MaxPerValue while its Pod is being created', async () => {
     const never = new Promise<never>(() => undefined);
     const slow = new HandScheduling({ ...all.kube, create: () => never }, all.world);
-    const spread = createJobFramework({
-      scheduling: slow,
-      world: all.world,
-      clock,
-      log: silentLog,
-      starts,
-      holds: () => [],
-      onRejection: () => undefined,
-    });
+    scheduler = newScheduler({ scheduling: slow });
     const constraints = [{ attribute: 'hostname', operator: 'MaxPerValue' as const, limit: 1 }];
-    spread.setDemand(SHOP, [demand(0, { constraints }), demand(1, { constraints })]);
+    setPending(SHOP, [demand(0, { constraints }), demand(1, { constraints })]);
     for (const agent of ['node-1', 'node-1', 'node-2']) {
       slow.offer(JOBS_FRAMEWORK, { agent, resources: SIZE });
       await clock.settle();
@@ -257,18 +259,18 @@ describe('job demand', () => {
     ]);
   });
   test('launches a task again if its Pod was deleted before the job saw it', async () => {
-    jobs.setDemand(SHOP, [demand(0)]);
+    setPending(SHOP, [demand(0)]);
     await offer();
     expect(pods()).toEqual(['shop-0-0']);
     const [pod] = all.api.all(PODS);
     const { finalizers: _held, ...metadata } = pod?.metadata ?? { name: '' };
     all.api.update(PODS, { ...pod, metadata });
     all.api.delete(PODS, { name: 'shop-0-0', namespace: 'apps' }, { gracePeriodSeconds: 0 });
-    jobs.setDemand(SHOP, [demand(0)]);
+    setPending(SHOP, [demand(0)]);
     expect(waiting()).toEqual(['shop-0-0']);
   });
   test('revives offers when the back-off of a delayed task expires', async () => {
-    jobs.setDemand(SHOP, [demand(0, { notBeforeMs: clock.nowMs() + 30_000 })]);
+    setPending(SHOP, [demand(0, { notBeforeMs: clock.nowMs() + 30_000 })]);
     await offer();
     expect(pods()).toEqual([]);
     expect(waiting()).toEqual([]);
@@ -281,7 +283,7 @@ describe('job demand', () => {
 
 describe('offers', () => {
   test('does not answer an offer that was rescinded first', async () => {
-    jobs.setDemand(SHOP, [demand(0)]);
+    setPending(SHOP, [demand(0)]);
     const { id } = scheduling.offer(JOBS_FRAMEWORK, { resources: SIZE });
     scheduling.rescind(id);
     await clock.settle();
@@ -292,39 +294,39 @@ describe('offers', () => {
       {
         agent: 'node-1' as never,
         role: WEB,
-        jobKey: 'ServiceJob/apps/vip',
+        jobKey: 'Batch/apps/vip',
         instance: 0,
         resources: { cpus: 3500 },
       },
     ];
-    jobs.setDemand(SHOP, [demand(0)]);
+    setPending(SHOP, [demand(0)]);
     await offer();
     expect(pods()).toEqual([]);
   });
   test('nudge revives offers only for a registered role', () => {
-    jobs.setDemand(SHOP, [demand(0)]);
+    setPending(SHOP, [demand(0)]);
     const before = count('revive');
-    jobs.nudge(WEB);
-    jobs.nudge(rolePath('nowhere'));
+    scheduler.nudge(WEB);
+    scheduler.nudge(rolePath('nowhere'));
     expect(count('revive')).toBe(before + 1);
   });
 });
 
 test('requests tainted agents only while a pending job tolerates their taints', () => {
-  const AI = 'ServiceJob/apps/ai';
+  const AI = 'Batch/apps/ai';
   const gpu: Toleration = { key: 'gpu', operator: 'Exists' };
   const tolerated = () => scheduling.tolerations.get(JOBS_FRAMEWORK) ?? [];
-  jobs.setDemand(SHOP, [demand(0)]);
+  setPending(SHOP, [demand(0)]);
   expect(tolerated()).toEqual([]);
-  jobs.setDemand(
+  setPending(
     AI,
     [0, 1].map((at) => demand(at, { job: 'ai', tolerations: [gpu] })),
   );
   expect(tolerated()).toEqual([gpu]);
   // A new role makes the framework register again.
-  jobs.setDemand('ServiceJob/apps/db', [demand(0, { job: 'db', role: 'db' })]);
+  setPending('Batch/apps/db', [demand(0, { job: 'db', role: 'db' })]);
   expect(tolerated()).toEqual([gpu]);
-  jobs.setDemand(AI, []);
+  setPending(AI, []);
   expect(tolerated()).toEqual([]);
 });
 
@@ -334,10 +336,10 @@ describe('a Pod that the API server refuses', () => {
     await offer();
   };
   test('is reported to its job and retried with growing back-off', async () => {
-    jobs.setDemand(SHOP, [demand(0)]);
+    setPending(SHOP, [demand(0)]);
     await refuseOnce();
     expect(rejected).toEqual([SHOP]);
-    expect(jobs.rejectionOf(SHOP)).toMatchObject({
+    expect(scheduler.rejectionOf(SHOP)).toMatchObject({
       reason: 'PodForbidden',
       message: 'exceeded quota: pods',
     });
@@ -351,7 +353,7 @@ describe('a Pod that the API server refuses', () => {
     expect(waiting()).toEqual(['shop-0-0']);
   });
   test("is retried every ten seconds indefinitely, and the job's other tasks are retried once it succeeds", async () => {
-    jobs.setDemand(SHOP, [demand(0, { cpus: 3000 }), demand(1, { cpus: 3000 })]);
+    setPending(SHOP, [demand(0, { cpus: 3000 }), demand(1, { cpus: 3000 })]);
     for (let attempt = 0; attempt < 12; attempt += 1) {
       for (const _task of waiting()) await refuseOnce();
       await clock.advance(10_000);
@@ -362,13 +364,13 @@ describe('a Pod that the API server refuses', () => {
     expect(waiting()).toEqual(['shop-1-0']);
   });
   test('is no longer reported once a retry succeeds', async () => {
-    jobs.setDemand(SHOP, [demand(0)]);
+    setPending(SHOP, [demand(0)]);
     await refuseOnce();
     await clock.advance(2_000);
     await offer();
     expect(pods()).toEqual(['shop-0-0']);
     expect(waiting()).toEqual([]);
-    expect(jobs.rejectionOf(SHOP)).toBeUndefined();
+    expect(scheduler.rejectionOf(SHOP)).toBeUndefined();
   });
   test.each<[string, readonly Demand[]]>([
     ['the job no longer needs that instance', [demand(1)]],
@@ -378,34 +380,34 @@ describe('a Pod that the API server refuses', () => {
       [demand(0, { hash: 'hash-2' }), demand(1)],
     ],
   ])('is no longer reported when %s', async (_why, next) => {
-    jobs.setDemand(SHOP, [demand(0)]);
+    setPending(SHOP, [demand(0)]);
     await refuseOnce();
-    jobs.setDemand(SHOP, next);
-    expect(jobs.rejectionOf(SHOP)).toBeUndefined();
+    setPending(SHOP, next);
+    expect(scheduler.rejectionOf(SHOP)).toBeUndefined();
     expect(waiting()).toEqual(next.map((entry) => entry.task.podName));
   });
   test('is left to kube-scheduler if refused for setting nodeName, as are later Pods in its namespace for a while', async () => {
     const gates = (): readonly number[] =>
       ([...all.api.all(PODS)] as Pod[]).map(({ spec }) => spec.schedulingGates?.length ?? 0);
-    jobs.setDemand(SHOP, [demand(0)]);
+    setPending(SHOP, [demand(0)]);
     scheduling.failNext = { ...FORBIDDEN, isForNode: true };
     await offer();
     await clock.advance(2_000);
     await offer();
-    jobs.setDemand(SHOP, [demand(1)]);
+    setPending(SHOP, [demand(1)]);
     await offer();
     expect(gates()).toEqual([1, 1]);
     await clock.advance(10 * 60_000);
-    jobs.setDemand(SHOP, [demand(2)]);
+    setPending(SHOP, [demand(2)]);
     await offer();
     expect(gates()).toEqual([1, 1, 0]);
   });
   test('does not delay other jobs', async () => {
-    jobs.setDemand(SHOP, [demand(0)]);
+    setPending(SHOP, [demand(0)]);
     await refuseOnce();
-    jobs.setDemand('ServiceJob/apps/other', [demand(0, { job: 'other' })]);
+    setPending('Batch/apps/other', [demand(0, { job: 'other' })]);
     await offer();
     expect(pods()).toEqual(['other-0-0']);
-    expect(jobs.rejectionOf('ServiceJob/apps/other')).toBeUndefined();
+    expect(scheduler.rejectionOf('Batch/apps/other')).toBeUndefined();
   });
 });

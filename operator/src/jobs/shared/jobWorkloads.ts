@@ -1,0 +1,103 @@
+import { rolePath } from '../../../../common/model/ids.ts';
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
+import { parseJobKey } from '../../../../common/model/keys.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
+import { ADHOC_JOBS, type JobObject, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
+import { writeStatus } from '../../runtime/statusWriter.ts';
+import type { World } from '../../runtime/world.ts';
+import { isOpen } from '../../scheduler/preemption/records.ts';
+import type { Demand, Workload, Workloads } from '../../scheduler/workload.ts';
+import { buildTaskPod } from '../../tasks/buildTaskPod.ts';
+
+/** A pending instance of a job. */
+export interface JobDemand extends Demand {
+  /** Evaluated only for an instance that was placed. */
+  readonly podInput: () => Parameters<typeof buildTaskPod>[0];
+}
+
+export interface JobWorkloadsOptions {
+  readonly world: World;
+  readonly kube: KubeApi;
+  /** Enqueues a reconcile of the job, which writes the reason for waiting to its status. */
+  readonly enqueue: (jobKey: string) => void;
+}
+
+const KINDS = {
+  ServiceJob: { cache: 'serviceJobs', ref: SERVICE_JOBS },
+  AdhocJob: { cache: 'adhocJobs', ref: ADHOC_JOBS },
+} as const satisfies Record<JobKind, object>;
+
+const JOB_KINDS = Object.keys(KINDS) as readonly JobKind[];
+const isJobKind = (kind: string): kind is JobKind => Object.hasOwn(KINDS, kind);
+
+/** Returns the cached job with this key, of either kind. */
+export function findJob(world: World, jobKey: string): JobObject | undefined {
+  const { kind, namespace, name } = parseJobKey(jobKey);
+  return isJobKind(kind) ? world[KINDS[kind].cache].get({ namespace, name }) : undefined;
+}
+
+/**
+ * Presents jobs to the scheduler. Preemption records are stored in a job's status; its pending
+ * instances come from its last reconcile.
+ */
+export class JobWorkloads implements Workloads {
+  readonly #options: JobWorkloadsOptions;
+  readonly #pending = new Map<string, readonly JobDemand[]>();
+
+  constructor(options: JobWorkloadsOptions) {
+    this.#options = options;
+  }
+
+  setPending(jobKey: string, pending: readonly JobDemand[]): void {
+    if (pending.length === 0) this.#pending.delete(jobKey);
+    else this.#pending.set(jobKey, pending);
+  }
+
+  get(jobKey: string): Workload | undefined {
+    const { kind } = parseJobKey(jobKey);
+    const job = findJob(this.#options.world, jobKey);
+    return job !== undefined && isJobKind(kind) ? this.#workloadOf(kind, job) : undefined;
+  }
+
+  preempting(): readonly Workload[] {
+    return JOB_KINDS.flatMap((kind) => {
+      const jobs: readonly JobObject[] = this.#options.world[KINDS[kind].cache].list();
+      return jobs
+        .filter(({ status }) => status?.preemptions?.some(isOpen) === true)
+        .map((job) => this.#workloadOf(kind, job));
+    });
+  }
+
+  #workloadOf(kind: JobKind, job: JobObject): Workload<JobDemand> {
+    const { kube, enqueue } = this.#options;
+    const { metadata, spec, status } = job;
+    const key = jobKeyOf(kind, metadata.namespace ?? '', metadata.name);
+    const pending = this.#pending.get(key) ?? [];
+    return {
+      key,
+      object: job,
+      role: rolePath(spec.role),
+      tier: spec.tier ?? 'preemptible',
+      priority: spec.priority ?? 0,
+      // The instances of a deleted job must not start for a new job with the same name.
+      pending: pending[0]?.task.group.jobUid === metadata.uid ? pending : [],
+      buildPod: ({ podInput }) => buildTaskPod(podInput()),
+      requestReport: () => enqueue(key),
+      needs: (instance) => needsInstance(job, instance),
+      records: { preemptions: status?.preemptions ?? [], preempted: status?.preempted ?? [] },
+      async saveRecords(records) {
+        await writeStatus<JobObject>(kube, KINDS[kind].ref, job, { ...status, ...records });
+      },
+    };
+  }
+}
+
+/** False if the job is being deleted, has ended, or was scaled down below the instance. */
+function needsInstance({ metadata, spec, status = {} }: JobObject, instance: number): boolean {
+  if (metadata.deletionTimestamp !== undefined || 'result' in status || spec.instances === 0)
+    return false;
+  return 'numbers' in status && status.numbers !== undefined
+    ? decodeIndexRanges(status.numbers).has(instance)
+    : instance < (spec.instances ?? 1);
+}

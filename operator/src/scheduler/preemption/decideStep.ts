@@ -1,0 +1,49 @@
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
+import type { Preemption } from '../workload.ts';
+
+export interface StepFacts<Victim> {
+  readonly nowMs: number;
+  /** The agent of the preempting instance, once that instance has a live Pod. */
+  readonly placedOn: string | undefined;
+  /** False if the workload no longer needs the instance. */
+  readonly isNeeded: boolean;
+  /** The victims that still hold resources. */
+  readonly victims: readonly Victim[];
+}
+
+export interface Step<Victim> {
+  /** The victims to evict before the record is stored. */
+  readonly evict: readonly Victim[];
+  readonly next: Preemption;
+}
+
+/** Time after which unused freed capacity is released. */
+const HOLD_MS = 180_000;
+
+/**
+ * Decides the next step of an open preemption. The first rule that applies wins.
+ * Guarantees: the step does not depend on the stored phase, so repeating it after a crash is safe.
+ */
+export function decideStep<Victim extends { readonly deleting: boolean }>(
+  record: Preemption,
+  { nowMs, placedOn, isNeeded, victims }: StepFacts<Victim>,
+): Step<Victim> {
+  const finish = (phase: 'Completed' | 'Abandoned', outcome: string): Step<Victim> => {
+    const message = `instance ${record.instance} ${outcome}`;
+    return { evict: [], next: { ...record, phase, finishedAt: isoTime(nowMs), message } };
+  };
+  if (placedOn !== undefined) return finish('Completed', `was placed on ${placedOn}`);
+  if (!isNeeded) return finish('Abandoned', 'is no longer needed');
+  // The time limit for using the freed capacity starts after the grace period of the victims.
+  const freeAtMs = Math.max(timeOf(record.startedAt) ?? 0, timeOf(record.graceDeadline) ?? 0);
+  if (nowMs - freeAtMs > HOLD_MS)
+    return finish(
+      'Abandoned',
+      `was not placed within ${HOLD_MS / 1000} s after the victims' grace period; the capacity is offered to all roles again`,
+    );
+  return {
+    evict: victims.filter((victim) => !victim.deleting),
+    next: { ...record, phase: victims.length === 0 ? 'Held' : 'Evicting' },
+  };
+}

@@ -1,0 +1,73 @@
+import type { z } from 'zod';
+import type { RolePath } from '../../../common/model/ids.ts';
+import type { PendingTask, Tier } from '../../../common/model/job.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import type { PreemptedRecord, PreemptionRecord } from '../../../common/schema/crd/common.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+
+/**
+ * An object whose tasks the scheduler places, explains and preempts for. A `Workload` is an
+ * immutable view of one version of that object; `Workloads.get` returns the current one.
+ *
+ * Source: Kueue, `GenericJob` in `pkg/controller/jobframework/interface.go`.
+ */
+export interface Workload<Task extends Demand = Demand> {
+  /** `kind/namespace/name`. */
+  readonly key: string;
+  /** The object that receives events. Its uid distinguishes workloads that reuse a key. */
+  readonly object: KubeObject;
+  readonly role: RolePath;
+  /** The current tier and priority. They also apply to tasks that are already running. */
+  readonly tier: Tier;
+  readonly priority: number;
+
+  /** The tasks that need an agent. Call `WorkloadScheduler.sync` after they change. */
+  readonly pending: readonly Task[];
+  /**
+   * Builds the Pod that starts a placed task, complete except for its node. `jobOfPod` must return
+   * the workload's key and uid, and the task's instance, for that Pod.
+   */
+  buildPod(task: Task): Pod;
+  /**
+   * Asks the workload to report again why its tasks wait, because the API server has begun or
+   * ceased to refuse their Pods. The workload decides where users read the reason.
+   */
+  requestReport(): void;
+
+  /**
+   * False once the workload will not run this instance. It must be answered from stored state: a
+   * new leader continues preemptions before it knows the pending tasks.
+   */
+  needs(instance: number): boolean;
+  readonly records: PreemptionRecords;
+  /**
+   * Replaces the given lists in durable storage.
+   * Errors: `conflict` if the object has changed since this view was read.
+   */
+  saveRecords(records: Partial<PreemptionRecords>): Promise<void>;
+}
+
+/** Finds the current workloads. */
+export interface Workloads {
+  get(key: string): Workload | undefined;
+  /** Returns the workloads with an open preemption. Every allocation cycle calls it. */
+  preempting(): readonly Workload[];
+}
+
+/** A pending task, and the conditions under which it is tried. */
+export interface Demand {
+  readonly task: PendingTask;
+  readonly notBeforeMs: number | undefined;
+  /** After a change of the template, a refused task is retried immediately. */
+  readonly templateHash: string;
+}
+
+export type Preemption = z.infer<typeof PreemptionRecord>;
+export type Preempted = z.infer<typeof PreemptedRecord>;
+
+export interface PreemptionRecords {
+  /** Preemptions that make room for the workload's tasks. A new leader resumes the open ones. */
+  readonly preemptions: Preemption[];
+  /** Evictions of the workload's own tasks. */
+  readonly preempted: Preempted[];
+}
