@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { parseConfig, usageText } from './config.ts';
+import { parseConfig } from './config.ts';
 import { DEFAULT_MEMORY_CONFIG } from './estimator/estimateMemory.ts';
 import { DEFAULT_ESTIMATOR_CONFIG } from './estimator/types.ts';
 
@@ -107,13 +107,13 @@ describe('parseConfig', () => {
   });
 
   test.each([
-    { args: [], says: '--node is missing; give the name of the Node (or set MEZZO_NODE_NAME)' },
-    { args: ['--node', 'Node_1'], says: '--node is "Node_1"; it takes the name of a Node' },
+    { args: [], says: '--node is missing; give it or set MEZZO_NODE_NAME' },
+    { args: ['--node', 'Node_1'], says: '--node must be the name of a Node' },
     { args: ['--node', 'n', '--interval-seconds', '0'], says: 'a whole number from 1 to 60' },
-    { args: ['--node', 'n', '--interval-seconds', '1.5'], says: '--interval-seconds is "1.5"' },
+    { args: ['--node', 'n', '--interval-seconds', '1.5'], says: '1 to 60, not "1.5"' },
     { args: ['--node', 'n', '--http-port', '70000'], says: 'a whole number from 0 to 65535' },
-    { args: ['--node', 'n', '--http-port', ''], says: '--http-port is ""' },
-    { args: ['--node', 'n', '--cgroup-root', 'kubelet'], says: 'it takes an absolute path' },
+    { args: ['--node', 'n', '--http-port', ''], says: '0 to 65535, not ""' },
+    { args: ['--node', 'n', '--cgroup-root', 'kubelet'], says: 'must be an absolute path' },
     { args: ['--node', 'n', '--report-url', 'operator:8080'], says: 'an http:// or https://' },
     { args: ['--node', 'n', '--report-url', 'not a url'], says: 'an http:// or https://' },
     { args: ['--node', 'n', '--log-level', 'loud'], says: 'one of debug, info, warn, error' },
@@ -131,11 +131,11 @@ describe('parseConfig', () => {
         '--mesos-host',
         'o',
       ],
-      says: '--mesos-host is "o"; it takes an IP address',
+      says: '--mesos-host must be an IP address',
     },
     {
       args: ['--node', 'n', '--report-url', 'http://o', '--mesos-port', '5051', '--pods-dir', 'x'],
-      says: '--pods-dir is "x"; it takes an absolute path',
+      says: '--pods-dir must be an absolute path',
     },
     {
       args: ['--node', 'n', '--executor-port', '5061'],
@@ -143,7 +143,7 @@ describe('parseConfig', () => {
     },
     {
       args: ['--node', 'n', '--report-url', 'http://o', '--executor-port', '5061'],
-      says: '--executor-advertise is "0.0.0.0"; it takes the host',
+      says: '--executor-advertise must be the host',
     },
     { args: ['--node', 'n', '--lend-memory', 'true'], says: '--lend-memory needs --report-url' },
     { args: ['--node', 'n', '--bogus', '1'], says: "Unknown option '--bogus'" },
@@ -162,10 +162,4 @@ describe('parseConfig', () => {
       refusal: '--kubeconfig is missing, and this is not a Pod of a cluster; give its path',
     });
   });
-});
-
-test('the help text lists the flags', () => {
-  for (const flag of ['--node', '--report-url', '--max-revocable-percent', '--lend-guaranteed']) {
-    expect(usageText()).toContain(flag);
-  }
 });

@@ -1,17 +1,21 @@
-import { isIP } from 'node:net';
-import type { Result } from '../../common/model/result.ts';
-import { LOG_LEVELS, type LogLevel } from './adapters/jsonLogger.ts';
+import { ok, type Result, refuse } from '../../common/model/result.ts';
+import { type Command, type FlagValues, parserOf } from '../../common/system/commandLine.ts';
+import {
+  ABSOLUTE_PATH,
+  BOOLEAN,
+  HTTP_URL,
+  IP_ADDRESS,
+  integer,
+  oneOf,
+  PATH,
+  PORT_OR_ZERO,
+  text,
+} from '../../common/system/flagTypes.ts';
+import type { LogLevel } from './adapters/jsonLogger.ts';
 import { DEFAULT_MEMORY_CONFIG, type MemoryConfig } from './estimator/estimateMemory.ts';
 import { DEFAULT_ESTIMATOR_CONFIG, type EstimatorConfig } from './estimator/types.ts';
-import {
-  BadFlag,
-  type Environment,
-  type Flag,
-  FlagReader,
-  helpOf,
-  readFlags,
-} from './flagReader.ts';
 import type { HostPaths } from './inventory/types.ts';
+import { NODE_COMMAND, NODE_FLAGS } from './nodeFlags.ts';
 import { NODE_USAGE_SOURCES, type NodeUsageSource } from './usage/usageSampler.ts';
 
 export interface AgentConfig {
@@ -57,200 +61,227 @@ export interface ExecutorConfig {
 const SERVICE_ACCOUNT_TOKEN = '/var/run/secrets/kubernetes.io/serviceaccount/token';
 const ESTIMATOR = DEFAULT_ESTIMATOR_CONFIG;
 const MEMORY = DEFAULT_MEMORY_CONFIG;
+const PERCENT = integer(0, 100);
 
-/**
- * All flags. Each can also be set by an environment variable (`--report-url` by MEZZO_REPORT_URL,
- * `--node` by MEZZO_NODE_NAME); the flag takes precedence.
- */
 const FLAGS = {
-  node: { help: 'name of the Kubernetes Node this runs on (required)' },
-  kubeconfig: { help: "path of a kubeconfig; if unset, the Pod's ServiceAccount is used" },
-  'cgroup-root': { default: '/', help: "the kubelet's cgroupRoot; its cgroup driver is detected" },
+  ...NODE_FLAGS,
+  kubeconfig: {
+    type: PATH,
+    fallback: "the Pod's ServiceAccount",
+    help: 'Kubeconfig of the cluster.',
+  },
   'node-usage': {
+    type: oneOf('SOURCE', NODE_USAGE_SOURCES),
     default: 'machine',
-    help: 'what counts as usage of the node: machine, or cgroup-root if several nodes share a machine',
+    help: "What counts as the node's usage. Choose cgroup-root if several nodes share a machine.",
   },
-  proc: { default: '/proc', help: "where the host's procfs is mounted" },
-  sys: { default: '/sys', help: "where the host's sysfs is mounted" },
+  'interval-seconds': { type: integer(1, 60), default: 5, help: 'Time between samples.' },
   'http-port': {
-    default: '9102',
-    help: 'port of /healthz, /usage and /metrics; 0 picks a free port',
+    type: PORT_OR_ZERO,
+    default: 9102,
+    help: 'Port of /healthz, /usage and /metrics. 0 picks a free port.',
   },
+  'report-url': { type: HTTP_URL, help: 'Post usage reports to this URL of the operator.' },
+  'token-file': {
+    type: PATH,
+    fallback: "the Pod's token; none with --kubeconfig",
+    help: 'File with the bearer token for the operator.',
+  },
+
   'mesos-port': {
-    help: 'port of the Mesos agent API for old clients, usually 5051; disabled if unset',
+    type: PORT_OR_ZERO,
+    help: 'Serve the Mesos agent API on this port, usually 5051.',
   },
-  'mesos-host': { default: '127.0.0.1', help: 'listen address for --mesos-port' },
-  'executor-port': {
-    help: 'port of the v1 executor API for custom executors; disabled if unset',
-  },
-  'executor-host': { default: '0.0.0.0', help: 'listen address for --executor-port' },
-  'executor-advertise': {
-    help: "host, or host:port, at which Pods of this node reach --executor-port; must stay valid when the agent's Pod is replaced",
+  'mesos-host': {
+    type: IP_ADDRESS,
+    default: '127.0.0.1',
+    help: 'Address on which the Mesos agent API listens.',
   },
   'pods-dir': {
+    type: ABSOLUTE_PATH,
     default: '/var/lib/kubelet/pods',
-    help: "where the kubelet's directory of Pods is mounted",
+    help: "Mount point of the kubelet's directory of Pods.",
   },
-  'pod-logs-dir': { default: '/var/log/pods', help: 'where the logs of Pods are mounted' },
-  'interval-seconds': { default: '5', help: 'time between samples, 1 to 60' },
+  'pod-logs-dir': {
+    type: ABSOLUTE_PATH,
+    default: '/var/log/pods',
+    help: 'Mount point of the logs of Pods.',
+  },
+  'executor-port': {
+    type: PORT_OR_ZERO,
+    help: 'Serve the v1 executor API for custom executors on this port.',
+  },
+  'executor-host': {
+    type: IP_ADDRESS,
+    default: '0.0.0.0',
+    help: 'Address on which the executor API listens.',
+  },
+  'executor-advertise': {
+    type: text('HOST'),
+    fallback: '--executor-host',
+    help: "Host or host:port at which this node's Pods reach the executor API. It must stay valid when the agent's Pod is replaced.",
+  },
+
   'lending-file': {
-    help: 'file in which the actuator reports whether CPU may be lent; nothing is lent while it is missing or stale',
+    type: ABSOLUTE_PATH,
+    help: 'File in which the actuator reports whether CPU may be lent. Nothing is lent while the file is missing or stale.',
   },
-  'report-url': { help: 'address to which usage reports are posted; if unset, none are sent' },
-  'report-ca-file': { help: 'CA certificate (PEM) for --report-url' },
-  'token-file': {
-    help: `file with the bearer token for reports; in a Pod, defaults to ${SERVICE_ACCOUNT_TOKEN}`,
-  },
-  'log-level': { default: 'info', help: LOG_LEVELS.join(', ') },
   'warmup-samples': {
-    default: String(ESTIMATOR.warmupSamples),
-    help: 'samples before any CPU is lent',
+    type: integer(1, 60),
+    default: ESTIMATOR.warmupSamples,
+    help: 'Samples to take before any CPU is lent.',
   },
   sigmas: {
-    default: String(ESTIMATOR.sigmas),
-    help: 'CPU headroom kept for usage spikes, in standard deviations of past increases, 0 to 10',
+    type: integer(0, 10),
+    default: ESTIMATOR.sigmas,
+    help: "Headroom for a rise in the owners' CPU usage, in standard deviations of earlier rises.",
   },
   'room-percent': {
-    default: String(ESTIMATOR.roomPercent),
-    help: 'minimum CPU headroom kept for usage spikes, in percent of the CPUs',
+    type: PERCENT,
+    default: ESTIMATOR.roomPercent,
+    help: 'Minimum headroom, in percent of the CPUs.',
   },
   'margin-percent': {
-    default: String(ESTIMATOR.marginPercent),
-    help: 'safety margin added to the CPU headroom, in percent of the headroom',
+    type: integer(0, 1000),
+    default: ESTIMATOR.marginPercent,
+    help: 'Margin added to the headroom, in percent of it.',
   },
   'reserve-percent': {
-    default: String(ESTIMATOR.reservePercent),
-    help: 'percentage of the CPUs that is never lent',
+    type: PERCENT,
+    default: ESTIMATOR.reservePercent,
+    help: 'Percentage of the CPUs that is never lent.',
   },
   'max-revocable-percent': {
-    default: String(ESTIMATOR.maxPercent),
-    help: 'highest percentage of the CPUs that may be lent; 0 disables lending',
+    type: PERCENT,
+    default: ESTIMATOR.maxPercent,
+    help: 'Maximum percentage of the CPUs that is lent. 0 turns lending off.',
   },
   'grow-percent': {
-    default: String(ESTIMATOR.growPercent),
-    help: 'step by which lent CPU grows, in percent of the CPUs',
+    type: integer(1, 100),
+    default: ESTIMATOR.growPercent,
+    help: 'How much the lent amount grows in one step, in percent of the CPUs.',
   },
   'calm-samples': {
-    default: String(ESTIMATOR.calmSamples),
-    help: 'consecutive samples with spare CPU required before lent CPU grows by a step',
+    type: integer(1, 1000),
+    default: ESTIMATOR.calmSamples,
+    help: 'Samples that must allow a larger amount before it grows by a step.',
   },
   'lend-guaranteed': {
-    default: String(ESTIMATOR.lendGuaranteed),
-    help: 'whether CPU of Guaranteed Pods is lent; CPUs that the kubelet pins (static CPU manager) never are',
+    type: BOOLEAN,
+    default: ESTIMATOR.lendGuaranteed,
+    help: 'Lend the unused CPU of Guaranteed Pods. CPUs that the static CPU manager pins are never lent.',
   },
   'lend-memory': {
-    default: 'false',
-    help: 'if true, also lend memory where the Agent object allows it (spec.overcommit.revocableMemory)',
+    type: BOOLEAN,
+    default: false,
+    help: 'Lend memory too, if the Agent object allows it (spec.overcommit.revocableMemory).',
   },
   'memory-margin-percent': {
-    default: String(MEMORY.marginPercent),
-    help: 'safety margin above the peak memory usage of owners, in percent of that peak',
+    type: integer(0, 1000),
+    default: MEMORY.marginPercent,
+    help: "Margin above the owners' peak memory usage, in percent of that peak.",
   },
   'memory-reserve-percent': {
-    default: String(MEMORY.reservePercent),
-    help: 'percentage of the memory that stays available even if all lent memory is in use',
+    type: PERCENT,
+    default: MEMORY.reservePercent,
+    help: 'Percentage of the memory that stays available even if all lent memory is in use.',
   },
-} as const satisfies { readonly [flag: string]: Flag };
+} as const;
 
-type FlagName = keyof typeof FLAGS;
+export const AGENT_COMMAND: Command<typeof FLAGS> = {
+  ...NODE_COMMAND,
+  name: 'mezzo-agent',
+  description:
+    'Reports the hardware and usage of a node, and estimates how much of it can be lent.',
+  flags: FLAGS,
+};
 
-/** Parses flags and environment. Errors name the flag, its value and the allowed values. */
-export const parseConfig = (
-  args: readonly string[],
-  env: Environment,
-): Result<AgentConfig, string> => readFlags(() => readConfig(args, env));
+type Values = FlagValues<typeof FLAGS>;
 
-export const usageText = (): string => helpOf('agent-daemonset/src/main.ts', FLAGS);
+export const parseConfig = parserOf(AGENT_COMMAND, (flags, env): Result<AgentConfig, string> => {
+  if (flags.kubeconfig === undefined && !env['KUBERNETES_SERVICE_HOST'])
+    return refuse('--kubeconfig is missing, and this is not a Pod of a cluster; give its path');
+  const conflict = conflictIn(flags);
+  return conflict === undefined ? ok(configOf(flags)) : refuse(conflict);
+});
 
-function readConfig(args: readonly string[], env: Environment): AgentConfig {
-  const flags = new FlagReader<FlagName>(FLAGS, args, env);
-  const text = (name: FlagName): string | undefined => flags.text(name);
-  const integer = (name: FlagName, min: number, max: number): number =>
-    flags.integer(name, min, max);
-  const path = (name: FlagName): string => flags.path(name);
-  const node = flags.nodeName('node');
-  if (text('kubeconfig') === undefined && !env['KUBERNETES_SERVICE_HOST']) {
-    throw new BadFlag('--kubeconfig is missing, and this is not a Pod of a cluster; give its path');
+/** Explains the first combination of flags that is not allowed. */
+function conflictIn(flags: Values): string | undefined {
+  const servesExecutors = flags.executorPort !== undefined;
+  if (flags.reportUrl === undefined) {
+    if (flags.mesosPort !== undefined)
+      return '--mesos-port needs --report-url: the operator authorizes the callers';
+    if (servesExecutors)
+      return '--executor-port needs --report-url: the operator controls the executors';
+    if (flags.lendMemory)
+      return '--lend-memory needs --report-url: the operator knows the memory requests';
   }
-  if (text('mesos-port') !== undefined && text('report-url') === undefined) {
-    throw new BadFlag('--mesos-port needs --report-url: the operator authorizes the callers');
-  }
-  const intervalMs = integer('interval-seconds', 1, 60) * 1000;
+  if (flags.lendMemory && flags.lendingFile === undefined)
+    return '--lend-memory needs --lending-file: only the actuator can reclaim memory';
+  const advertised = flags.executorAdvertise ?? flags.executorHost;
+  if (servesExecutors && !isReachable(advertised))
+    return `--executor-advertise must be the host, or host:port, at which Pods of this node reach the agent, not "${advertised}"`;
+  return undefined;
+}
+
+const isReachable = (host: string): boolean =>
+  host !== '0.0.0.0' && host !== '::' && /^[A-Za-z0-9.:[\]-]{1,255}$/.test(host);
+
+function configOf(flags: Values): AgentConfig {
+  const { mesosPort, executorPort, executorHost, executorAdvertise = executorHost } = flags;
+  const intervalMs = flags.intervalSeconds * 1000;
   return {
-    node,
-    kubeconfig: text('kubeconfig'),
-    cgroupRoot: path('cgroup-root'),
-    nodeUsage: flags.oneOf('node-usage', NODE_USAGE_SOURCES),
-    paths: { proc: path('proc'), sys: path('sys') },
-    httpPort: integer('http-port', 0, 65535),
+    node: flags.node,
+    kubeconfig: flags.kubeconfig,
+    cgroupRoot: flags.cgroupRoot,
+    nodeUsage: flags.nodeUsage,
+    paths: { proc: flags.proc, sys: flags.sys },
+    httpPort: flags.httpPort,
     mesos:
-      text('mesos-port') === undefined
+      mesosPort === undefined
         ? undefined
         : {
-            host: address('mesos-host', text('mesos-host')),
-            port: integer('mesos-port', 0, 65535),
-            podsDir: path('pods-dir'),
-            logsDir: path('pod-logs-dir'),
+            host: flags.mesosHost,
+            port: mesosPort,
+            podsDir: flags.podsDir,
+            logsDir: flags.podLogsDir,
           },
-    executors: executorConfig(text, integer),
+    executors:
+      executorPort === undefined
+        ? undefined
+        : { host: executorHost, port: executorPort, advertised: executorAdvertise },
     intervalMs,
-    lendingFile: text('lending-file') === undefined ? undefined : path('lending-file'),
-    reportUrl: flags.url('report-url'),
-    reportCaFile: text('report-ca-file'),
+    lendingFile: flags.lendingFile,
+    reportUrl: flags.reportUrl,
+    reportCaFile: flags.reportCaFile,
     // Without a kubeconfig the agent runs in a Pod, which has a token.
-    tokenFile: text('token-file') ?? (text('kubeconfig') ? undefined : SERVICE_ACCOUNT_TOKEN),
-    logLevel: flags.oneOf('log-level', LOG_LEVELS),
-    estimator: {
-      ...ESTIMATOR,
-      // Long intervals must not be mistaken for missing data.
-      staleAfterMs: Math.max(ESTIMATOR.staleAfterMs, 3 * intervalMs),
-      warmupSamples: integer('warmup-samples', 1, 60),
-      sigmas: integer('sigmas', 0, 10),
-      roomPercent: integer('room-percent', 0, 100),
-      marginPercent: integer('margin-percent', 0, 1000),
-      reservePercent: integer('reserve-percent', 0, 100),
-      maxPercent: integer('max-revocable-percent', 0, 100),
-      growPercent: integer('grow-percent', 1, 100),
-      calmSamples: integer('calm-samples', 1, 1000),
-      lendGuaranteed: flags.oneOf('lend-guaranteed', ['true', 'false']) === 'true',
-    },
-    memory: memoryConfig(flags, intervalMs),
+    tokenFile: flags.tokenFile ?? (flags.kubeconfig ? undefined : SERVICE_ACCOUNT_TOKEN),
+    logLevel: flags.logLevel,
+    ...lendingOf(flags, intervalMs),
   };
 }
 
-function memoryConfig(flags: FlagReader<FlagName>, intervalMs: number): MemoryConfig | undefined {
-  if (flags.oneOf('lend-memory', ['true', 'false']) === 'false') return undefined;
-  if (flags.text('report-url') === undefined)
-    throw new BadFlag('--lend-memory needs --report-url: the operator knows the memory requests');
-  if (flags.text('lending-file') === undefined)
-    throw new BadFlag('--lend-memory needs --lending-file: only the actuator can reclaim memory');
-  return {
+function lendingOf(flags: Values, intervalMs: number): Pick<AgentConfig, 'estimator' | 'memory'> {
+  // Long intervals must not be mistaken for missing data.
+  const minStaleAfterMs = 3 * intervalMs;
+  const estimator = {
+    ...ESTIMATOR,
+    staleAfterMs: Math.max(ESTIMATOR.staleAfterMs, minStaleAfterMs),
+    warmupSamples: flags.warmupSamples,
+    sigmas: flags.sigmas,
+    roomPercent: flags.roomPercent,
+    marginPercent: flags.marginPercent,
+    reservePercent: flags.reservePercent,
+    maxPercent: flags.maxRevocablePercent,
+    growPercent: flags.growPercent,
+    calmSamples: flags.calmSamples,
+    lendGuaranteed: flags.lendGuaranteed,
+  };
+  const memory = {
     ...MEMORY,
-    staleAfterMs: Math.max(MEMORY.staleAfterMs, 3 * intervalMs),
-    marginPercent: flags.integer('memory-margin-percent', 0, 1000),
-    reservePercent: flags.integer('memory-reserve-percent', 0, 100),
+    staleAfterMs: Math.max(MEMORY.staleAfterMs, minStaleAfterMs),
+    marginPercent: flags.memoryMarginPercent,
+    reservePercent: flags.memoryReservePercent,
   };
-}
-
-function executorConfig(
-  text: (name: FlagName) => string | undefined,
-  integer: (name: FlagName, min: number, max: number) => number,
-): ExecutorConfig | undefined {
-  if (text('executor-port') === undefined) return undefined;
-  if (text('report-url') === undefined)
-    throw new BadFlag('--executor-port needs --report-url: the operator controls the executors');
-  const host = address('executor-host', text('executor-host'));
-  const advertised = text('executor-advertise') ?? host;
-  if (['0.0.0.0', '::'].includes(advertised) || !/^[A-Za-z0-9.:[\]-]{1,255}$/.test(advertised))
-    throw new BadFlag(
-      `--executor-advertise is "${advertised}"; it takes the host, or host:port, at which Pods of this node reach the agent`,
-    );
-  return { host, port: integer('executor-port', 0, 65535), advertised };
-}
-
-function address(name: string, value: string | undefined): string {
-  if (value === undefined || isIP(value) === 0) {
-    throw new BadFlag(`--${name} is "${value ?? ''}"; it takes an IP address, such as 127.0.0.1`);
-  }
-  return value;
+  return { estimator, memory: flags.lendMemory ? memory : undefined };
 }

@@ -2,7 +2,7 @@ import { errorMessage } from '../../common/model/errorMessage.ts';
 import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { Clock } from '../../common/ports/clock.ts';
 import type { Logger } from '../../common/ports/logger.ts';
-import { programVersion } from '../../common/system/programVersion.ts';
+import { runCommand } from '../../common/system/commandLine.ts';
 import { readAccess } from './adapters/apiServerAccess.ts';
 import { HttpKubePatch } from './adapters/httpKubePatch.ts';
 import { HttpReportSender } from './adapters/httpReportSender.ts';
@@ -10,7 +10,7 @@ import { createJsonLogger } from './adapters/jsonLogger.ts';
 import type { MesosServers } from './adapters/mesosServers.ts';
 import { createNodeHostFiles } from './adapters/nodeHostFiles.ts';
 import { systemClock } from './adapters/systemClock.ts';
-import { type AgentConfig, parseConfig, usageText } from './config.ts';
+import { AGENT_COMMAND, type AgentConfig, parseConfig } from './config.ts';
 import { LeftLimits } from './estimator/leftLimits.ts';
 import { LendingStatusReader } from './estimator/lendingStatusReader.ts';
 import { MemoryLender } from './estimator/memoryLender.ts';
@@ -23,26 +23,12 @@ import { AgentMetrics } from './telemetry/metrics.ts';
 import { UsageSampler } from './usage/usageSampler.ts';
 
 /** Exit codes: 0 after SIGTERM or SIGINT, 1 after a failure, 2 for invalid flags. */
-async function main(): Promise<number> {
-  const args = process.argv.slice(2);
-  if (args.includes('--version')) {
-    process.stdout.write(`${programVersion()}\n`);
-    return 0;
-  }
-  if (args.includes('--help')) {
-    process.stdout.write(`${usageText()}\n`);
-    return 0;
-  }
-  const config = parseConfig(args, process.env);
-  if (!config.ok) {
-    process.stderr.write(`mezzo-agent: ${config.refusal}\n\n${usageText()}\n`);
-    return 2;
-  }
-  await runAgent(config.value, systemClock, createJsonLogger(config.value.logLevel));
-  return 0;
-}
+const main = (args: readonly string[]): Promise<number> =>
+  runCommand(AGENT_COMMAND, args, { parse: parseConfig, run: runAgent });
 
-async function runAgent(config: AgentConfig, clock: Clock, log: Logger): Promise<void> {
+async function runAgent(config: AgentConfig): Promise<number> {
+  const clock = systemClock;
+  const log = createJsonLogger(config.logLevel);
   const stop = new AbortController();
   const onSignal = (name: string): void => {
     log.info('stopping', { signal: name });
@@ -75,6 +61,7 @@ async function runAgent(config: AgentConfig, clock: Clock, log: Logger): Promise
     kube.close();
   }
   log.info('stopped');
+  return 0;
 }
 
 /** Loaded only if enabled: it needs as much memory as the rest of the agent's code. */
@@ -162,7 +149,7 @@ function createAgent(
 }
 
 try {
-  process.exitCode = await main();
+  process.exitCode = await main(process.argv.slice(2));
 } catch (error) {
   const message = errorMessage(error);
   process.stderr.write(`mezzo-agent: cannot run: ${message}\n`);

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { parseFlags, USAGE } from './flags.ts';
+import { parseFlags } from './flags.ts';
 
 const URL_FLAG = ['--operator-url', 'http://127.0.0.1:8080'];
 
@@ -13,7 +13,7 @@ test('only --operator-url is required', () => {
 });
 
 test.each<[string, readonly string[], RegExp]>([
-  ['no operator', [], /^--operator-url must be an address/],
+  ['no operator', [], /^--operator-url is missing/],
   ['a path in it', ['--operator-url', 'http://a/b'], /^--operator-url must be/],
   ['a Prometheus', [...URL_FLAG, '--prometheus-url', 'prom:9090'], /^--prometheus-url must be an/],
   ['a port', [...URL_FLAG, '--http-port', '0'], /^--http-port must be .* not "0"/],
@@ -26,8 +26,4 @@ test.each<[string, readonly string[], RegExp]>([
   ],
 ])('rejects %s and states the allowed values', (_what, argv, said) => {
   expect(parseFlags(argv, {})).toEqual({ ok: false, refusal: expect.stringMatching(said) });
-});
-
-test('--help returns the usage text', () => {
-  expect(parseFlags(['--help'], {})).toEqual({ ok: false, refusal: USAGE });
 });

@@ -1,92 +1,81 @@
-import type { Result } from '../../common/model/result.ts';
+import { ok, type Result, refuse } from '../../common/model/result.ts';
+import { type Command, type FlagValues, parserOf } from '../../common/system/commandLine.ts';
 import {
-  type Environment,
-  type GivenFlags,
   isLoopback,
-  logLevelOf,
-  mustBe,
-  readFlags,
-  WrongFlag,
-} from '../../common/system/givenFlags.ts';
+  matching,
+  NAME,
+  PATH,
+  PORT,
+  SERVER_FLAGS,
+  SWITCH,
+  text,
+} from '../../common/system/flagTypes.ts';
 
-/** Flags of the console. */
-export interface Flags {
-  readonly operatorUrl: string;
-  readonly operatorTokenFile: string | undefined;
-  readonly operatorCaFile: string | undefined;
-  readonly prometheusUrl: string | undefined;
-  readonly kubeconfig: string | undefined;
-  readonly httpHost: string;
-  readonly httpPort: number;
-  readonly tlsDir: string | undefined;
-  readonly pages: string | undefined;
-  readonly clusterName: string | undefined;
-  readonly readOnly: boolean;
-  readonly loginCodeFile: string | undefined;
-  readonly logLevel: string;
-}
+const url = (pattern: RegExp, example: string) =>
+  matching(
+    'URL',
+    `an address such as ${example}`,
+    (given) => pattern.test(given) && URL.canParse(given),
+  );
 
-export const USAGE = `usage: console --operator-url URL [flags]     serve Mezzo's web console
+const FLAGS = {
+  'operator-url': {
+    type: url(/^https?:\/\/[^/?#]+\/?$/, 'http://127.0.0.1:8080'),
+    required: true,
+    help: 'Any replica of the operator, such as http://mezzo.mezzo-system:8080.',
+  },
+  'operator-token-file': {
+    type: PATH,
+    help: "File with the console's own token for the operator.",
+  },
+  'operator-ca-file': {
+    type: PATH,
+    fallback: 'the public CAs',
+    help: 'CA certificate (PEM) that verifies the operator.',
+  },
+  'prometheus-url': {
+    type: url(/^https?:\/\/[^?#@]+$/, 'http://prometheus.monitoring:9090'),
+    help: "Prometheus server with Mezzo's metrics. With it, charts cover a month; without it, the time since the console started.",
+  },
+  kubeconfig: {
+    type: PATH,
+    fallback: "$KUBECONFIG, ~/.kube/config, then the Pod's cluster",
+    help: "Kubeconfig of the cluster that users log in to. Its user's permissions are used only with --login-code-file.",
+  },
+  'http-host': {
+    type: text('ADDRESS'),
+    fallback: '127.0.0.1; all addresses in a Pod',
+    help: 'Address to listen on.',
+  },
+  'http-port': { type: PORT, default: 8090, help: 'Port of the pages, /livez and /readyz.' },
+  ...SERVER_FLAGS,
+  pages: { type: PATH, fallback: 'beside this program', help: 'Folder of the built pages.' },
+  'cluster-name': {
+    type: NAME,
+    fallback: 'its name in the kubeconfig',
+    help: 'Name of the cluster on the pages.',
+  },
+  'read-only': { type: SWITCH, help: "Disable all changes, whatever a user's permissions are." },
+  'login-code-file': {
+    type: PATH,
+    help: "Write a one-time code to this file, which logs in as the kubeconfig's user. Only for local clusters, on a loopback address.",
+  },
+} as const;
 
-  --operator-url URL            any replica of the operator, such as http://mezzo.mezzo-system:8080
-  --operator-token-file PATH    token of the console's own account for the operator (default: none)
-  --operator-ca-file PATH       CA certificate (PEM) of the operator (default: the public CAs)
-  --prometheus-url URL          Prometheus with the metrics of Mezzo, such as http://prometheus.monitoring:9090: charts then reach back
-                                for a month (default: what the console has measured since its start)
-  --kubeconfig PATH             cluster whose API server people log in to (default: the Pod's own, then ~/.kube/config);
-                                the credentials of its user are used only with --login-code-file
-  --http-port N                 port of the pages, /livez and /readyz (default 8090)
-  --http-host ADDRESS           address to listen on (default 127.0.0.1; in a Pod all)
-  --tls-dir PATH                serve TLS; tls.crt and tls.key there are reloaded when they change
-  --pages PATH                  folder of the built pages (default: beside this program)
-  --cluster-name NAME           name of the cluster on the pages (default: its name in the kubeconfig)
-  --read-only                   disable all changes in the console, regardless of user permissions
-  --login-code-file PATH        write a one-time login code to this file, for a login as the user of the kubeconfig; for local
-                                clusters, on a loopback address only
-  --log-level LEVEL             trace, debug, info, warn, error (default $LOG_LEVEL or info)
-`;
+export const CONSOLE_COMMAND: Command<typeof FLAGS> = {
+  name: 'console',
+  synopsis: ['--operator-url URL [flags]'],
+  description: "Serves Mezzo's web console.",
+  flags: FLAGS,
+};
 
-/** Parses the command line. An error names the wrong flag and the allowed values. `help` requests the usage text. */
-export const parseFlags = (
-  argv: readonly string[],
-  environment: Environment,
-): Result<Flags, string> =>
-  readFlags(USAGE, argv, (given) => {
-    const isInPod = environment['KUBERNETES_SERVICE_HOST'] !== undefined;
-    const httpHost = given.text('http-host') ?? (isInPod ? '0.0.0.0' : '127.0.0.1');
-    return {
-      operatorUrl: operatorUrlOf(given),
-      operatorTokenFile: given.text('operator-token-file'),
-      operatorCaFile: given.text('operator-ca-file'),
-      prometheusUrl: prometheusUrlOf(given),
-      kubeconfig: given.text('kubeconfig'),
-      httpHost,
-      httpPort: given.number('http-port', 1, 65_535) ?? 8090,
-      tlsDir: given.text('tls-dir'),
-      pages: given.text('pages'),
-      clusterName: given.text('cluster-name'),
-      readOnly: given.has('read-only'),
-      loginCodeFile: loginCodeFileOf(given, httpHost),
-      logLevel: logLevelOf(given, environment),
-    };
-  });
+export type Flags = FlagValues<typeof FLAGS> & { readonly httpHost: string };
 
-function operatorUrlOf(given: GivenFlags): string {
-  const url = given.text('operator-url') ?? '';
-  if (/^https?:\/\/[^/?#]+\/?$/.test(url) && URL.canParse(url)) return url;
-  throw mustBe('operator-url', 'an address such as http://127.0.0.1:8080', url);
-}
-
-function prometheusUrlOf(given: GivenFlags): string | undefined {
-  const url = given.text('prometheus-url');
-  if (url === undefined || (/^https?:\/\/[^?#@]+$/.test(url) && URL.canParse(url))) return url;
-  throw mustBe('prometheus-url', 'an address such as http://prometheus.monitoring:9090', url);
-}
-
-function loginCodeFileOf(given: GivenFlags, httpHost: string): string | undefined {
-  const file = given.text('login-code-file');
-  if (file === undefined || isLoopback(httpHost)) return file;
-  throw new WrongFlag(
+export const parseFlags = parserOf(CONSOLE_COMMAND, (flags, environment): Result<Flags, string> => {
+  const isInPod = environment['KUBERNETES_SERVICE_HOST'] !== undefined;
+  const { httpHost = isInPod ? '0.0.0.0' : '127.0.0.1' } = flags;
+  if (flags.loginCodeFile === undefined || isLoopback(httpHost)) return ok({ ...flags, httpHost });
+  return refuse(
     `--login-code-file with --http-host ${httpHost} would let others in as the user of the kubeconfig; use 127.0.0.1`,
   );
-}
+});

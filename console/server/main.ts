@@ -1,14 +1,14 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { startServer } from '../../common/http/server.ts';
-import type { Logger } from '../../common/ports/logger.ts';
+import { runCommand } from '../../common/system/commandLine.ts';
 import { createLogger } from '../../common/system/logger.ts';
 import { programVersion } from '../../common/system/programVersion.ts';
 import { stopRequested } from '../../common/system/stopRequested.ts';
 import { createSystemClock } from '../../common/system/systemClock.ts';
 import { createSystemIds } from '../../common/system/systemIds.ts';
 import { createConsole } from './createConsole.ts';
-import { type Flags, parseFlags, USAGE } from './flags.ts';
+import { CONSOLE_COMMAND, type Flags, parseFlags } from './flags.ts';
 import { createClusterClient } from './kube/clusterClient.ts';
 import { readAssets } from './pages/pages.ts';
 import { createPrometheus } from './prometheus/prometheus.ts';
@@ -20,21 +20,11 @@ const PAGES = ['../web/dist', './console-pages'].map((path) =>
 const GRACE_MS = 1_000;
 
 /** The only place that constructs adapters. Exit codes: 0 stopped on request, 1 fault, 2 wrong flags. */
-async function main(argv: readonly string[]): Promise<number> {
-  if (argv.includes('--version')) {
-    process.stdout.write(`${programVersion()}\n`);
-    return 0;
-  }
-  const flags = parseFlags(argv, process.env);
-  if (!flags.ok) {
-    const isHelp = flags.refusal === USAGE;
-    (isHelp ? process.stdout : process.stderr).write(`${flags.refusal}\n`);
-    return isHelp ? 0 : 2;
-  }
-  return await run(flags.value, createLogger(flags.value.logLevel));
-}
+const main = (argv: readonly string[]): Promise<number> =>
+  runCommand(CONSOLE_COMMAND, argv, { parse: parseFlags, run });
 
-async function run(flags: Flags, log: Logger): Promise<number> {
+async function run(flags: Flags): Promise<number> {
+  const log = createLogger(flags.logLevel);
   const clock = createSystemClock();
   const { kubeconfig, loginCodeFile, prometheusUrl } = flags;
   const prometheus = prometheusUrl === undefined ? undefined : createPrometheus(prometheusUrl);

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { parseFlags, USAGE } from './flags.ts';
+import { usageOf } from '../../common/system/commandLine.ts';
+import { OPERATOR_COMMAND, parseFlags, shownFlags } from './flags.ts';
 
 const flags = (argv: readonly string[], environment: Record<string, string> = {}) =>
   parseFlags(argv, environment);
@@ -154,7 +155,7 @@ describe('flags', () => {
       burst: 10,
       bodyBytes: 16_384,
     });
-    expect(USAGE).toContain('maximum request body size (default 4096)');
+    expect(usageOf(OPERATOR_COMMAND)).toContain('request body. (16 to 65536; default: 4096)');
   });
   test('--metrics-port 0 serves everything on one port', () => {
     expect(valueOf(['--metrics-port', '0']).metricsPort).toBe(0);
@@ -214,7 +215,7 @@ describe('an invalid flag is rejected with its name and the allowed values', () 
     ],
     [
       ['--log-level', 'loud'],
-      '--log-level (or LOG_LEVEL) must be one of trace, debug, info, warn, error, not "loud"',
+      '--log-level must be one of trace, debug, info, warn, error, not "loud"',
     ],
     [
       ['--insecure-loopback', '--http-host', '0.0.0.0'],
@@ -224,23 +225,23 @@ describe('an invalid flag is rejected with its name and the allowed values', () 
     expect(flags(argv)).toEqual({ ok: false, refusal });
   });
   test.each<[Record<string, string>, RegExp]>([
-    [{ LOG_LEVEL: 'loud' }, /^--log-level \(or LOG_LEVEL\) must be .* not "loud"$/],
-    [{ MEZZO_LEASE_SECONDS: '9' }, /^--lease-seconds must be .* not "9"$/],
+    [{ LOG_LEVEL: 'loud' }, /^--log-level \(from LOG_LEVEL\) must be .* not "loud"$/],
+    [
+      { MEZZO_LEASE_SECONDS: '9' },
+      /^--lease-seconds \(from MEZZO_LEASE_SECONDS\) must be .* not "9"$/,
+    ],
   ])('rejects %j in the environment', (environment, refusal) => {
     expect(flags([], environment)).toEqual({
       ok: false,
       refusal: expect.stringMatching(refusal),
     });
   });
-  test.each([[['--no-such-flag']], [['positional']], [['--namespace']], [['--impersonate=yes']]])(
-    '%s is rejected with the usage text',
-    (argv) => {
-      const parsed = flags(argv);
-      expect(parsed.ok).toBe(false);
-      expect(parsed.ok ? '' : parsed.refusal).toContain(USAGE);
-    },
+});
+
+test("shows the flags as text, without the journal's password", () => {
+  const shown = shownFlags(
+    valueOf(['--journal', 'postgres://mezzo:hidden@db/mezzo?password=hidden']),
   );
-  test('--help returns the usage text', () => {
-    expect(flags(['--help'])).toEqual({ ok: false, refusal: USAGE });
-  });
+  expect(shown).toMatchObject({ http_port: '8080', journal: 'postgres://mezzo@db/mezzo' });
+  expect(JSON.stringify(shown)).not.toContain('hidden');
 });

@@ -1,244 +1,378 @@
-import type { PriorityClasses } from '../../common/model/job.ts';
-import type { Result } from '../../common/model/result.ts';
+import { type PriorityClasses, TIERS } from '../../common/model/job.ts';
+import { ok, type Result, refuse } from '../../common/model/result.ts';
+import { type Command, type FlagValues, parserOf } from '../../common/system/commandLine.ts';
 import {
-  type Environment,
-  type GivenFlags,
+  type FlagType,
+  integer,
   isLoopback,
-  logLevelOf,
-  mustBe,
-  readFlags,
-  WrongFlag,
-} from '../../common/system/givenFlags.ts';
-import type { ApiLimits } from './api/context.ts';
-import type { JournalPlace } from './journal/store/journalPlace.ts';
-import { journalOf } from './journalFlag.ts';
-import { LIMIT_USAGE, limitsOf } from './limitFlags.ts';
-import { priorityClassesOf } from './priorityClassFlag.ts';
+  list,
+  MAX_PORT,
+  matching,
+  NAME,
+  PATH,
+  PORT,
+  PORT_OR_ZERO,
+  SERVER_FLAGS,
+  SWITCH,
+  text,
+} from '../../common/system/flagTypes.ts';
+import { type ApiLimits, DEFAULT_LIMITS } from './api/context.ts';
+import {
+  type JournalPlace,
+  PLACE_RULE,
+  placeOf,
+  shownPlace,
+} from './journal/store/journalPlace.ts';
 
-/** The flags of the operator, with their defaults. */
-export interface Flags {
-  readonly kubeconfig: string | undefined;
-  readonly httpHost: string;
-  readonly httpPort: number;
-  readonly metricsPort: number;
-  readonly protectMetrics: boolean;
-  readonly namespace: string;
-  readonly insecureLoopback: boolean;
-  readonly anonymousPrincipal: string | undefined;
-  /** A separate listener without TLS, the only one that accepts callers without credentials. */
-  readonly anonymousListen: { readonly host: string; readonly port: number } | undefined;
-  readonly tlsDir: string | undefined;
-  readonly advertiseIp: string;
-  readonly defaultTaskImage: string;
-  readonly volumeRoot: string;
-  readonly volumeImage: string | undefined;
-  readonly fetcherImage: string | undefined;
-  readonly fetcherPullSecrets: readonly string[];
-  readonly fetchMaxBytes: number;
-  readonly fetchHosts: readonly string[] | undefined;
-  readonly agentMesosPort: number;
-  readonly agentPorts: { readonly begin: number; readonly end: number };
-  readonly frameworkNamespace: string;
-  readonly impersonate: boolean;
-  readonly labelNodes: boolean;
-  readonly withoutAgents: boolean;
-  readonly agentServiceAccount: string | undefined;
-  readonly basicSecretsDir: string | undefined;
-  readonly audience: string;
-  readonly offerTimeoutSeconds: number;
-  readonly retentionSeconds: number;
-  readonly lostAfterSeconds: number;
-  readonly leaseSeconds: number;
-  readonly quarantineSeconds: number;
-  readonly sizingWindowSeconds: number;
-  /** URLs of the webhooks that are allowed to gate job updates. */
-  readonly updateWebhooks: readonly string[];
-  readonly priorityClasses: PriorityClasses;
-  /** Location of the journal; undefined disables it. May contain a password, see `shownFlags`. */
-  readonly journal: JournalPlace | undefined;
-  readonly journalDays: number;
-  readonly logLevel: string;
-  /** Only the limits that were set by flags; the rest use their defaults. */
-  readonly limits: Partial<ApiLimits>;
-}
-
-export const USAGE = `usage: operator [flags]           run the operator
-       operator uninstall …      release all objects that wait for the operator
-       operator journal …        copy a journal, back it up, or serve it
-
-  --kubeconfig PATH             cluster to run against (default: the Pod's own, then ~/.kube/config)
-  --http-port N                 scheduler API, views, agent reports (default 8080)
-  --http-host ADDRESS           address to listen on (default: all, with --insecure-loopback 127.0.0.1)
-  --metrics-port N              /metrics, /livez, /readyz (default 8081; 0: on the http port only)
-  --protect-metrics             /metrics (which names jobs of all namespaces) requires credentials and
-                                permission to get that path (default: open, on both ports)
-  --namespace NAME              namespace of the lease (default mezzo-system)
-  --leader-elect                accepted for compatibility; leader election is always on
-  --advertise-ip IP             address at which frameworks and standbys reach this process (default $POD_IP or 127.0.0.1)
-  --default-task-image IMAGE    image for framework tasks that specify none
-  --volume-root PATH            folder on every node that holds persistent volumes (default /var/lib/mezzo/volumes)
-  --volume-image IMAGE          image that manages volume folders; needs sh, mkdir, chmod, rm (default: the task image)
-  --fetcher-image IMAGE         Mezzo's own image: fetches the URIs of framework tasks (default: URIs are refused)
-  --fetcher-pull-secrets NAMES  pull Secrets for the fetcher image, in frameworks' namespaces (default: the service account's)
-  --fetch-max-mb N              total download limit for one task's URIs (default 1024)
-  --fetch-hosts HOST,HOST       hosts URIs may be fetched from (default: any)
-  --agent-ports BEGIN-END       ports of every node that are offered to frameworks (default 20000-29999)
-  --agent-mesos-port N          agent port reported in offers and views (default 5051)
-  --framework-namespace NAME    where frameworks without a namespace of their own run (default: default)
-  --impersonate                 create framework Pods as the framework's principal
-  --agent-service-account NAME  system:serviceaccount:NS:NAME of the node agents
-  --basic-secrets-dir PATH      enable HTTP Basic; one file per principal, containing its secret
-  --audience NAME               audience of bearer tokens (default mezzo)
-  --offer-timeout-seconds N     time after which an unanswered offer ends (default 60)
-  --retention-seconds N         how long the Pod of an ended task is kept (default 120)
-  --lost-after-seconds N        time after which tasks of a node that is not ready are replaced (default 300)
-  --label-nodes                 write the hardware of nodes as labels, named as node-feature-discovery does
-  --without-agents              run without node agents; missing reports are not an error
-  --lease-seconds N             time without a renewal after which another process may lead
-                                (default $MEZZO_LEASE_SECONDS or 15)
-  --quarantine-seconds N        time without Pod deletions after the API server was restored from a backup (default 300)
-  --sizing-window-seconds N     how long a job's usage is measured before it is reported as oversized
-                                (default 604800, a week)
-  --update-webhooks URL,URL     URLs that update steps may call, including their subpaths (default: none)
-  --priority-classes TIER=NAME  PriorityClass of the Pods of each tier, separated by commas
-                                (default $MEZZO_PRIORITY_CLASSES, or none)
-  --journal FILE|URL            store the history of tasks and jobs in this SQLite file, which covers this
-                                replica only, or for all replicas in a PostgreSQL database
-                                such as postgres://mezzo@db.example.com/mezzo, or in an "operator journal serve"
-                                server such as http://mezzo-journal:8080 (default $MEZZO_JOURNAL, or no journal)
-  --journal-password-file PATH  file with the password for that database (default: the URL's, or $PGPASSWORD)
-  --journal-token-file PATH     file with the bearer token for "operator journal serve"
-  --journal-ca-file PATH        CA certificates to verify the journal server (default: public CAs)
-  --journal-tls-name NAME       name in the journal server's certificate (default: the URL's host)
-  --journal-days N              days to keep journal entries (default 30)
-  --insecure-loopback           listen on 127.0.0.1 and accept callers without credentials; for local clusters only
-  --anonymous-principal NAME    principal of callers without credentials (with --insecure-loopback: local)
-  --anonymous-listen HOST:PORT  separate listener, without TLS, for callers without credentials: they act as
-                                --anonymous-principal there, and the other listener refuses them
-  --tls-dir PATH                serve TLS on the http port; tls.crt and tls.key there are reloaded when they change
-  --log-level LEVEL             trace, debug, info, warn, error (default $LOG_LEVEL or info)
-
-HTTP API limits:
-${LIMIT_USAGE}
-`;
-
-/**
- * Parses the command line. An error names the invalid flag and the allowed values; for `--help` it
- * is the usage text.
- */
-export const parseFlags = (
-  argv: readonly string[],
-  environment: Environment,
-): Result<Flags, string> => readFlags(USAGE, argv, (given) => flagsOf(given, environment));
-
-const LAST_PORT = 65_535;
 const DAY = 86_400;
+const KIB = 1_024;
+const IMAGE = text('IMAGE');
+/** The server limits its connections too, so more streams could not be opened. */
+const STREAMS = integer(1, 9_000);
 
-function flagsOf(given: GivenFlags, environment: Environment): Flags {
-  const insecure = given.has('insecure-loopback');
-  return {
-    ...portsOf(given),
-    ...anonymousOf(given, insecure),
-    kubeconfig: given.text('kubeconfig'),
-    httpHost: hostOf(given, insecure),
-    namespace: given.text('namespace') ?? environment['POD_NAMESPACE'] ?? 'mezzo-system',
-    protectMetrics: given.has('protect-metrics'),
-    insecureLoopback: insecure,
-    tlsDir: given.text('tls-dir'),
-    advertiseIp: given.text('advertise-ip') ?? environment['POD_IP'] ?? '127.0.0.1',
-    defaultTaskImage: given.text('default-task-image') ?? 'docker.io/library/busybox:1.36',
-    volumeRoot: volumeRootOf(given),
-    volumeImage: given.text('volume-image'),
-    fetcherImage: given.text('fetcher-image'),
-    fetcherPullSecrets: listOf(given.text('fetcher-pull-secrets')) ?? [],
-    fetchMaxBytes: (given.number('fetch-max-mb', 1, 1_048_576) ?? 1_024) * 1_048_576,
-    fetchHosts: listOf(given.text('fetch-hosts')),
-    agentPorts: portRangeOf(given.text('agent-ports') ?? '20000-29999'),
-    agentMesosPort: given.number('agent-mesos-port', 1, LAST_PORT) ?? 5_051,
-    frameworkNamespace: given.text('framework-namespace') ?? 'default',
-    impersonate: given.has('impersonate'),
-    labelNodes: given.has('label-nodes'),
-    withoutAgents: given.has('without-agents'),
-    agentServiceAccount:
-      given.text('agent-service-account') ?? environment['MEZZO_AGENT_SERVICE_ACCOUNT'],
-    basicSecretsDir: given.text('basic-secrets-dir'),
-    audience: given.text('audience') ?? 'mezzo',
-    // The minimum is 1 s, because offers that expired immediately would be reissued in a tight
-    // loop.
-    offerTimeoutSeconds: given.number('offer-timeout-seconds', 1, DAY) ?? 60,
-    retentionSeconds: given.number('retention-seconds', 0, DAY) ?? 120,
-    lostAfterSeconds: given.number('lost-after-seconds', 10, DAY) ?? 300,
-    leaseSeconds:
-      given.number('lease-seconds', 10, 3_600, environment['MEZZO_LEASE_SECONDS']) ?? 15,
-    quarantineSeconds: given.number('quarantine-seconds', 0, DAY) ?? 300,
-    sizingWindowSeconds: given.number('sizing-window-seconds', 7, 365 * DAY) ?? 7 * DAY,
-    updateWebhooks: listOf(given.text('update-webhooks')) ?? [],
-    priorityClasses: priorityClassesOf(
-      given.text('priority-classes') ?? environment['MEZZO_PRIORITY_CLASSES'],
-    ),
-    journal: journalOf(given, environment),
-    journalDays: given.number('journal-days', 1, 3_650) ?? 30,
-    logLevel: logLevelOf(given, environment),
-    limits: limitsOf(given),
-  };
-}
+const VOLUME_ROOT = matching(
+  'PATH',
+  'an absolute path of two folders or more, such as /var/lib/mezzo/volumes',
+  (given) => /^(\/[A-Za-z0-9_-][A-Za-z0-9._-]*){2,}$/.test(given),
+);
 
-function portsOf(given: GivenFlags): Pick<Flags, 'httpPort' | 'metricsPort'> {
-  const httpPort = given.number('http-port', 1, LAST_PORT) ?? 8080;
-  const metricsPort = given.number('metrics-port', 0, LAST_PORT) ?? 8081;
-  if (httpPort !== metricsPort) return { httpPort, metricsPort };
-  throw new WrongFlag(
-    `--http-port and --metrics-port are both ${httpPort}; choose another, or 0 for --metrics-port to serve both on one`,
-  );
-}
-
-function hostOf(given: GivenFlags, insecure: boolean): string {
-  const host = given.text('http-host') ?? (insecure ? '127.0.0.1' : '0.0.0.0');
-  if (!insecure || isLoopback(host)) return host;
-  throw new WrongFlag(
-    `--http-host ${host} with --insecure-loopback would accept unauthenticated callers from any address; use 127.0.0.1 or omit one of the two flags`,
-  );
-}
-
-function anonymousOf(
-  given: GivenFlags,
-  insecure: boolean,
-): Pick<Flags, 'anonymousPrincipal' | 'anonymousListen'> {
-  const principal = given.text('anonymous-principal');
-  const listen = given.text('anonymous-listen');
-  if (listen !== undefined && principal === undefined)
-    throw new WrongFlag(
-      '--anonymous-listen needs --anonymous-principal: the principal for callers on that listener',
-    );
-  return {
-    anonymousPrincipal: principal ?? (insecure ? 'local' : undefined),
-    anonymousListen: listen === undefined ? undefined : addressOf(listen),
-  };
-}
-
-/** Splits a comma-separated list. */
-const listOf = (text: string | undefined): readonly string[] | undefined =>
-  text?.split(',').filter((part) => part !== '');
-
-function volumeRootOf(given: GivenFlags): string {
-  const root = given.text('volume-root') ?? '/var/lib/mezzo/volumes';
-  if (/^(\/[A-Za-z0-9_-][A-Za-z0-9._-]*){2,}$/.test(root)) return root;
-  const path = 'an absolute path of two folders or more, such as /var/lib/mezzo/volumes';
-  throw mustBe('volume-root', path, root);
-}
-
-function portRangeOf(text: string): Flags['agentPorts'] {
-  const match = /^([0-9]{1,5})-([0-9]{1,5})$/.exec(text);
-  const [begin, end] = [Number(match?.[1]), Number(match?.[2])];
-  if (begin >= 1 && begin <= end && end <= 65_535) return { begin, end };
-  throw mustBe('agent-ports', 'a range such as 20000-29999', text);
-}
+const PORT_RANGE: FlagType<{ readonly begin: number; readonly end: number }> = {
+  placeholder: 'BEGIN-END',
+  expected: 'a range such as 20000-29999',
+  parse: (given) => {
+    const match = /^([0-9]{1,5})-([0-9]{1,5})$/.exec(given);
+    const [begin, end] = [Number(match?.[1]), Number(match?.[2])];
+    return begin >= 1 && begin <= end && end <= MAX_PORT ? { begin, end } : undefined;
+  },
+};
 
 /** Removes the brackets of an IPv6 address such as `[::1]:5050`. */
-function addressOf(text: string): NonNullable<Flags['anonymousListen']> {
-  const match = /^(?:\[([0-9a-fA-F:.]+)\]|([^:[\]]+)):([0-9]{1,5})$/.exec(text);
-  const host = match?.[1] ?? match?.[2];
-  const port = Number(match?.[3]);
-  if (host !== undefined && port >= 1 && port <= 65_535) return { host, port };
-  throw mustBe('anonymous-listen', 'HOST:PORT such as 127.0.0.1:5050', text);
+const HOST_AND_PORT: FlagType<{ readonly host: string; readonly port: number }> = {
+  placeholder: 'HOST:PORT',
+  expected: 'HOST:PORT such as 127.0.0.1:5050',
+  parse: (given) => {
+    const match = /^(?:\[([0-9a-fA-F:.]+)\]|([^:[\]]+)):([0-9]{1,5})$/.exec(given);
+    const [host, port] = [match?.[1] ?? match?.[2], PORT.parse(match?.[3] ?? '')];
+    return host === undefined || port === undefined ? undefined : { host, port };
+  },
+};
+
+const TIER_AND_CLASS = new RegExp(`^(${TIERS.join('|')})=[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`);
+
+const CLASSES_BY_TIER: FlagType<PriorityClasses> = {
+  placeholder: 'TIER=NAME',
+  expected: `classes by tier (${TIERS.join(', ')}), such as production=high,revocable=low`,
+  parse: (given) => {
+    const entries = given.split(',').filter((entry) => entry !== '');
+    if (!entries.every((entry) => TIER_AND_CLASS.test(entry))) return undefined;
+    return Object.fromEntries(entries.map((entry) => entry.split('='))) as PriorityClasses;
+  },
+};
+
+const JOURNAL: FlagType<JournalPlace> = {
+  placeholder: 'FILE|URL',
+  expected: `${PLACE_RULE}, or the URL of "operator journal serve" such as http://mezzo-journal:8080`,
+  isSecret: true,
+  parse: placeOf,
+};
+
+const FLAGS = {
+  kubeconfig: {
+    type: PATH,
+    fallback: "$KUBECONFIG, ~/.kube/config, then the Pod's ServiceAccount",
+    help: 'Kubeconfig of the cluster.',
+  },
+  namespace: {
+    type: NAME,
+    variable: 'POD_NAMESPACE',
+    default: 'mezzo-system',
+    help: 'Namespace of the lease.',
+  },
+  'leader-elect': { type: SWITCH, help: 'Has no effect: leader election is always on.' },
+  'lease-seconds': {
+    type: integer(10, 3_600),
+    variable: 'MEZZO_LEASE_SECONDS',
+    default: 15,
+    help: 'Another replica may take over when the leader has not renewed its lease for this long.',
+  },
+  'log-level': SERVER_FLAGS['log-level'],
+
+  'http-host': {
+    type: text('ADDRESS'),
+    fallback: 'all addresses; 127.0.0.1 with --insecure-loopback',
+    help: 'Address to listen on.',
+  },
+  'http-port': { type: PORT, default: 8080, help: 'Port of the HTTP API.' },
+  'tls-dir': SERVER_FLAGS['tls-dir'],
+  'advertise-ip': {
+    type: text('IP'),
+    variable: 'POD_IP',
+    default: '127.0.0.1',
+    help: 'Address at which frameworks and standby replicas reach this process.',
+  },
+  'metrics-port': {
+    type: PORT_OR_ZERO,
+    default: 8081,
+    help: 'Second port for /metrics, /livez and /readyz. With 0, only the HTTP port serves them.',
+  },
+  'protect-metrics': {
+    type: SWITCH,
+    help: 'Require permission to get /metrics, which names the jobs of all namespaces.',
+  },
+
+  audience: { type: NAME, default: 'mezzo', help: 'Audience that bearer tokens must have.' },
+  'basic-secrets-dir': {
+    type: PATH,
+    help: 'Accept HTTP Basic. The folder has one file per principal, which contains its secret.',
+  },
+  'agent-service-account': {
+    type: NAME,
+    variable: 'MEZZO_AGENT_SERVICE_ACCOUNT',
+    fallback: "mezzo-agent in the lease's namespace",
+    help: 'Account of the node agents, as system:serviceaccount:NAMESPACE:NAME.',
+  },
+  'insecure-loopback': {
+    type: SWITCH,
+    help: 'Listen on 127.0.0.1 and accept callers without credentials. Only for local clusters.',
+  },
+  'anonymous-principal': {
+    type: NAME,
+    fallback: 'none; local with --insecure-loopback',
+    help: 'Principal of callers without credentials.',
+  },
+  'anonymous-listen': {
+    type: HOST_AND_PORT,
+    help: 'Accept callers without credentials only on this separate listener, which has no TLS.',
+  },
+
+  'framework-namespace': {
+    type: NAME,
+    default: 'default',
+    help: 'Namespace for frameworks that have none of their own.',
+  },
+  impersonate: { type: SWITCH, help: "Create a framework's Pods as its principal." },
+  // Offers that expired immediately would be reissued in a tight loop.
+  'offer-timeout-seconds': {
+    type: integer(1, DAY),
+    default: 60,
+    help: 'Time after which an unanswered offer expires.',
+  },
+  'default-task-image': {
+    type: IMAGE,
+    default: 'docker.io/library/busybox:1.36',
+    help: 'Image for framework tasks that specify none.',
+  },
+  'agent-ports': {
+    type: PORT_RANGE,
+    default: '20000-29999',
+    help: 'Ports of every node that are offered to frameworks.',
+  },
+  'agent-mesos-port': { type: PORT, default: 5051, help: 'Agent port shown in offers and views.' },
+  'volume-root': {
+    type: VOLUME_ROOT,
+    default: '/var/lib/mezzo/volumes',
+    help: 'Folder on every node that holds persistent volumes.',
+  },
+  'volume-image': {
+    type: IMAGE,
+    fallback: 'the default task image',
+    help: 'Image that creates and removes volume folders. It needs sh, mkdir, chmod and rm.',
+  },
+  'fetcher-image': {
+    type: IMAGE,
+    help: "Mezzo's own image, which downloads the URIs of tasks. Without it, URIs are rejected.",
+  },
+  'fetcher-pull-secrets': {
+    type: list('NAME'),
+    fallback: "the service account's",
+    help: 'Pull Secrets for the fetcher image, in the namespaces of the frameworks.',
+  },
+  'fetch-max-mb': {
+    type: integer(1, 1_048_576),
+    default: 1_024,
+    help: "Maximum total size of one task's downloads.",
+  },
+  'fetch-hosts': { type: list('HOST'), fallback: 'any', help: 'Hosts that URIs may point to.' },
+
+  'priority-classes': {
+    type: CLASSES_BY_TIER,
+    variable: 'MEZZO_PRIORITY_CLASSES',
+    help: 'PriorityClass for the Pods of each tier, separated by commas.',
+  },
+  'retention-seconds': {
+    type: integer(0, DAY),
+    default: 120,
+    help: 'How long the Pod of an ended task is kept.',
+  },
+  'lost-after-seconds': {
+    type: integer(10, DAY),
+    default: 300,
+    help: 'Tasks are replaced when their node has not been ready for this long.',
+  },
+  'quarantine-seconds': {
+    type: integer(0, DAY),
+    default: 300,
+    help: 'No Pod is deleted for this long after the API server was restored from a backup.',
+  },
+  'sizing-window-seconds': {
+    type: integer(7, 365 * DAY),
+    default: 7 * DAY,
+    help: "How long a job's usage is measured before the job is reported as oversized.",
+  },
+  'update-webhooks': {
+    type: list('URL'),
+    help: 'URLs that the steps of an update may call, including their subpaths.',
+  },
+  'label-nodes': {
+    type: SWITCH,
+    help: 'Label nodes with their hardware, using the label names of node-feature-discovery.',
+  },
+  'without-agents': {
+    type: SWITCH,
+    help: 'Run without node agents, so that missing reports are not an error.',
+  },
+
+  journal: {
+    type: JOURNAL,
+    variable: 'MEZZO_JOURNAL',
+    help: 'Record the history of tasks and jobs: in a SQLite file for this replica only, or for all replicas in PostgreSQL (postgres://mezzo@db.example.com/mezzo) or in "operator journal serve" (http://mezzo-journal:8080).',
+  },
+  'journal-days': { type: integer(1, 3_650), default: 30, help: 'How long entries are kept.' },
+  'journal-password-file': {
+    type: PATH,
+    fallback: 'the password in the URL, or $PGPASSWORD',
+    help: 'File with the password for PostgreSQL.',
+  },
+  'journal-token-file': { type: PATH, help: 'File with the bearer token for the journal server.' },
+  'journal-ca-file': {
+    type: PATH,
+    fallback: 'the public CAs',
+    help: 'CA certificates that verify the journal server.',
+  },
+  'journal-tls-name': {
+    type: NAME,
+    fallback: 'the host of the URL',
+    help: "Name in the journal server's certificate.",
+  },
+
+  // The API applies the defaults of its limits itself.
+  'max-streams': {
+    type: STREAMS,
+    fallback: `${DEFAULT_LIMITS.maxStreams}`,
+    help: 'Maximum number of connected frameworks.',
+  },
+  'max-streams-per-principal': {
+    type: STREAMS,
+    fallback: `${DEFAULT_LIMITS.maxStreamsPerPrincipal}`,
+    help: 'Maximum number of connected frameworks per principal.',
+  },
+  'stream-records': {
+    type: integer(1_000, 1_000_000),
+    fallback: `${DEFAULT_LIMITS.streamRecords}`,
+    help: 'A reader is disconnected when this many records or offers are queued for it.',
+  },
+  'stream-buffer-kb': {
+    type: integer(64, 65_536),
+    fallback: `${DEFAULT_LIMITS.streamBufferBytes / KIB}`,
+    help: 'Data that is buffered per connection before further records are queued.',
+  },
+  'calls-per-second': {
+    type: integer(1, 1_000_000),
+    fallback: `${DEFAULT_LIMITS.callsPerSecond}`,
+    help: 'Rate limit per principal and per framework. A burst may be twice as large.',
+  },
+  'body-max-kb': {
+    type: integer(16, 65_536),
+    fallback: `${DEFAULT_LIMITS.bodyBytes / KIB}`,
+    help: 'Maximum size of a request body.',
+  },
+} as const;
+
+export const OPERATOR_COMMAND: Command<typeof FLAGS> = {
+  name: 'operator',
+  synopsis: ['[flags]', 'uninstall …', 'journal …'],
+  description: "Runs Mezzo's operator. Each subcommand has its own --help.",
+  flags: FLAGS,
+};
+
+type Values = FlagValues<typeof FLAGS>;
+
+/** The settings of the operator. `GET /flags` serves them by field name, so the names are API. */
+export type Flags = ReturnType<typeof settingsOf>;
+
+export const parseFlags = parserOf(OPERATOR_COMMAND, (values): Result<Flags, string> => {
+  const conflict = conflictIn(values);
+  return conflict === undefined ? ok(settingsOf(values)) : refuse(conflict);
+});
+
+/** Explains the first combination of flags that is not allowed. */
+function conflictIn(flags: Values): string | undefined {
+  const { httpHost, httpPort, journal } = flags;
+  if (httpPort === flags.metricsPort)
+    return `--http-port and --metrics-port are both ${httpPort}; choose another, or 0 for --metrics-port to serve both on one`;
+  if (flags.anonymousListen !== undefined && flags.anonymousPrincipal === undefined)
+    return '--anonymous-listen needs --anonymous-principal: the principal for callers on that listener';
+  if (flags.insecureLoopback && httpHost !== undefined && !isLoopback(httpHost))
+    return `--http-host ${httpHost} with --insecure-loopback would accept unauthenticated callers from any address; use 127.0.0.1 or omit one of the two flags`;
+  if (flags.journalPasswordFile !== undefined && journal?.kind !== 'postgres')
+    return '--journal-password-file needs --journal with the URL of a PostgreSQL database';
+  const serverFlag = flags.journalTokenFile ?? flags.journalCaFile ?? flags.journalTlsName;
+  if (serverFlag !== undefined && journal?.kind !== 'http')
+    return '--journal-token-file, --journal-ca-file and --journal-tls-name need --journal with the URL of "operator journal serve"';
+  return undefined;
+}
+
+function settingsOf({
+  leaderElect: _ignored,
+  fetchMaxMb,
+  journalPasswordFile: passwordFile,
+  journalTokenFile: tokenFile,
+  journalCaFile: caFile,
+  journalTlsName: tlsName,
+  maxStreams,
+  maxStreamsPerPrincipal,
+  streamRecords,
+  streamBufferKb,
+  callsPerSecond,
+  bodyMaxKb,
+  ...flags
+}: Values) {
+  let { journal } = flags;
+  if (journal?.kind === 'postgres') journal = { ...journal, passwordFile };
+  if (journal?.kind === 'http') journal = { ...journal, tokenFile, caFile, tlsName };
+  const limits: Partial<ApiLimits> = {
+    ...(maxStreams && { maxStreams }),
+    ...(maxStreamsPerPrincipal && { maxStreamsPerPrincipal }),
+    ...(streamRecords && { streamRecords }),
+    ...(streamBufferKb && { streamBufferBytes: streamBufferKb * KIB }),
+    ...(callsPerSecond && { callsPerSecond, burst: 2 * callsPerSecond }),
+    ...(bodyMaxKb && { bodyBytes: bodyMaxKb * KIB }),
+  };
+  return {
+    ...flags,
+    httpHost: flags.httpHost ?? (flags.insecureLoopback ? '127.0.0.1' : '0.0.0.0'),
+    anonymousPrincipal: flags.anonymousPrincipal ?? (flags.insecureLoopback ? 'local' : undefined),
+    fetchMaxBytes: fetchMaxMb * KIB * KIB,
+    fetcherPullSecrets: flags.fetcherPullSecrets ?? [],
+    updateWebhooks: flags.updateWebhooks ?? [],
+    priorityClasses: flags.priorityClasses ?? {},
+    journal,
+    limits,
+  };
+}
+
+/**
+ * The flags as Mesos reports them: text by name. The journal's password is left out; other secrets
+ * are in files, of which only the paths are shown.
+ */
+export function shownFlags({ limits, journal, ...flags }: Flags): Record<string, string> {
+  const shown = { ...flags, journal: journal && shownPlace(journal), ...limits };
+  return Object.fromEntries(
+    Object.entries(shown)
+      .filter(([, value]) => value !== undefined)
+      .map(([name, value]) => [
+        name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`),
+        typeof value === 'object' ? JSON.stringify(value) : String(value),
+      ]),
+  );
 }

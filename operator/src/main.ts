@@ -9,6 +9,7 @@ import type { Clock } from '../../common/ports/clock.ts';
 import type { Journal } from '../../common/ports/journal.ts';
 import type { KubeApi } from '../../common/ports/kubeApi.ts';
 import type { Logger } from '../../common/ports/logger.ts';
+import { runCommand } from '../../common/system/commandLine.ts';
 import { createHttpWebhook } from '../../common/system/httpWebhook.ts';
 import { createLogger } from '../../common/system/logger.ts';
 import { programVersion } from '../../common/system/programVersion.ts';
@@ -27,14 +28,13 @@ import { journalCommand } from './commands/journal/command.ts';
 import { serveJournal } from './commands/journal/serve.ts';
 import { uninstallCommand } from './commands/uninstall/command.ts';
 import type { UninstallTools } from './commands/uninstall/types.ts';
-import { type Flags, parseFlags } from './flags.ts';
+import { type Flags, OPERATOR_COMMAND, parseFlags, shownFlags } from './flags.ts';
 import { JournalBuffer } from './journal/journalBuffer.ts';
 import { startJournalRetention } from './journal/journalRetention.ts';
 import { createThreadJournal } from './journal/store/threadJournal.ts';
 import { createOperator, type Operator } from './manager/operator.ts';
 import { DEFAULT_CONFIG, leaseOf, type OperatorConfig } from './manager/operatorConfig.ts';
 import type { FetcherConfig } from './mesos/frameworks/pod/podConfig.ts';
-import { shownFlags } from './shownFlags.ts';
 import { createMetrics, type PromMetrics } from './views/metrics.ts';
 
 /**
@@ -42,19 +42,14 @@ import { createMetrics, type PromMetrics } from './views/metrics.ts';
  * flags, 3 leadership lost.
  */
 async function main(argv: readonly string[]): Promise<number> {
-  if (argv.includes('--version')) {
-    process.stdout.write(`${programVersion()}\n`);
-    return 0;
-  }
-  if (argv[0] === 'uninstall')
+  const subcommand = argv.includes('--version') ? undefined : argv[0];
+  if (subcommand === 'uninstall')
     return await inCluster((tools) => uninstallCommand(argv.slice(1), tools, process.env));
-  if (argv[0] === 'journal') return await runJournal(argv.slice(1));
-  const flags = parseFlags(argv, process.env);
-  if (!flags.ok) {
-    process.stderr.write(`${flags.refusal}\n`);
-    return 2;
-  }
-  return await run(flags.value, createLogger(flags.value.logLevel));
+  if (subcommand === 'journal') return await runJournal(argv.slice(1));
+  return await runCommand(OPERATOR_COMMAND, argv, {
+    parse: parseFlags,
+    run: (flags) => run(flags, createLogger(flags.logLevel)),
+  });
 }
 
 /** Adapters for a command that runs in a Pod of its own, beside the operators. */

@@ -2,6 +2,7 @@ import { dump } from 'js-yaml';
 import { KIND_TABLE } from '../../common/schema/kindTable.ts';
 import { commandPage } from './commandPage.ts';
 import { customResourceDefinitionOf } from './customResourceDefinition.ts';
+import { flagsPage } from './flagsPage.ts';
 import { wireTableFiles } from './mesos/wireTables.ts';
 import { metricsPage } from './metricsPage.ts';
 import { referenceIndex, referencePageOf, sharedPageOf } from './reference.ts';
@@ -43,6 +44,7 @@ export function generatedFiles(): readonly GeneratedFile[] {
     ...wireTableFiles().map(({ name, text }) => ({ path: `${WIRE_TABLES}/${name}`, text })),
     { path: 'docs/reference/mezzo.md', text: commandPage() },
     { path: 'docs/reference/README.md', text: referenceIndex(KIND_TABLE) },
+    { path: 'docs/reference/flags.md', text: flagsPage() },
     { path: 'docs/reference/metrics.md', text: metricsPage() },
   ];
 }

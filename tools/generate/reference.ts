@@ -74,7 +74,7 @@ export function referenceIndex(entries: readonly KindEntry[]): string {
     '',
     'Several kinds have [the template of a task](tasktemplate.md) and [other fields](common.md) in common.',
     '',
-    'Other pages: [the command `mezzo`](mezzo.md), [metrics](metrics.md).',
+    'Other pages: [the command `mezzo`](mezzo.md), [flags of the programs](flags.md), [metrics](metrics.md).',
     '',
   ].join('\n');
 }

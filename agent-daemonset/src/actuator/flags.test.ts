@@ -27,7 +27,7 @@ test.each([
   [[...URL_FLAG], '--node is missing'],
   [['--node', 'n'], '--report-url is missing'],
   [['--node', 'n', ...URL_FLAG, '--evict-after-seconds', '0'], 'a whole number from 1 to 86400'],
-  [['--node', 'n', ...URL_FLAG, '--lending-file', 'here'], 'it takes an absolute path'],
+  [['--node', 'n', ...URL_FLAG, '--lending-file', 'here'], 'must be an absolute path'],
 ])('rejects %j with a reason', (args, says) => {
   expect(parseFlags(args, {})).toEqual({ ok: false, refusal: expect.stringContaining(says) });
 });

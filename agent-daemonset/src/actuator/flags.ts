@@ -1,14 +1,15 @@
-import type { Result } from '../../../common/model/result.ts';
-import { LOG_LEVELS, type LogLevel } from '../adapters/jsonLogger.ts';
+import { ok, type Result, refuse } from '../../../common/model/result.ts';
+import { type Command, parserOf } from '../../../common/system/commandLine.ts';
 import {
-  BadFlag,
-  type Environment,
-  type Flag,
-  FlagReader,
-  helpOf,
-  readFlags,
-} from '../flagReader.ts';
+  ABSOLUTE_PATH,
+  BOOLEAN,
+  HTTP_URL,
+  integer,
+  PATH,
+} from '../../../common/system/flagTypes.ts';
+import type { LogLevel } from '../adapters/jsonLogger.ts';
 import type { HostPaths } from '../inventory/types.ts';
+import { NODE_COMMAND, NODE_FLAGS } from '../nodeFlags.ts';
 import { type ActuatorConfig, DEFAULT_ACTUATOR_CONFIG } from './types.ts';
 
 export interface ActuatorFlags {
@@ -30,59 +31,53 @@ export interface ActuatorFlags {
 }
 
 const FLAGS = {
-  node: { help: 'name of the Kubernetes Node this runs on (required)' },
-  'cgroup-root': { default: '/', help: "the kubelet's cgroupRoot; its cgroup driver is detected" },
-  proc: { default: '/proc', help: "where the host's procfs is mounted" },
-  sys: { default: '/sys', help: "where the host's sysfs is mounted; Pod cgroups must be writable" },
+  ...NODE_FLAGS,
   'report-url': {
-    help: 'address at which the node agent posts usage reports; the actuator calls the same operator',
+    type: HTTP_URL,
+    help: "The node agent's --report-url; the actuator calls the same operator. Required except with --lift-limits.",
   },
-  'report-ca-file': { help: 'CA certificate (PEM) for --report-url' },
-  'token-file': { help: 'file with the bearer token for --report-url; if unset, no token is sent' },
-  'lending-file': { help: 'file in which the actuator reports whether CPU may be lent' },
+  'token-file': { type: PATH, help: 'File with the bearer token for the operator.' },
+  'lending-file': {
+    type: ABSOLUTE_PATH,
+    help: 'File in which to tell the node agent whether CPU may be lent.',
+  },
   'evict-after-seconds': {
-    default: String(DEFAULT_ACTUATOR_CONFIG.longestMs / 1000),
-    help: 'evict a revocable Pod after it has been heavily throttled for this long',
+    type: integer(1, 86_400),
+    default: DEFAULT_ACTUATOR_CONFIG.longestMs / 1000,
+    help: 'A revocable Pod is evicted when it has been limited to little CPU for this long.',
   },
   'lift-limits': {
-    default: 'false',
-    help: 'if true, lift the limits that a killed actuator left on the node, then exit',
+    type: BOOLEAN,
+    default: false,
+    help: 'Only remove the limits that a killed actuator has left on the node, then exit.',
   },
-  'log-level': { default: 'info', help: LOG_LEVELS.join(', ') },
-} as const satisfies { readonly [flag: string]: Flag };
+} as const;
 
-type FlagName = keyof typeof FLAGS;
+export const ACTUATOR_COMMAND: Command<typeof FLAGS> = {
+  ...NODE_COMMAND,
+  name: 'mezzo-actuator',
+  description:
+    'Limits revocable Pods when the owners need their resources. It writes cgroups below --sys.',
+  flags: FLAGS,
+};
 
-export const parseFlags = (
-  args: readonly string[],
-  env: Environment,
-): Result<ActuatorFlags, string> =>
-  readFlags(() => read(new FlagReader<FlagName>(FLAGS, args, env)));
-
-export const usageText = (): string => helpOf('agent-daemonset/src/actuator/main.ts', FLAGS);
-
-function read(flags: FlagReader<FlagName>): ActuatorFlags {
-  const liftOnly = flags.oneOf('lift-limits', ['true', 'false']) === 'true';
-  const url = flags.url('report-url');
-  if (url === undefined && !liftOnly) {
-    throw new BadFlag('--report-url is missing: only the operator knows which Pods borrow');
-  }
-  const longestMs = flags.integer('evict-after-seconds', 1, 86_400) * 1000;
-  return {
-    node: flags.nodeName('node'),
-    cgroupRoot: flags.path('cgroup-root'),
-    paths: { proc: flags.path('proc'), sys: flags.path('sys') },
-    operator:
-      url === undefined
-        ? undefined
-        : { url, tokenFile: flags.text('token-file'), caFile: flags.text('report-ca-file') },
-    lendingFile: flags.text('lending-file') === undefined ? undefined : flags.path('lending-file'),
-    liftOnly,
-    logLevel: flags.oneOf('log-level', LOG_LEVELS),
+export const parseFlags = parserOf(ACTUATOR_COMMAND, (flags): Result<ActuatorFlags, string> => {
+  const { reportUrl: url, tokenFile, reportCaFile: caFile } = flags;
+  if (url === undefined && !flags.liftLimits)
+    return refuse('--report-url is missing: only the operator knows which Pods borrow');
+  const longestMs = flags.evictAfterSeconds * 1000;
+  return ok({
+    node: flags.node,
+    cgroupRoot: flags.cgroupRoot,
+    paths: { proc: flags.proc, sys: flags.sys },
+    operator: url === undefined ? undefined : { url, tokenFile, caFile },
+    lendingFile: flags.lendingFile,
+    liftOnly: flags.liftLimits,
+    logLevel: flags.logLevel,
     config: {
       ...DEFAULT_ACTUATOR_CONFIG,
       longestMs,
       owedMs: Math.min(DEFAULT_ACTUATOR_CONFIG.owedMs, longestMs),
     },
-  };
-}
+  });
+});

@@ -5,7 +5,7 @@ import {
   LENDING_REPORT_PATH,
   type LendingReport,
 } from '../../../common/schema/http/lendingReport.ts';
-import { programVersion } from '../../../common/system/programVersion.ts';
+import { runCommand } from '../../../common/system/commandLine.ts';
 import { HttpReportSender } from '../adapters/httpReportSender.ts';
 import { createJsonLogger } from '../adapters/jsonLogger.ts';
 import { createNodeCgroupFiles } from '../adapters/nodeCgroupFiles.ts';
@@ -14,31 +14,15 @@ import { systemClock } from '../adapters/systemClock.ts';
 import { Backoff } from '../report/backoff.ts';
 import { Actuator } from './actuator.ts';
 import { BorrowerFile } from './borrowerFile.ts';
-import { type ActuatorFlags, parseFlags, usageText } from './flags.ts';
+import { ACTUATOR_COMMAND, type ActuatorFlags, parseFlags } from './flags.ts';
 import { LendingClient } from './lendingClient.ts';
 import { LendingStatusWriter } from './lendingStatusWriter.ts';
 import { liftLimits } from './liftLimits.ts';
 import { runActuator } from './runActuator.ts';
 
 /** Exit codes: 0 after SIGTERM, SIGINT or `--lift-limits`, 1 after a failure, 2 for invalid flags. */
-async function main(args: readonly string[]): Promise<number> {
-  if (args.includes('--version')) {
-    process.stdout.write(`${programVersion()}\n`);
-    return 0;
-  }
-  if (args.includes('--help')) {
-    process.stdout.write(`${usageText()}\n`);
-    return 0;
-  }
-  const flags = parseFlags(args, process.env);
-  if (!flags.ok) {
-    process.stderr.write(`mezzo-actuator: ${flags.refusal}\n\n${usageText()}\n`);
-    return 2;
-  }
-  if (flags.value.liftOnly) return liftOnly(flags.value);
-  await run(flags.value);
-  return 0;
-}
+const main = (args: readonly string[]): Promise<number> =>
+  runCommand(ACTUATOR_COMMAND, args, { parse: parseFlags, run });
 
 /** Lifts the limits that remain on a node after its actuator was removed. */
 function liftOnly({ paths, cgroupRoot }: ActuatorFlags): number {
@@ -57,9 +41,9 @@ function liftOnly({ paths, cgroupRoot }: ActuatorFlags): number {
   return result.kept.length === 0 ? 0 : 1;
 }
 
-async function run(flags: ActuatorFlags): Promise<void> {
+async function run(flags: ActuatorFlags): Promise<number> {
   const { node, paths, cgroupRoot, operator, config, lendingFile } = flags;
-  if (operator === undefined) return;
+  if (flags.liftOnly || operator === undefined) return liftOnly(flags);
   const clock = systemClock;
   const log = createJsonLogger(flags.logLevel);
   const files = createNodeCgroupFiles(createNodeHostFiles());
@@ -113,6 +97,7 @@ async function run(flags: ActuatorFlags): Promise<void> {
   status.report('stopped');
   sender.close();
   log.info('stopped');
+  return 0;
 }
 
 /** Replaces the file atomically, as the node agent may read it at any moment. */

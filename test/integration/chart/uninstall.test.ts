@@ -280,8 +280,8 @@ describe('uninstall', () => {
   }, 120_000);
 
   test.each([
-    [[], /--namespace and --deployment/],
-    [['--namespace', 'a', '--deployment', 'b', '--tasks', 'drop'], /stop or keep, not "drop"/],
+    [[], /--namespace is missing/],
+    [['--namespace', 'a', '--deployment', 'b', '--tasks', 'drop'], /one of stop, keep, not "drop"/],
     [['--namespace', 'a', '--deployment', 'b', '--stop-timeout-seconds', 'x'], /whole number/],
     [['--nmaespace', 'a'], /--nmaespace/],
   ])('refuses the flags %j', (args, message) => {

@@ -158,7 +158,7 @@ spec:
             - --tasks
             - {{ $tasks }}
             - --stop-timeout-seconds
-            - {{ .Values.uninstall.stopTimeoutSeconds | quote }}
+            - {{ .Values.uninstall.stopTimeoutSeconds | int | quote }}
             {{- with .Values.operator.watchNamespaces }}
             - --task-namespaces
             - {{ join "," . }}

@@ -1,10 +1,15 @@
 import { createReadStream, createWriteStream, existsSync, renameSync, rmSync } from 'node:fs';
 import type { Readable, Writable } from 'node:stream';
-import { parseArgs } from 'node:util';
 import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import { ok, type Result, refuse } from '../../../../common/model/result.ts';
 import type { Journal } from '../../../../common/ports/journal.ts';
-import { type Environment, withoutPasswords } from '../../../../common/system/givenFlags.ts';
+import {
+  type Command,
+  type Environment,
+  parserOf,
+  usageOf,
+} from '../../../../common/system/commandLine.ts';
+import { PATH } from '../../../../common/system/flagTypes.ts';
 import { copyInto, type JournalCopy, pagesOf } from '../../journal/copyJournal.ts';
 import { PLACE_RULE, placeOf, type SqlPlace } from '../../journal/store/journalPlace.ts';
 import { readLines, writeLines } from './entryLines.ts';
@@ -17,20 +22,26 @@ const OWN_VOLUME = 'MEZZO_JOURNAL_VOLUME';
 /** File extension of the format with one entry per line. */
 const LINES = '.jsonl.gz';
 
-const USAGE = `usage: operator journal copy FROM TO        copy all entries into another journal, keeping its entries
-       operator journal backup FROM FILE    copy all entries into a new file; restore it with copy
-       operator journal serve …             serve a journal file to the operators of a cluster
+const PASSWORD_FILE = { type: PATH, fallback: 'the password in the URL, or $PGPASSWORD' } as const;
 
-FROM and TO are
-  a SQLite file                such as journal.db
-  a PostgreSQL database        such as postgres://mezzo@db.example.com/mezzo
-  a file with lines of JSON    whose name ends with ${LINES}, or - for standard input or output
-  ${OWN}                the journal that this variable names
-The operator can keep running during the copy.
+const FLAGS = {
+  'from-password-file': { ...PASSWORD_FILE, help: 'File with the password for FROM.' },
+  'to-password-file': { ...PASSWORD_FILE, help: 'File with the password for TO.' },
+} as const;
 
-  --from-password-file PATH    file with the password for FROM (default: the URL's, or $PGPASSWORD)
-  --to-password-file PATH      file with the password for TO
-`;
+export const JOURNAL_COMMAND: Command<typeof FLAGS> = {
+  name: 'operator journal',
+  synopsis: ['copy FROM TO [flags]', 'backup FROM FILE [flags]', 'serve …'],
+  description: `"copy" adds all entries of FROM to the journal TO. "backup" writes them to a new file, which "copy"
+restores. The operator can keep running meanwhile. FROM and TO are each one of:
+
+- a SQLite file, such as journal.db
+- a PostgreSQL database, such as postgres://mezzo@db.example.com/mezzo
+- a file of JSON lines whose name ends with ${LINES}, or - for standard input or output
+- the word ${OWN}, for the journal that this variable names`,
+  flags: FLAGS,
+  takesOperands: true,
+};
 
 /** The source or destination of a copy. */
 type End = SqlPlace | LinesPlace;
@@ -64,12 +75,12 @@ export async function journalCommand(
 ): Promise<number> {
   const { write, environment = process.env } = tools;
   if (args.includes('--help') || args.includes('-h')) {
-    write(USAGE);
+    write(usageOf(JOURNAL_COMMAND));
     return 0;
   }
   const copy = parse(args, environment);
   if (!copy.ok) {
-    write(`${copy.refusal}\n\n${USAGE}`);
+    write(`${copy.refusal}\n\n${usageOf(JOURNAL_COMMAND)}`);
     return 2;
   }
   const { made } = copy.value;
@@ -115,20 +126,13 @@ const inputOf = ({ path }: LinesPlace, { input = process.stdin }: JournalTools):
 const outputOf = ({ path }: LinesPlace, { output = process.stdout }: JournalTools): Writable =>
   path === undefined ? output : createWriteStream(path, { mode: 0o600 });
 
-function parse(args: readonly string[], environment: Environment): Result<Copy, string> {
-  let parsed: ReturnType<typeof read>;
-  try {
-    parsed = read(args);
-  } catch (error) {
-    return refuse(withoutPasswords(errorMessage(error)));
-  }
-  const { values, positionals } = parsed;
-  const [verb, source = '', target = '', ...rest] = positionals;
+const parse = parserOf(JOURNAL_COMMAND, (flags, environment, operands): Result<Copy, string> => {
+  const [verb, source = '', target = '', ...rest] = operands;
   if ((verb !== 'copy' && verb !== 'backup') || target === '' || rest.length > 0)
     return refuse('expected copy FROM TO or backup FROM FILE');
   if ([source, target].includes(OWN) && !environment[OWN]) return refuse(`${OWN} is not set`);
-  const from = endOf(source, values['from-password-file'], environment);
-  const to = endOf(target, values['to-password-file'], environment);
+  const from = endOf(source, flags.fromPasswordFile, environment);
+  const to = endOf(target, flags.toPasswordFile, environment);
   if (from === undefined || to === undefined) return refuse(`a journal is ${PLACE_RULE}`);
   if (from.kind !== 'postgres' && from.path !== undefined && !existsSync(from.path))
     return refuse(`there is no file ${from.path}`);
@@ -139,7 +143,7 @@ function parse(args: readonly string[], environment: Environment): Result<Copy, 
   // A file of lines is written as a whole; only a database can receive more entries.
   if (to.path === undefined || (verb === 'copy' && to.kind === 'file')) return ok({ from, to });
   return newFile(from, to, to.path);
-}
+});
 
 function newFile(
   from: End,
@@ -151,16 +155,6 @@ function newFile(
   for (const end of ['', '-wal', '-shm']) rmSync(`${partial}${end}`, { force: true });
   return ok({ from, to: { ...to, path: partial }, made: { partial, path } });
 }
-
-const read = (args: readonly string[]) =>
-  parseArgs({
-    args: [...args],
-    allowPositionals: true,
-    options: {
-      'from-password-file': { type: 'string' },
-      'to-password-file': { type: 'string' },
-    },
-  });
 
 function endOf(
   text: string,

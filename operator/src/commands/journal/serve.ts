@@ -1,29 +1,68 @@
-import { parseArgs } from 'node:util';
 import { startServer } from '../../../../common/http/server.ts';
-import { errorMessage } from '../../../../common/model/errorMessage.ts';
-import { ok, type Result, refuse } from '../../../../common/model/result.ts';
+import { ok } from '../../../../common/model/result.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Journal } from '../../../../common/ports/journal.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
+import {
+  type Command,
+  type FlagValues,
+  parserOf,
+  runCommand,
+} from '../../../../common/system/commandLine.ts';
+import {
+  type FlagType,
+  NAME,
+  PATH,
+  PORT,
+  SERVER_FLAGS,
+} from '../../../../common/system/flagTypes.ts';
 import { createAuthenticator } from '../../api/auth/authenticator.ts';
 import { createTokenReview } from '../../api/auth/tokenReview.ts';
 import { createJournalStoreApp } from '../../api/journalStore.ts';
 import type { SqlPlace } from '../../journal/store/journalPlace.ts';
 import { mostBytesOn } from './mostBytesOn.ts';
 
-const USAGE = `usage: operator journal serve --file PATH --client NAME [flags]
+/** Converts the size of a volume to the maximum size of the journal on it. */
+const VOLUME_SIZE: FlagType<number> = {
+  placeholder: 'SIZE',
+  expected: 'an amount such as 10Gi',
+  parse: (given) => mostBytesOn(given) || undefined,
+};
 
-Keeps the journal of all operators of a cluster in one SQLite file.
+const FLAGS = {
+  file: { type: PATH, required: true, help: 'The SQLite file. It is created if it is missing.' },
+  'volume-size': {
+    type: VOLUME_SIZE,
+    fallback: 'entries are deleted by age only',
+    help: "Size of the file's volume, such as 10Gi. The oldest entries are deleted before it fills up.",
+  },
+  client: {
+    type: NAME,
+    required: true,
+    help: 'Account of the operators, as system:serviceaccount:NAMESPACE:NAME. No other may call.',
+  },
+  audience: {
+    type: NAME,
+    default: 'mezzo-journal',
+    help: 'Audience that bearer tokens must have.',
+  },
+  port: { type: PORT, default: 8080, help: 'Port to listen on.' },
+  'tls-dir': SERVER_FLAGS['tls-dir'],
+} as const;
 
-  --file PATH          the SQLite file; created if it does not exist
-  --volume-size SIZE   size of the file's volume, such as 10Gi; the oldest entries are deleted before it fills up
-                       (default: entries are deleted by age only)
-  --client NAME        the allowed client: system:serviceaccount:NS:NAME of the operators
-  --audience NAME      audience of their bearer tokens (default mezzo-journal)
-  --port N             port to listen on (default 8080)
-  --tls-dir PATH       serve TLS; tls.crt and tls.key there are reloaded when they change
-`;
+export const SERVE_COMMAND: Command<typeof FLAGS> = {
+  name: 'operator journal serve',
+  synopsis: ['--file PATH --client NAME [flags]'],
+  description: 'Keeps the journal of all operators of a cluster in one SQLite file.',
+  flags: FLAGS,
+};
+
+type ServeFlags = FlagValues<typeof FLAGS> & { readonly maxBytes: number | undefined };
+
+export const parseServeFlags = parserOf(SERVE_COMMAND, (flags) =>
+  ok<ServeFlags>({ ...flags, maxBytes: flags.volumeSize }),
+);
 
 const CLOSE_MS = 5_000;
 
@@ -37,23 +76,12 @@ export interface ServeTools {
   readonly stopped: Promise<unknown>;
 }
 
-interface ServeFlags {
-  readonly file: string;
-  readonly maxBytes: number | undefined;
-  readonly client: string;
-  readonly audience: string;
-  readonly port: number;
-  readonly tlsDir: string | undefined;
-}
-
 /** The subcommand `journal serve`. Exit codes: 0 stopped on request, 1 error, 2 invalid flags. */
-export async function serveJournal(args: readonly string[], tools: ServeTools): Promise<number> {
-  const flags = parseServeFlags(args);
-  if (!flags.ok) {
-    process.stderr.write(`${flags.refusal}\n\n${USAGE}`);
-    return 2;
-  }
-  const { file, maxBytes, client, audience, port, tlsDir } = flags.value;
+export const serveJournal = (args: readonly string[], tools: ServeTools): Promise<number> =>
+  runCommand(SERVE_COMMAND, args, { parse: parseServeFlags, run: (flags) => serve(flags, tools) });
+
+async function serve(flags: ServeFlags, tools: ServeTools): Promise<number> {
+  const { file, maxBytes, client, audience, port, tlsDir } = flags;
   const { api, clock, log, open, stopped } = tools;
   const journal = open({ kind: 'file', path: file, maxBytes });
   const bearer = createTokenReview({ kube: api, clock, log, audience });
@@ -70,35 +98,3 @@ export async function serveJournal(args: readonly string[], tools: ServeTools): 
   await journal.close();
   return 0;
 }
-
-/** Parses the flags of `journal serve`; an error names the invalid flag. */
-export function parseServeFlags(args: readonly string[]): Result<ServeFlags, string> {
-  let values: ReturnType<typeof read>;
-  try {
-    values = read(args);
-  } catch (error) {
-    return refuse(errorMessage(error));
-  }
-  const { file, client, audience = 'mezzo-journal', port = '8080', 'tls-dir': tlsDir } = values;
-  if (!file || !client) return refuse('--file and --client are needed');
-  if (!/^[1-9][0-9]{0,4}$/.test(port) || Number(port) > 65_535)
-    return refuse(`--port must be a whole number from 1 to 65535, not ${JSON.stringify(port)}`);
-  const size = values['volume-size'];
-  const maxBytes = size === undefined ? undefined : mostBytesOn(size);
-  if (size !== undefined && !maxBytes)
-    return refuse(`--volume-size must be an amount such as 10Gi, not ${JSON.stringify(size)}`);
-  return ok({ file, maxBytes, client, audience, port: Number(port), tlsDir });
-}
-
-const read = (args: readonly string[]) =>
-  parseArgs({
-    args: [...args],
-    options: {
-      file: { type: 'string' },
-      'volume-size': { type: 'string' },
-      client: { type: 'string' },
-      audience: { type: 'string' },
-      port: { type: 'string' },
-      'tls-dir': { type: 'string' },
-    },
-  }).values;

@@ -1,48 +1,91 @@
-import { parseArgs } from 'node:util';
-import { errorMessage } from '../../../../common/model/errorMessage.ts';
-import { ok, type Result, refuse } from '../../../../common/model/result.ts';
+import { ok, type Result } from '../../../../common/model/result.ts';
 import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
-import type { Environment } from '../../../../common/system/givenFlags.ts';
+import {
+  type Command,
+  type Environment,
+  parserOf,
+  runCommand,
+} from '../../../../common/system/commandLine.ts';
+import { integer, NAME, oneOf, text } from '../../../../common/system/flagTypes.ts';
 import { ignoreMissing } from './objects.ts';
 import type { UninstallOptions, UninstallTools } from './types.ts';
 import { uninstall } from './uninstall.ts';
 
-export const UNINSTALL_USAGE = `usage: operator uninstall --namespace NAME --deployment NAME [flags]
+const SECONDS = integer(0, 999_999_999);
 
-  --tasks stop|keep             stop: delete jobs and frameworks and wait for their tasks; keep: leave tasks running (default keep)
-  --stop-timeout-seconds N      how long tasks may take to stop (default 120)
-  --lease NAME                  lease of the operator (default mezzo-operator)
-  --operator-pods LABELS        how to find the operator's Pods when its Deployment is gone: a=b,c=d
-                                (default $MEZZO_OPERATOR_PODS)
-  --task-namespaces A,B         where its jobs and tasks are (default everywhere)
-  --job NAME                    the Job that runs this command; its short deadline is extended (default $MEZZO_UNINSTALL_JOB)
-  --job-seconds N               how long that Job may take once it has started
-                                (default $MEZZO_UNINSTALL_JOB_SECONDS or 300)
-`;
+const FLAGS = {
+  namespace: { type: NAME, required: true, help: 'Namespace of the operator.' },
+  deployment: { type: NAME, required: true, help: 'Deployment of the operator.' },
+  lease: { type: NAME, default: 'mezzo-operator', help: 'Lease of the operator.' },
+  'operator-pods': {
+    type: text('LABELS'),
+    variable: 'MEZZO_OPERATOR_PODS',
+    help: "Selects the operator's Pods if its Deployment is gone, such as a=b,c=d.",
+  },
+  tasks: {
+    type: oneOf('ACTION', ['stop', 'keep']),
+    default: 'keep',
+    help: 'With stop, delete jobs and frameworks and wait for their tasks. With keep, tasks keep running.',
+  },
+  'stop-timeout-seconds': { type: SECONDS, default: 120, help: 'How long tasks may take to stop.' },
+  'task-namespaces': {
+    type: text('NAME,NAME'),
+    fallback: 'all',
+    help: "Namespaces of this operator's jobs and tasks.",
+  },
+  job: {
+    type: NAME,
+    variable: 'MEZZO_UNINSTALL_JOB',
+    help: 'Job that runs this command. Its short deadline is extended once the command runs.',
+  },
+  'job-seconds': {
+    type: SECONDS,
+    variable: 'MEZZO_UNINSTALL_JOB_SECONDS',
+    default: 300,
+    help: 'Extended deadline of that Job.',
+  },
+} as const;
 
-/**
- * Runs the `uninstall` subcommand. Exit codes: 0 success, 1 failure (run it again), 2 invalid
- * flags.
- */
-export async function uninstallCommand(
+export const UNINSTALL_COMMAND: Command<typeof FLAGS> = {
+  name: 'operator uninstall',
+  synopsis: ['--namespace NAME --deployment NAME [flags]'],
+  description: 'Stops the operator and releases all objects that wait for it.',
+  flags: FLAGS,
+};
+
+export const parseUninstallFlags = parserOf(
+  UNINSTALL_COMMAND,
+  (flags): Result<UninstallJob, string> =>
+    ok({
+      namespace: flags.namespace,
+      deployment: flags.deployment,
+      lease: flags.lease,
+      tasks: flags.tasks,
+      stopTimeoutMs: flags.stopTimeoutSeconds * 1000,
+      podLabels: flags.operatorPods,
+      namespaces: flags.taskNamespaces?.split(','),
+      job: flags.job === undefined ? undefined : { name: flags.job, seconds: flags.jobSeconds },
+    }),
+);
+
+/** The subcommand `uninstall`. Exit codes: 0 done, 1 error (run it again), 2 invalid flags. */
+export function uninstallCommand(
   args: readonly string[],
   tools: UninstallTools,
   environment: Environment,
 ): Promise<number> {
-  const options = parseUninstallFlags(args, environment);
-  if (!options.ok) {
-    process.stderr.write(`${options.refusal}\n\n${UNINSTALL_USAGE}`);
-    return 2;
-  }
-  try {
-    await prolongJob(tools, options.value);
-    const report = await uninstall(tools, options.value);
-    tools.log.info('uninstall prepared', { ...report });
-    return 0;
-  } catch (error) {
-    tools.log.error('uninstall failed', { error });
-    return 1;
-  }
+  const run = async (options: UninstallJob): Promise<number> => {
+    try {
+      await prolongJob(tools, options);
+      const report = await uninstall(tools, options);
+      tools.log.info('uninstall prepared', { ...report });
+      return 0;
+    } catch (error) {
+      tools.log.error('uninstall failed', { error });
+      return 1;
+    }
+  };
+  return runCommand(UNINSTALL_COMMAND, args, { parse: parseUninstallFlags, run, environment });
 }
 
 interface UninstallJob extends UninstallOptions {
@@ -68,59 +111,4 @@ async function prolongJob(
   if (job === undefined) return;
   const body = { spec: { activeDeadlineSeconds: job.seconds } };
   await ignoreMissing(api.patch(JOBS, { namespace, name: job.name }, 'merge', body));
-}
-
-export function parseUninstallFlags(
-  args: readonly string[],
-  environment: Environment = {},
-): Result<UninstallJob, string> {
-  let values: ReturnType<typeof parse>;
-  try {
-    values = parse(args);
-  } catch (error) {
-    return refuse(errorMessage(error));
-  }
-  const { namespace, deployment, lease, tasks } = values;
-  if (namespace === undefined || deployment === undefined)
-    return refuse(
-      '--namespace and --deployment are required to identify the operator to uninstall',
-    );
-  if (tasks !== 'stop' && tasks !== 'keep')
-    return refuse(`--tasks must be stop or keep, not "${tasks}"`);
-  const seconds = Number(values['stop-timeout-seconds']);
-  const jobSeconds = Number(
-    values['job-seconds'] ?? environment['MEZZO_UNINSTALL_JOB_SECONDS'] ?? 300,
-  );
-  if (![seconds, jobSeconds].every((value) => Number.isInteger(value) && value >= 0))
-    return refuse(
-      '--stop-timeout-seconds and --job-seconds must be a whole number of seconds, at least 0',
-    );
-  const job = values.job ?? environment['MEZZO_UNINSTALL_JOB'];
-  return ok({
-    namespace,
-    deployment,
-    lease,
-    tasks,
-    stopTimeoutMs: seconds * 1000,
-    podLabels: values['operator-pods'] ?? environment['MEZZO_OPERATOR_PODS'],
-    namespaces: values['task-namespaces']?.split(','),
-    job: job === undefined ? undefined : { name: job, seconds: jobSeconds },
-  });
-}
-
-function parse(args: readonly string[]) {
-  return parseArgs({
-    args: [...args],
-    options: {
-      namespace: { type: 'string' },
-      deployment: { type: 'string' },
-      lease: { type: 'string', default: 'mezzo-operator' },
-      tasks: { type: 'string', default: 'keep' },
-      'stop-timeout-seconds': { type: 'string', default: '120' },
-      'operator-pods': { type: 'string' },
-      'task-namespaces': { type: 'string' },
-      job: { type: 'string' },
-      'job-seconds': { type: 'string' },
-    },
-  }).values;
 }
