@@ -4,13 +4,13 @@ import type { KubeApi } from '../../common/ports/kubeApi.ts';
 import type { Metrics } from '../../common/ports/metrics.ts';
 import { createUsageBoard, type UsageBoard } from '../../operator/src/capacity/usage.ts';
 import {
-  type ControllerName,
   type ControllerSet,
   createControllerSet,
 } from '../../operator/src/manager/controllerSet.ts';
 import { DEFAULT_CONFIG, type OperatorConfig } from '../../operator/src/manager/operatorConfig.ts';
 import type { Offer } from '../../operator/src/offers/types.ts';
 import { ChangeCauses } from '../../operator/src/runtime/changeCauses.ts';
+import { type WorkResult } from '../../operator/src/runtime/workQueue.ts';
 import type { FakeClock } from './fakeClock.ts';
 import { silentLog, TEST_CONFIG } from './frameworkHarness.ts';
 import { EventList, NO_METRICS, type OperatorWorld } from './operatorWorld.ts';
@@ -18,7 +18,6 @@ import { EventList, NO_METRICS, type OperatorWorld } from './operatorWorld.ts';
 /** The controllers of one process over a fake API server; nothing runs unless the test asks for it. */
 export class ControllersByHand {
   readonly events = new EventList();
-  readonly asked: string[] = [];
   readonly set: ControllerSet;
   readonly usage: UsageBoard;
   readonly #stopping = new AbortController();
@@ -55,13 +54,28 @@ export class ControllersByHand {
       signal: this.#stopping.signal,
       observePod: () => undefined,
       relistPods: () => Promise.resolve(),
-      enqueue: (controller, key) => this.asked.push(`${controller} ${key}`),
     });
     this.set.scheduling.start();
   }
 
-  async reconcile(controller: ControllerName, key: string): Promise<void> {
-    await this.set.reconcile[controller](key);
+  async reconcile(name: string, key: string): Promise<WorkResult> {
+    const controller = this.set.controllers.find((candidate) => candidate.name === name);
+    if (controller === undefined) throw new Error(`there is no controller ${name}`);
+    return await controller.reconcile(key);
+  }
+
+  /** Starts all watches. `keys` collects what they enqueue, as `<controller> <key>`. */
+  watch(): { readonly keys: string[]; readonly stop: () => void } {
+    const keys: string[] = [];
+    const stops = this.set.controllers.flatMap(({ name, watches }) =>
+      watches.map((watch) => watch((key) => keys.push(`${name} ${key}`))),
+    );
+    return {
+      keys,
+      stop: () => {
+        for (const stop of stops) stop();
+      },
+    };
   }
 
   /** A framework that answers no offer. Resolves once it has been offered something. */

@@ -2,46 +2,60 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Rng } from '../../../common/ports/rng.ts';
-import { WorkQueue, type WorkResult } from '../runtime/workQueue.ts';
-import { CONTROLLER_NAMES, type ControllerName, type ControllerSet } from './controllerSet.ts';
+import type { Controller } from '../runtime/controller.ts';
+import { WorkQueue, type WorkQueueStats, type WorkResult } from '../runtime/workQueue.ts';
 
-interface ControllerQueuesOptions {
+interface QueueOptions {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly log: Logger;
   readonly metrics: Pick<Metrics, 'reconcile'>;
-  readonly reconcile: ControllerSet['reconcile'];
 }
 
-/** Number of keys that one controller reconciles concurrently. */
-const CONCURRENCY = 4;
-/**
- * Concurrency of the job controllers. A job reconcile waits for several sequential writes, so with
- * a low limit hundreds of simultaneous updates would delay other jobs. Half of the transport's
- * request slots is enough.
- */
-const JOB_CONCURRENCY = 16;
+const DEFAULT_CONCURRENCY = 4;
 
-/** One queue per controller; each counts the results of its work. */
-export const createControllerQueues = (
-  options: ControllerQueuesOptions,
-): ReadonlyMap<ControllerName, WorkQueue> =>
-  new Map(CONTROLLER_NAMES.map((name) => [name, queueOf(name, options)]));
+/** Runs controllers, each on its own work queue. */
+export class ControllerQueues {
+  readonly #queues: ReadonlyMap<Controller, WorkQueue>;
 
-function queueOf(
-  name: ControllerName,
-  { clock, rng, log, metrics, reconcile }: ControllerQueuesOptions,
+  constructor(controllers: readonly Controller[], options: QueueOptions) {
+    this.#queues = new Map(
+      controllers.map((controller) => [controller, createQueue(controller, options)]),
+    );
+  }
+
+  /** Enqueues all existing objects and starts reconciling. Returns a function that stops it. */
+  start(): () => void {
+    const stops = [...this.#queues].flatMap(([{ watches }, queue]) =>
+      watches.map((watch) => watch((key) => queue.add(key))),
+    );
+    for (const queue of this.#queues.values()) queue.start();
+    return () => {
+      for (const stop of stops) stop();
+      for (const queue of this.#queues.values()) void queue.stop();
+    };
+  }
+
+  stats(): readonly (WorkQueueStats & { readonly controller: string })[] {
+    return [...this.#queues].map(([{ name }, queue]) => ({ controller: name, ...queue.stats() }));
+  }
+}
+
+function createQueue(
+  controller: Controller,
+  { clock, rng, log, metrics }: QueueOptions,
 ): WorkQueue {
+  const { name, concurrency = DEFAULT_CONCURRENCY } = controller;
   return new WorkQueue({
     name,
     clock,
     rng,
     log: log.child({ controller: name }),
-    concurrency: name === 'serviceJob' || name === 'adhocJob' ? JOB_CONCURRENCY : CONCURRENCY,
+    concurrency,
     work: async (key): Promise<WorkResult> => {
       const startedMs = clock.monotonicMs();
       try {
-        const result = await reconcile[name](key);
+        const result = await controller.reconcile(key);
         metrics.reconcile(name, 'ok', clock.monotonicMs() - startedMs);
         return result;
       } catch (error) {

@@ -1,31 +1,25 @@
-import { resources, sumOf } from '../../../common/model/resources.ts';
+import { resources } from '../../../common/model/resources.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Webhook } from '../../../common/ports/webhook.ts';
-import type { MemoryShares } from '../../../common/schema/http/agentReport.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { ADHOC_JOBS, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
-import { nodeCapacity } from '../capacity/agents.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import { keptForUpdates } from '../capacity/keptRoom.ts';
 import { KeptRoomMeter } from '../capacity/keptRoomMeter.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
-import { decideAdhocJob, expiryOf } from '../jobs/adhoc/decideAdhocJob.ts';
+import { createAdhocJobController } from '../jobs/adhoc/adhocJobController.ts';
 import { createCronJobController } from '../jobs/cron/cronJobController.ts';
-import { decideServiceJob } from '../jobs/service/decideServiceJob.ts';
-import { prepareServiceJobs } from '../jobs/service/prepareServiceJobs.ts';
 import { ReadinessWatch } from '../jobs/service/readinessWatch.ts';
-import { type GatherOptions, type LateCreates } from '../jobs/shared/gatherJob.ts';
-import { createJobController } from '../jobs/shared/jobController.ts';
+import { createServiceJobController } from '../jobs/service/serviceJobController.ts';
+import { type JobContext } from '../jobs/shared/jobController.ts';
+import { watchOpenPreemptions } from '../jobs/shared/jobWatches.ts';
 import { JobWorkloads } from '../jobs/shared/jobWorkloads.ts';
 import { PodTrials } from '../jobs/shared/podTrials.ts';
 import { StatusPace } from '../jobs/shared/statusPace.ts';
-import { decideMemoryShares } from '../jobs/sizing/decideMemoryShares.ts';
-import { PERIODS } from '../jobs/sizing/rules/useHistory.ts';
 import { SizingBook } from '../jobs/sizing/sizingBook.ts';
 import type { ImaginedJob, WhatIf } from '../jobs/whatIf/types.ts';
 import { whatIf } from '../jobs/whatIf/whatIf.ts';
@@ -42,9 +36,9 @@ import { createReservationController } from '../reservations/reservationControll
 import { reservedNow } from '../reservations/reservedByAgent.ts';
 import { createVolumeController } from '../reservations/volumes/volumeController.ts';
 import type { ChangeCauses } from '../runtime/changeCauses.ts';
+import { Channel, type Controller } from '../runtime/controller.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import { rememberFor } from '../runtime/rememberFor.ts';
-import type { WorkResult } from '../runtime/workQueue.ts';
 import type { World } from '../runtime/world.ts';
 import {
   createPreemptionController,
@@ -57,7 +51,6 @@ import { StartTimes } from '../scheduler/startTimes.ts';
 import { createWorkloadScheduler, type WorkloadScheduler } from '../scheduler/workloadScheduler.ts';
 import { createEndRecorder } from '../tasks/endRecorder.ts';
 import { createLauncher, type LaunchQueue } from '../tasks/launcher.ts';
-import { timeOf } from '../tasks/podTimes.ts';
 import { Feed } from '../views/feed/feed.ts';
 import { roleViews, type ViewInput } from '../views/gatherViews.ts';
 import type { OperatorConfig } from './operatorConfig.ts';
@@ -73,7 +66,7 @@ export interface ControllerSetOptions {
   readonly causes: ChangeCauses;
   readonly usage: UsageBoard;
   /** If omitted, no webhook is called. */
-  readonly webhook?: Webhook;
+  readonly webhook?: Webhook | undefined;
   readonly config: OperatorConfig;
   readonly epoch: () => number;
   /**
@@ -87,64 +80,124 @@ export interface ControllerSetOptions {
   readonly observePod: (pod: Pod) => void;
   /** Makes the cache of Pods equal to a fresh list. */
   readonly relistPods: () => Promise<unknown>;
-  /** Enqueues a key of a controller. */
-  readonly enqueue: (controller: ControllerName, key: string) => void;
 }
 
-export const CONTROLLER_NAMES = [
-  'serviceJob',
-  'adhocJob',
-  'cronJob',
-  'agent',
-  'role',
-  'reservation',
-  'maintenance',
-  'preemption',
-  'volume',
-  'taskEnd',
-] as const;
-export type ControllerName = (typeof CONTROLLER_NAMES)[number];
-
-/** The controllers of one process, wired to each other; nothing runs yet. */
+/** The controllers of one process, wired to each other. Nothing runs until it is started. */
 export interface ControllerSet {
-  readonly reconcile: Readonly<Record<ControllerName, (key: string) => Promise<WorkResult>>>;
+  readonly controllers: readonly Controller[];
   readonly scheduling: SchedulingLoop;
   readonly audit: LedgerAudit;
-  readonly suspects: Pick<SuspectAgents, 'heard'>;
+  readonly suspects: SuspectAgents;
   readonly scheduler: WorkloadScheduler;
   readonly preemption: PreemptionController;
   readonly sizing: SizingBook;
   readonly revoker: Revoker;
-  /** Returns how a node's memory is shared; undefined if the node does not lend memory. */
-  memoryOn(node: string): MemoryShares | undefined;
   whatIf(imagined: ImaginedJob): Promise<WhatIf>;
   readonly feed: Feed;
   viewInput(): ViewInput;
-  readonly launcher: Pick<LaunchQueue, 'waiting'>;
+  readonly launcher: LaunchQueue;
 }
 
-/** Maximum age of the cached figures used for the statuses of Roles, Quotas and pending jobs. */
-const FIGURES_MS = 500;
+/** Maximum age of the snapshot from which jobs report why their instances wait. */
+const REPORT_SNAPSHOT_MS = 500;
 
 /** Mesos's default: an offer has at least a hundredth of a CPU or 32 MB. */
 const MIN_ALLOCATABLE = [resources({ cpus: 10 }), resources({ mem: 32 * 2 ** 20 })];
 
-/** Builds the controllers. They know each other only through the functions passed here. */
+/** Builds the controllers. They know each other only through the values passed here. */
 export function createControllerSet(options: ControllerSetOptions): ControllerSet {
-  const { world, clock, log, recorder, config } = options;
+  const { world, kube, clock, log, metrics, recorder, usage, config, epoch } = options;
+  const jobChanges = new Channel();
+  const workloads = new JobWorkloads({ world, kube, enqueue: jobChanges.send });
+  const { scheduling, launcher, suspects, holds, transientHolds } = createAllocation(
+    options,
+    workloads,
+  );
+  const scheduler = workloadScheduler(options, scheduling, workloads, holds);
+  const preemption = createPreemptionController({
+    world,
+    kube,
+    clock,
+    log,
+    metrics,
+    recorder,
+    scheduling,
+    scheduler,
+    workloads,
+    transientHolds,
+    watches: watchOpenPreemptions(world),
+    delayMs: config.preemptionDelayMs,
+  });
+  const sizing = new SizingBook({
+    world,
+    clock,
+    windowMs: config.sizingWindowMs,
+    onChange: (kind, key) => jobChanges.send(`${kind}/${key}`),
+  });
+  const viewInput = (): ViewInput => {
+    const [gathered, plan] = [scheduling.snapshot(), scheduling.lastPlan()];
+    return { world, gathered, plan, usage, sizing };
+  };
+  const lateCreates = {
+    coming: () => launcher.coming(),
+    previousLeaderWritesUntilMs: options.previousLeaderWritesUntilMs,
+  };
+  const parts = { scheduling, launcher, suspects, scheduler, preemption, sizing, viewInput };
+  return {
+    ...parts,
+    controllers: [
+      ...jobControllers(options, {
+        scheduling,
+        scheduler,
+        workloads,
+        sizing,
+        lateCreates,
+        jobChanges,
+      }),
+      ...platformControllers(options, parts),
+      preemption,
+    ],
+    audit: createLedgerAudit({
+      kube,
+      clock,
+      log,
+      metrics,
+      pods: () => world.pods.list(),
+      ledgerOf: (pods) => ledgerOf(pods, []),
+      allocator: () => scheduling.audit(),
+      relist: options.relistPods,
+    }),
+    revoker: new Revoker({ world, kube, clock, log, recorder, usage, workloads }),
+    feed: new Feed({ world, scheduling, usage, clock, log, config, epoch }),
+    whatIf: (imagined) =>
+      whatIf({ world, kube, clock, scheduling, preemption, lateCreates }, imagined),
+  };
+}
+
+/** Builds the allocation cycle, and the parts that tell it which capacity is not free. */
+function createAllocation(options: ControllerSetOptions, workloads: JobWorkloads) {
+  const { world, kube, clock, log, metrics, recorder, config, epoch, signal } = options;
   const launcher = createLauncher({
-    ...options,
+    kube,
+    clock,
+    log,
+    epoch,
+    signal,
     retentionMs: config.retentionMs,
     observe: options.observePod,
-    cached: ({ metadata: { namespace = '', name } }) => world.pods.get({ namespace, name }),
+    cached: (pod) => world.pods.get(pod.metadata),
   });
-  const frameworkReservations = createFrameworkReservations(options);
+  const frameworkReservations = createFrameworkReservations({ world, kube, clock, log, signal });
   const transientHolds = new TransientHolds(clock);
-  const workloads = new JobWorkloads({ ...options, enqueue: (key) => enqueueJob(options, key) });
   const holds = () => [...holdsOf(world, workloads), ...transientHolds.list()];
-  const suspects = suspectAgents(options, () => scheduling.trigger());
+  const suspects = new SuspectAgents({ world, clock, log, signal });
   const scheduling = createScheduling({
-    ...options,
+    world,
+    clock,
+    log,
+    metrics,
+    epoch,
+    mayAct: options.mayAct,
     launcher,
     holds,
     frameworkReservations,
@@ -160,77 +213,23 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     priorityClasses: config.priorityClasses,
     allocate: { minAllocatable: MIN_ALLOCATABLE, mode: 'mezzo', fairnessExclude: [] },
   });
-  const scheduler = workloadScheduler(options, scheduling, workloads, holds);
-  const queue = { scheduler, workloads, transientHolds, delayMs: config.preemptionDelayMs };
-  const preemption = createPreemptionController({ ...options, ...queue, scheduling });
-  const maintenance = createMaintenanceController({
-    ...options,
-    inverseAnswers: () => scheduling.inverseAnswers(),
-    starting: () => launcher.assumed(),
-  });
-  const sizing = sizingBook(options);
-  const viewInput = (): ViewInput => {
-    const [gathered, plan] = [scheduling.snapshot(), scheduling.lastPlan()];
-    return { world, gathered, plan, usage: options.usage, sizing };
-  };
-  // Only used to report why instances wait.
-  const forReports = rememberFor(clock, FIGURES_MS, () => scheduling.snapshot());
-  const coming = () => launcher.coming();
-  const parts = { scheduler, workloads, sizing, snapshot: forReports, coming };
-  const controllers = {
-    ...jobControllers(options, parts),
-    agent: agentController(options, scheduling),
-    role: roleController(options, viewInput),
-    reservation: reservationController(options, scheduling),
-    maintenance,
-    preemption,
-    volume: volumeController(options),
-    taskEnd: createEndRecorder(options),
-  };
-  const reconcile = Object.fromEntries(
-    CONTROLLER_NAMES.map((name) => [name, (key: string) => controllers[name].reconcile(key)]),
-  ) as ControllerSet['reconcile'];
-  const lateCreates = { ...options, coming };
-  return {
-    reconcile,
-    scheduling,
-    audit: auditOf(options, scheduling),
-    suspects,
-    scheduler,
-    preemption,
-    sizing,
-    revoker: new Revoker({ ...options, workloads }),
-    memoryOn: (node) => memoryOn(options, sizing, node),
-    feed: new Feed({ ...options, scheduling }),
-    launcher,
-    viewInput,
-    whatIf: (imagined) => whatIf({ ...options, scheduling, preemption, lateCreates }, imagined),
-  };
-}
-
-function suspectAgents(options: ControllerSetOptions, trigger: () => void): SuspectAgents {
-  const onChange = (agents: readonly string[]): void => {
-    for (const agent of agents) options.enqueue('agent', agent);
-    trigger();
-  };
-  return new SuspectAgents({ ...options, onChange });
+  suspects.changes.subscribe(() => scheduling.trigger());
+  return { scheduling, launcher, suspects, holds, transientHolds };
 }
 
 function workloadScheduler(
-  options: ControllerSetOptions,
+  { world, clock, log, metrics }: ControllerSetOptions,
   scheduling: SchedulingLoop,
   workloads: JobWorkloads,
   holds: () => readonly CapacityHold[],
 ): WorkloadScheduler {
-  const { world, clock, log } = options;
-  const starts = new StartTimes(options);
+  const starts = new StartTimes({ clock, metrics });
   world.pods.subscribe((event) => starts.see(event));
   return createWorkloadScheduler({
     scheduling,
     world,
     clock,
     log,
-    workloads,
     starts,
     // A hold whose instance was placed is used up, even if its record has not been updated yet.
     holds: () => scheduling.unspent(holds()),
@@ -240,172 +239,83 @@ function workloadScheduler(
         ? undefined
         : new KeptRoomMeter(consumptionWithoutOffers(scheduling.snapshot().snapshot), kept);
     },
+    workloads,
   });
 }
 
-function sizingBook({ world, clock, config, enqueue }: ControllerSetOptions): SizingBook {
-  return new SizingBook({
-    world,
-    clock,
-    windowMs: config.sizingWindowMs,
-    onChange: (kind, key) => enqueue(kind === 'ServiceJob' ? 'serviceJob' : 'cronJob', key),
-  });
-}
-
-function memoryOn(
-  { world, clock, config }: ControllerSetOptions,
-  sizing: SizingBook,
-  name: string,
-): MemoryShares | undefined {
-  const node = world.nodes.get({ name });
-  const policy = world.agents.get({ name })?.spec?.overcommit;
-  if (node === undefined || policy?.revocableMemory !== true || policy.enabled === false)
-    return undefined;
-  return decideMemoryShares({
-    node,
-    pods: world.pods.byIndex('node', name),
-    peakOf: (jobKey) => sizing.memoryPeakOf(jobKey),
-    dayMs: config.sizingWindowMs / PERIODS,
-    nowMs: clock.nowMs(),
-  });
-}
-
-function reservationController(
-  { world, kube, clock }: ControllerSetOptions,
-  scheduling: SchedulingLoop,
-) {
-  const ledger = () => scheduling.snapshot().ledger;
-  return createReservationController({ world, kube, clock, ledger });
-}
-
-function agentController(
-  { world, kube, clock, usage, config }: ControllerSetOptions,
-  scheduling: SchedulingLoop,
-) {
-  return createAgentController({
-    world,
-    kube,
-    clock,
-    figuresOf: (node) => scheduling.agent(node),
-    lostAfterMs: config.lostAfterMs,
-    labelNodes: config.labelNodes,
-    usage: config.expectsReports ? usage : undefined,
-  });
-}
-
-function volumeController({ config, ...options }: ControllerSetOptions) {
-  const { volumes, namespace } = config;
-  return createVolumeController({ ...options, config: { ...volumes, namespace } });
-}
-
-function auditOf(
-  { world, kube, clock, log, metrics, relistPods }: ControllerSetOptions,
-  scheduling: SchedulingLoop,
-) {
-  return createLedgerAudit({
-    kube,
-    clock,
-    log,
-    metrics,
-    pods: () => world.pods.list(),
-    ledgerOf: (pods) => ledgerOf(pods, []),
-    allocator: () => scheduling.audit(),
-    relist: relistPods,
-  });
-}
-
-/**
- * Builds the role controller. An invalid Quota is replaced by a substitute in the cache, which is
- * enforced but gets no status.
- */
-function roleController({ world, kube, clock }: ControllerSetOptions, input: () => ViewInput) {
-  const consumedNow = () => consumptionWithoutOffers(input().gathered.snapshot).consumed;
-  const controller = createRoleController({
-    world,
-    kube,
-    clock,
-    roleViews: rememberFor(clock, FIGURES_MS, () => roleViews(input())),
-    consumed: rememberFor(clock, FIGURES_MS, consumedNow),
-    consumedNow,
-    capacity: rememberFor(clock, FIGURES_MS, () =>
-      sumOf(world.nodes.list().map((node) => nodeCapacity(node))),
-    ),
-  });
-  const reconcile = async (key: string): Promise<WorkResult> => {
-    const [kind, name = ''] = key.split('/');
-    if (kind === 'Quota' && world.quotas.isUnreadable({ name })) return { kind: 'awaitChange' };
-    return await controller.reconcile(key);
-  };
-  return { reconcile };
-}
-
-const NO_WEBHOOK: Webhook = { post: () => Promise.reject(new Error('there are no webhooks')) };
-
-/** The controllers of jobs. */
 function jobControllers(
+  { world, kube, clock, log, recorder, causes, webhook, config }: ControllerSetOptions,
   {
+    scheduling,
+    scheduler,
+    workloads,
+    sizing,
+    lateCreates,
+    jobChanges,
+  }: Pick<ControllerSet, 'scheduling' | 'sizing'> &
+    Pick<JobContext, 'scheduler' | 'workloads' | 'lateCreates' | 'jobChanges'>,
+): readonly Controller[] {
+  const { retentionMs, updateWebhooks } = config;
+  const context: JobContext = {
     world,
     kube,
     clock,
-    log,
     recorder,
-    causes,
-    config,
-    previousLeaderWritesUntilMs,
-    webhook = NO_WEBHOOK,
-    enqueue,
-  }: ControllerSetOptions,
-  {
-    coming,
-    sizing,
-    ...parts
-  }: Pick<GatherOptions, 'snapshot'> & {
-    readonly scheduler: WorkloadScheduler;
-    readonly workloads: JobWorkloads;
-    readonly sizing: SizingBook;
-    readonly coming: LateCreates['coming'];
-  },
-) {
-  const lateCreates = { coming, previousLeaderWritesUntilMs };
-  const { retentionMs } = config;
-  const readiness = new ReadinessWatch(clock);
-  const pace = new StatusPace(clock);
-  const trials = new PodTrials({ kube, clock });
-  const own = { retentionMs, lateCreates, readiness, pace, trials };
-  const shared = { world, kube, clock, recorder, ...parts, ...own };
-  const preparation = prepareServiceJobs({
-    kube,
-    clock,
-    log,
-    world,
-    causes,
-    sizing,
-    webhook,
-    updateWebhooks: config.updateWebhooks,
-    onChange: (key) => enqueue('serviceJob', key),
-  });
-  return {
-    serviceJob: createJobController({
-      ...shared,
-      kind: 'ServiceJob',
-      ref: SERVICE_JOBS,
-      cache: world.serviceJobs,
-      decide: decideServiceJob,
-      ...preparation,
-    }),
-    adhocJob: createJobController({
-      ...shared,
-      kind: 'AdhocJob',
-      ref: ADHOC_JOBS,
-      cache: world.adhocJobs,
-      decide: (facts) => decideAdhocJob({ ...facts, startedAtMs: timeOf(facts.status.startedAt) }),
-      isExpired: (facts) => (expiryOf(facts) ?? Number.POSITIVE_INFINITY) <= facts.nowMs,
-    }),
-    cronJob: createCronJobController({ world, kube, clock, recorder, sizing }),
+    scheduler,
+    workloads,
+    jobChanges,
+    lateCreates,
+    retentionMs,
+    snapshot: rememberFor(clock, REPORT_SNAPSHOT_MS, () => scheduling.snapshot()),
+    readiness: new ReadinessWatch(clock),
+    pace: new StatusPace(clock),
+    trials: new PodTrials({ kube, clock }),
   };
+  return [
+    createServiceJobController(context, { log, causes, sizing, webhook, updateWebhooks }),
+    createAdhocJobController(context),
+    createCronJobController({ world, kube, clock, recorder, sizing, jobChanges }),
+  ];
 }
 
-function enqueueJob(options: ControllerSetOptions, jobKey: string): void {
-  const [kind, ...rest] = jobKey.split('/');
-  options.enqueue(kind === 'ServiceJob' ? 'serviceJob' : 'adhocJob', rest.join('/'));
+function platformControllers(
+  { world, kube, clock, log, recorder, usage, config }: ControllerSetOptions,
+  {
+    scheduling,
+    launcher,
+    suspects,
+    viewInput,
+  }: Pick<ControllerSet, 'scheduling' | 'launcher' | 'suspects' | 'viewInput'>,
+): readonly Controller[] {
+  const volumes = { ...config.volumes, namespace: config.namespace };
+  return [
+    createAgentController({
+      world,
+      kube,
+      clock,
+      figuresOf: (node) => scheduling.agent(node),
+      suspectChanges: suspects.changes,
+      lostAfterMs: config.lostAfterMs,
+      labelNodes: config.labelNodes,
+      usage: config.expectsReports ? usage : undefined,
+    }),
+    createRoleController({
+      world,
+      kube,
+      clock,
+      roleViews: () => roleViews(viewInput()),
+      consumed: () => consumptionWithoutOffers(scheduling.snapshot().snapshot).consumed,
+    }),
+    createReservationController({ world, kube, clock, ledger: () => scheduling.snapshot().ledger }),
+    createMaintenanceController({
+      world,
+      kube,
+      clock,
+      recorder,
+      inverseAnswers: () => scheduling.inverseAnswers(),
+      starting: () => launcher.assumed(),
+    }),
+    createVolumeController({ world, kube, log, config: volumes }),
+    createEndRecorder({ world, kube }),
+  ];
 }

@@ -31,11 +31,19 @@ export class MesosSide {
 
   /** Called when this process becomes the leader. */
   start(epoch: number): void {
-    const { controllers, config } = this.#options;
+    const { kube, world, authorizer, clock, ids, rng, log, onAction, controllers, config } =
+      this.#options;
     const counts = this.#startCounting();
     this.#counts = counts;
     this.#hub = createFrameworkHub({
-      ...this.#options,
+      kube,
+      world,
+      authorizer,
+      clock,
+      ids,
+      rng,
+      log,
+      onAction,
       counts,
       scheduling: controllers.scheduling,
       config: { ...config, epoch },

@@ -1,5 +1,5 @@
 import type { FrameworkAuthorizer } from '../../../common/ports/access.ts';
-import type { CancelTimer, Clock } from '../../../common/ports/clock.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
 import type { IdSource } from '../../../common/ports/idSource.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
@@ -16,6 +16,7 @@ import {
 import type { WrittenCall } from '../mesos/calls/types.ts';
 import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
 import type { ClusterListener, ClusterView } from '../mesos/state/types.ts';
+import { triggerOnChanges } from '../offers/triggerOnChanges.ts';
 import type { Unreadable } from '../runtime/cache.ts';
 import { EventRecorder } from '../runtime/eventRecorder.ts';
 import { createGuardedApi } from '../runtime/guardedApi.ts';
@@ -23,11 +24,11 @@ import { LeaderElection } from '../runtime/leaderElection.ts';
 import { createOlderMezzoCheck } from '../runtime/otherMezzo.ts';
 import { Quarantine, quarantinedApi } from '../runtime/quarantine.ts';
 import { readBackApi } from '../runtime/readBack.ts';
-import type { WorkQueue } from '../runtime/workQueue.ts';
+import { repeatPasses } from '../scheduler/preemption/repeatPasses.ts';
+import { monitorTransitions } from '../tasks/monitorTransitions.ts';
 import type { Views } from '../views/types.ts';
-import { createControllerQueues } from './controllerQueues.ts';
-import { type ControllerName, type ControllerSet, createControllerSet } from './controllerSet.ts';
-import { routeEvents } from './eventRouting.ts';
+import { ControllerQueues } from './controllerQueues.ts';
+import { type ControllerSet, createControllerSet } from './controllerSet.ts';
 import { MesosSide } from './mesosSide.ts';
 import { objectEvent } from './objectEvent.ts';
 import type { OperatorConfig } from './operatorConfig.ts';
@@ -65,7 +66,7 @@ export interface Operator {
   /** Handles an actuator's report of how much CPU the owners on its node lack. */
   readonly onLending: ControllerSet['revoker']['answer'];
   /** Returns the memory shares for a node agent whose node lends memory. */
-  readonly memoryOn: ControllerSet['memoryOn'];
+  readonly memoryOn: ControllerSet['sizing']['memoryOn'];
   /** Predicts what would happen to a job; most precise on the leader. */
   readonly whatIf: ControllerSet['whatIf'];
   readonly views: Views;
@@ -94,7 +95,6 @@ export interface Operator {
 const STUCK_MS = 180_000;
 /** Epoch of a lease that has never been held before. */
 const FIRST_EPOCH = 1;
-const PREEMPTION_PASS_MS = 1_000;
 /** A delete call returns after this time even if no watch has reported the deletion. */
 const SEEN_WITHIN_MS = 1_000;
 
@@ -110,14 +110,14 @@ class OperatorProcess implements Operator {
   readonly #quarantine: Quarantine;
   readonly #recorder: EventRecorder;
   readonly #journal: OperatorJournal | undefined;
-  readonly #queues: ReadonlyMap<ControllerName, WorkQueue>;
+  readonly #queues: ControllerQueues;
   readonly #controllers: ControllerSet;
   readonly #mesos: MesosSide;
   readonly #stopping = new AbortController();
   readonly #exit: PromiseWithResolvers<string> = Promise.withResolvers();
   readonly usage: UsageBoard;
   readonly onLending: Operator['onLending'] = (asked) => this.#controllers.revoker.answer(asked);
-  readonly memoryOn: Operator['memoryOn'] = (node) => this.#controllers.memoryOn(node);
+  readonly memoryOn: Operator['memoryOn'] = (node) => this.#controllers.sizing.memoryOn(node);
   readonly whatIf: Operator['whatIf'] = (imagined) => this.#controllers.whatIf(imagined);
   readonly views: Views;
   readonly feed: Operator['feed'];
@@ -126,11 +126,11 @@ class OperatorProcess implements Operator {
   readonly #kube: KubeApi;
   #electedMs: number | undefined;
   #acting = false;
-  #unroute: () => void = () => undefined;
-  #pass: CancelTimer = () => undefined;
+  /** Each stops something that runs only on the leader. */
+  #stops: readonly (() => void)[] = [];
 
   constructor(options: OperatorOptions) {
-    const { kube, clock, rng, ids, log, config } = options;
+    const { kube, clock, rng, ids, log, metrics, config } = options;
     this.#options = options;
     this.usage = createUsageBoard(clock, (node, ...report) => {
       this.#controllers.suspects.heard(node);
@@ -141,7 +141,7 @@ class OperatorProcess implements Operator {
       clock,
       rng,
       log,
-      metrics: options.metrics,
+      metrics,
       silentLimitMs: config.watchSilentMs,
       onUnreadable: (unreadable) => this.#acting && this.#reportUnreadable(unreadable),
       onHistoryWentBackwards: (kind) => this.#quarantine.begin(kind),
@@ -192,7 +192,8 @@ class OperatorProcess implements Operator {
     });
     this.#controllers = this.#createControllers();
     this.feed = this.#controllers.feed;
-    this.#queues = createControllerQueues({ ...options, reconcile: this.#controllers.reconcile });
+    const { controllers } = this.#controllers;
+    this.#queues = new ControllerQueues(controllers, { clock, rng, log, metrics });
     this.#mesos = this.#createMesosSide();
     this.views = createViews({
       clock,
@@ -255,9 +256,13 @@ class OperatorProcess implements Operator {
     const stale = this.#staleWatches().map(
       (kind) => `the watch of ${kind} has received nothing for too long`,
     );
-    const stuck = [...this.#queues]
-      .filter(([, queue]) => queue.stats().longestRunningMs > STUCK_MS)
-      .map(([name]) => `controller ${name} is stuck on one object for over ${STUCK_MS / 1000} s`);
+    const stuck = this.#queues
+      .stats()
+      .filter(({ longestRunningMs }) => longestRunningMs > STUCK_MS)
+      .map(
+        ({ controller }) =>
+          `controller ${controller} is stuck on one object for over ${STUCK_MS / 1000} s`,
+      );
     return [...stale, ...stuck];
   }
 
@@ -273,27 +278,24 @@ class OperatorProcess implements Operator {
 
   /** A new leader lists everything before its first decision. */
   async #lead(): Promise<void> {
-    const { log, config } = this.#options;
+    const { clock, log, metrics, config } = this.#options;
+    const { world } = this.#watches;
+    const { scheduling, audit, preemption } = this.#controllers;
     this.#quarantine.resume();
     if (!(await this.#watches.refresh()) || this.#stopping.signal.aborted) return;
     this.#acting = true;
-    this.#electedMs = this.#options.clock.nowMs();
-    this.#unroute = routeEvents(this.#watches.world, {
-      enqueue: (controller, key) => this.#queues.get(controller)?.add(key),
-      trigger: () => this.#controllers.scheduling.trigger(),
-      refused: (reason) => this.#options.metrics.nodeRefusal(reason),
-      illegal: ({ metadata: { name, namespace } }, from, to) => {
-        this.#options.metrics.illegalTransition(from, to);
-        log.error('illegal task transition', { name, namespace, from, to });
-      },
-    });
+    this.#electedMs = clock.nowMs();
     this.#journal?.start();
     for (const unreadable of this.#watches.unreadable()) this.#reportUnreadable(unreadable);
-    for (const queue of this.#queues.values()) queue.start();
-    this.#controllers.scheduling.start();
-    this.#controllers.audit.start();
+    this.#stops = [
+      monitorTransitions(world.pods, metrics, log),
+      triggerOnChanges(world, () => scheduling.trigger()),
+      this.#queues.start(),
+      repeatPasses(preemption, clock, log),
+    ];
+    scheduling.start();
+    audit.start();
     this.#mesos.start(this.#election.epoch() ?? 0);
-    this.#planPass();
     log.info('caches refreshed, controllers started', {
       identity: config.identity,
       epoch: this.#election.epoch(),
@@ -306,29 +308,11 @@ class OperatorProcess implements Operator {
     this.#journal?.stop();
     this.#acting = false;
     this.#electedMs = undefined;
-    this.#unroute();
-    this.#pass();
+    for (const stop of this.#stops) stop();
     this.#mesos.stop();
     this.#controllers.scheduling.stop();
     this.#controllers.audit.stop();
-    for (const queue of this.#queues.values()) void queue.stop();
     this.#exit.resolve(reason);
-  }
-
-  #planPass(): void {
-    this.#pass = this.#options.clock.setTimer(PREEMPTION_PASS_MS, () => {
-      const done =
-        this.#controllers.scheduler.waiting().length === 0
-          ? Promise.resolve()
-          : this.#controllers.preemption.consider();
-      done.then(
-        () => this.#acting && this.#planPass(),
-        (error: unknown) => {
-          this.#options.log.warn('preemption pass failed', { error });
-          if (this.#acting) this.#planPass();
-        },
-      );
-    });
   }
 
   #createControllers(): ControllerSet {
@@ -341,7 +325,7 @@ class OperatorProcess implements Operator {
       metrics,
       config,
       causes: this.#watches.causes,
-      ...(webhook === undefined ? {} : { webhook }),
+      webhook,
       usage: this.usage,
       recorder: { event: (...about) => this.#recorder.record(objectEvent(...about)) },
       epoch: () => this.#election.epoch() ?? 0,
@@ -350,18 +334,22 @@ class OperatorProcess implements Operator {
       signal: this.#stopping.signal,
       observePod: (pod) => this.#watches.observe(PODS, pod),
       relistPods: () => this.#watches.relist(PODS),
-      enqueue: (controller, key) => this.#queues.get(controller)?.add(key),
     });
   }
 
   #createMesosSide(): MesosSide {
+    const { authorizer, clock, ids, rng, log, config } = this.#options;
     return new MesosSide({
-      ...this.#options,
+      authorizer,
+      clock,
+      ids,
+      rng,
+      log,
       kube: this.#kube,
       world: this.#watches.world,
       usage: this.usage,
       controllers: this.#controllers,
-      config: this.#options.config.frameworks,
+      config: config.frameworks,
       onAction: (framework, action) => this.#journal?.source.action(framework, action),
     });
   }

@@ -5,7 +5,6 @@ import type { UsageBoard } from '../capacity/usage.ts';
 import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
 import type { LeaderElection } from '../runtime/leaderElection.ts';
 import type { Quarantine } from '../runtime/quarantine.ts';
-import type { WorkQueue } from '../runtime/workQueue.ts';
 import { clusterHealth } from '../views/gatherHealth.ts';
 import {
   agentViews,
@@ -17,6 +16,7 @@ import {
 } from '../views/gatherViews.ts';
 import { podScope } from '../views/podScope.ts';
 import type { ProcessHealth, Views } from '../views/types.ts';
+import { type ControllerQueues } from './controllerQueues.ts';
 import type { ControllerSet } from './controllerSet.ts';
 import type { Watches } from './watches.ts';
 
@@ -26,7 +26,7 @@ export interface ViewedParts {
   readonly controllers: Pick<ControllerSet, 'viewInput' | 'scheduling' | 'audit'>;
   readonly election: LeaderElection;
   readonly quarantine: Quarantine;
-  readonly queues: ReadonlyMap<string, WorkQueue>;
+  readonly queues: ControllerQueues;
   readonly hub: () => FrameworkHub | undefined;
   readonly usage: UsageBoard;
 }
@@ -70,9 +70,11 @@ function processHealth(parts: ViewedParts): ProcessHealth {
         .filter((framework) => framework.connected).length ?? 0,
     drifts: parts.controllers.audit.found(),
     unreadable: new Map([...byKind].map(([kind, { length }]) => [kind, length])),
-    queues: [...queues].map(([controller, queue]) => {
-      const { ready, failing, oldestReadyMs } = queue.stats();
-      return { controller, ready, failing, oldestSeconds: oldestReadyMs / 1000 };
-    }),
+    queues: queues.stats().map(({ controller, ready, failing, oldestReadyMs }) => ({
+      controller,
+      ready,
+      failing,
+      oldestSeconds: oldestReadyMs / 1000,
+    })),
   };
 }

@@ -4,15 +4,13 @@ import { RESERVATIONS, type ReservationObject, ROLES } from '../../../common/sch
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
-import {
-  createReservationController,
-  type ReservationController,
-} from './reservationController.ts';
+import { type Controller } from '../runtime/controller.ts';
+import { createReservationController } from './reservationController.ts';
 import { reservedByAgent } from './reservedByAgent.ts';
 
 let clock: FakeClock;
 let all: OperatorWorld;
-let controller: ReservationController;
+let controller: Controller;
 let readings: number;
 
 beforeEach(() => {

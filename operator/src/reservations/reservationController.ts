@@ -9,10 +9,10 @@ import { attributesOf, nodeCapacity } from '../capacity/agents.ts';
 import { formatWithZeros } from '../capacity/amountsInStatus.ts';
 import type { Ledger } from '../capacity/ledger.ts';
 import { unknownRole } from '../capacity/roleTable.ts';
+import { type Controller, ownKey, watch } from '../runtime/controller.ts';
 import { rememberFor } from '../runtime/rememberFor.ts';
 import { type ConditionValue, withCondition } from '../runtime/rules/conditions.ts';
 import { writeStatus } from '../runtime/statusWriter.ts';
-import type { WorkResult } from '../runtime/workQueue.ts';
 import type { World } from '../runtime/world.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { type BindAgent, type Binding, bindReservations } from './bindReservations.ts';
@@ -28,10 +28,6 @@ export interface ReservationOptions {
   readonly ledger: () => Ledger;
 }
 
-export interface ReservationController {
-  reconcile(name: string): Promise<WorkResult>;
-}
-
 /** How long one calculation of all bindings is reused. */
 const FIGURES_MS = 500;
 /** Reconcile intervals for a bound reservation, and for a reservation that waits for an agent. */
@@ -43,10 +39,12 @@ const RECONCILES_PER_SECOND = 20;
 const MAX_MISSING = 1_000;
 
 /** Binds Reservation objects to agents and keeps the binding in their status, where it survives a restart. */
-export function createReservationController(options: ReservationOptions): ReservationController {
+export function createReservationController(options: ReservationOptions): Controller {
   const { world } = options;
   const figures = rememberFor(options.clock, FIGURES_MS, () => gather(options));
   return {
+    name: 'reservation',
+    watches: [watch(world.reservations, ownKey)],
     async reconcile(name) {
       const reservation = world.reservations.get({ name });
       if (reservation === undefined) return { kind: 'awaitChange' };

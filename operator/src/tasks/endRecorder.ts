@@ -3,6 +3,8 @@ import { ANNOTATION, TASK_FINALIZER } from '../../../common/model/labels.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { type CacheEvent } from '../runtime/cache.ts';
+import { type Controller, ownKey, watch } from '../runtime/controller.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
 import type { World } from '../runtime/world.ts';
 import { isCreatedByMezzo } from './taskView.ts';
@@ -22,11 +24,11 @@ const RECORD_DELAY_MS = 1_000;
  * Records on a Pod that its task had ended before the deletion (`withEarlierEnds`), so that the next leader knows too. Keys
  * are `namespace/name`.
  */
-export function createEndRecorder({ world, kube }: EndRecorderOptions): {
-  reconcile(key: string): Promise<WorkResult>;
-} {
+export function createEndRecorder({ world, kube }: EndRecorderOptions): Controller {
   const seen = new WeakSet<Pod>();
   return {
+    name: 'taskEnd',
+    watches: [watch(world.pods, (event) => (isDeletedAfterEnd(event) ? ownKey(event) : []))],
     async reconcile(key) {
       const { namespace, name } = parseKey(key);
       const pod = world.pods.get({ namespace, name });
@@ -47,6 +49,12 @@ export function createEndRecorder({ world, kube }: EndRecorderOptions): {
     },
   };
 }
+
+/** True when the deletion of a Pod, some of whose containers had ended, is first seen. */
+const isDeletedAfterEnd = (event: CacheEvent<Pod>): boolean =>
+  event.object.metadata.annotations?.[ANNOTATION.endedFirst] !== undefined &&
+  (event.kind === 'added' ||
+    (event.kind === 'modified' && event.previous.metadata.deletionTimestamp === undefined));
 
 const DONE: WorkResult = { kind: 'awaitChange' };
 

@@ -18,6 +18,7 @@ import {
   RUNNING,
   taskPod,
 } from '../../../../test/support/operatorWorld.ts';
+import { Channel } from '../../runtime/controller.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import { createCronJobController } from './cronJobController.ts';
 
@@ -52,6 +53,7 @@ const reconcile = async (kube = all.kube): Promise<WorkResult> =>
     clock,
     recorder: events,
     sizing: { reported: () => undefined, forget: () => undefined },
+    jobChanges: new Channel(),
   }).reconcile('apps/tick');
 const cron = (): CronJobObject =>
   all.api.get(CRON_JOBS, { name: 'tick', namespace: 'apps' }) as CronJobObject;

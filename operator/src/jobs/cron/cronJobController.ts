@@ -1,12 +1,18 @@
 import type { JobFault } from '../../../../common/model/job.ts';
 import { parseKey } from '../../../../common/model/keys.ts';
+import { LABEL } from '../../../../common/model/labels.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { startedNote } from '../../../../common/schema/cronRun.ts';
-import { CRON_JOBS, type CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import {
+  type AdhocJobObject,
+  CRON_JOBS,
+  type CronJobObject,
+} from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
+import { type Controller, ownKey, type Source, watch } from '../../runtime/controller.ts';
 import { missingRight } from '../../runtime/missingRight.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import { withCondition } from '../../runtime/rules/conditions.ts';
@@ -15,6 +21,7 @@ import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
 import { decideJobFault } from '../shared/decideJobFault.ts';
 import { groupOf } from '../shared/groupOf.ts';
+import { watchJobKeys, watchRoles } from '../shared/jobWatches.ts';
 import type { SizingBook } from '../sizing/sizingBook.ts';
 import { withSizing } from '../sizing/sizingStatus.ts';
 import {
@@ -41,6 +48,8 @@ export interface CronJobOptions {
   readonly clock: Clock;
   readonly recorder: Recorder;
   readonly sizing: Pick<SizingBook, 'reported' | 'forget'>;
+  /** Keys (`kind/namespace/name`) of jobs whose state in memory has changed. */
+  readonly jobChanges: Source<string>;
 }
 
 type Spec = CronJobObject['spec'];
@@ -60,11 +69,16 @@ const WAITING_CHECK_MS = 1_000;
 const MAX_SLEEP_MS = 10 * 60_000;
 
 /** Starts the runs of CronJobs. Keys are `namespace/name`. */
-export function createCronJobController(options: CronJobOptions): {
-  reconcile(key: string): Promise<WorkResult>;
-} {
+export function createCronJobController(options: CronJobOptions): Controller {
   const { world, kube, clock } = options;
   return {
+    name: 'cronJob',
+    watches: [
+      watch(world.cronJobs, ownKey),
+      watch(world.adhocJobs, ({ object }) => cronJobOfRun(object)),
+      ...watchRoles(world, world.cronJobs),
+      watchJobKeys(options.jobChanges, 'CronJob'),
+    ],
     async reconcile(key) {
       const { namespace, name } = parseKey(key);
       const cron = world.cronJobs.get({ namespace, name });
@@ -88,6 +102,11 @@ export function createCronJobController(options: CronJobOptions): {
       return { kind: 'awaitChange' };
     },
   };
+}
+
+function cronJobOfRun({ metadata: { namespace = '', labels } }: AdhocJobObject): readonly string[] {
+  const name = labels?.[LABEL.cronJob];
+  return name === undefined ? [] : [`${namespace}/${name}`];
 }
 
 /** Reports a missing permission on the CronJob. The rest of its status stays, since the decision was not applied. */

@@ -1,14 +1,11 @@
 import type { JobFault } from '../../../../common/model/job.ts';
-import type { Clock } from '../../../../common/ports/clock.ts';
-import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Webhook } from '../../../../common/ports/webhook.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { ChangeCauses } from '../../runtime/changeCauses.ts';
 import { missingRight } from '../../runtime/missingRight.ts';
-import type { World } from '../../runtime/world.ts';
 import { tasksOf } from '../shared/gatherJob.ts';
-import type { JobControllerOptions } from '../shared/jobController.ts';
+import type { JobContext, JobControllerOptions } from '../shared/jobController.ts';
 import type { SizingBook } from '../sizing/sizingBook.ts';
 import { chooseTemplate } from './chooseTemplate.ts';
 import { ConfigReader } from './configReader.ts';
@@ -17,28 +14,29 @@ import { ServiceReconciler } from './serviceReconciler.ts';
 import { StepGate } from './stepGate.ts';
 
 export interface PreparationOptions {
-  readonly kube: KubeApi;
-  readonly clock: Clock;
   readonly log: Logger;
-  readonly world: World;
   readonly causes: ChangeCauses;
   readonly sizing: SizingBook;
-  readonly webhook: Webhook;
+  /** If undefined, no webhook is called. */
+  readonly webhook: Webhook | undefined;
   /** URLs of the webhooks that are allowed to gate updates. */
   readonly updateWebhooks: readonly string[];
-  /** Called with the key of a job that must be reconciled. */
-  readonly onChange: (key: string) => void;
 }
+
+const NO_WEBHOOK: Webhook = { post: () => Promise.reject(new Error('there are no webhooks')) };
 
 type Preparation = Required<Pick<JobControllerOptions<ServiceJobObject>, 'prepare' | 'forget'>>;
 
 /** The steps that only a ServiceJob needs: its Services, revisions and config, and the webhook of its update. */
-export function prepareServiceJobs(options: PreparationOptions): Preparation {
-  const { kube, clock, log, world, causes, sizing, webhook, updateWebhooks, onChange } = options;
+export function prepareServiceJobs(
+  { kube, clock, world }: JobContext,
+  { log, causes, sizing, webhook = NO_WEBHOOK, updateWebhooks }: PreparationOptions,
+  onAnswer: (key: string) => void,
+): Preparation {
   const revisions = new RevisionBook(kube, log, causes);
   const services = new ServiceReconciler(kube, clock);
   const reader = new ConfigReader({ kube, clock, jobs: world.serviceJobs });
-  const gate = new StepGate({ webhook, clock, allowed: updateWebhooks, onAnswer: onChange });
+  const gate = new StepGate({ webhook, clock, allowed: updateWebhooks, onAnswer });
   return {
     prepare: async (key, stored) => {
       const stepAnswer = gate.answerFor(key, stored);

@@ -273,7 +273,7 @@ test('refreshes the pending report after one second, then at growing intervals',
   const delays: unknown[] = [];
   for (const passedMs of [0, 4_000, 60_000]) {
     await clock.advance(passedMs);
-    delays.push(await operator.set.reconcile.serviceJob('apps/shop'));
+    delays.push(await operator.reconcile('serviceJob', 'apps/shop'));
   }
   expect(delays).toMatchObject([{ delayMs: 1_000 }, { delayMs: 4_000 }, { delayMs: 10_000 }]);
 });

@@ -7,6 +7,7 @@ import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { OperatorError } from '../../../../common/system/errors.ts';
 import { FIRST_PENDING_REPORT_MS, WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
+import { type Controller, type Source, type Watch } from '../../runtime/controller.ts';
 import { missingRight } from '../../runtime/missingRight.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
@@ -36,16 +37,15 @@ import { droppedCondition, withDropped } from './decideDropped.ts';
 import { withKept } from './decideKept.ts';
 import { type GatherOptions, gatherJob, type Prepared } from './gatherJob.ts';
 import { jobOwner } from './jobOwner.ts';
+import { watchJobKeys, watchJobs } from './jobWatches.ts';
 import type { JobDemand, JobWorkloads } from './jobWorkloads.ts';
 import { CONCURRENT_STOPS, orphanedTasks, stopOrphanedTasks } from './orphanedTasks.ts';
 import type { PodTrials } from './podTrials.ts';
 import type { StatusPace } from './statusPace.ts';
 import type { DemandSlot, JobFacts, JobPlan, KillOrder } from './types.ts';
 
-export interface JobControllerOptions<T extends JobObject> {
-  readonly kind: JobKind;
-  readonly ref: ResourceRef;
-  readonly cache: CacheReader<T>;
+/** What the controllers of ServiceJobs and AdhocJobs share. */
+export interface JobContext {
   readonly world: World;
   readonly kube: KubeApi;
   readonly clock: Clock;
@@ -58,6 +58,17 @@ export interface JobControllerOptions<T extends JobObject> {
   readonly readiness: ReadinessWatch;
   readonly pace: StatusPace;
   readonly trials: PodTrials;
+  /** Keys (`kind/namespace/name`) of jobs whose state in memory has changed. */
+  readonly jobChanges: Source<string>;
+}
+
+export interface JobControllerOptions<T extends JobObject> extends JobContext {
+  readonly name: string;
+  readonly kind: JobKind;
+  readonly ref: ResourceRef;
+  readonly cache: CacheReader<T>;
+  /** Watches that only this kind needs. */
+  readonly otherWatches?: readonly Watch[];
   readonly decide: (facts: FactsOf<T>) => JobPlan<NonNullable<T['status']>>;
   /**
    * Updates the objects that belong to the job, and reads the data that the decision needs from
@@ -75,26 +86,32 @@ export interface JobControllerOptions<T extends JobObject> {
 
 type FactsOf<T extends JobObject> = JobFacts<T['spec'], NonNullable<T['status']>>;
 
-export interface JobController {
-  reconcile(key: string): Promise<WorkResult>;
-}
-
 interface PermissionFailure {
   /** Uid of the job, or undefined if the job was deleted. */
   readonly uid: string | undefined;
   readonly fault: JobFault;
 }
 
+/**
+ * A job reconcile waits for several sequential writes, so with a low limit hundreds of simultaneous
+ * updates would delay other jobs. Half of the transport's request slots is enough.
+ */
+const CONCURRENCY = 16;
+
 /** Gathers, decides and applies for one kind of job; keys are `namespace/name`. */
 export function createJobController<T extends JobObject>(
   options: JobControllerOptions<T>,
-): JobController {
+): Controller {
+  const { world, kind, cache, jobChanges, otherWatches = [] } = options;
   /** Jobs whose last reconcile failed for a missing permission, by key. */
   const forbidden = new Map<string, PermissionFailure>();
   return {
+    name: options.name,
+    watches: [...watchJobs(world, kind, cache), watchJobKeys(jobChanges, kind), ...otherWatches],
+    concurrency: CONCURRENCY,
     async reconcile(key) {
       const { namespace, name } = parseKey(key);
-      const uid = options.cache.get({ namespace, name })?.metadata.uid;
+      const uid = cache.get({ namespace, name })?.metadata.uid;
       const known = forbidden.get(key);
       // A fault of a deleted job with the same name does not apply to the current job.
       const reportedFault = known?.uid === uid ? known?.fault : undefined;

@@ -388,7 +388,7 @@ describe('memory that may be lent', () => {
   ])('whether a node agent is sent memory shares under the policy %j: %s', (overcommit, hears) => {
     all.make(AGENTS, 'node-1', { overcommit });
     const operator = new ControllersByHand(all, clock);
-    expect(operator.set.memoryOn('node-1') !== undefined).toBe(hears);
+    expect(operator.set.sizing.memoryOn('node-1') !== undefined).toBe(hears);
   });
 });
 
@@ -422,12 +422,14 @@ test("the controller writes sizing to the job's status, and the Role sums it", a
   const pods = [...all.api.all(PODS)].map(({ metadata }) => metadata);
   expect(pods).toHaveLength(2);
   for (const { name } of pods) all.report(name, startedNow());
+  const { keys } = operator.watch();
+  keys.length = 0;
   for (let second = 0; second < 9 * 60; second += 5) {
     const used = pods.map(({ uid = '' }) => ({ uid, cpuMillis: 100, memoryBytes: 50 * MIB }));
     operator.set.sizing.observe('node-1', used);
     await clock.advance(5_000);
   }
-  expect(operator.asked).toContain('serviceJob apps/shop');
+  expect(keys).toContain('serviceJob apps/shop');
   await operator.reconcile('serviceJob', 'apps/shop');
   const job = all.api.get(SERVICE_JOBS, { name: 'shop', namespace: 'apps' }) as ServiceJobObject;
   expect(job.status?.sizing?.saves).toEqual({ cpus: '1760m' });

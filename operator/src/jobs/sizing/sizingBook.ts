@@ -3,6 +3,7 @@ import { parseJobKey } from '../../../../common/model/keys.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
+import { type MemoryShares } from '../../../../common/schema/http/agentReport.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { CronJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
@@ -11,6 +12,7 @@ import type { PodUsage } from '../../capacity/usage.ts';
 import type { World } from '../../runtime/world.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { isCreatedByMezzo, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { decideMemoryShares } from './decideMemoryShares.ts';
 import { killedAtBytes, mayBeThrottled } from './podSigns.ts';
 import { decideSuggestion, type Suggestion } from './rules/rightSizing.ts';
 import {
@@ -26,7 +28,10 @@ import {
 import { historyOf, type MeasuredUsage, measuredOf } from './sizingStatus.ts';
 
 export interface SizingBookOptions {
-  readonly world: Pick<World, 'pods' | 'nodes' | 'serviceJobs' | 'adhocJobs' | 'cronJobs'>;
+  readonly world: Pick<
+    World,
+    'pods' | 'nodes' | 'agents' | 'serviceJobs' | 'adhocJobs' | 'cronJobs'
+  >;
   readonly clock: Clock;
   /** How long a job is measured before it is reported as oversized. */
   readonly windowMs: number;
@@ -100,6 +105,22 @@ export class SizingBook {
     this.#options = options;
     this.#periodMs = options.windowMs / PERIODS;
     this.#startMs = Math.max(MIN_START_MS, this.#periodMs / STARTS_PER_PERIOD);
+  }
+
+  /** Returns how a node's memory is shared; undefined if the node does not lend memory. */
+  memoryOn(name: string): MemoryShares | undefined {
+    const { world, clock } = this.#options;
+    const node = world.nodes.get({ name });
+    const policy = world.agents.get({ name })?.spec?.overcommit;
+    if (node === undefined || policy?.revocableMemory !== true || policy.enabled === false)
+      return undefined;
+    return decideMemoryShares({
+      node,
+      pods: world.pods.byIndex('node', name),
+      peakOf: (jobKey) => this.memoryPeakOf(jobKey),
+      dayMs: this.#periodMs,
+      nowMs: clock.nowMs(),
+    });
   }
 
   /** Adds a node agent's report. `nodeMillis` is the node's total CPU usage. */

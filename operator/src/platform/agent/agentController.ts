@@ -19,9 +19,11 @@ import {
   revocableTarget,
   type SilentReason,
 } from '../../capacity/agents.ts';
+import { isCapacityChange } from '../../capacity/changes.ts';
 import { hardwareLabels } from '../../capacity/hardwareLabels.ts';
 import type { AgentFigures } from '../../capacity/snapshot.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
+import { type Controller, ownKey, type Source, watch } from '../../runtime/controller.ts';
 import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
@@ -38,6 +40,8 @@ export interface AgentControllerOptions extends LostOptions {
    * must cost only one pass over the cluster.
    */
   readonly figuresOf: (node: Node) => AgentFigures;
+  /** Names of the agents that became suspect or are no longer suspect. */
+  readonly suspectChanges: Source<string>;
   /** Write the hardware of nodes as labels. */
   readonly labelNodes: boolean;
   /**
@@ -54,11 +58,16 @@ const REFRESH_MS = 15_000;
  * Creates one Agent object per Node, and updates its status and the revocable capacity that the node publishes. Keys are
  * node names.
  */
-export function createAgentController(options: AgentControllerOptions): {
-  reconcile(key: string): Promise<WorkResult>;
-} {
+export function createAgentController(options: AgentControllerOptions): Controller {
+  const { nodes, agents } = options.world;
   let leadsSinceMs: number | undefined;
   return {
+    name: 'agent',
+    watches: [
+      watch(nodes, ownKey),
+      watch(agents, (event) => (isCapacityChange(event) ? ownKey(event) : [])),
+      watch(options.suspectChanges, (agent) => [agent]),
+    ],
     async reconcile(name) {
       leadsSinceMs ??= options.clock.monotonicMs();
       const node = options.world.nodes.get({ name });

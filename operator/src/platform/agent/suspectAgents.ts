@@ -1,5 +1,6 @@
 import { type CancelTimer, type Clock, repeat } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
+import { Channel } from '../../runtime/controller.ts';
 import type { World } from '../../runtime/world.ts';
 import { decideSuspects } from './decideSuspects.ts';
 
@@ -8,8 +9,6 @@ export interface SuspectAgentsOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly signal: AbortSignal;
-  /** Called with the agents that became suspect or are no longer suspect. */
-  readonly onChange: (agents: readonly string[]) => void;
 }
 
 interface Reports {
@@ -26,6 +25,8 @@ const MAX_AGENTS_IN_LOG = 10;
  * reports before it can suspect an agent.
  */
 export class SuspectAgents {
+  /** Names of the agents that became suspect or are no longer suspect. */
+  readonly changes = new Channel();
   readonly #options: SuspectAgentsOptions;
   /** Report times by agent, only for agents whose nodes exist. */
   readonly #reports = new Map<string, Reports>();
@@ -73,7 +74,7 @@ export class SuspectAgents {
   }
 
   #replace(suspects: ReadonlySet<string>): void {
-    const { log, onChange } = this.#options;
+    const { log } = this.#options;
     const added = [...suspects].filter((agent) => !this.#suspects.has(agent));
     const removed = [...this.#suspects].filter((agent) => !suspects.has(agent));
     if (added.length + removed.length === 0) return;
@@ -83,6 +84,6 @@ export class SuspectAgents {
         count: added.length,
         agents: added.slice(0, MAX_AGENTS_IN_LOG),
       });
-    onChange([...added, ...removed]);
+    for (const agent of [...added, ...removed]) this.changes.send(agent);
   }
 }

@@ -16,10 +16,8 @@ import {
   taskPod,
 } from '../../../../test/support/operatorWorld.ts';
 import type { InverseAnswerRow } from '../../allocator/inverseOfferBook.ts';
-import {
-  createMaintenanceController,
-  type MaintenanceController,
-} from './maintenanceController.ts';
+import { type Controller } from '../../runtime/controller.ts';
+import { createMaintenanceController } from './maintenanceController.ts';
 import { unavailableAgents } from './windows.ts';
 
 const READY: Pod['status'] = {
@@ -40,7 +38,7 @@ let all: OperatorWorld;
 let answers: InverseAnswerRow[];
 let starting: Pod[];
 let events: EventList;
-let controller: MaintenanceController;
+let controller: Controller;
 
 beforeEach(() => {
   clock = new FakeClock();

@@ -10,10 +10,10 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import type { InverseAnswerRow } from '../../allocator/inverseOfferBook.ts';
 import { emptiedBy } from '../../capacity/emptiedAgents.ts';
+import { type Controller, ownKey, watch } from '../../runtime/controller.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import { withCondition } from '../../runtime/rules/conditions.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
-import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
 import { mustLeaveFirst } from '../../tasks/discovery.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -35,10 +35,6 @@ export interface MaintenanceOptions {
   readonly starting: () => readonly Pod[];
 }
 
-export interface MaintenanceController {
-  reconcile(name: string): Promise<WorkResult>;
-}
-
 interface Progress {
   readonly agents: AgentProgress[];
   /** Jobs that cannot lose an instance now. */
@@ -57,7 +53,7 @@ const IDLE_STATE = { Scheduled: 'Waiting', Done: 'Released' } as const;
 const MAX_LISTED_AGENTS = 1_000;
 
 /** Freezes the agents of an active window. In mode Drain it also evicts their tasks, from a few agents at a time. */
-export function createMaintenanceController(options: MaintenanceOptions): MaintenanceController {
+export function createMaintenanceController(options: MaintenanceOptions): Controller {
   let last: Promise<unknown> = Promise.resolve();
   // Two windows that decide at the same time could both take the last instance that a job may lose.
   const oneAtATime = async <T>(step: () => Promise<T>): Promise<T> => {
@@ -66,6 +62,8 @@ export function createMaintenanceController(options: MaintenanceOptions): Mainte
     return await turn;
   };
   return {
+    name: 'maintenance',
+    watches: [watch(options.world.maintenanceWindows, ownKey)],
     async reconcile(name) {
       const window = options.world.maintenanceWindows.get({ name });
       if (window === undefined) return { kind: 'awaitChange' };

@@ -33,12 +33,11 @@ const view = (role: string, more: Partial<RoleView> = {}): RoleView => ({
 let all: OperatorWorld;
 let views: RoleView[];
 let consumed: Map<string, Resources>;
-let remembered: Map<string, Resources> | undefined;
 beforeEach(() => {
   all = new OperatorWorld(new FakeClock());
   views = [];
   consumed = new Map();
-  remembered = undefined;
+  all.node('node-1', { cpu: '8' });
 });
 
 const controller = () =>
@@ -47,9 +46,7 @@ const controller = () =>
     kube: all.kube,
     clock: all.api.clock,
     roleViews: () => views,
-    consumed: () => remembered ?? consumed,
-    consumedNow: () => consumed,
-    capacity: () => ({ cpus: 8000 }),
+    consumed: () => consumed,
   });
 const reconcile = async (key: string): Promise<void> => {
   await controller().reconcile(key);
@@ -214,9 +211,11 @@ describe('a Quota', () => {
   });
   test('is checked against current consumption, not cached figures', async () => {
     all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '2' } });
-    consumed.set('web', { cpus: 3000 });
-    remembered = new Map();
-    await reconcile('Quota/web');
+    all.make(ROLES, 'web', { path: 'web' });
+    const caching = controller();
+    await caching.reconcile('Role/web');
+    consumed = new Map([['web', { cpus: 3000 }]]);
+    await caching.reconcile('Quota/web');
     expect(quotaStatus('web')?.inEffect).toEqual({ generation: 0 });
   });
   test('that is new and refused has no effect', async () => {

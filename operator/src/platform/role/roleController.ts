@@ -1,7 +1,7 @@
-import type { Resources } from '../../../../common/model/resources.ts';
+import { type Resources, sumOf } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
-import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
+import type { KubeApi, KubeObject } from '../../../../common/ports/kubeApi.ts';
 import {
   QUOTAS,
   type QuotaObject,
@@ -9,12 +9,14 @@ import {
   type RoleObject,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { type TierUse, tierUseOf } from '../../allocator/tierCheck.ts';
+import { nodeCapacity } from '../../capacity/agents.ts';
 import { ledgerOf } from '../../capacity/ledger.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
+import { type CacheReader } from '../../runtime/cache.ts';
+import { type Controller, isSpecChange, type Watch, watch } from '../../runtime/controller.ts';
 import { rememberFor } from '../../runtime/rememberFor.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
-import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
 import { isDecided, judgeQuotas, type QuotaVerdict } from './judgeQuotas.ts';
 import { quotaStatus } from './quotaStatus.ts';
@@ -27,10 +29,15 @@ export interface RoleControllerOptions {
   readonly roleViews: () => readonly RoleView[];
   /** Usage of tasks and reservations of each role and the roles below it, as quotas count it. */
   readonly consumed: () => ReadonlyMap<string, Resources>;
-  /** Like `consumed`, but computed on each call. Used for decisions, not for display. */
-  readonly consumedNow: () => ReadonlyMap<string, Resources>;
+}
+
+/** The options, with figures that the statuses share for `FIGURES_MS`. */
+interface Context extends RoleControllerOptions {
+  /** Like `consumed`, but never cached. Used for decisions, not for display. */
+  readonly consumedNow: RoleControllerOptions['consumed'];
   /** Total capacity of the agents, used to detect guarantees that cannot be met. */
   readonly capacity: () => Resources;
+  readonly tierUse: () => TierUse;
 }
 
 /** Interval of status updates, since shares and consumption change with every task. Metrics are current at every scrape. */
@@ -38,34 +45,48 @@ const REFRESH_MS = 5_000;
 /** Maximum number of status updates per second. With many roles, the intervals grow. */
 const CHECKS_PER_SECOND = 20;
 
-/** Maximum age of the cached per-tier usage that the statuses of Quotas share. */
-const TIER_USE_MS = 500;
+/** Maximum age of the cached figures that the statuses share. */
+const FIGURES_MS = 500;
 
 /** Updates the status of Role and Quota objects. Keys: `Role/<name>` and `Quota/<name>`. */
-export function createRoleController(options: RoleControllerOptions): {
-  reconcile(key: string): Promise<WorkResult>;
-} {
-  const { world } = options;
-  const recentTierUse = rememberFor(options.clock, TIER_USE_MS, () => tierUseNow(world));
+export function createRoleController(options: RoleControllerOptions): Controller {
+  const { world, kube, clock } = options;
+  const recent = <T>(compute: () => T) => rememberFor(clock, FIGURES_MS, compute);
+  const context: Context = {
+    world,
+    kube,
+    clock,
+    roleViews: recent(options.roleViews),
+    consumed: recent(options.consumed),
+    consumedNow: options.consumed,
+    capacity: recent(() => sumOf(world.nodes.list().map((node) => nodeCapacity(node)))),
+    tierUse: recent(() => tierUseNow(world)),
+  };
   return {
+    name: 'role',
+    watches: [watchSpecs('Role', world.roles), watchSpecs('Quota', world.quotas)],
     async reconcile(key) {
       const [kind = '', name = ''] = key.split('/');
+      // The cache substitutes an invalid Quota. The substitute is enforced but gets no status.
+      if (kind === 'Quota' && world.quotas.isUnreadable({ name })) return { kind: 'awaitChange' };
       const role = kind === 'Role' ? world.roles.get({ name }) : undefined;
       const quota = kind === 'Quota' ? world.quotas.get({ name }) : undefined;
       if (role === undefined && quota === undefined) return { kind: 'awaitChange' };
-      if (role !== undefined) await writeRole(options, role);
-      const isRefused =
-        quota !== undefined && (await writeQuota(options, quota, recentTierUse)) === 'refused';
+      if (role !== undefined) await writeRole(context, role);
+      const isRefused = quota !== undefined && (await writeQuota(context, quota)) === 'refused';
       return { kind: 'requeueAfter', delayMs: isRefused ? REFRESH_MS : refreshMs(world) };
     },
   };
 }
 
+const watchSpecs = (kind: string, cache: CacheReader<KubeObject>): Watch =>
+  watch(cache, (event) => (isSpecChange(event) ? [`${kind}/${event.object.metadata.name}`] : []));
+
 function refreshMs({ roles, quotas }: World): number {
   return Math.max(REFRESH_MS, ((roles.size + quotas.size) / CHECKS_PER_SECOND) * 1000);
 }
 
-async function writeRole(options: RoleControllerOptions, role: RoleObject): Promise<void> {
+async function writeRole(options: Context, role: RoleObject): Promise<void> {
   const { shadowed } = roleTableOf(options.world.roles.list(), options.world.quotas.list());
   const figures = {
     views: options.roleViews(),
@@ -77,12 +98,11 @@ async function writeRole(options: RoleControllerOptions, role: RoleObject): Prom
 }
 
 async function writeQuota(
-  options: RoleControllerOptions,
+  options: Context,
   quota: QuotaObject,
-  recentTierUse: () => TierUse,
 ): Promise<QuotaVerdict['kind'] | undefined> {
   const { world } = options;
-  const tierUse = isDecided(quota) ? recentTierUse : () => tierUseNow(world);
+  const tierUse = isDecided(quota) ? options.tierUse : () => tierUseNow(world);
   const figures = {
     table: roleTableOf(options.world.roles.list(), options.world.quotas.list()),
     consumed: isDecided(quota) ? options.consumed() : options.consumedNow(),

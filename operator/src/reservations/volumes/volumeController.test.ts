@@ -11,14 +11,15 @@ import { RESERVATIONS, type ReservationObject } from '../../../../common/schema/
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
+import { type Controller } from '../../runtime/controller.ts';
 import { UNACKNOWLEDGED } from '../operationRecords.ts';
 import { volumeObject } from '../planVolume.ts';
 import { DESTROYED, FOLDER_MADE } from '../volumeObjects.ts';
 import type { PersistentVolumeObject } from './claims.ts';
-import { createVolumeController, type VolumeController } from './volumeController.ts';
+import { createVolumeController } from './volumeController.ts';
 
 let all: OperatorWorld;
-let controller: VolumeController;
+let controller: Controller;
 
 beforeEach(() => {
   all = new OperatorWorld(new FakeClock());
@@ -41,7 +42,7 @@ beforeEach(() => {
   );
 });
 
-const start = (): VolumeController =>
+const start = (): Controller =>
   createVolumeController({
     world: all.world,
     kube: all.kube,

@@ -20,6 +20,7 @@ import {
   RESERVATIONS,
   type ReservationObject,
 } from '../../../../common/schema/mezzoKinds.ts';
+import { type Controller, ownKey, watch } from '../../runtime/controller.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
 import { isCreatedByMezzo, taskViewOf } from '../../tasks/taskView.ts';
@@ -44,10 +45,6 @@ export interface VolumeControllerOptions {
   readonly config: VolumeConfig;
 }
 
-export interface VolumeController {
-  reconcile(name: string): Promise<WorkResult>;
-}
-
 const AWAIT: WorkResult = { kind: 'awaitChange' };
 /** Interval of checks without an event. */
 const CHECK_AGAIN: WorkResult = { kind: 'requeueAfter', delayMs: 15_000 };
@@ -61,10 +58,17 @@ const RETRY: WorkResult = { kind: 'requeueAfter', delayMs: 5_000 };
  *
  * Guarantees: data are removed only after the object is marked as destroyed; each step can be repeated after a crash.
  */
-export function createVolumeController(options: VolumeControllerOptions): VolumeController {
+export function createVolumeController(options: VolumeControllerOptions): Controller {
   const { world } = options;
   const made: ClaimedNamespaces = new Map();
   return {
+    name: 'volume',
+    watches: [
+      watch(world.pods, ({ object }) => volumesOfPod(object)),
+      watch(world.reservations, (event) =>
+        event.object.spec.volume === undefined ? [] : ownKey(event),
+      ),
+    ],
     async reconcile(name) {
       const object = world.reservations.get({ name });
       if (object === undefined || !isVolume(object)) return AWAIT;
@@ -76,6 +80,15 @@ export function createVolumeController(options: VolumeControllerOptions): Volume
       return await keep(options, object, made);
     },
   };
+}
+
+/** Returns the volume whose folder the Pod manages, and the volumes that its task uses. */
+function volumesOfPod(pod: Pod): readonly string[] {
+  const own = pod.metadata.labels?.[VOLUME_LABEL];
+  return [
+    ...(own === undefined ? [] : [own]),
+    ...(isCreatedByMezzo(pod) ? taskViewOf(pod).volumes : []),
+  ];
 }
 
 /** Namespaces in which this process has created claims, by volume. */

@@ -14,6 +14,7 @@ import { type CapacityHold } from '../../capacity/capacityHold.ts';
 import type { Ledger } from '../../capacity/ledger.ts';
 import { type PodPlaces, podLimitOf } from '../../capacity/podPlaces.ts';
 import type { SchedulingLoop } from '../../offers/scheduling.ts';
+import { type Controller, type Watch } from '../../runtime/controller.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
@@ -42,15 +43,16 @@ export interface PreemptionOptions {
   readonly scheduler: Pick<WorkloadScheduler, 'waiting' | 'nudge'>;
   readonly workloads: Workloads;
   readonly transientHolds: TransientHolds;
+  /** Enqueue the workloads that have an open preemption. */
+  readonly watches: readonly Watch[];
   /** Minimum time that a task must wait before it may preempt. Its role may require more. */
   readonly delayMs: number;
 }
 
-export interface PreemptionController {
+/** Its `reconcile` continues the open preemptions of one workload. */
+export interface PreemptionController extends Controller {
   /** Checks whether waiting tasks may preempt others; starts at most a few preemptions. */
   consider(): Promise<void>;
-  /** Continues the open preemptions of one workload. */
-  reconcile(key: string): Promise<WorkResult>;
   /**
    * Returns the preemption that would make room for a task if it had waited long enough, without
    * changing anything. `besides` lists other allocations that would start now.
@@ -67,6 +69,8 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
   const { transientHolds } = options;
   const turns: Turns = { pass: 0, last: new Map() };
   return {
+    name: 'preemption',
+    watches: options.watches,
     async consider() {
       if (considering) return;
       considering = true;

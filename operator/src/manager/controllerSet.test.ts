@@ -11,37 +11,37 @@ import {
   ROLES,
   SERVICE_JOBS,
 } from '../../../common/schema/mezzoKinds.ts';
+import { ControllersByHand } from '../../../test/support/controllers.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { ended, OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
-import { routeEvents } from './eventRouting.ts';
+import { triggerOnChanges } from '../offers/triggerOnChanges.ts';
 
 const JOB = { role: 'web', template: { image: 'app:1', resources: { cpus: '1' } } };
 
 let all: OperatorWorld;
 let asked: string[];
 let triggers: number;
-let refusals: string[];
-let illegal: string[];
 let stop: () => void;
+let operator: ControllersByHand;
 
 beforeEach(() => {
-  all = new OperatorWorld(new FakeClock());
-  asked = [];
+  const clock = new FakeClock();
+  all = new OperatorWorld(clock);
+  operator = new ControllersByHand(all, clock);
   triggers = 0;
-  refusals = [];
-  illegal = [];
   stop = () => undefined;
 });
 
 function listen(): void {
-  stop = routeEvents(all.world, {
-    enqueue: (controller, key) => asked.push(`${controller} ${key}`),
-    trigger: () => {
-      triggers += 1;
-    },
-    refused: (reason) => refusals.push(reason),
-    illegal: (pod, from, to) => illegal.push(`${pod.metadata.name}: ${from} ${to}`),
+  const watches = operator.watch();
+  const stopTriggers = triggerOnChanges(all.world, () => {
+    triggers += 1;
   });
+  asked = watches.keys;
+  stop = () => {
+    watches.stop();
+    stopTriggers();
+  };
 }
 /** The keys that a change enqueues, without those of earlier changes. */
 function after(change: () => unknown): string[] {
@@ -255,50 +255,25 @@ describe("the operator's own status updates enqueue nothing", () => {
   });
 });
 
-describe('a Pod that a kubelet refused', () => {
-  test('is counted once, with the reason', () => {
-    const pod = all.pod(taskPod());
-    listen();
-    const refused = { phase: 'Failed' as const, reason: 'OutOfcpu', message: 'no room' };
-    all.report(pod.metadata.name, refused);
-    all.report(pod.metadata.name, { ...refused, message: 'still no room' });
-    expect(refusals).toEqual(['OutOfcpu']);
-  });
-  test('does not include a Pod that ran and failed', () => {
-    const pod = all.pod(taskPod({ status: RUNNING }));
-    listen();
-    const terminated = {
-      exitCode: 1,
-      startedAt: '2026-01-01T00:00:00Z',
-      finishedAt: '2026-01-01T00:00:09Z',
-    };
-    all.report(pod.metadata.name, {
-      phase: 'Failed',
-      containerStatuses: [{ name: 'task', state: { terminated } }],
-    });
-    expect(refusals).toEqual([]);
-  });
-});
-
-describe('an illegal task transition', () => {
-  test('is reported when one terminal state changes to another', () => {
-    const pod = all.pod(taskPod({ status: ended(0) }));
-    listen();
-    all.report(pod.metadata.name, ended(1));
-    expect(illegal).toEqual([`${pod.metadata.name}: FINISHED FAILED`]);
-  });
-  test('is not reported when the watch only skipped intermediate states', () => {
-    const pod = all.pod(taskPod());
-    listen();
-    all.report(pod.metadata.name, ended(0));
-    expect(illegal).toEqual([]);
-  });
-});
-
-test('enqueues nothing after routing is stopped', () => {
+test('enqueues nothing after the watches are stopped', () => {
   listen();
   stop();
   asked.length = 0;
   all.make(SERVICE_JOBS, 'shop', JOB);
   expect(asked).toEqual([]);
+});
+
+test('the queues keep the names that metrics and dashboards use', () => {
+  expect(operator.set.controllers.map(({ name }) => name).toSorted()).toEqual([
+    'adhocJob',
+    'agent',
+    'cronJob',
+    'maintenance',
+    'preemption',
+    'reservation',
+    'role',
+    'serviceJob',
+    'taskEnd',
+    'volume',
+  ]);
 });

@@ -1,0 +1,46 @@
+import {
+  type MaintenanceWindowObject,
+  SERVICE_JOBS,
+} from '../../../../common/schema/mezzoKinds.ts';
+import { emptiedBy } from '../../capacity/emptiedAgents.ts';
+import type { CacheEvent } from '../../runtime/cache.ts';
+import { Channel, type Controller, watch } from '../../runtime/controller.ts';
+import { createJobController, type JobContext } from '../shared/jobController.ts';
+import { jobOfKind } from '../shared/jobWatches.ts';
+import { decideServiceJob } from './decideServiceJob.ts';
+import { type PreparationOptions, prepareServiceJobs } from './prepareServiceJobs.ts';
+
+/** Keeps the instances of ServiceJobs running, and rolls out their updates. */
+export function createServiceJobController(
+  context: JobContext,
+  preparation: PreparationOptions,
+): Controller {
+  const { world } = context;
+  const webhookAnswers = new Channel();
+  const jobsOn = (agent: string) =>
+    world.pods.byIndex('node', agent).flatMap((pod) => jobOfKind('ServiceJob', pod));
+  return createJobController({
+    ...context,
+    name: 'serviceJob',
+    kind: 'ServiceJob',
+    ref: SERVICE_JOBS,
+    cache: world.serviceJobs,
+    otherWatches: [
+      watch(webhookAnswers, (key) => [key]),
+      watch(world.maintenanceWindows, (event) => new Set(drainChanges(event).flatMap(jobsOn))),
+    ],
+    decide: decideServiceJob,
+    ...prepareServiceJobs(context, preparation, webhookAnswers.send),
+  });
+}
+
+/** Agents that a maintenance window has started or stopped draining. */
+function drainChanges(event: CacheEvent<MaintenanceWindowObject>): readonly string[] {
+  const now = emptiedBy(event.object);
+  if (event.kind !== 'modified') return now;
+  const before = emptiedBy(event.previous);
+  return [
+    ...now.filter((agent) => !before.includes(agent)),
+    ...before.filter((agent) => !now.includes(agent)),
+  ];
+}

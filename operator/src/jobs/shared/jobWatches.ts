@@ -1,0 +1,81 @@
+import { equalJson } from '../../../../common/model/hash.ts';
+import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
+import { parseKey } from '../../../../common/model/keys.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { isQuotaChange } from '../../capacity/changes.ts';
+import type { CacheEvent, CacheReader } from '../../runtime/cache.ts';
+import { isSpecChange, ownKey, type Source, type Watch, watch } from '../../runtime/controller.ts';
+import { cacheKey } from '../../runtime/objectIndex.ts';
+import type { World } from '../../runtime/world.ts';
+import { isOpen } from '../../scheduler/preemption/records.ts';
+import { jobOfPod } from '../../tasks/jobOfPod.ts';
+import { isCreatedByMezzo, taskViewOf } from '../../tasks/taskView.ts';
+import { isLeftToKubelet } from './decideOrphan.ts';
+import { isFiguresOnly } from './statusPace.ts';
+
+/** Watches the jobs of one kind, their Pods, and the roles and quotas that limit them. */
+export const watchJobs = (world: World, kind: JobKind, jobs: CacheReader<JobObject>): Watch[] => [
+  watch(jobs, (event) => (isFiguresUpdate(event) ? [] : ownKey(event))),
+  watch(world.pods, (event) =>
+    jobOfKind(kind, event.object).filter(
+      (key) => !isLeaving(event) || jobs.get(parseKey(key)) !== undefined,
+    ),
+  ),
+  ...watchRoles(world, jobs),
+];
+
+/** Enqueues every job when a role or a quota changes. */
+export function watchRoles({ roles, quotas }: World, jobs: CacheReader<KubeObject>): Watch[] {
+  const allJobs = () => jobs.list().map((job) => cacheKey(job.metadata));
+  return [
+    watch(roles, (event) => (isSpecChange(event) ? allJobs() : [])),
+    watch(quotas, (event) => (isQuotaChange(event) ? allJobs() : [])),
+  ];
+}
+
+/** Watches a source of `kind/namespace/name` for the keys of one kind. */
+export const watchJobKeys = (jobKeys: Source<string>, kind: JobKind | 'CronJob'): Watch =>
+  watch(jobKeys, (jobKey) => withoutKind(kind, jobKey));
+
+/** Enqueues `kind/namespace/name` when a job with an open preemption changes. */
+export function watchOpenPreemptions({ serviceJobs, adhocJobs }: World): Watch[] {
+  const watchKind = (kind: JobKind, jobs: CacheReader<JobObject>): Watch =>
+    watch(jobs, ({ object: { metadata, status } }) =>
+      status?.preemptions?.some(isOpen)
+        ? [jobKeyOf(kind, metadata.namespace ?? '', metadata.name)]
+        : [],
+    );
+  return [watchKind('ServiceJob', serviceJobs), watchKind('AdhocJob', adhocJobs)];
+}
+
+/** The `namespace/name` of the Pod's job; empty unless the job is of this kind. */
+export function jobOfKind(kind: JobKind, pod: Pod): readonly string[] {
+  const job = isCreatedByMezzo(pod) ? jobOfPod(pod) : undefined;
+  return job === undefined ? [] : withoutKind(kind, job.key);
+}
+
+const withoutKind = (kind: string, jobKey: string): readonly string[] =>
+  jobKey.startsWith(`${kind}/`) ? [jobKey.slice(kind.length + 1)] : [];
+
+/**
+ * True if only informational figures in a job's status changed. The job's own controller wrote
+ * them, and would make the same decision again.
+ */
+const isFiguresUpdate = (event: CacheEvent<JobObject>): boolean =>
+  event.kind === 'modified' &&
+  equalJson(withoutStatus(event.previous), withoutStatus(event.object)) &&
+  isFiguresOnly(event.previous.status ?? {}, event.object.status ?? {});
+
+const withoutStatus = ({ metadata, spec }: JobObject): object => ({
+  spec,
+  metadata: { ...metadata, resourceVersion: '' },
+});
+
+/**
+ * True for a Pod change that a deleted job can ignore. A deleted job's Pods can cause thousands of
+ * such changes, and jobs are reconciled periodically anyway.
+ */
+const isLeaving = ({ kind, object }: CacheEvent<Pod>): boolean =>
+  kind === 'deleted' || (kind === 'modified' && isLeftToKubelet(taskViewOf(object)));

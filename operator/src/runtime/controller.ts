@@ -1,0 +1,57 @@
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import type { CacheEvent } from './cache.ts';
+import { cacheKey } from './objectIndex.ts';
+import type { WorkResult } from './workQueue.ts';
+
+/** A control loop. The leader gives each controller a work queue and feeds it from `watches`. */
+export interface Controller {
+  /** Name of the queue in metrics and logs. */
+  readonly name: string;
+  readonly watches: readonly Watch[];
+  /** Number of keys that are reconciled concurrently, if not the default. */
+  readonly concurrency?: number;
+  reconcile(key: string): Promise<WorkResult>;
+}
+
+/** Enqueues the keys that changes affect, until the returned function is called. */
+export type Watch = (enqueue: (key: string) => void) => () => void;
+
+/** A cache or a channel. */
+export interface Source<Event> {
+  subscribe(handler: (event: Event) => void): () => void;
+}
+
+/** Watches a source. A cache first reports every stored object as added. */
+export const watch =
+  <Event>(source: Source<Event>, affectedKeys: (event: Event) => Iterable<string>): Watch =>
+  (enqueue) =>
+    source.subscribe((event) => {
+      for (const key of affectedKeys(event)) enqueue(key);
+    });
+
+/** The key of the changed object: `namespace/name`, or `name` if it is cluster-scoped. */
+export const ownKey = ({ object }: CacheEvent<KubeObject>): readonly string[] => [
+  cacheKey(object.metadata),
+];
+
+/**
+ * True unless the event leaves the spec unchanged. The operator updates some statuses every few
+ * seconds, and reconciling after each of those writes would loop forever.
+ */
+export const isSpecChange = (event: CacheEvent<KubeObject>): boolean =>
+  event.kind !== 'modified' ||
+  event.object.metadata.generation !== event.previous.metadata.generation;
+
+/** Reports changes that happen in memory, by key. A key sent without a subscriber is dropped. */
+export class Channel implements Source<string> {
+  readonly #handlers = new Set<(key: string) => void>();
+
+  readonly send = (key: string): void => {
+    for (const handler of this.#handlers) handler(key);
+  };
+
+  subscribe(handler: (key: string) => void): () => void {
+    this.#handlers.add(handler);
+    return () => this.#handlers.delete(handler);
+  }
+}

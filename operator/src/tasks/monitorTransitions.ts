@@ -1,0 +1,37 @@
+import type { Logger } from '../../../common/ports/logger.ts';
+import type { Metrics } from '../../../common/ports/metrics.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { CacheReader } from '../runtime/cache.ts';
+import { isReachable } from './rules/taskLifecycle.ts';
+import { isAmbiguousEnd, isCreatedByMezzo, taskViewOf } from './taskView.ts';
+
+/**
+ * Counts the Pods that kubelets refuse, and reports illegal task transitions, which mean that a
+ * Pod's previous or current state was misjudged. Returns a function that stops it.
+ */
+export function monitorTransitions(
+  pods: CacheReader<Pod>,
+  metrics: Pick<Metrics, 'nodeRefusal' | 'illegalTransition'>,
+  log: Pick<Logger, 'error'>,
+): () => void {
+  return pods.subscribeToChanges((event) => {
+    if (event.kind !== 'modified' || !isCreatedByMezzo(event.object)) return;
+    const { object: pod, previous } = event;
+    const refusal = previous.status?.phase === 'Failed' ? undefined : kubeletRefusal(pod);
+    if (refusal !== undefined) metrics.nodeRefusal(refusal);
+    if (isAmbiguousEnd(pod) || isAmbiguousEnd(previous)) return;
+    const from = taskViewOf(previous).state.state;
+    const to = taskViewOf(pod).state.state;
+    if (isReachable(from, to)) return;
+    const { name, namespace } = pod.metadata;
+    metrics.illegalTransition(from, to);
+    log.error('illegal task transition', { name, namespace, from, to });
+  });
+}
+
+/** The reason, if the Pod failed before any of its containers had started. */
+function kubeletRefusal(pod: Pod): string | undefined {
+  if (pod.status?.phase !== 'Failed') return undefined;
+  const { state, startedAtMs } = taskViewOf(pod);
+  return state.state === 'LOST' && startedAtMs === undefined ? state.reason : undefined;
+}
