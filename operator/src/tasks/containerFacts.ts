@@ -22,8 +22,29 @@ export const specOf = (pod: Pod, container: string): Container | undefined =>
 export const statusOf = (pod: Pod, container: string): ContainerStatus | undefined =>
   pod.status?.containerStatuses?.find((entry) => entry.name === container);
 
+/** Returns the statuses of the init containers, followed by those of the other containers. */
+export function allStatusesOf({ status }: Pod): readonly ContainerStatus[] {
+  const { initContainerStatuses: inits = [], containerStatuses: own = [] } = status ?? {};
+  return inits.length === 0 ? own : [...inits, ...own];
+}
+
 export const stateOf = (pod: Pod, container: string): ContainerState | undefined =>
   statusOf(pod, container)?.state;
+
+/** Returns the status of the container that ended last, init containers included. */
+export function lastEndedOf(pod: Pod): ContainerStatus | undefined {
+  let last: ContainerStatus | undefined;
+  let lastMs = -1;
+  for (const status of allStatusesOf(pod)) {
+    const ended = status.state?.terminated;
+    const endedMs = timeOf(ended?.finishedAt) ?? 0;
+    if (ended !== undefined && endedMs > lastMs) [last, lastMs] = [status, endedMs];
+  }
+  return last;
+}
+
+export const lastExitOf = (pod: Pod): ContainerState['terminated'] =>
+  lastEndedOf(pod)?.state?.terminated;
 
 /** Returns the status of the container that made a Pod fail, preferring the task container. */
 export function failedStatusOf({ status = {} }: Pod): ContainerStatus | undefined {
@@ -104,11 +125,7 @@ const FATAL_WAITING_REASONS: ReadonlySet<string> = new Set([
 
 /** Why a waiting Pod will never start; undefined if it still may. */
 export function launchFailureOf(pod: Pod): string | undefined {
-  const statuses = [
-    ...(pod.status?.initContainerStatuses ?? []),
-    ...(pod.status?.containerStatuses ?? []),
-  ];
-  for (const { state } of statuses) {
+  for (const { state } of allStatusesOf(pod)) {
     const waiting = state?.waiting;
     if (waiting?.reason === undefined || !FATAL_WAITING_REASONS.has(waiting.reason)) continue;
     return waiting.message === undefined ? waiting.reason : `${waiting.reason}: ${waiting.message}`;

@@ -3,17 +3,43 @@ import type { ContainerState, Pod } from '../../../common/schema/kubeObjects.ts'
 import { type PodReason, podReasonOf } from './collectedPod.ts';
 import {
   hasEnded,
+  hasPodEnded,
   hasRun,
   isSingle,
+  lastEndedOf,
   neverRan,
   startedAtOf,
   stateOf,
+  TASK_CONTAINER,
   wasEndRequested,
 } from './containerFacts.ts';
-import { hasEndedFirst } from './endedFirst.ts';
+import { hasEndedFirst, hasPodEndedFirst } from './endedFirst.ts';
 import { timeOf } from './podTimes.ts';
 import { CONTAINER_UNKNOWN, type PodFailure, podFailureOf } from './rules/podFailure.ts';
 import { diedUnhealthy } from './taskHealth.ts';
+
+/**
+ * All ways a task can end, as far as its Pod shows them. `JOB_ENDINGS` translates them for jobs,
+ * `ENDINGS` for frameworks.
+ */
+export type EndCause =
+  | PodFailure
+  | 'finished'
+  | 'failed'
+  | 'outOfMemory'
+  | 'launchFailed'
+  | 'unstartable'
+  | 'vanished'
+  | 'vanishedDuringLaunch'
+  | 'completionTimeReached'
+  | 'killed'
+  | 'killedDuringLaunch'
+  | 'unhealthy'
+  | 'preempted'
+  | 'drained'
+  | 'evictedByTaint'
+  | 'removed'
+  | 'unreachable';
 
 export interface TaskEnd {
   readonly cause: EndCause;
@@ -28,23 +54,92 @@ export const LAUNCH_FAILED_PREFIX = 'launch failed: ';
  * the Pod has been removed from the cluster.
  */
 export function endOf(pod: Pod, container: string, gone: boolean): TaskEnd | undefined {
-  const lostAt = pod.metadata.annotations?.[ANNOTATION.lost];
-  const ended = hasEnded(pod, container);
-  if (!ended && lostAt !== undefined)
-    return { cause: 'unreachable', message: 'the agent did not come back in time' };
-  if (!ended && !gone) return undefined;
   const state = stateOf(pod, container);
-  const why: PodReason = state?.terminated === undefined ? podReasonOf(pod) : (pod.status ?? {});
-  const { reason = '', message = '' } = why;
-  if (ended && reason === 'DeadlineExceeded')
-    return { cause: 'completionTimeReached', message: textOf(reason, message) };
-  if (wasStopped(pod, container, state, ended)) return stopOf(pod, state);
-  if (!ended) return { cause: 'removed', message: 'the Pod was removed before it ended' };
-  return podFailure(reason, message) ?? containerEnd(pod, container, state);
+  const isDeleted = pod.metadata.deletionTimestamp !== undefined && !hasEndedFirst(pod, container);
+  if (!hasEnded(pod, container)) {
+    if (isLost(pod)) return UNREACHABLE;
+    if (!gone) return undefined;
+    return isDeleted ? stopOf(pod, state) : REMOVED;
+  }
+  const why = state?.terminated === undefined ? podReasonOf(pod) : (pod.status ?? {});
+  // A deadline ends all tasks of a group, so it takes precedence over the kill that follows.
+  const isStopped =
+    isDeleted && why.reason !== DEADLINE_EXCEEDED && wasContainerStopped(pod, container);
+  return classify(pod, { container, state, why, isStopped });
 }
 
-const textOf = (reason: string, message: string): string =>
-  message === '' ? reason : `${reason}: ${message}`;
+/**
+ * Returns how a Pod ended as a whole, or undefined if it has not ended. The container that ended
+ * last stands for the Pod, but only the Pod's phase decides between success and failure.
+ */
+export function endOfPod(pod: Pod): EndCause | undefined {
+  if (!hasPodEnded(pod)) return isLost(pod) ? UNREACHABLE.cause : undefined;
+  const { name: container = TASK_CONTAINER, state } = lastEndedOf(pod) ?? {};
+  const why = podReasonOf(pod);
+  const isStopped = wasPodStopped(pod, state, why);
+  if (!isStopped && pod.status?.phase === 'Succeeded') return 'finished';
+  const { cause } = classify(pod, { container, state, why, isStopped });
+  return cause === 'finished' ? 'failed' : cause;
+}
+
+const UNREACHABLE: TaskEnd = {
+  cause: 'unreachable',
+  message: 'the agent did not come back in time',
+};
+const REMOVED: TaskEnd = { cause: 'removed', message: 'the Pod was removed before it ended' };
+
+const isLost = (pod: Pod): boolean => pod.metadata.annotations?.[ANNOTATION.lost] !== undefined;
+
+/** What a Pod shows about a task that has ended. */
+interface Evidence {
+  readonly container: string;
+  readonly state: ContainerState | undefined;
+  readonly why: PodReason;
+  /** True if the task ended because it was stopped, even if it exited with 0. */
+  readonly isStopped: boolean;
+}
+
+/** The first cause that applies: a stop, a deadline, a failure of the Pod, the container's exit. */
+function classify(pod: Pod, { container, state, why, isStopped }: Evidence): TaskEnd {
+  const { reason = '', message = '' } = why;
+  const text = message === '' ? reason : `${reason}: ${message}`;
+  if (isStopped) return stopOf(pod, state);
+  if (reason === DEADLINE_EXCEEDED) return { cause: 'completionTimeReached', message: text };
+  const cause = podFailureOf(reason, message);
+  return cause === undefined ? containerEnd(pod, container, state) : { cause, message: text };
+}
+
+const DEADLINE_EXCEEDED = 'DeadlineExceeded';
+
+const hasKillTime = (pod: Pod): boolean =>
+  pod.metadata.annotations?.[ANNOTATION.killedAt] !== undefined;
+
+/**
+ * Returns true if a container of a deleted Pod ended because of the deletion. Before Mezzo deletes
+ * a Pod, it writes an annotation with a resourceVersion precondition, so timestamps are compared
+ * only for deletions by other clients.
+ */
+function wasContainerStopped(pod: Pod, container: string): boolean {
+  if (pod.metadata.annotations?.[ANNOTATION.killing] !== undefined)
+    return wasEndRequested(pod, container);
+  if (hasKillTime(pod) && isSingle(container)) return true;
+  const finishedMs = timeOf(stateOf(pod, container)?.terminated?.finishedAt);
+  // A Pod that its node refused has no container status.
+  return finishedMs === undefined
+    ? pod.status?.reason === undefined
+    : isAfterDeletion(pod, finishedMs);
+}
+
+/** Returns true if a Pod ended because it was stopped. `last` is the state of its last container. */
+function wasPodStopped(pod: Pod, last: ContainerState | undefined, why: PodReason): boolean {
+  // To keep a task's logs, Mezzo stops it by its deadline instead of deleting its Pod.
+  if (pod.metadata.deletionTimestamp === undefined || hasPodEndedFirst(pod))
+    return why.reason === DEADLINE_EXCEEDED && hasKillTime(pod);
+  const finishedMs = timeOf(last?.terminated?.finishedAt);
+  // A Pod that its node refused or evicted has no container with an end time.
+  if (finishedMs === undefined) return podFailureOf(why.reason, why.message) === undefined;
+  return !isAmbiguousEnd(pod) || isAfterDeletion(pod, finishedMs);
+}
 
 /**
  * Maximum time from the end of a container to the kubelet's final update, which resets the grace
@@ -52,81 +147,87 @@ const textOf = (reason: string, message: string): string =>
  */
 const FINAL_STEP_MS = 3_000;
 
-/**
- * Returns true if the container ended because its Pod was deleted. Before Mezzo deletes a Pod, it
- * writes an annotation with a resourceVersion precondition, so no timestamps need to be compared.
- * For deletions by others, timestamps are compared, unless the end was observed before the
- * deletion.
- */
-function wasStopped(
-  pod: Pod,
-  container: string,
-  state: ContainerState | undefined,
-  ended: boolean,
-): boolean {
-  const deletionMs = timeOf(pod.metadata.deletionTimestamp);
-  if (deletionMs === undefined || hasEndedFirst(pod, container)) return false;
-  if (!ended || wasEndRequested(pod, container)) return true;
-  const annotations = pod.metadata.annotations ?? {};
-  if (annotations[ANNOTATION.killing] !== undefined) return false;
-  if (annotations[ANNOTATION.killedAt] !== undefined && isSingle(container)) return true;
-  const finishedMs = timeOf(state?.terminated?.finishedAt);
-  // A Pod that its node refused has no container status.
-  if (finishedMs === undefined) return pod.status?.reason === undefined;
+/** Compares with the time of the delete request, which is one grace period before the timestamp. */
+function isAfterDeletion({ metadata, spec }: Pod, finishedMs: number): boolean {
   const graceSeconds = Math.max(
-    pod.metadata.deletionGracePeriodSeconds ?? 0,
-    pod.spec.terminationGracePeriodSeconds ?? 0,
+    metadata.deletionGracePeriodSeconds ?? 0,
+    spec.terminationGracePeriodSeconds ?? 0,
   );
+  const deletionMs = timeOf(metadata.deletionTimestamp) ?? Number.POSITIVE_INFINITY;
   return finishedMs >= deletionMs - graceSeconds * 1000 - FINAL_STEP_MS;
 }
 
+/** True for a Pod that is being deleted without a record of Mezzo that its task was alive then. */
+const isDeletedUnrecorded = (pod: Pod): boolean =>
+  pod.metadata.deletionTimestamp !== undefined && !hasKillTime(pod);
+
 /**
- * End causes for disruptions, which end a Pod without a request from its framework.
+ * True if the Pod was alive at its deletion: the API server gives ended Pods no grace period.
+ * Source: Kubernetes `pkg/registry/core/pod/strategy.go`, CheckGracefulDelete.
+ */
+const wasAliveWhenDeleted = (pod: Pod): boolean =>
+  !hasPodEnded(pod) || (pod.metadata.deletionGracePeriodSeconds ?? 0) > 0;
+
+/**
+ * True for a live Pod that another client deleted. Detectable only until the kubelet's final
+ * deletion.
+ */
+export const isUnexplainedDeletion = (pod: Pod): boolean =>
+  isDeletedUnrecorded(pod) && wasAliveWhenDeleted(pod);
+
+/**
+ * True if only timestamps can show whether a task ended before its Pod was deleted, so its state is
+ * uncertain.
+ */
+export const isAmbiguousEnd = (pod: Pod): boolean =>
+  isDeletedUnrecorded(pod) && !wasAliveWhenDeleted(pod) && !hasPodEndedFirst(pod);
+
+interface Disruption extends TaskEnd {
+  /** The kill reason that a job reports. */
+  readonly killReason: string;
+}
+
+/**
+ * The ways in which Kubernetes ends a Pod without a request from its job or framework.
  * Source: Kubernetes `DisruptionTarget` condition, KEP-3329.
  */
-const DISRUPTIONS: { readonly [reason: string]: EndCause } = {
-  DeletionByPodGC: 'agentRemoved',
-  DeletionByTaintManager: 'agentRemoved',
-  PreemptionByScheduler: 'preempted',
-  EvictionByEvictionAPI: 'drained',
-};
+const DISRUPTIONS = new Map<string, Omit<Disruption, 'message'>>([
+  ['DeletionByPodGC', { cause: 'agentRemoved', killReason: 'its node was removed' }],
+  [
+    'DeletionByTaintManager',
+    { cause: 'evictedByTaint', killReason: 'it does not tolerate a NoExecute taint of its node' },
+  ],
+  ['PreemptionByScheduler', { cause: 'preempted', killReason: 'kube-scheduler preempted it' }],
+  [
+    'EvictionByEvictionAPI',
+    { cause: 'drained', killReason: 'its Pod was evicted, for example by kubectl drain' },
+  ],
+]);
+
+/** Returns the disruption that Kubernetes has recorded on the Pod, if there is one. */
+export function disruptionOf({ status }: Pod): Disruption | undefined {
+  const { reason = '', message = reason } =
+    status?.conditions?.find(
+      (condition) => condition.type === 'DisruptionTarget' && condition.status === 'True',
+    ) ?? {};
+  const disruption = DISRUPTIONS.get(reason);
+  return disruption && { ...disruption, message };
+}
 
 function stopOf(pod: Pod, state: ContainerState | undefined): TaskEnd {
   const annotations = pod.metadata.annotations ?? {};
   const why = annotations[ANNOTATION.killReason];
-  if (why?.startsWith(LAUNCH_FAILED_PREFIX)) return { cause: 'launchFailed', message: why };
+  if (why?.startsWith(LAUNCH_FAILED_PREFIX)) return { cause: 'unstartable', message: why };
   const by = annotations[ANNOTATION.preemptedBy];
   const intent = annotations[ANNOTATION.intent];
   if (by !== undefined) return { cause: 'preempted', message: `preempted by ${by}` };
   if (intent === 'preempt') return { cause: 'preempted', message: why ?? 'preempted' };
   if (intent === 'drain') return { cause: 'drained', message: why ?? 'the agent is being drained' };
-  const disruption = pod.status?.conditions?.find(
-    (condition) => condition.type === 'DisruptionTarget' && condition.status === 'True',
-  );
-  const reason = disruption?.reason ?? '';
-  const cause = Object.hasOwn(DISRUPTIONS, reason) ? DISRUPTIONS[reason] : undefined;
-  if (cause !== undefined) return { cause, message: disruption?.message ?? reason };
+  const disruption = disruptionOf(pod);
+  if (disruption !== undefined) return disruption;
   if (neverRan(state))
     return { cause: 'killedDuringLaunch', message: why ?? 'Killed before its command started' };
   return { cause: 'killed', message: why ?? 'Command terminated' };
-}
-
-/** The cause reported for a Pod that failed as a whole. */
-const POD_FAILURES = {
-  outgrewDisk: 'outOfDisk',
-  evicted: 'evicted',
-  // Another Pod took the capacity between offer and admission, or the agent cannot run such a Pod.
-  refused: 'refusedByAgent',
-  preempted: 'preempted',
-  agentShutDown: 'agentShutDown',
-  agentRemoved: 'agentRemoved',
-} as const satisfies Record<PodFailure, EndCause>;
-
-function podFailure(reason: string, text: string): TaskEnd | undefined {
-  const failure = podFailureOf(reason, text);
-  return failure === undefined
-    ? undefined
-    : { cause: POD_FAILURES[failure], message: textOf(reason, text) };
 }
 
 function containerEnd(pod: Pod, container: string, state: ContainerState | undefined): TaskEnd {
@@ -135,8 +236,10 @@ function containerEnd(pod: Pod, container: string, state: ContainerState | undef
   const detail = ended.message === undefined || ended.message === '' ? '' : `: ${ended.message}`;
   if (ended.reason === 'OOMKilled')
     return { cause: 'outOfMemory', message: `Memory limit exceeded${detail}` };
-  if (ended.reason === CONTAINER_UNKNOWN && hasRun(pod, container))
-    return { cause: 'vanished', message: `The agent lost the container${detail}` };
+  if (ended.reason === CONTAINER_UNKNOWN)
+    return hasRun(pod, container)
+      ? { cause: 'vanished', message: `The agent lost the container${detail}` }
+      : { cause: 'vanishedDuringLaunch', message: `${CONTAINER_UNKNOWN}${detail}` };
   if (startedAtOf(state) === undefined)
     return { cause: 'launchFailed', message: `${ended.reason ?? 'not started'}${detail}` };
   if (diedUnhealthy(pod, container))
@@ -162,27 +265,3 @@ function neverStarted(pod: Pod): TaskEnd {
     message: message === '' ? 'the container never started' : message,
   };
 }
-
-/** All ways a task can end, as far as its Pod shows them. */
-export const END_CAUSES = [
-  'finished',
-  'failed',
-  'outOfMemory',
-  'outOfDisk',
-  'launchFailed',
-  'vanished',
-  'completionTimeReached',
-  'killed',
-  'killedDuringLaunch',
-  'unhealthy',
-  'preempted',
-  'evicted',
-  'drained',
-  'refusedByAgent',
-  'agentShutDown',
-  'agentRemoved',
-  'removed',
-  'unreachable',
-] as const;
-
-export type EndCause = (typeof END_CAUSES)[number];

@@ -2,8 +2,9 @@ import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { CacheReader } from '../runtime/cache.ts';
+import { isAmbiguousEnd } from './endCause.ts';
 import { isReachable } from './rules/taskLifecycle.ts';
-import { isAmbiguousEnd, isCreatedByMezzo, taskViewOf } from './taskView.ts';
+import { isCreatedByMezzo, taskViewOf } from './taskView.ts';
 
 /**
  * Counts the Pods that kubelets refuse, and reports illegal task transitions, which mean that a

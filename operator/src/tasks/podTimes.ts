@@ -55,3 +55,11 @@ export function wasReady(pod: Pod): boolean {
   const changedMs = ready?.status === 'True' ? undefined : timeOf(ready?.lastTransitionTime);
   return changedMs !== undefined && changedMs > (startOf(pod) ?? Number.POSITIVE_INFINITY);
 }
+
+/** When the Pod became Ready; undefined while it is not Ready. */
+export function readySince(pod: Pod): number | undefined {
+  const ready = pod.status?.conditions?.find(
+    (condition) => condition.type === 'Ready' && condition.status === 'True',
+  );
+  return ready === undefined ? undefined : (timeOf(ready.lastTransitionTime) ?? 0);
+}

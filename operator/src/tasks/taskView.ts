@@ -13,18 +13,15 @@ import type { Tier } from '../../../common/model/job.ts';
 import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
 import { add, type Resources, resources } from '../../../common/model/resources.ts';
 import { isTerminal } from '../../../common/model/taskState.ts';
-import type { ContainerState, ContainerStatus, Pod } from '../../../common/schema/kubeObjects.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
-import { agentOfPod, isUnbound, neverRuns } from './agentOfPod.ts';
-import { podReasonOf } from './collectedPod.ts';
-import { lastCrashOf } from './crashes.ts';
+import { agentOfPod } from './agentOfPod.ts';
+import { lastExitOf } from './containerFacts.ts';
 import { hasPodEndedFirst } from './endedFirst.ts';
 import { isOfFramework, jobOfPod, ownerOf } from './jobOfPod.ts';
 import { podRequests } from './podRequests.ts';
-import { startOf, timeOf, wasReady } from './podTimes.ts';
-import { CRASH_LOOP, type PodTaskState, type PodView, taskStateOf } from './rules/podState.ts';
-import { wasStarved } from './starved.ts';
-import { whyUnbound } from './whyUnbound.ts';
+import { readySince, startOf, timeOf } from './podTimes.ts';
+import { type PodTaskState, taskStateOf } from './rules/podState.ts';
 
 /** Extended resources under which a node publishes revocable capacity, in milli-CPU and bytes. */
 export const REVOCABLE_CPU = 'mezzo.dev/revocable-cpu';
@@ -102,8 +99,7 @@ function readTask(pod: Pod): TaskView {
   const labels = pod.metadata.labels ?? {};
   const annotations = pod.metadata.annotations ?? {};
   const amounts = taskAmounts(pod);
-  const view = podViewOf(pod);
-  const state = taskStateOf(view);
+  const state = taskStateOf(pod);
   const terminal = isTerminal(state.state);
   const job = jobOfPod(pod);
   return {
@@ -136,7 +132,7 @@ function readTask(pod: Pod): TaskView {
     createdAtMs: timeOf(pod.metadata.creationTimestamp) ?? 0,
     startedAtMs: startOf(pod),
     readySinceMs: readySince(pod),
-    terminalAtMs: terminal ? terminalTime(pod, view) : undefined,
+    terminalAtMs: terminal ? terminalTime(pod) : undefined,
   };
 }
 
@@ -189,23 +185,16 @@ function tierOf(label: string | undefined): Tier {
   return label === 'production' || label === 'revocable' ? label : 'preemptible';
 }
 
-function readySince(pod: Pod): number | undefined {
-  const ready = pod.status?.conditions?.find(
-    (condition) => condition.type === 'Ready' && condition.status === 'True',
-  );
-  return ready === undefined ? undefined : (timeOf(ready.lastTransitionTime) ?? 0);
-}
-
 /**
  * Returns when the task ended, by the node's clock if known. Never earlier than the Pod's creation,
  * because a dead Pod's name must stay taken for long enough.
  */
-function terminalTime(pod: Pod, view: PodView): number {
+function terminalTime(pod: Pod): number {
   const lostAtMs = timeOf(pod.metadata.annotations?.[ANNOTATION.lost]);
   const endedMs =
-    view.finishedAtMs ??
+    timeOf(lastExitOf(pod)?.finishedAt) ??
     lostAtMs ??
-    view.deletionTimestampMs ??
+    deletionTime(pod) ??
     unreadySince(pod) ??
     timeOf(pod.status?.startTime) ??
     0;
@@ -220,121 +209,11 @@ function unreadySince({ status }: Pod): number | undefined {
   return timeOf(unready?.lastTransitionTime);
 }
 
-function lastEnded(statuses: readonly ContainerStatus[]): ContainerStatus['state'] {
-  let last: ContainerStatus['state'];
-  let lastMs = -1;
-  for (const { state } of statuses) {
-    const endedMs = timeOf(state?.terminated?.finishedAt) ?? 0;
-    if (state?.terminated && endedMs > lastMs) {
-      last = state;
-      lastMs = endedMs;
-    }
-  }
-  return last;
-}
-
-/** Reads the fields that determine the state of a task. */
-export function podViewOf(pod: Pod): PodView {
-  const { initContainerStatuses: inits = [], containerStatuses: own = [] } = pod.status ?? {};
-  const statuses = inits.length === 0 ? own : [...inits, ...own];
-  const waiting = statuses.find((container) => container.state?.waiting)?.state?.waiting;
-  const ended = lastEnded(statuses)?.terminated;
-  const finishedAtMs = timeOf(ended?.finishedAt);
-  const deletion = deletionOf(pod, finishedAtMs);
-  const { reason: podReason, message: podMessage } = podReasonOf(pod);
-  const view: WritableView = {
-    phase: pod.status?.phase ?? 'Pending',
-    ready:
-      pod.status?.conditions?.some(
-        (condition) => condition.type === 'Ready' && condition.status === 'True',
-      ) ?? false,
-    wasReady: wasReady(pod),
-    containersStarted: statuses.some(
-      (container) => container.state?.running || container.state?.terminated,
-    ),
-    annotations: pod.metadata.annotations ?? {},
-    ...deletion,
-  };
-  noteUnbound(pod, view);
-  // Fields are set one by one without temporary objects, since this runs for every version of every Pod.
-  if (waiting?.reason !== undefined) view.waitingReason = waiting.reason;
-  const waitingMessage = waiting && waitingMessageOf(pod, waiting);
-  if (waitingMessage !== undefined) view.waitingMessage = waitingMessage;
-  if (ended?.exitCode !== undefined) view.exitCode = ended.exitCode;
-  if (ended?.reason !== undefined) view.terminatedReason = ended.reason;
-  if (ended?.message !== undefined) view.terminatedMessage = ended.message;
-  if (finishedAtMs !== undefined) view.finishedAtMs = finishedAtMs;
-  if (podReason !== undefined) view.podReason = podReason;
-  if (podMessage !== undefined) view.podMessage = podMessage;
-  if (wasStarved(pod)) view.starved = true;
-  return view;
-}
-
-type WritableView = { -readonly [Field in keyof PodView]: PodView[Field] };
-
-function noteUnbound(pod: Pod, view: WritableView): void {
-  if (!isUnbound(pod)) return;
-  if (neverRuns(pod)) view.neverRuns = true;
-  view.waitingReason = 'NotBound';
-  view.waitingMessage = whyUnbound(pod);
-}
-
-/** Why a container is waiting, with more details than the kubelet gives. */
-function waitingMessageOf(
-  pod: Pod,
-  { reason, message }: NonNullable<ContainerState['waiting']>,
-): string | undefined {
-  if (reason === 'PodInitializing') return runningInit(pod) ?? message;
-  return reason === CRASH_LOOP ? (lastCrashOf(pod)?.message ?? message) : message;
-}
-
-/** Describes the running init container that the other containers are waiting for. */
-function runningInit({ spec, status }: Pod): string | undefined {
-  const running = status?.initContainerStatuses?.find(
-    ({ name, state }) =>
-      state?.running !== undefined &&
-      spec.initContainers?.find((container) => container.name === name)?.restartPolicy !== 'Always',
-  );
-  return (
-    running && `init container ${running.name} runs since ${running.state?.running?.startedAt}`
-  );
-}
-
-/**
- * Returns when the deletion was requested; empty if the task had already ended. If Mezzo killed the
- * task or saw it alive during the deletion, its end counts as later than the deletion, regardless
- * of the node's clock. Otherwise only timestamps can be compared. The kubelet's final deletion
- * resets the grace period to zero and the timestamp to the current time, so the spec's grace period
- * is used as an estimate.
- */
-function deletionOf(
-  pod: Pod,
-  finishedAtMs: number | undefined,
-): Pick<PodView, 'deletionTimestampMs' | 'deletionGracePeriodMs'> {
-  const deletionMs = timeOf(pod.metadata.deletionTimestamp);
-  if (deletionMs === undefined || hasPodEndedFirst(pod)) return {};
-  const killedAtMs = timeOf(pod.metadata.annotations?.[ANNOTATION.killedAt]);
-  if (killedAtMs !== undefined)
-    return { deletionTimestampMs: Math.min(killedAtMs, finishedAtMs ?? killedAtMs) };
-  if (wasAliveWhenDeleted(pod))
-    return { deletionTimestampMs: Math.min(deletionMs, finishedAtMs ?? deletionMs) };
-  const graceSeconds = Math.max(
-    pod.metadata.deletionGracePeriodSeconds ?? 0,
-    pod.spec.terminationGracePeriodSeconds ?? 0,
-  );
-  return {
-    deletionTimestampMs: deletionMs,
-    deletionGracePeriodMs: (graceSeconds + FINAL_DELETE_SECONDS) * 1000,
-  };
-}
-
-/**
- * True when the Pod was alive at its deletion, since the API server gives ended Pods no grace period. Source: Kubernetes
- * `pkg/registry/core/pod/strategy.go`, CheckGracefulDelete.
- */
-function wasAliveWhenDeleted({ metadata, status }: Pod): boolean {
-  const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';
-  return !hasEnded || (metadata.deletionGracePeriodSeconds ?? 0) > 0;
+/** When the Pod was deleted; undefined if it was not, or if its task had ended before. */
+function deletionTime(pod: Pod): number | undefined {
+  const { deletionTimestamp, annotations } = pod.metadata;
+  if (deletionTimestamp === undefined || hasPodEndedFirst(pod)) return undefined;
+  return timeOf(annotations?.[ANNOTATION.killedAt]) ?? timeOf(deletionTimestamp);
 }
 
 /**
@@ -350,19 +229,6 @@ export const isStoppedByDeadline = ({ spec }: Pod): boolean =>
 export const DELETED_BY_OTHERS = 'its Pod was deleted by somebody else';
 
 /**
- * True for a live Pod that another client deleted. Detectable only until the kubelet's final
- * deletion.
- */
-export function isUnexplainedDeletion(pod: Pod): boolean {
-  const { deletionTimestamp, annotations } = pod.metadata;
-  return (
-    deletionTimestamp !== undefined &&
-    annotations?.[ANNOTATION.killedAt] === undefined &&
-    wasAliveWhenDeleted(pod)
-  );
-}
-
-/**
  * True for a terminating Pod whose grace period is longer than its job's current grace period,
  * unless the delete request set that period.
  */
@@ -376,20 +242,3 @@ export function isEndingSlowerThan({ metadata, spec, status }: Pod, graceSeconds
     given === spec.terminationGracePeriodSeconds
   );
 }
-
-/**
- * True if only timestamps can show whether a task ended before its Pod was deleted, so its state is
- * uncertain.
- */
-export function isAmbiguousEnd(pod: Pod): boolean {
-  const { deletionTimestamp, annotations } = pod.metadata;
-  return (
-    deletionTimestamp !== undefined &&
-    annotations?.[ANNOTATION.killedAt] === undefined &&
-    !wasAliveWhenDeleted(pod) &&
-    !hasPodEndedFirst(pod)
-  );
-}
-
-/** Time between the end of the last container and the kubelet's final deletion. */
-const FINAL_DELETE_SECONDS = 3;

@@ -7,7 +7,8 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock, SIMULATION_START_MS } from '../../../test/support/fakeClock.ts';
 import { ended, OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
-import { isEndingSlowerThan, isUnexplainedDeletion, taskViewOf } from './taskView.ts';
+import { isUnexplainedDeletion } from './endCause.ts';
+import { isEndingSlowerThan, taskViewOf } from './taskView.ts';
 import {
   explainDeletion,
   killTask,
@@ -246,6 +247,21 @@ describe('a task whose Pod is deleted by another client', () => {
     all.report(key.name, ended(0, SLOW));
     await explainDeletion(all.kube, seen, NOW_MS);
     expect(stored(pod).metadata.annotations?.[ANNOTATION.killedAt]).toBeUndefined();
+  });
+
+  test.each([
+    ['PreemptionByScheduler', 'kube-scheduler preempted it'],
+    ['DeletionByTaintManager', 'it does not tolerate a NoExecute taint of its node'],
+    ['EvictionByEvictionAPI', 'its Pod was evicted, for example by kubectl drain'],
+    ['SomethingNew', 'its Pod was deleted by somebody else'],
+  ])('is killed with the reason of its disruption %s', async (disruption, reason) => {
+    const pod = runs();
+    const conditions = [{ type: 'DisruptionTarget', status: 'True', reason: disruption }];
+    all.report(key.name, { ...RUNNING, conditions });
+    all.api.delete(PODS, key);
+    await explainDeletion(all.kube, stored(pod), NOW_MS);
+    all.report(key.name, { ...ended(143), conditions });
+    expect(taskViewOf(stored(pod)).state).toMatchObject({ state: 'KILLED', reason });
   });
 
   test('keeps an existing kill reason', async () => {

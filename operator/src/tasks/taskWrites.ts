@@ -7,6 +7,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { OperatorError } from '../../../common/system/errors.ts';
 import { missingRight } from '../runtime/missingRight.ts';
 import { hasLeft } from './discovery.ts';
+import { disruptionOf } from './endCause.ts';
 import { jobOfPod } from './jobOfPod.ts';
 import type { Intent } from './rules/podState.ts';
 import { DELETED_BY_OTHERS, STOP_DEADLINE_SECONDS, type TaskView } from './taskView.ts';
@@ -178,7 +179,7 @@ export async function explainDeletion(
   const { uid, resourceVersion } = pod.metadata;
   const annotations = {
     [ANNOTATION.intent]: 'kill' satisfies Intent,
-    [ANNOTATION.killReason]: DELETED_BY_OTHERS,
+    [ANNOTATION.killReason]: disruptionOf(pod)?.killReason ?? DELETED_BY_OTHERS,
     [ANNOTATION.killedAt]: isoTime(nowMs),
     // A reason that was written before takes precedence.
     ...pod.metadata.annotations,

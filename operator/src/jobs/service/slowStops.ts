@@ -1,6 +1,7 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
-import { podViewOf, type TaskView } from '../../tasks/taskView.ts';
+import { wasReady } from '../../tasks/podTimes.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import type { ServiceJobFacts } from './types.ts';
 
 /** Most tasks that were never ready finish stopping within this time. */
@@ -27,7 +28,7 @@ function slowStopsOf({ spec, tasks, exclusiveClaim }: ServiceJobFacts): SlowStop
 }
 
 const hasWorked = ({ pod, readySinceMs }: TaskView): boolean =>
-  readySinceMs !== undefined || podViewOf(pod).wasReady === true;
+  readySinceMs !== undefined || wasReady(pod);
 
 /**
  * Instance numbers that are abandoned and replaced by other numbers, because their tasks stop too

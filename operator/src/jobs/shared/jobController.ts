@@ -17,13 +17,14 @@ import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
 import type { WorkloadScheduler } from '../../scheduler/workloadScheduler.ts';
 import { graceSecondsOf } from '../../tasks/buildTaskPod.ts';
+import { isUnexplainedDeletion } from '../../tasks/endCause.ts';
 import { handOver } from '../../tasks/handOver.ts';
 import {
   hashedTemplateOf,
   type JobTemplateFields,
   podTemplateOf,
 } from '../../tasks/podTemplateOf.ts';
-import { isEndingSlowerThan, isUnexplainedDeletion, type TaskView } from '../../tasks/taskView.ts';
+import { isEndingSlowerThan, type TaskView } from '../../tasks/taskView.ts';
 import {
   explainDeletion,
   killTask,

@@ -1,13 +1,10 @@
 import type { TaskState } from '../../../../common/model/taskState.ts';
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
+import { lastExitOf } from '../../tasks/containerFacts.ts';
+import { isUnexplainedDeletion } from '../../tasks/endCause.ts';
 import { INTENT_STATES, type PodTaskState, UNEXPLAINED } from '../../tasks/rules/podState.ts';
 import { isReachable } from '../../tasks/rules/taskLifecycle.ts';
-import {
-  DELETED_BY_OTHERS,
-  isUnexplainedDeletion,
-  podViewOf,
-  type TaskView,
-} from '../../tasks/taskView.ts';
+import { DELETED_BY_OTHERS, type TaskView } from '../../tasks/taskView.ts';
 
 export interface TaskChange {
   /** Absent when the task is seen for the first time. */
@@ -53,7 +50,7 @@ export function decideRemovalEntry(change: TaskChange): JournalEntry | undefined
 function entryOf(change: TaskChange, { state, reason, message }: PodTaskState): JournalEntry {
   const { task, nowMs, scheduler } = change;
   const { uid = task.key, namespace = '', name } = task.pod.metadata;
-  const { exitCode, terminatedMessage } = podViewOf(task.pod);
+  const { exitCode, message: output } = lastExitOf(task.pod) ?? {};
   const startedAtMs = state === 'RUNNING' ? task.startedAtMs : undefined;
   return {
     id: ['task', uid, state, ...(startedAtMs === undefined ? [] : [startedAtMs])].join('/'),
@@ -73,8 +70,8 @@ function entryOf(change: TaskChange, { state, reason, message }: PodTaskState): 
       reason: reason === UNEXPLAINED ? whyDeleted(change) : reason,
       ...(task.jobKey === undefined ? {} : { instance: task.instance }),
       ...(task.terminal && exitCode !== undefined ? { exitCode } : {}),
-      ...(task.terminal && terminatedMessage !== undefined
-        ? { lastLines: terminatedMessage.slice(-MAX_OUTPUT_LENGTH) }
+      ...(task.terminal && output !== undefined
+        ? { lastLines: output.slice(-MAX_OUTPUT_LENGTH) }
         : {}),
     },
   };

@@ -19,19 +19,19 @@ describe('podFailureOf identifies the cause of a Pod failure', () => {
       'a task that outgrew the disk of its container',
       'Evicted',
       'Container task exceeded its local ephemeral storage limit "5Mi". ',
-      'outgrewDisk',
+      'outOfDisk',
     ],
     [
       'a task that outgrew the disk of its Pod',
       'Evicted',
       'Pod ephemeral local storage usage exceeds the total limit of containers 5Mi. ',
-      'outgrewDisk',
+      'outOfDisk',
     ],
     [
       'a task that outgrew a volume',
       'Evicted',
       'Usage of EmptyDir volume "sandbox" exceeds the limit "10Mi". ',
-      'outgrewDisk',
+      'outOfDisk',
     ],
     [
       'an agent without disk',

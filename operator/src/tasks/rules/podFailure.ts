@@ -1,12 +1,12 @@
 /**
  * The cause of a Pod-level failure, which the Pod reports instead of an exit code. Every cause
- * except `outgrewDisk` is attributed to the agent, not the task.
+ * except `outOfDisk` is attributed to the agent, not the task.
  */
 export type PodFailure =
-  | 'outgrewDisk'
+  | 'outOfDisk'
   | 'evicted'
   | 'refused'
-  | 'preempted'
+  | 'preemptedByAgent'
   | 'agentShutDown'
   | 'agentRemoved';
 
@@ -22,14 +22,14 @@ interface Rule {
  * the pod garbage collector.
  */
 const RULES: readonly Rule[] = [
-  { reason: /^Evicted$/, message: /exceed(s|ed) (its|the) .*limit/, failure: 'outgrewDisk' },
+  { reason: /^Evicted$/, message: /exceed(s|ed) (its|the) .*limit/, failure: 'outOfDisk' },
   {
     reason: /^Evicted$/,
     message: /^(Pod was rejected: )?The node had condition/,
     failure: 'refused',
   },
   { reason: /^Evicted$/, failure: 'evicted' },
-  { reason: /^Preempting$/, failure: 'preempted' },
+  { reason: /^Preempting$/, failure: 'preemptedByAgent' },
   { reason: /^(Terminated|NodeShutdown|Shutdown)$/, failure: 'agentShutDown' },
   { reason: /^(NodeLost|DeletionByPodGC)$/, failure: 'agentRemoved' },
   {

@@ -1,214 +1,187 @@
 import { describe, expect, test } from '@jest/globals';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { TaskState } from '../../../../common/model/taskState.ts';
-import { type PodView, taskStateOf } from './podState.ts';
+import type { ContainerStatus, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { ended, PULL_FAILS, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
+import { taskStateOf } from './podState.ts';
 
-const POD: PodView = { phase: 'Pending', ready: false, containersStarted: false, annotations: {} };
+type Status = NonNullable<Pod['status']>;
+type Shape = NonNullable<Parameters<typeof taskPod>[0]>;
 
-interface Row {
-  readonly name: string;
-  readonly pod: Partial<PodView>;
-  readonly state: TaskState;
-  readonly reason: string;
-}
+const STARTED_AT = '2026-01-01T00:00:01Z';
+const ENDED_AT = '2026-01-01T00:10:01Z';
 
-const RUNNING: Partial<PodView> = { phase: 'Running', containersStarted: true, ready: true };
+/** Deleted while it ran, one second before `ENDED_AT`. */
+const DELETED = { deletionTimestamp: '2026-01-01T00:10:30Z', deletionGracePeriodSeconds: 30 };
+/** Deleted long after `ENDED_AT`. */
+const RELEASED = { deletionTimestamp: '2026-01-01T01:00:00Z', deletionGracePeriodSeconds: 0 };
+const PREEMPTED = { [ANNOTATION.preemptedBy]: 'p-1' };
+const LOST = { [ANNOTATION.lost]: 'node-1' };
 
-const OWN_DISK = 'Container task exceeded its local ephemeral storage limit "5Mi". ';
+const exited = (name: string, exitCode: number, more: object = {}): ContainerStatus => ({
+  name,
+  state: { terminated: { exitCode, startedAt: STARTED_AT, finishedAt: ENDED_AT, ...more } },
+});
+const failedWith = (exitCode: number, more: object): Status => ({
+  phase: 'Failed',
+  containerStatuses: [exited('task', exitCode, more)],
+});
+const failedFor = (reason: string, message = ''): Status => ({ phase: 'Failed', reason, message });
+const unreadySince = (lastTransitionTime: string): Status => ({
+  ...RUNNING,
+  conditions: [{ type: 'Ready', status: 'False', lastTransitionTime }],
+});
+const disrupted = (status: Status, reason: string): Status => ({
+  ...status,
+  conditions: [{ type: 'DisruptionTarget', status: 'True', reason }],
+});
 
-const ROWS: readonly Row[] = [
-  { name: 'bound, nothing started', pod: {}, state: 'ASSIGNED', reason: 'Assigned' },
-  {
-    name: 'an image that cannot be pulled',
-    pod: { waitingReason: 'ImagePullBackOff' },
-    state: 'ASSIGNED',
-    reason: 'ImagePullBackOff',
-  },
-  {
-    name: 'started, not ready yet',
-    pod: { phase: 'Running', containersStarted: true },
-    state: 'STARTING',
-    reason: 'Starting',
-  },
-  { name: 'ready', pod: RUNNING, state: 'RUNNING', reason: 'Ready' },
-  {
-    name: 'ready once, its probe fails now',
-    pod: { ...RUNNING, ready: false, wasReady: true },
-    state: 'STARTING',
-    reason: 'NotReady',
-  },
-  {
-    name: 'exited with 0',
-    pod: { phase: 'Succeeded', exitCode: 0 },
-    state: 'FINISHED',
-    reason: 'Completed',
-  },
-  {
-    name: 'exited with 3',
-    pod: { phase: 'Failed', exitCode: 3, terminatedReason: 'Error' },
-    state: 'FAILED',
-    reason: 'Error',
-  },
-  {
-    name: 'out of memory',
-    pod: { phase: 'Failed', exitCode: 137, terminatedReason: 'OOMKilled' },
-    state: 'FAILED',
-    reason: 'OOMKilled',
-  },
-  {
-    name: 'ran longer than its deadline',
-    pod: { phase: 'Failed', podReason: 'DeadlineExceeded' },
-    state: 'FAILED',
-    reason: 'DeadlineExceeded',
-  },
-  {
-    name: 'refused by the kubelet',
-    pod: { phase: 'Failed', podReason: 'OutOfcpu' },
-    state: 'LOST',
-    reason: 'OutOfcpu',
-  },
-  {
-    name: 'evicted by the kubelet',
-    pod: { phase: 'Failed', podReason: 'Evicted' },
-    state: 'LOST',
-    reason: 'Evicted',
-  },
-  {
-    name: 'exceeded its disk limit',
-    pod: { phase: 'Failed', podReason: 'Evicted', podMessage: OWN_DISK },
-    state: 'FAILED',
-    reason: 'DiskLimitExceeded',
-  },
-  {
-    name: 'exceeded its disk limit, then released',
-    pod: { phase: 'Failed', podReason: 'Evicted', podMessage: OWN_DISK, deletionTimestampMs: 5000 },
-    state: 'FAILED',
-    reason: 'DiskLimitExceeded',
-  },
-  {
-    name: 'its container had gone when the kubelet searched for it',
-    pod: { phase: 'Failed', exitCode: 137, terminatedReason: 'ContainerStatusUnknown' },
-    state: 'LOST',
-    reason: 'ContainerStatusUnknown',
-  },
-  {
-    name: 'refused by the kubelet, then released',
-    pod: { phase: 'Failed', podReason: 'OutOfcpu', deletionTimestampMs: 5000 },
-    state: 'LOST',
-    reason: 'OutOfcpu',
-  },
-  {
-    name: 'node silent',
-    pod: { ...RUNNING, phase: 'Unknown' },
-    state: 'PARTITIONED',
-    reason: 'NodeUnreachable',
-  },
-  {
-    name: 'declared lost',
-    pod: { ...RUNNING, annotations: { [ANNOTATION.lost]: 'node-1' }, deletionTimestampMs: 5 },
-    state: 'LOST',
-    reason: 'NodeUnreachable',
-  },
-  {
-    name: 'declared lost, then seen to have failed',
-    pod: { phase: 'Failed', exitCode: 1, annotations: { [ANNOTATION.lost]: 'node-1' } },
-    state: 'FAILED',
-    reason: 'Error',
-  },
-  {
-    name: 'deleted by somebody',
-    pod: { ...RUNNING, deletionTimestampMs: 5000 },
-    state: 'KILLING',
-    reason: 'Killed',
-  },
-  {
-    name: 'marked for preemption, not deleted yet',
-    pod: { ...RUNNING, annotations: { [ANNOTATION.preemptedBy]: 'p-1' } },
-    state: 'PREEMPTING',
-    reason: 'Preempted',
-  },
-  {
-    name: 'marked for a restart',
-    pod: { ...RUNNING, annotations: { [ANNOTATION.intent]: 'restart' } },
-    state: 'RESTARTING',
-    reason: 'Restarted',
-  },
-  {
-    name: 'marked for a drain',
-    pod: { ...RUNNING, annotations: { [ANNOTATION.intent]: 'drain' } },
-    state: 'DRAINING',
-    reason: 'Drained',
-  },
-  {
-    name: 'deleted with an unknown intent',
-    pod: { ...RUNNING, deletionTimestampMs: 1, annotations: { [ANNOTATION.intent]: 'toString' } },
-    state: 'KILLING',
-    reason: 'Killed',
-  },
-  {
-    name: 'preempted and gone',
-    pod: {
-      phase: 'Failed',
-      exitCode: 143,
-      finishedAtMs: 6000,
-      deletionTimestampMs: 35_000,
-      deletionGracePeriodMs: 30_000,
-      annotations: { [ANNOTATION.preemptedBy]: 'p-1' },
-    },
-    state: 'KILLED',
-    reason: 'Preempted',
-  },
-  {
-    name: 'exited with 0 on SIGTERM half-way through its work',
-    pod: {
-      phase: 'Succeeded',
-      exitCode: 0,
-      finishedAtMs: 6000,
-      deletionTimestampMs: 35_000,
-      deletionGracePeriodMs: 30_000,
-    },
-    state: 'KILLED',
-    reason: 'Killed',
-  },
-  {
-    name: 'finished first, deleted later',
-    pod: {
-      phase: 'Succeeded',
-      exitCode: 0,
-      finishedAtMs: 4000,
-      deletionTimestampMs: 35_000,
-      deletionGracePeriodMs: 30_000,
-    },
-    state: 'FINISHED',
-    reason: 'Completed',
-  },
-  {
-    name: 'finished between the intent and the deletion',
-    pod: { phase: 'Succeeded', exitCode: 0, annotations: { [ANNOTATION.preemptedBy]: 'p-1' } },
-    state: 'FINISHED',
-    reason: 'Completed',
-  },
-];
+const OUT_OF_DISK = failedFor(
+  'Evicted',
+  'Container task exceeded its local ephemeral storage limit "5Mi". ',
+);
+const INIT_FAILED: Status = { phase: 'Failed', initContainerStatuses: [exited('fetch', 1)] };
+const EARLIER = { finishedAt: '2026-01-01T00:05:00Z' };
+const FIRST_OF_TWO_FAILED: Status = {
+  phase: 'Failed',
+  containerStatuses: [exited('a', 3, EARLIER), exited('b', 0)],
+};
 
-describe('taskStateOf', () => {
-  test.each(ROWS)('$name: $state', ({ pod, state, reason }) => {
-    expect(taskStateOf({ ...POD, ...pod })).toMatchObject({ state, reason });
+type Row = readonly [name: string, pod: Shape, state: TaskState, reason: string];
+
+const check = (...[_name, pod, state, reason]: Row): void =>
+  expect(taskStateOf(taskPod(pod))).toMatchObject({ state, reason });
+
+describe('the state of a live task', () => {
+  test.each<Row>([
+    ['bound, nothing started', {}, 'ASSIGNED', 'Assigned'],
+    ['an image that cannot be pulled', { status: PULL_FAILS }, 'ASSIGNED', 'ImagePullBackOff'],
+    ['started, not ready yet', { status: unreadySince(STARTED_AT) }, 'STARTING', 'Starting'],
+    ['ready', { status: RUNNING }, 'RUNNING', 'Ready'],
+    ['ready once, its probe fails now', { status: unreadySince(ENDED_AT) }, 'STARTING', 'NotReady'],
+    ['node silent', { status: { ...RUNNING, phase: 'Unknown' } }, 'PARTITIONED', 'NodeUnreachable'],
+    ['deleted by another client', { status: RUNNING, metadata: DELETED }, 'KILLING', 'Killed'],
+    [
+      'preempted by kube-scheduler',
+      { status: disrupted(RUNNING, 'PreemptionByScheduler'), metadata: DELETED },
+      'KILLING',
+      'kube-scheduler preempted it',
+    ],
+    [
+      'marked for preemption, not deleted yet',
+      { status: RUNNING, annotations: PREEMPTED },
+      'PREEMPTING',
+      'Preempted',
+    ],
+    [
+      'marked for a restart',
+      { status: RUNNING, annotations: { [ANNOTATION.intent]: 'restart' } },
+      'RESTARTING',
+      'Restarted',
+    ],
+    [
+      'marked for a drain',
+      { status: RUNNING, annotations: { [ANNOTATION.intent]: 'drain' } },
+      'DRAINING',
+      'Drained',
+    ],
+    [
+      'deleted with an unknown intent',
+      { status: RUNNING, metadata: DELETED, annotations: { [ANNOTATION.intent]: 'toString' } },
+      'KILLING',
+      'Killed',
+    ],
+  ])('%s', check);
+});
+
+describe('the state of a task that was not stopped', () => {
+  test.each<Row>([
+    ['exited with 0', { status: ended(0) }, 'FINISHED', 'Completed'],
+    ['exited with 3', { status: ended(3) }, 'FAILED', 'Error'],
+    ['out of memory', { status: failedWith(137, { reason: 'OOMKilled' }) }, 'FAILED', 'OOMKilled'],
+    ['past its deadline', { status: failedFor('DeadlineExceeded') }, 'FAILED', 'DeadlineExceeded'],
+    ['refused by the kubelet', { status: failedFor('OutOfcpu') }, 'LOST', 'OutOfcpu'],
+    ['evicted by the kubelet', { status: failedFor('Evicted') }, 'LOST', 'Evicted'],
+    ['preempted by the kubelet', { status: failedFor('Preempting') }, 'LOST', 'Preempting'],
+    ['exceeded its disk limit', { status: OUT_OF_DISK }, 'FAILED', 'DiskLimitExceeded'],
+    ['the first of two containers failed', { status: FIRST_OF_TWO_FAILED }, 'FAILED', 'Error'],
+    [
+      'succeeded, and then its sidecar was killed',
+      { status: { ...ended(0, EARLIER.finishedAt), initContainerStatuses: [exited('log', 137)] } },
+      'FINISHED',
+      'Completed',
+    ],
+    [
+      'the kubelet lost track of its container',
+      { status: failedWith(137, { reason: 'ContainerStatusUnknown' }) },
+      'LOST',
+      'ContainerStatusUnknown',
+    ],
+    [
+      'declared lost',
+      { status: RUNNING, annotations: LOST, metadata: DELETED },
+      'LOST',
+      'NodeUnreachable',
+    ],
+    [
+      'declared lost, then seen to fail',
+      { status: ended(1), annotations: LOST },
+      'FAILED',
+      'Error',
+    ],
+    [
+      'finished between the intent and the deletion',
+      { status: ended(0), annotations: PREEMPTED },
+      'FINISHED',
+      'Completed',
+    ],
+  ])('%s', check);
+
+  test.each([
+    ['finished', ended(0)],
+    ['exceeded its disk limit', OUT_OF_DISK],
+    ['was refused by the kubelet', failedFor('OutOfcpu')],
+    ['failed in an init container', INIT_FAILED],
+  ])('stays the same after the Pod is deleted, if the task %s', (_name, status) => {
+    expect(taskStateOf(taskPod({ status, metadata: RELEASED }))).toEqual(
+      taskStateOf(taskPod({ status })),
+    );
   });
 
   test('includes the exit code in the message', () => {
-    expect(taskStateOf({ ...POD, phase: 'Failed', exitCode: 3 }).message).toBe('exited with 3');
+    expect(taskStateOf(taskPod({ status: ended(3) })).message).toBe('exited with 3');
   });
 
   test('gives the message of the runtime when a program could not be started', () => {
-    const typo = {
-      exitCode: 128,
-      terminatedReason: 'StartError',
-      terminatedMessage: 'exec: "slep": executable file not found in $PATH',
-    };
-    expect(taskStateOf({ ...POD, phase: 'Failed', ...typo })).toEqual({
+    const message = 'exec: "slep": executable file not found in $PATH';
+    expect(
+      taskStateOf(taskPod({ status: failedWith(128, { reason: 'StartError', message }) })),
+    ).toEqual({
       state: 'FAILED',
       reason: 'StartError',
-      message: 'could not be started: exec: "slep": executable file not found in $PATH',
+      message: `could not be started: ${message}`,
     });
   });
+});
+
+describe('a task that ends after its Pod was deleted is KILLED', () => {
+  test.each<[string, Shape, string]>([
+    ['although it exits with 0', { status: ended(0) }, 'Killed'],
+    ['although a container had failed before', { status: FIRST_OF_TWO_FAILED }, 'Killed'],
+    [
+      'by a preemption of Mezzo, which uses the Eviction API',
+      { status: disrupted(ended(143), 'EvictionByEvictionAPI'), annotations: PREEMPTED },
+      'Preempted',
+    ],
+    [
+      'by kube-scheduler',
+      { status: disrupted(ended(143), 'PreemptionByScheduler') },
+      'kube-scheduler preempted it',
+    ],
+    [
+      'by the taint manager',
+      { status: disrupted(ended(143), 'DeletionByTaintManager') },
+      'it does not tolerate a NoExecute taint of its node',
+    ],
+  ])('%s', (name, pod, reason) => check(name, { ...pod, metadata: DELETED }, 'KILLED', reason));
 });

@@ -1,6 +1,15 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { TaskState } from '../../../../common/model/taskState.ts';
-import { CONTAINER_UNKNOWN, type PodFailure, podFailureOf } from './podFailure.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { isUnbound, neverRuns } from '../agentOfPod.ts';
+import { type PodReason, podReasonOf } from '../collectedPod.ts';
+import { allStatusesOf, hasPodEnded, lastExitOf } from '../containerFacts.ts';
+import { lastCrashOf } from '../crashes.ts';
+import { disruptionOf, type EndCause, endOfPod } from '../endCause.ts';
+import { readySince, wasReady } from '../podTimes.ts';
+import { wasStarved } from '../starved.ts';
+import { whyUnbound } from '../whyUnbound.ts';
+import { CONTAINER_UNKNOWN } from './podFailure.ts';
 
 /**
  * Maps each value of the intent annotation, which is written before a Pod is deleted, to a task
@@ -13,38 +22,6 @@ export const INTENT_STATES = {
   drain: 'DRAINING',
 } as const satisfies Record<string, TaskState>;
 export type Intent = keyof typeof INTENT_STATES;
-
-/** The fields of a Pod that decide the state of its task. Absent fields are absent in the Pod. */
-export interface PodView {
-  readonly phase: 'Pending' | 'Running' | 'Succeeded' | 'Failed' | 'Unknown';
-  readonly deletionTimestampMs?: number;
-  readonly deletionGracePeriodMs?: number;
-  /** The Pod's Ready condition. */
-  readonly ready: boolean;
-  /** True if the Pod was ready earlier and no longer is. */
-  readonly wasReady?: boolean;
-  /**
-   * True if the Pod was killed for a failed health check while its CPU was throttled in favour of
-   * other Pods.
-   */
-  readonly starved?: boolean;
-  /** True if the Pod was deleted before it was assigned to a node. */
-  readonly neverRuns?: boolean;
-  /** True once any container, init containers included, has been started. */
-  readonly containersStarted: boolean;
-  /** Reason of the first waiting container: `ImagePullBackOff`, `CrashLoopBackOff` … */
-  readonly waitingReason?: string;
-  readonly waitingMessage?: string;
-  /** Exit code of the container that ended last. */
-  readonly exitCode?: number;
-  readonly terminatedReason?: string;
-  readonly terminatedMessage?: string;
-  readonly finishedAtMs?: number;
-  /** `status.reason` of the Pod: `Evicted`, `NodeLost`, `OutOfcpu` … */
-  readonly podReason?: string;
-  readonly podMessage?: string;
-  readonly annotations: Readonly<Record<string, string>>;
-}
 
 export interface PodTaskState {
   readonly state: TaskState;
@@ -68,105 +45,86 @@ export const CREATING: ReadonlySet<string> = new Set(['ContainerCreating', 'PodI
 export const CRASH_LOOP = 'CrashLoopBackOff';
 
 /** The state of a Pod's task, with the reason. */
-export function taskStateOf(pod: PodView): PodTaskState {
-  if (pod.phase === 'Succeeded' || pod.phase === 'Failed') return endedStateOf(pod);
-  if (pod.neverRuns === true)
-    return { state: 'KILLED', reason: leavingReason(pod), message: 'stopped before it had a node' };
-  if (pod.annotations[ANNOTATION.lost] !== undefined)
-    return {
-      state: 'LOST',
-      reason: 'NodeUnreachable',
-      message: 'declared lost: its node did not come back in time',
-    };
-  if (pod.phase === 'Unknown' || pod.podReason === 'NodeLost')
+export function taskStateOf(pod: Pod): PodTaskState {
+  if (!hasPodEnded(pod) && neverRuns(pod) && isUnbound(pod))
+    return { state: 'KILLED', reason: stopReason(pod), message: 'stopped before it had a node' };
+  const cause = endOfPod(pod);
+  if (cause !== undefined) return JOB_ENDINGS[cause](pod);
+  const { phase, reason, message } = pod.status ?? {};
+  if (phase === 'Unknown' || reason === 'NodeLost')
     return {
       state: 'PARTITIONED',
-      reason: pod.podReason ?? 'NodeUnreachable',
-      message: pod.podMessage ?? 'its node does not answer',
+      reason: reason ?? 'NodeUnreachable',
+      message: message ?? 'its node does not answer',
     };
   const leaving = intendedStateOf(pod);
   if (leaving !== undefined)
-    return { state: leaving, reason: leavingReason(pod), message: 'being stopped' };
-  if (pod.ready) return { state: 'RUNNING', reason: 'Ready', message: 'running' };
-  if (pod.waitingReason === CRASH_LOOP)
+    return { state: leaving, reason: stopReason(pod), message: 'being stopped' };
+  if (readySince(pod) !== undefined)
+    return { state: 'RUNNING', reason: 'Ready', message: 'running' };
+  return unreadyStateOf(pod);
+}
+
+function unreadyStateOf(pod: Pod): PodTaskState {
+  const { reason, message } = waitingOf(pod);
+  if (reason === CRASH_LOOP)
     return {
       state: 'STARTING',
-      reason: CRASH_LOOP,
-      message: pod.waitingMessage ?? 'it exited and is restarted after a back-off',
+      reason,
+      message: message ?? 'it exited and is restarted after a back-off',
     };
-  if (pod.wasReady === true)
+  if (wasReady(pod))
     return {
       state: 'STARTING',
       reason: 'NotReady',
       message: 'no longer ready: its health check fails, or its node does not report',
     };
-  if (pod.containersStarted)
+  if (allStatusesOf(pod).some(({ state }) => state?.running || state?.terminated))
     return {
       state: 'STARTING',
-      reason: pod.waitingReason ?? 'Starting',
-      message: pod.waitingMessage ?? 'started, not ready yet',
+      reason: reason ?? 'Starting',
+      message: message ?? 'started, not ready yet',
     };
   return {
     state: 'ASSIGNED',
-    reason: pod.waitingReason ?? 'Assigned',
+    reason: reason ?? 'Assigned',
     message:
-      pod.waitingMessage ??
-      (CREATING.has(pod.waitingReason ?? '')
-        ? CREATING_MESSAGE
-        : 'placed on the node, not started yet'),
+      message ??
+      (CREATING.has(reason ?? '') ? CREATING_MESSAGE : 'placed on the node, not started yet'),
   };
 }
 
-/**
- * A deleted Pod counts as KILLED unless it had ended before the deletion: a program that exits 0 on SIGTERM has not
- * finished its work.
- */
-function endedStateOf(pod: PodView): PodTaskState {
-  const message = pod.podMessage?.replace(/[.\s]+$/, '') ?? exitMessage(pod);
-  const failure = podFailureOf(pod.podReason, pod.podMessage);
-  if (wasStopped(pod, failure)) return { state: 'KILLED', reason: leavingReason(pod), message };
-  if (pod.phase === 'Succeeded') return { state: 'FINISHED', reason: 'Completed', message };
-  if (failure === 'outgrewDisk') return { state: 'FAILED', reason: 'DiskLimitExceeded', message };
-  if (failure !== undefined) return { state: 'LOST', reason: pod.podReason ?? 'NodeLost', message };
-  if (pod.podReason === undefined && pod.terminatedReason === CONTAINER_UNKNOWN)
-    return { state: 'LOST', reason: CONTAINER_UNKNOWN, message: 'its agent lost track of it' };
-  // This is not counted as a failure: the program may be fine, and another agent may have enough
-  // CPU for it.
-  if (pod.starved === true)
-    return {
-      state: 'KILLED',
-      reason: 'CpuLimited',
-      message: 'its health check failed while its CPU was limited for those who own it',
-    };
-  return {
-    state: 'FAILED',
-    reason: pod.podReason ?? pod.terminatedReason ?? 'Error',
-    message,
-  };
+/** Why the first waiting container is waiting, with more details than the kubelet gives. */
+function waitingOf(pod: Pod): PodReason {
+  const waiting = allStatusesOf(pod).find(({ state }) => state?.waiting)?.state?.waiting;
+  if (waiting === undefined)
+    return isUnbound(pod) ? { reason: 'NotBound', message: whyUnbound(pod) } : {};
+  const { reason, message } = waiting;
+  if (reason === 'PodInitializing') return { reason, message: runningInit(pod) ?? message };
+  if (reason === CRASH_LOOP) return { reason, message: lastCrashOf(pod)?.message ?? message };
+  return waiting;
 }
 
-/**
- * True if the task was stopped. The intent annotation alone is not proof, because the task may have
- * ended before the Pod was deleted.
- */
-function wasStopped(pod: PodView, failure: PodFailure | undefined): boolean {
-  if (pod.deletionTimestampMs === undefined)
-    return (
-      pod.podReason === 'DeadlineExceeded' && pod.annotations[ANNOTATION.killedAt] !== undefined
-    );
-  // A Pod that its node refused or evicted has no containers with an end time.
-  if (pod.finishedAtMs === undefined) return failure === undefined;
-  // The deletion timestamp is one grace period after the deletion request.
-  return pod.finishedAtMs >= pod.deletionTimestampMs - (pod.deletionGracePeriodMs ?? 0);
+/** Describes the running init container that the other containers are waiting for. */
+function runningInit({ spec, status }: Pod): string | undefined {
+  const running = status?.initContainerStatuses?.find(
+    ({ name, state }) =>
+      state?.running !== undefined &&
+      spec.initContainers?.find((container) => container.name === name)?.restartPolicy !== 'Always',
+  );
+  return (
+    running && `init container ${running.name} runs since ${running.state?.running?.startedAt}`
+  );
 }
 
-function intendedStateOf(pod: PodView): TaskState | undefined {
-  const intent = pod.annotations[ANNOTATION.intent];
+function intendedStateOf({ metadata }: Pod): TaskState | undefined {
+  const annotations = metadata.annotations ?? {};
+  const intent = annotations[ANNOTATION.intent];
   if (intent !== undefined && Object.hasOwn(INTENT_STATES, intent))
     return INTENT_STATES[intent as Intent];
-  if (pod.annotations[ANNOTATION.preemptedBy] !== undefined) return 'PREEMPTING';
-  if (pod.annotations[ANNOTATION.killReason] !== undefined) return 'KILLING';
-  return pod.deletionTimestampMs === undefined ? undefined : 'KILLING';
+  if (annotations[ANNOTATION.preemptedBy] !== undefined) return 'PREEMPTING';
+  if (annotations[ANNOTATION.killReason] !== undefined) return 'KILLING';
+  return metadata.deletionTimestamp === undefined ? undefined : 'KILLING';
 }
 
 /** Default reason for a stopped task whose Pod records no reason. */
@@ -177,25 +135,83 @@ const LEAVING_REASONS: Readonly<Partial<Record<TaskState, string>>> = {
   PREEMPTING: 'Preempted',
   RESTARTING: 'Restarted',
   DRAINING: 'Drained',
-  KILLING: UNEXPLAINED,
 };
 
-function leavingReason(pod: PodView): string {
-  const intended = intendedStateOf(pod) ?? 'KILLING';
-  return pod.annotations[ANNOTATION.killReason] ?? LEAVING_REASONS[intended] ?? UNEXPLAINED;
-}
+/** Why a task is stopped. Mezzo's own record takes precedence over a disruption. */
+const stopReason = (pod: Pod): string =>
+  pod.metadata.annotations?.[ANNOTATION.killReason] ??
+  LEAVING_REASONS[intendedStateOf(pod) ?? 'KILLING'] ??
+  disruptionOf(pod)?.killReason ??
+  UNEXPLAINED;
+
+type Ending = (pod: Pod) => PodTaskState;
+
+const ending = (state: TaskState, reason: string, pod: Pod): PodTaskState => ({
+  state,
+  reason,
+  message: podReasonOf(pod).message?.replace(/[.\s]+$/, '') ?? exitMessage(pod),
+});
+
+const killed: Ending = (pod) => ending('KILLED', stopReason(pod), pod);
+const lost: Ending = (pod) => ending('LOST', podReasonOf(pod).reason ?? 'NodeLost', pod);
+
+/** A lost container is a failure only if the Pod also reports a reason of its own. */
+const vanished: Ending = (pod) =>
+  pod.status?.reason === undefined
+    ? { state: 'LOST', reason: CONTAINER_UNKNOWN, message: 'its agent lost track of it' }
+    : failed(pod);
+
+/** A starved task has not failed: the program may be fine, and another agent may have the CPU. */
+const failed: Ending = (pod) =>
+  wasStarved(pod)
+    ? {
+        state: 'KILLED',
+        reason: 'CpuLimited',
+        message: 'its health check failed while its CPU was limited for those who own it',
+      }
+    : ending('FAILED', pod.status?.reason ?? lastExitOf(pod)?.reason ?? 'Error', pod);
+
+/** The state that a job reports for each cause. Only FAILED counts as a failure of the job. */
+const JOB_ENDINGS = {
+  finished: (pod) => ending('FINISHED', 'Completed', pod),
+  failed,
+  outOfMemory: failed,
+  outOfDisk: (pod) => ending('FAILED', 'DiskLimitExceeded', pod),
+  launchFailed: failed,
+  completionTimeReached: failed,
+  unhealthy: failed,
+  killed,
+  killedDuringLaunch: killed,
+  unstartable: killed,
+  preempted: killed,
+  drained: killed,
+  evictedByTaint: killed,
+  vanished,
+  vanishedDuringLaunch: vanished,
+  refused: lost,
+  evicted: lost,
+  preemptedByAgent: lost,
+  agentShutDown: lost,
+  agentRemoved: lost,
+  removed: lost,
+  unreachable: () => ({
+    state: 'LOST',
+    reason: 'NodeUnreachable',
+    message: 'declared lost: its node did not come back in time',
+  }),
+} as const satisfies Record<EndCause, Ending>;
 
 /** Reasons of a container whose program could not be started; the message is the runtime's. Source: containerd, CRI-O. */
 const START_ERRORS: ReadonlySet<string> = new Set(['StartError', 'ContainerCannotRun']);
 
-function exitMessage(pod: PodView): string {
-  const { terminatedReason = '', terminatedMessage } = pod;
-  if (START_ERRORS.has(terminatedReason) && terminatedMessage !== undefined)
-    return `could not be started: ${terminatedMessage}`;
-  if (pod.exitCode === undefined) return 'ended without an exit code';
-  if (pod.exitCode === 0) return 'exited with 0';
-  const lastLine = terminatedMessage?.trim().split('\n').at(-1)?.trim().slice(0, MAX_LINE);
-  return `exited with ${pod.exitCode}${lastLine ? `, last output: \`${lastLine}\`` : ''}`;
+function exitMessage(pod: Pod): string {
+  const exit = lastExitOf(pod);
+  if (exit === undefined) return 'ended without an exit code';
+  const { exitCode, reason = '', message } = exit;
+  if (START_ERRORS.has(reason) && message !== undefined) return `could not be started: ${message}`;
+  if (exitCode === 0) return 'exited with 0';
+  const lastLine = message?.trim().split('\n').at(-1)?.trim().slice(0, MAX_LINE);
+  return `exited with ${exitCode}${lastLine ? `, last output: \`${lastLine}\`` : ''}`;
 }
 
 /**

@@ -15,6 +15,17 @@ export interface EndingRule {
   readonly healthy?: false;
 }
 
+const LAUNCH_FAILED = {
+  state: 'TASK_FAILED',
+  source: 'SOURCE_AGENT',
+  reason: 'REASON_CONTAINER_LAUNCH_FAILED',
+} as const;
+const PREEMPTED = {
+  state: 'TASK_GONE',
+  source: 'SOURCE_MASTER',
+  reason: 'REASON_CONTAINER_PREEMPTED',
+} as const;
+
 /**
  * The status sent for each cause. Frameworks that are not partition-aware get TASK_LOST in place of
  * the more specific states.
@@ -36,11 +47,9 @@ export const ENDINGS = {
     reason: 'REASON_CONTAINER_LIMITATION_DISK',
     limitation: 'disk',
   },
-  launchFailed: {
-    state: 'TASK_FAILED',
-    source: 'SOURCE_AGENT',
-    reason: 'REASON_CONTAINER_LAUNCH_FAILED',
-  },
+  launchFailed: LAUNCH_FAILED,
+  unstartable: LAUNCH_FAILED,
+  vanishedDuringLaunch: LAUNCH_FAILED,
   vanished: {
     state: 'TASK_FAILED',
     source: 'SOURCE_AGENT',
@@ -58,20 +67,18 @@ export const ENDINGS = {
     reason: 'REASON_TASK_KILLED_DURING_LAUNCH',
   },
   unhealthy: { state: 'TASK_KILLED', source: 'SOURCE_EXECUTOR', healthy: false },
-  preempted: {
-    state: 'TASK_GONE',
-    source: 'SOURCE_MASTER',
-    reason: 'REASON_CONTAINER_PREEMPTED',
-  },
+  preempted: PREEMPTED,
+  preemptedByAgent: PREEMPTED,
   evicted: { state: 'TASK_GONE', source: 'SOURCE_AGENT', reason: 'REASON_CONTAINER_PREEMPTED' },
   drained: { state: 'TASK_KILLED', source: 'SOURCE_MASTER', reason: 'REASON_AGENT_DRAINING' },
-  refusedByAgent: {
+  refused: {
     state: 'TASK_DROPPED',
     source: 'SOURCE_AGENT',
     reason: 'REASON_RESOURCES_UNKNOWN',
   },
   agentShutDown: { state: 'TASK_GONE', source: 'SOURCE_AGENT', reason: 'REASON_AGENT_REMOVED' },
   agentRemoved: { state: 'TASK_GONE', source: 'SOURCE_MASTER', reason: 'REASON_AGENT_REMOVED' },
+  evictedByTaint: { state: 'TASK_GONE', source: 'SOURCE_MASTER', reason: 'REASON_AGENT_REMOVED' },
   removed: { state: 'TASK_GONE', source: 'SOURCE_AGENT', reason: 'REASON_AGENT_REMOVED' },
   unreachable: {
     state: 'TASK_UNREACHABLE',
