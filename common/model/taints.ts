@@ -23,11 +23,14 @@ export function untolerated(
   tolerations: readonly Toleration[],
   taints: readonly Taint[],
 ): Taint | undefined {
-  return taints.find(
-    (taint) =>
-      taint.effect !== 'PreferNoSchedule' &&
-      !tolerations.some((toleration) => isMet(toleration, taint)),
-  );
+  for (const taint of taints)
+    if (taint.effect !== 'PreferNoSchedule' && !isTolerated(taint, tolerations)) return taint;
+  return undefined;
+}
+
+function isTolerated(taint: Taint, tolerations: readonly Toleration[]): boolean {
+  for (const toleration of tolerations) if (isMet(toleration, taint)) return true;
+  return false;
 }
 
 /** Counts the `PreferNoSchedule` taints that are not tolerated. */
@@ -35,11 +38,8 @@ export const countUntoleratedSoftTaints = (
   tolerations: readonly Toleration[],
   taints: readonly Taint[],
 ): number =>
-  taints.filter(
-    (taint) =>
-      taint.effect === 'PreferNoSchedule' &&
-      !tolerations.some((toleration) => isMet(toleration, taint)),
-  ).length;
+  taints.filter((taint) => taint.effect === 'PreferNoSchedule' && !isTolerated(taint, tolerations))
+    .length;
 
 /** Formats a taint as `key=value:effect`, as in `kubectl taint`. */
 export const taintText = ({ key, value, effect }: Taint): string =>

@@ -88,6 +88,14 @@ export const nodeOf = (
   ...more,
 });
 
+/** The owner reference to the job that `taskPod` uses by default. */
+export const SHOP_OWNER = {
+  apiVersion: kinds.API_VERSION,
+  kind: 'ServiceJob',
+  name: 'shop',
+  uid: 'uid-shop',
+};
+
 export interface TaskShape {
   readonly job?: string;
   readonly jobUid?: string;

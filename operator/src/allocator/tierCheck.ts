@@ -67,19 +67,19 @@ export function tierExcess(
 
 /** Checks tasks that are about to start in order, and counts each beside the live ones. */
 export class TierMeter {
-  readonly #roles: readonly RoleSpec[];
-  readonly #use = new Map<string, { [One in Tier]?: Resources }>();
+  readonly roles: readonly RoleSpec[];
+  readonly use = new Map<string, { [One in Tier]?: Resources }>();
 
   constructor(roles: readonly RoleSpec[], live: Iterable<TierTask>) {
-    this.#roles = roles.filter((role) => role.tierLimits !== undefined);
-    for (const task of live) charge(this.#use, task);
+    this.roles = roles.filter((role) => role.tierLimits !== undefined);
+    for (const task of live) charge(this.use, task);
   }
 
   excess(task: TierTask): TierExcess | null {
-    return tierExcess(this.#roles, this.#use, task);
+    return tierExcess(this.roles, this.use, task);
   }
 
   take(task: TierTask): void {
-    charge(this.#use, task);
+    charge(this.use, task);
   }
 }

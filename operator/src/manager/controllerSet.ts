@@ -8,7 +8,6 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
 import { keptForUpdates } from '../capacity/keptRoom.ts';
-import { KeptRoomMeter } from '../capacity/keptRoomMeter.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import { createAdhocJobController } from '../jobs/adhoc/adhocJobController.ts';
@@ -169,8 +168,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     }),
     revoker: new Revoker({ world, kube, clock, log, recorder, usage, workloads }),
     feed: new Feed({ world, scheduling, usage, clock, log, config, epoch }),
-    whatIf: (imagined) =>
-      whatIf({ world, kube, clock, scheduling, preemption, lateCreates }, imagined),
+    whatIf: (imagined) => whatIf({ world, kube, clock, scheduling, preemption }, imagined),
   };
 }
 
@@ -237,7 +235,7 @@ function workloadScheduler(
       const kept = keptForUpdates(world);
       return kept.length === 0
         ? undefined
-        : new KeptRoomMeter(consumptionWithoutOffers(scheduling.snapshot().snapshot), kept);
+        : { ...consumptionWithoutOffers(scheduling.snapshot().snapshot), kept };
     },
     workloads,
   });

@@ -179,7 +179,7 @@ export interface Scheduling {
   /** The resources that tasks of each tier use now; undefined while no tier is limited. */
   tierMeter(): TierMeter | undefined;
   /** Tracks how many more Pods fit on each agent. */
-  podPlaces(): Pick<PodPlaces, 'left' | 'take'>;
+  podPlaces(): Pick<PodPlaces, 'left'>;
   /** Nodes and Pods as the placement rules see them, including Pods being created. */
   cluster(): SeenCluster;
   /** Reservations by name, including those being written: offers may already contain them. */

@@ -1,3 +1,4 @@
+import type { AgentId } from '../../../common/model/ids.ts';
 import { type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
 import { consumptionWithoutOffers, type RoleConsumption } from '../allocator/quotaCheck.ts';
 import type { AllocatorAgent, AllocatorSnapshot } from '../allocator/types.ts';
@@ -12,6 +13,7 @@ import type { TaskView } from '../tasks/taskView.ts';
 export interface ClusterFigures {
   readonly consumption: RoleConsumption;
   readonly roomOn: (agent: AllocatorAgent) => AgentRoom;
+  readonly attributesOf: (agent: AgentId) => AllocatorAgent['attributes'];
 }
 
 interface AgentRoom {
@@ -47,7 +49,13 @@ function readFigures(snapshot: AllocatorSnapshot): ClusterFigures {
     rooms.set(agent, room);
     return room;
   };
-  return { consumption: consumptionWithoutOffers(snapshot), roomOn };
+  const consumption = consumptionWithoutOffers(snapshot);
+  return { consumption, roomOn, attributesOf: attributesIn(snapshot) };
+}
+
+export function attributesIn({ agents }: AllocatorSnapshot): ClusterFigures['attributesOf'] {
+  const attributes = new Map(agents.map((agent) => [agent.id, agent.attributes]));
+  return (agent) => attributes.get(agent) ?? {};
 }
 
 /** Returns the capacity that updates had set aside for rollbacks when the snapshot was taken. */

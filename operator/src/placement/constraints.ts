@@ -11,7 +11,8 @@ export function brokenConstraint(
   attributes: Attributes,
   sameJobPerValue: (attribute: string, value: string) => number,
 ): PlacementConstraint | undefined {
-  return constraints.find((rule) => !holds(rule, attributes, sameJobPerValue));
+  for (const rule of constraints) if (!holds(rule, attributes, sameJobPerValue)) return rule;
+  return undefined;
 }
 
 function holds(

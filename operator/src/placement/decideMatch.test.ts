@@ -4,8 +4,7 @@ import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
 import type { PodRules } from '../../../common/model/podRules.ts';
 import { handCluster } from '../../../test/support/placement/handCluster.ts';
 import { TierMeter } from '../allocator/tierCheck.ts';
-import { byUrgency, decideMatch } from './decideMatch.ts';
-import { type MatchInput, type MatchOffer } from './matchInput.ts';
+import { byUrgency, decideMatch, type MatchInput, type MatchOffer } from './decideMatch.ts';
 import { readPlacement } from './podRules/placementOf.ts';
 
 const GIB = 2 ** 30;
@@ -32,7 +31,7 @@ const pending = (
   const { sinceMs = 0, instance = 0, ...group } = more;
   return {
     group: {
-      jobKey: `ServiceJob/apps/${name}`,
+      jobKey: `Workload/apps/${name}`,
       jobUid: `uid-${name}`,
       role: rolePath('web'),
       tier: 'preemptible',
@@ -204,7 +203,6 @@ test("an agent gets no more tasks than its kubelet's Pod limit, and the rest go 
   ]);
   const places = {
     left: (agent: AgentId) => left.get(agent) ?? 0,
-    take: (agent: AgentId) => void left.set(agent, (left.get(agent) ?? 0) - 1),
   };
   const tasks = [0, 1, 2, 3].map((instance) => pending('web', 100, { instance }));
   const offers = [offer('o1', 'a', 1000), offer('o2', 'b', 2000)];
@@ -315,7 +313,7 @@ test('reads the attributes of each agent once, however many jobs are pending', (
   const read: string[] = [];
   const placed = match({
     offers: [offer('o1', 'a1', 4000), offer('o2', 'a2', 4000)],
-    pending: ['shop', 'mail', 'wiki'].map((name) => pending(name, 1000)),
+    pending: ['shop', 'mail', 'wiki'].map((name) => pending(name, 1000, { spread: true })),
     attributesOf: (agent) => {
       read.push(agent);
       return {};
@@ -346,7 +344,7 @@ describe('capacity held by a preemption', () => {
   const hold = {
     agent: agentId('a1'),
     role: rolePath('web'),
-    jobKey: 'ServiceJob/apps/vip',
+    jobKey: 'Workload/apps/vip',
     instance: 1,
     resources: { cpus: 1500 },
   };

@@ -1,10 +1,32 @@
-import type { AgentId, OfferId } from '../../../common/model/ids.ts';
-import type { PendingTask } from '../../../common/model/job.ts';
-import { TIER_RANK } from '../../../common/model/job.ts';
-import { groupPlacement } from './groupPlacement.ts';
-import { JobPlaces, JobSpread } from './jobPlaces.ts';
-import type { MatchInput } from './matchInput.ts';
-import { PlacementPass } from './podRules/placementPass.ts';
+import type { AgentId, OfferId, RolePath } from '../../../common/model/ids.ts';
+import { type PendingTask, TIER_RANK } from '../../../common/model/job.ts';
+import type { Resources } from '../../../common/model/resources.ts';
+import type { TierMeter } from '../allocator/tierCheck.ts';
+import type { CapacityHold } from '../capacity/capacityHold.ts';
+import type { Host } from './fitChecks.ts';
+import { JobPlaces } from './jobPlaces.ts';
+import { CHECKS_AFTER_OFFER, type QuotaUse, quotaVeto } from './quotaChecks.ts';
+import { Simulation, type SimulationInput } from './simulation.ts';
+
+export interface MatchOffer {
+  readonly id: OfferId;
+  readonly agent: AgentId;
+  readonly role: RolePath;
+  readonly resources: Resources;
+  readonly revocable: Resources;
+}
+
+export interface MatchInput extends Omit<SimulationInput<Host>, 'hosts' | 'quota'> {
+  readonly offers: readonly MatchOffer[];
+  readonly pending: readonly PendingTask[];
+  /** Maximum number of tasks to place, most urgent first. If unset, there is no limit. */
+  readonly most?: number;
+  readonly holds: readonly CapacityHold[];
+  /** Usage of limited tiers. Unset while no tier is limited. */
+  readonly tiers?: Pick<TierMeter, 'roles' | 'use'> | undefined;
+  /** Usage of roles. Unset while no update has set aside headroom for a rollback. */
+  readonly kept?: QuotaUse | undefined;
+}
 
 export interface Placement {
   readonly offer: OfferId;
@@ -20,50 +42,32 @@ export interface Placement {
  * limit; no task takes capacity that another job's update has set aside for a rollback.
  * Does not: consider agents without an offer; tasks that do not fit wait for further offers.
  */
-export function decideMatch(given: MatchInput): readonly Placement[] {
-  const input = { ...given, attributesOf: readOnce(given.attributesOf) };
-  const remainders = input.offers.map((offer) => ({
-    offer,
-    resources: offer.resources,
-    revocable: offer.revocable,
+export function decideMatch(input: MatchInput): readonly Placement[] {
+  const hosts = input.offers.map(({ id, agent, role, resources, revocable }) => ({
+    offer: id,
+    // The allocator offers only schedulable agents. The node rules check the taints for each task.
+    agent: { id: agent, schedulable: true },
+    role,
+    resources,
+    revocable,
   }));
-  const spreads = new Map<string, JobSpread>();
+  const simulation = new Simulation({ ...input, hosts, quota: quotaOf(input) });
   const placements: Placement[] = [];
-  const pass = input.cluster && new PlacementPass(input.cluster);
-  let places: JobPlaces | undefined;
+  let places: JobPlaces<(typeof hosts)[number]> | undefined;
   for (const task of input.pending.toSorted(byUrgency)) {
     if (placements.length === input.most) break;
-    const { group } = task;
-    if (input.tiers !== undefined && input.tiers.excess(group) !== null) continue;
-    if (input.kept?.isKept(group) === true) continue;
-    // Tasks of one group are adjacent and share the evaluation of the offers.
-    if (places?.group !== group) {
-      const spread =
-        spreads.get(group.jobUid) ??
-        new JobSpread(input.agentsOfJob(group.jobUid), input.attributesOf);
-      spreads.set(group.jobUid, spread);
-      const rules = pass?.rulesFor(groupPlacement(group));
-      places = new JobPlaces({ group, remainders, spread, input, rules });
-    }
-    const best = places.take(task);
-    if (best === undefined) continue;
-    input.tiers?.take(group);
-    input.kept?.take(group);
-    input.places?.take(best.agent);
-    pass?.place(groupPlacement(group), best.agent);
-    placements.push({ offer: best.id, agent: best.agent, task });
+    if (quotaVeto(simulation.quota, task.group, CHECKS_AFTER_OFFER) !== undefined) continue;
+    // Tasks of one group are adjacent and share the ranking of the offers.
+    if (places?.group !== task.group) places = new JobPlaces(simulation, task.group, input.holds);
+    const host = places.take(task);
+    if (host !== undefined) placements.push({ offer: host.offer, agent: host.agent.id, task });
   }
   return placements;
 }
 
-/** Caches agent attributes, because every pending job reads the attributes of all agents. */
-function readOnce(read: MatchInput['attributesOf']): MatchInput['attributesOf'] {
-  const known = new Map<AgentId, ReturnType<typeof read>>();
-  return (agent) => {
-    const attributes = known.get(agent) ?? read(agent);
-    known.set(agent, attributes);
-    return attributes;
-  };
+function quotaOf({ tiers, kept }: MatchInput): QuotaUse | undefined {
+  if (tiers === undefined) return kept;
+  return { roles: tiers.roles, consumed: new Map(), kept: [], ...kept, tierUse: tiers.use };
 }
 
 /** Production first, then priority, then waiting time. The name comes last, so that the order is total. */

@@ -1,14 +1,15 @@
 import { describe, expect, test } from '@jest/globals';
-import { agentId, rolePath } from '../../../common/model/ids.ts';
+import { type AgentId, agentId, rolePath } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import type { PodRules } from '../../../common/model/podRules.ts';
-import type { Resources } from '../../../common/model/resources.ts';
-import { formatResources } from '../../../common/schema/quantity.ts';
+import { type Resources, sumOf } from '../../../common/model/resources.ts';
 import { type HandPod, handCluster } from '../../../test/support/placement/handCluster.ts';
 import type { AllocatorAgent, TierAmounts } from '../allocator/types.ts';
-import { decidePendingReport, type PendingReportInput } from './decidePendingReport.ts';
+import { decidePendingReport } from './decidePendingReport.ts';
 import { readPlacement } from './podRules/placementOf.ts';
-import { PlacementRules } from './podRules/placementRules.ts';
+import type { SeenCluster } from './podRules/seen.ts';
+import type { Refusal } from './refusals.ts';
+import { Simulation } from './simulation.ts';
 
 const GIB = 2 ** 30;
 
@@ -24,7 +25,7 @@ const agent = (id: string, more: Partial<AllocatorAgent> = {}): AllocatorAgent =
 });
 
 const group = (more: Partial<TaskGroup> = {}): TaskGroup => ({
-  jobKey: 'ServiceJob/apps/shop',
+  jobKey: 'Workload/apps/shop',
   jobUid: 'uid',
   role: rolePath('eng/web'),
   tier: 'preemptible',
@@ -48,20 +49,27 @@ const report = (
     readonly tierLimits?: TierAmounts;
     /** Guarantee of role db, which uses no resources. */
     readonly guarantee?: Resources;
-    readonly rules?: PlacementRules;
-    readonly refusals?: PendingReportInput['refusals'];
+    readonly cluster?: SeenCluster;
+    readonly refusals?: ReadonlyMap<AgentId, Refusal>;
     readonly roomBeingMade?: string;
   } = {},
-) =>
-  decidePendingReport({
-    group: group(options.group),
-    agents,
-    freeOn: (candidate) => ({
-      resources: options.free?.[candidate.id] ?? candidate.total,
-      revocable: candidate.revocable,
-    }),
-    sameJobPerValue: () => 1,
-    consumption: {
+) => {
+  const wanted = group(options.group);
+  const hosts = agents.map((candidate) => ({
+    agent: candidate,
+    role: wanted.role,
+    resources: options.free?.[candidate.id] ?? candidate.total,
+    revocable: candidate.revocable,
+  }));
+  const simulation = new Simulation({
+    hosts,
+    attributesOf: () => ({ zone: 'a' }),
+    agentsOfJob: () => [],
+    cluster: options.cluster,
+    refusedBy: () => options.refusals ?? new Map(),
+    quota: {
+      kept: [],
+      free: sumOf(hosts.map((host) => host.resources)),
       roles: [
         {
           path: rolePath('eng'),
@@ -79,11 +87,9 @@ const report = (
       ],
       consumed: new Map([['eng', options.consumed ?? {}]]),
     },
-    format: formatResources,
-    ...(options.rules === undefined ? {} : { rules: options.rules }),
-    ...(options.refusals === undefined ? {} : { refusals: options.refusals }),
-    roomBeingMade: options.roomBeingMade,
   });
+  return decidePendingReport(simulation, wanted, { roomBeingMade: options.roomBeingMade });
+};
 
 describe('reporting of placement rules from the template and other Pods', () => {
   const gpu = { key: 'gpu', value: 'yes', effect: 'NoSchedule' as const };
@@ -100,8 +106,7 @@ describe('reporting of placement rules from the template and other Pods', () => 
         ? agent(id, { schedulable: false, unschedulableReason: 'NodeTainted', taints: [gpu] })
         : agent(id),
     );
-    const rules = new PlacementRules(placement, handCluster(nodes, pods));
-    return report(agents, { group: { placement }, rules }).summary;
+    return report(agents, { group: { placement }, cluster: handCluster(nodes, pods) }).summary;
   };
   const port = { containers: [{ ports: [{ containerPort: 8080, hostPort: 8080 }] }] };
   const tainted = '1 agent has the taint gpu=yes:NoSchedule, which the job does not tolerate';
@@ -124,7 +129,7 @@ describe('reporting of placement rules from the template and other Pods', () => 
     );
   });
   test('reports an agent that refused a task', () => {
-    const refusals = new Map([['node-1', { reason: 'OutOfcpu', isFresh: true }]]);
+    const refusals = new Map([[agentId('node-1'), { reason: 'OutOfcpu', isFresh: true }]]);
     expect(report([agent('node-1')], { refusals }).summary).toBe(
       'the only agent does not fit; 1 agent refused a task of the job just now (OutOfcpu)',
     );

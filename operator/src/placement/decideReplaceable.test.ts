@@ -3,13 +3,12 @@ import { agentId, rolePath } from '../../../common/model/ids.ts';
 import { type PlacementConstraint, TIERS } from '../../../common/model/job.ts';
 import { sumOf } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { formatResources } from '../../../common/schema/quantity.ts';
 import { taskPod } from '../../../test/support/operatorWorld.ts';
 import { handCluster } from '../../../test/support/placement/handCluster.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
-import { decideReplaceable, type OldTask } from './decideReplaceable.ts';
+import { decideReplaceable } from './decideReplaceable.ts';
 import { readPlacement } from './podRules/placementOf.ts';
-import { PlacementRules } from './podRules/placementRules.ts';
+import { type ExistingTask, Simulation } from './simulation.ts';
 
 const WEB = rolePath('web');
 
@@ -203,21 +202,19 @@ const withPort = (pod: Pod): Pod => ({
 });
 const PORT = { containers: [{ ports: [{ containerPort: 80, hostPort: 80 }] }] };
 const placement = readPlacement({ spec: PORT }, 'apps');
-const rulesBeside = (given: Case, old: readonly OldTask[]) => (): PlacementRules =>
-  new PlacementRules(
-    placement,
-    handCluster(
-      Object.keys(given.free).map((name) => ({ name })),
-      [...old.map(({ agent }) => agent), ...(given.portTakenOn ?? [])].map((on) => ({
-        on,
-        spec: PORT,
-      })),
-    ),
+const clusterWithPorts = (given: Case, old: readonly ExistingTask[]) =>
+  handCluster(
+    Object.keys(given.free).map((name) => ({ name })),
+    [...old.map(({ agent }) => agent), ...(given.portTakenOn ?? [])].map((on) => ({
+      on,
+      spec: PORT,
+    })),
   );
 
-const oldOn = (name: string): OldTask => ({
+const oldOn = (name: string): ExistingTask => ({
   pod: withPort(taskPod({ agent: name })),
   agent: agentId(name),
+  jobUid: 'uid',
   role: WEB,
   tier: 'preemptible',
   resources: { cpus: 500 },
@@ -231,23 +228,31 @@ function decide(given: Case) {
   const held = sumOf(all.map((task) => task.resources));
   const tierLimits =
     given.tierLimit === undefined ? {} : { tierLimits: { preemptible: { cpus: given.tierLimit } } };
-  const found = decideReplaceable({
-    group: {
-      jobKey: 'ServiceJob/apps/shop',
-      jobUid: 'uid',
-      role: WEB,
-      tier: TIERS[1],
-      priority: 0,
-      resources: { cpus: given.next },
-      revocable: {},
-      constraints: given.constraints ?? [],
-      ...(given.portTakenOn === undefined ? {} : { placement }),
-    },
-    ...(given.portTakenOn === undefined ? {} : { makeRules: rulesBeside(given, all) }),
-    agents: Object.keys(given.free).map(agentOf),
-    freeOn: (agent) => ({ resources: { cpus: given.free[agent.id] ?? 0 }, revocable: {} }),
-    sameJobPerValue: (_attribute, value) => all.filter((task) => task.agent === value).length,
-    consumption: {
+  const group = {
+    jobKey: 'Workload/apps/shop',
+    jobUid: 'uid',
+    role: WEB,
+    tier: TIERS[1],
+    priority: 0,
+    resources: { cpus: given.next },
+    revocable: {},
+    constraints: given.constraints ?? [],
+    ...(given.portTakenOn === undefined ? {} : { placement }),
+  };
+  const hosts = Object.entries(given.free).map(([name, cpus]) => ({
+    agent: agentOf(name),
+    role: WEB,
+    resources: { cpus },
+    revocable: {},
+  }));
+  const simulation = new Simulation({
+    hosts,
+    attributesOf: (hostname) => ({ hostname }),
+    agentsOfJob: () => all.map((task) => task.agent),
+    cluster: given.portTakenOn === undefined ? undefined : clusterWithPorts(given, all),
+    quota: {
+      kept: [],
+      free: sumOf(hosts.map((host) => host.resources)),
       roles: [
         {
           path: WEB,
@@ -266,7 +271,8 @@ function decide(given: Case) {
       consumed: new Map([[WEB, held]]),
       tierUse: new Map([[WEB, { preemptible: held }]]),
     },
-    format: formatResources,
+  });
+  const found = decideReplaceable(simulation, group, {
     candidates,
     count: given.count ?? 1,
     leaving,

@@ -1,63 +1,28 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
-import { amountOf, fits, type Resources, subtract } from '../../../common/model/resources.ts';
+import { amountOf, subtract } from '../../../common/model/resources.ts';
 import type { CapacityHold } from '../capacity/capacityHold.ts';
-import { brokenConstraint } from './constraints.ts';
-import type { MatchInput, MatchOffer, Remainder } from './matchInput.ts';
-import type { PlacementRules } from './podRules/placementRules.ts';
+import { checksReading, type FitContext, failedCheck, type Host } from './fitChecks.ts';
+import type { Simulation } from './simulation.ts';
 
 export const ZONE = 'topology.kubernetes.io/zone';
 
-/** Counts the live instances of a job per agent and per attribute value. */
-export class JobSpread {
-  readonly #attributesOf: MatchInput['attributesOf'];
-  readonly #byAgent = new Map<AgentId, number>();
-  readonly #byValue = new Map<string, Map<string, number>>();
+/** A host that fails one of these checks fails it for all further tasks. The cheapest come first. */
+const ONCE_PER_GROUP = checksReading('resources', 'agent');
+/** These checks run only for a host that ranks above the best one so far. */
+const PER_TASK = checksReading('podCount', 'otherPods', 'resources');
+const RESOURCES = checksReading('resources');
 
-  constructor(agents: readonly AgentId[], attributesOf: MatchInput['attributesOf']) {
-    this.#attributesOf = attributesOf;
-    for (const agent of agents) this.add(agent);
-  }
-
-  add(agent: AgentId): void {
-    this.#byAgent.set(agent, this.on(agent) + 1);
-    for (const [attribute, counts] of this.#byValue) {
-      const value = this.#attributesOf(agent)[attribute];
-      if (value !== undefined) counts.set(value, (counts.get(value) ?? 0) + 1);
-    }
-  }
-
-  on(agent: AgentId): number {
-    return this.#byAgent.get(agent) ?? 0;
-  }
-
-  perValue(attribute: string, value: string): number {
-    const known = this.#byValue.get(attribute) ?? this.#count(attribute);
-    return known.get(value) ?? 0;
-  }
-
-  #count(attribute: string): Map<string, number> {
-    const counts = new Map<string, number>();
-    for (const [agent, instances] of this.#byAgent) {
-      const value = this.#attributesOf(agent)[attribute];
-      if (value !== undefined) counts.set(value, (counts.get(value) ?? 0) + instances);
-    }
-    this.#byValue.set(attribute, counts);
-    return counts;
-  }
-}
-
-interface Place {
-  readonly remainder: Remainder;
-  readonly attributes: Readonly<Record<string, string>>;
-  readonly holds: readonly CapacityHold[];
+interface Place<H> {
+  readonly host: H;
+  readonly holds: readonly CapacityHold[] | undefined;
   /**
-   * Number of the job's instances on this agent and in its zone. The counters are shared with other
-   * places on the same agent or zone.
+   * The job's tasks on this agent and in its zone, if the group spreads. Places on the same agent
+   * or in the same zone share the counter.
    */
   readonly onAgent: Count;
   readonly inZone: Count;
-  /** Size of the offer's remainder if one more instance were placed on it. */
+  /** Size of the host's free resources if one more task were placed on it. */
   left: number;
   /** True if the agent refused a task of the job some time ago. */
   readonly isDoubted: boolean;
@@ -70,9 +35,11 @@ interface Count {
   instances: number;
 }
 
+const UNCOUNTED: Count = { instances: 0 };
+
 /** One shared count for each name, created on first use. */
-function countsBy(known: (name: string) => number): (name: string) => Count {
-  const made = new Map<string, Count>();
+function countsBy<Name>(known: (name: Name) => number): (name: Name) => Count {
+  const made = new Map<Name, Count>();
   return (name) => {
     const count = made.get(name) ?? { instances: known(name) };
     made.set(name, count);
@@ -80,96 +47,65 @@ function countsBy(known: (name: string) => number): (name: string) => Count {
   };
 }
 
-interface JobPlacesOptions {
+/** Ranks the hosts on which the tasks of one group may start. */
+export class JobPlaces<H extends Host> {
   readonly group: TaskGroup;
-  readonly remainders: readonly Remainder[];
-  readonly spread: JobSpread;
-  readonly input: MatchInput;
-  readonly rules: PlacementRules | undefined;
-}
+  readonly #simulation: Simulation<H>;
+  readonly #context: FitContext;
+  readonly #places: Place<H>[] = [];
 
-/** The offers on which the instances of one job may start. */
-export class JobPlaces {
-  readonly group: TaskGroup;
-  readonly #spread: JobSpread;
-  readonly #input: MatchInput;
-  readonly #places: Set<Place>;
-  readonly #rules: PlacementRules | undefined;
-
-  constructor({ group, remainders, spread, input, rules }: JobPlacesOptions) {
+  constructor(simulation: Simulation<H>, group: TaskGroup, holds: readonly CapacityHold[]) {
     this.group = group;
-    this.#spread = spread;
-    this.#input = input;
-    this.#rules = rules;
-    const refusedBy = input.refusedBy?.(group.jobUid);
-    const fitting = remainders.filter(
-      (remainder) =>
-        remainder.offer.role === group.role &&
-        hasRoom(remainder.resources, remainder, group) &&
-        refusedBy?.get(remainder.offer.agent)?.isFresh !== true &&
-        rules?.nodeFault(remainder.offer.agent) === undefined,
-    );
-    const onAgent = countsBy((agent) => spread.on(agent as AgentId));
-    const inZone = countsBy((zone) => (zone === '' ? 0 : spread.perValue(ZONE, zone)));
+    this.#simulation = simulation;
+    this.#context = simulation.contextOf(group);
+    const { rules, refusals, attributesOf } = this.#context;
+    const spread = simulation.spreadOf(group.jobUid);
+    const onAgent = countsBy((agent: AgentId) => spread.on(agent));
+    const inZone = countsBy((zone: string) => spread.perValue(ZONE, zone));
     const held = Map.groupBy(
-      input.holds.filter(({ role }) => role === group.role),
+      holds.filter(({ role }) => role === group.role),
       ({ agent }) => agent,
     );
-    this.#places = new Set(
-      fitting.map((remainder) => {
-        const { agent } = remainder.offer;
-        const attributes = input.attributesOf(agent);
-        const nodePoints = rules?.nodePoints(agent) ?? 0;
-        return {
-          remainder,
-          attributes,
-          holds: held.get(agent) ?? NO_HOLDS,
-          onAgent: onAgent(agent),
-          inZone: inZone(attributes[ZONE] ?? ''),
-          left: leftOver(remainder, group),
-          isDoubted: refusedBy?.has(agent) === true,
-          nodePoints,
-          points: nodePoints + (rules?.podPoints(agent) ?? 0),
-        };
-      }),
-    );
+    for (const host of simulation.hosts) {
+      if (host.role !== group.role || failedCheck(host, this.#context, ONCE_PER_GROUP)) continue;
+      const agent = host.agent.id;
+      const zone = group.spread === true ? attributesOf(agent)[ZONE] : undefined;
+      const nodePoints = rules?.nodePoints(agent) ?? 0;
+      this.#places.push({
+        host,
+        holds: held.get(agent),
+        onAgent: group.spread === true ? onAgent(agent) : UNCOUNTED,
+        inZone: zone === undefined ? UNCOUNTED : inZone(zone),
+        left: leftOver(host, group),
+        isDoubted: refusals?.has(agent) === true,
+        nodePoints,
+        points: nodePoints + (rules?.podPoints(agent) ?? 0),
+      });
+    }
   }
 
-  /** Assigns the best place to the task. */
-  take(task: PendingTask): MatchOffer | undefined {
-    if (this.#rules?.hasMovingPreferences === true)
+  /** Places the task on the best host and returns that host. */
+  take(task: PendingTask): H | undefined {
+    const { rules } = this.#context;
+    if (rules?.hasMovingPreferences === true)
       for (const place of this.#places)
-        place.points = place.nodePoints + this.#rules.podPoints(place.remainder.offer.agent);
-    let best: Place | undefined;
-    for (const place of this.#places)
-      if ((best === undefined || this.#isBetter(place, best)) && this.#isOpen(place, task))
-        best = place;
+        place.points = place.nodePoints + rules.podPoints(place.host.agent.id);
+    let best: Place<H> | undefined;
+    for (const place of this.#places) {
+      if (best !== undefined && !this.#isBetter(place, best)) continue;
+      const host = place.holds ? withoutHolds(place.host, place.holds, task) : place.host;
+      if (failedCheck(host, this.#context, PER_TASK) === undefined) best = place;
+    }
     if (best === undefined) return undefined;
-    const { remainder } = best;
-    remainder.resources = subtract(remainder.resources, this.group.resources);
-    remainder.revocable = subtract(remainder.revocable, this.group.revocable);
-    best.left = leftOver(remainder, this.group);
-    this.#spread.add(remainder.offer.agent);
-    best.onAgent.instances++;
-    if (best.attributes[ZONE] !== undefined) best.inZone.instances++;
-    if (!hasRoom(remainder.resources, remainder, this.group)) this.#places.delete(best);
-    return remainder.offer;
+    this.#simulation.place(this.group, best.host);
+    best.left = leftOver(best.host, this.group);
+    for (const count of [best.onAgent, best.inZone]) if (count !== UNCOUNTED) count.instances++;
+    if (failedCheck(best.host, this.#context, RESOURCES))
+      this.#places.splice(this.#places.indexOf(best), 1);
+    return best.host;
   }
 
-  #isOpen({ remainder, attributes, holds }: Place, { group, instance }: PendingTask): boolean {
-    const { agent } = remainder.offer;
-    if (this.#input.places !== undefined && this.#input.places.left(agent) <= 0) return false;
-    if (this.#rules?.podFault(agent) !== undefined) return false;
-    const free = holds
-      .filter((hold) => hold.jobKey !== group.jobKey || hold.instance !== instance)
-      .reduce((rest, hold) => subtract(rest, hold.resources), remainder.resources);
-    if (holds.length > 0 && !hasRoom(free, remainder, group)) return false;
-    const perValue = (attribute: string, value: string): number =>
-      this.#spread.perValue(attribute, value);
-    return brokenConstraint(group.constraints, attributes, perValue) === undefined;
-  }
-
-  #isBetter(place: Place, other: Place): boolean {
+  #isBetter(place: Place<H>, other: Place<H>): boolean {
     if (place.isDoubted !== other.isDoubted) return other.isDoubted;
     if (place.points !== other.points) return place.points > other.points;
     if (this.group.spread !== true) return place.left < other.left;
@@ -181,16 +117,20 @@ export class JobPlaces {
   }
 }
 
-const NO_HOLDS: readonly CapacityHold[] = [];
-
-const hasRoom = (free: Resources, { revocable }: Remainder, group: TaskGroup): boolean =>
-  fits(group.resources, free) && fits(group.revocable, revocable);
+/** Returns the host without the capacity that is held for other tasks. */
+function withoutHolds(host: Host, holds: readonly CapacityHold[], task: PendingTask): Host {
+  const resources = holds
+    .filter((hold) => hold.jobKey !== task.group.jobKey || hold.instance !== task.instance)
+    .reduce((rest, hold) => subtract(rest, hold.resources), host.resources);
+  return { ...host, resources };
+}
 
 /**
  * Best-fit score: the milli-CPU and MiB left over, weighted to a similar scale for common machines
  * (4 GiB per core).
  */
-function leftOver({ resources }: Remainder, group: TaskGroup): number {
-  const rest = subtract(resources, group.resources);
-  return amountOf(rest, 'cpus') * 4 + amountOf(rest, 'mem') / 2 ** 20;
+function leftOver({ resources }: Host, group: TaskGroup): number {
+  const cpus = amountOf(resources, 'cpus') - amountOf(group.resources, 'cpus');
+  const mem = amountOf(resources, 'mem') - amountOf(group.resources, 'mem');
+  return cpus * 4 + mem / 2 ** 20;
 }

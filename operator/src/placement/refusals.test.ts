@@ -1,8 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { PendingSlot } from '../../../common/model/job.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
-import { API_VERSION } from '../../../common/schema/mezzoKinds.ts';
-import { taskPod } from '../../../test/support/operatorWorld.ts';
+import { SHOP_OWNER, taskPod } from '../../../test/support/operatorWorld.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import { refusalsOf, withoutHopeless } from './refusals.ts';
 
@@ -26,9 +25,8 @@ test('an agent that refused a task is skipped for 45 seconds, but an agent whose
 
 test('an agent on which a task was not bound is skipped from the time the task was given up', () => {
   const killedAt = '2026-01-01T00:11:00Z';
-  const owner = { apiVersion: API_VERSION, kind: 'ServiceJob', name: 'shop', uid: 'uid-shop' };
   const pod = taskPod({
-    metadata: { ownerReferences: [owner], deletionTimestamp: killedAt },
+    metadata: { ownerReferences: [SHOP_OWNER], deletionTimestamp: killedAt },
     annotations: {
       [ANNOTATION.agent]: 'node-1',
       [ANNOTATION.notBound]: 'true',

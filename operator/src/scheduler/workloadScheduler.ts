@@ -18,7 +18,7 @@ import { attributesOf } from '../capacity/agents.ts';
 import { type CapacityHold } from '../capacity/capacityHold.ts';
 import type { FrameworkCallbacks, LaunchRequest, Offer, Scheduling } from '../offers/types.ts';
 import { byUrgency, decideMatch, type Placement } from '../placement/decideMatch.ts';
-import type { MatchInput } from '../placement/matchInput.ts';
+import { isKeptForRollback, type QuotaUse } from '../placement/quotaChecks.ts';
 import { refusalsOf } from '../placement/refusals.ts';
 import type { World } from '../runtime/world.ts';
 import type { LaunchFailure } from '../tasks/launcher.ts';
@@ -60,7 +60,7 @@ export interface WorkloadSchedulerOptions {
   /**
    * Returns the capacity that updates have set aside for a rollback, or undefined if there is none.
    */
-  readonly kept?: () => MatchInput['kept'];
+  readonly kept?: () => QuotaUse | undefined;
 }
 
 /**
@@ -163,7 +163,9 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
       .filter((task) => from === undefined || byUrgency(task, from) < 0);
     const kept = tasks.length === 0 ? undefined : this.#options.kept?.();
     // Do not preempt for a task that is blocked by capacity set aside for a rollback.
-    return kept === undefined ? tasks : tasks.filter(({ group }) => !kept.isKept(group));
+    return kept === undefined
+      ? tasks
+      : tasks.filter(({ group }) => !isKeptForRollback(kept, group));
   }
 
   pendingSinceMs(key: string): number | undefined {

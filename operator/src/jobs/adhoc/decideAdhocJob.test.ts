@@ -85,7 +85,9 @@ const CONDITIONS: readonly Row[] = [
   },
   {
     sentence: 'gives the reason when all instances are pending',
-    facts: facts([], { pendingReport: { summary: 'all agents are full', heldBack: [] } }),
+    facts: facts([], {
+      pendingReport: { fits: false, summary: 'all agents are full', heldBack: [] },
+    }),
     status: 'Unknown',
     reason: 'InstancesPending',
     message: '0 of 2 instances finished, 2 wait: all agents are full',
@@ -110,7 +112,7 @@ const CONDITIONS: readonly Row[] = [
     sentence: 'instances queued by spec.parallelism report that limit, not placement',
     facts: facts([runs(0)], {
       change: { instances: 3, parallelism: 1 },
-      pendingReport: { summary: 'waiting for an offer', heldBack: [] },
+      pendingReport: { fits: true, summary: 'waiting for an offer', heldBack: [] },
     }),
     status: 'Unknown',
     reason: 'Running',
@@ -243,7 +245,11 @@ describe('completion', () => {
 
 describe('the reason that instances are pending', () => {
   test('is reported per cause, and placement is blamed only for instances that may start now', () => {
-    const pendingReport = { summary: 'no agent fits', heldBack: [{ check: 'X', agents: 2 }] };
+    const pendingReport = {
+      fits: false,
+      summary: 'no agent fits',
+      heldBack: [{ check: 'X', agents: 2 }],
+    };
     const change = { instances: 4, parallelism: 1, maxRetries: 1 };
     const all = decideAdhocJob(facts([failed(0)], { change, pendingReport }));
     expect(all.status.pending).toMatchObject({

@@ -59,7 +59,9 @@ const CONDITIONS: readonly Row[] = [
   },
   {
     sentence: 'an instance waits, and the report says why',
-    facts: facts([running(0)], { pendingReport: { summary: 'all agents are full', heldBack: [] } }),
+    facts: facts([running(0)], {
+      pendingReport: { fits: false, summary: 'all agents are full', heldBack: [] },
+    }),
     status: 'False',
     reason: 'InstancesPending',
     message: '1 of 2 instances run, 1 wait: all agents are full',

@@ -2,30 +2,21 @@ import { shortHash } from '../../../../common/model/hash.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { JobFault, JobKind, TaskGroup } from '../../../../common/model/job.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
-import { isEmpty, subtract } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { formatResources } from '../../../../common/schema/quantity.ts';
 import { ruleFor } from '../../allocator/preemption/rules.ts';
-import type { AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
-import { attributesOf } from '../../capacity/agents.ts';
+import type { AllocatorSnapshot } from '../../allocator/types.ts';
 import { emptiedAgents } from '../../capacity/emptiedAgents.ts';
-import { type KeptRoom, keptForUpdates, withKeptRoom } from '../../capacity/keptRoom.ts';
-import { reservedForOthers } from '../../capacity/reservedForOthers.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { allocationsOn, type GatheredSnapshot } from '../../capacity/snapshot.ts';
-import { clusterFigures, keptAt, kindsOf, type TaskKind } from '../../placement/clusterFigures.ts';
+import { keptAt, kindsOf, type TaskKind } from '../../placement/clusterFigures.ts';
 import {
   decidePendingReport,
   FIRST_PENDING_REPORT_MS,
-  judgeAgents,
-  type PendingReportInput,
 } from '../../placement/decidePendingReport.ts';
 import { decideReplaceable } from '../../placement/decideReplaceable.ts';
+import { gatherSimulation } from '../../placement/gather/gatherSimulation.ts';
 import { CachedCluster } from '../../placement/gather/seenCluster.ts';
-import { groupPlacement } from '../../placement/groupPlacement.ts';
-import { PlacementRules } from '../../placement/podRules/placementRules.ts';
-import { refusalsOf } from '../../placement/refusals.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import type { World } from '../../runtime/world.ts';
 import { whyNotPreempting } from '../../scheduler/mayPreempt.ts';
@@ -115,8 +106,16 @@ export function gatherJob<T extends JobObject>(
   const fault = ownFault && { ...ownFault, ...rest.refusal };
   const storedSince = options.isWaitOver === true ? undefined : status.pending?.since;
   const pendingSinceMs = timeOf(storedSince) ?? options.pendingSinceMs ?? options.nowMs;
-  const room = (snapshot: AllocatorSnapshot, of = group): PendingReportInput =>
-    reportInput(of, tasks, options, snapshot, keptAt(options.snapshot(), options.world));
+  const simulate = (snapshot: AllocatorSnapshot) =>
+    gatherSimulation({
+      snapshot,
+      kept: keptAt(options.snapshot(), options.world),
+      role: group.role,
+      tasks,
+      nowMs: options.nowMs,
+      cluster: new CachedCluster(options.world, () => options.lateCreates.coming()),
+    });
+  const afterPreemption = () => simulate(withoutVictims(group, options.snapshot()));
   const late = comingOf(options.lateCreates, group.jobUid);
   const placed = [...tasks, ...late.coming];
   const mayWait = fault === undefined && mayExplain(object, placed, options.nowMs - pendingSinceMs);
@@ -146,26 +145,19 @@ export function gatherJob<T extends JobObject>(
     pendingReport: !mayWait
       ? undefined
       : claimHolds !== undefined
-        ? { summary: claimHolds, heldBack: [] }
-        : decidePendingReport({
-            ...room(options.snapshot().snapshot),
+        ? { fits: false, summary: claimHolds, heldBack: [] }
+        : decidePendingReport(simulate(options.snapshot().snapshot), group, {
             roomBeingMade: roomBeingMade(status.preemptions),
             whyNotPreempting: () => {
               const role = roles.roleOf.get(group.role);
               const why = whyNotPreempting(role, { sinceMs: pendingSinceMs, nowMs: options.nowMs });
-              if (why === undefined) return undefined;
-              const { fitting } = judgeAgents(room(withoutVictims(group, options.snapshot())));
-              return fitting.length > 0 ? why : undefined;
+              return why && decidePendingReport(afterPreemption(), group).fits ? why : undefined;
             },
           }),
     replaceable: (wish) =>
       claims?.fault !== undefined
         ? { tasks: [], held: claims.fault }
-        : decideReplaceable({
-            ...room(withoutVictims(group, options.snapshot()), withFreedClaims(unclaimed, claims)),
-            makeRules: () => rulesOf(group, options),
-            ...wish,
-          }),
+        : decideReplaceable(afterPreemption(), withFreedClaims(unclaimed, claims), wish),
     standsSinceMs: options.standsSinceMs,
     pendingSinceMs,
     nowMs: options.nowMs,
@@ -279,48 +271,4 @@ function withoutVictims(
   const staying = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
   const holds = snapshot.allocations.filter((allocation) => allocation.kind === 'hold');
   return { ...snapshot, allocations: [...staying, ...holds] };
-}
-
-type RoomSources = Pick<GatherOptions, 'world' | 'lateCreates' | 'nowMs'>;
-
-function rulesOf(group: TaskGroup, { world, lateCreates }: RoomSources): PlacementRules {
-  return new PlacementRules(
-    groupPlacement(group),
-    new CachedCluster(world, () => lateCreates.coming()),
-  );
-}
-
-/** The input for finding room for one more instance. */
-export function reportInput(
-  group: TaskGroup,
-  tasks: readonly TaskView[],
-  options: RoomSources,
-  snapshot: AllocatorSnapshot,
-  kept: readonly KeptRoom[] = keptForUpdates(options.world),
-): PendingReportInput {
-  const { consumption, roomOn } = clusterFigures(snapshot);
-  const freeOn = (agent: AllocatorAgent) => {
-    const { resources, revocable, taken } = roomOn(agent);
-    const others = reservedForOthers(agent, group.role, taken);
-    return { resources: isEmpty(others) ? resources : subtract(resources, others), revocable };
-  };
-  const live = tasks.filter((task) => !task.terminal);
-  const valueOn = (agent: string, attribute: string): string | undefined => {
-    const node = options.world.nodes.get({ name: agent });
-    return node === undefined
-      ? undefined
-      : attributesOf(node, options.world.agents.get({ name: agent }))[attribute];
-  };
-  return {
-    group,
-    agents: snapshot.agents,
-    freeOn,
-    sameJobPerValue: (attribute, value) =>
-      live.filter((task) => valueOn(task.agent, attribute) === value).length,
-    rules: rulesOf(group, options),
-    refusals: refusalsOf(tasks, options.nowMs),
-    consumption: withKeptRoom(consumption, kept, group.jobUid),
-    keptFor: kept.filter((room) => room.jobUid !== group.jobUid).map((room) => room.job),
-    format: formatResources,
-  };
 }

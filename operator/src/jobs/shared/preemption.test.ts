@@ -11,7 +11,7 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
-import { OperatorWorld, RUNNING } from '../../../../test/support/operatorWorld.ts';
+import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { PodPlaces } from '../../capacity/podPlaces.ts';
 import { holdsOf } from '../../scheduler/preemption/records.ts';
 import { JobWorkloads } from './jobWorkloads.ts';
@@ -140,6 +140,18 @@ describe('the pending summary names the role setting that prevents preemption', 
   test('unless the preemption delay has already passed', async () => {
     expect(await summaryOf({ delaySeconds: 1 })).not.toContain('preempt');
   });
+});
+
+test('evicts no task from an agent that has just refused a task of the preemptor', async () => {
+  await fullNode();
+  const jobUid = job('vip').metadata.uid ?? '';
+  const status = { phase: 'Failed', reason: 'OutOfcpu', message: 'Pod was rejected' } as const;
+  all.pod(taskPod({ job: 'vip', jobUid, instance: 1, agent: 'node-1', status }));
+  await operator.set.preemption.consider();
+  expect(records()).toEqual([]);
+  await clock.advance(45_000);
+  await operator.set.preemption.consider();
+  expect(records()).toHaveLength(1);
 });
 
 test("evicts no task from an agent where another Pod's anti-affinity excludes the preemptor", async () => {

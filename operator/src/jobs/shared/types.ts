@@ -25,11 +25,6 @@ export interface StepAnswer {
   readonly detail: string;
 }
 
-export type ReplaceWish = Pick<
-  ReplaceableInput<TaskView>,
-  'candidates' | 'count' | 'leaving' | 'owed'
->;
-
 /** All inputs to the decision about one job. */
 export interface JobFacts<Spec, Status> extends ClaimStarts {
   readonly kind: JobKind;
@@ -82,7 +77,7 @@ export interface JobFacts<Spec, Status> extends ClaimStarts {
    * Returns the working tasks that an update may stop because their successors fit. Evaluates the
    * whole cluster.
    */
-  readonly replaceable: (wish: ReplaceWish) => Replaceable<TaskView>;
+  readonly replaceable: (wish: ReplaceableInput<TaskView>) => Replaceable<TaskView>;
   /**
    * Returns the time since which a live task has been ready or not ready, as observed by this
    * process.

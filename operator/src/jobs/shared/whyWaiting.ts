@@ -1,6 +1,6 @@
 import type { PendingSlot } from '../../../../common/model/job.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import { WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
+import { MAX_SUMMARY, WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
 import type { JobFacts } from './types.ts';
 
 /** Pending instances of a job, grouped by the reason they wait. */
@@ -39,9 +39,6 @@ export function whyWaiting(facts: Facts, { slots, queue }: WaitingInstances): st
     .map(({ instances, why }) => (reasons.length === 1 ? why : `${instances} of them: ${why}`))
     .join('; ');
 }
-
-/** The maximum length of `status.pending.summary`. */
-const MAX_SUMMARY = 2048;
 
 /** `status.pending` of a job with pending instances. */
 export function pendingStatus(

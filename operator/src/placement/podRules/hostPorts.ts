@@ -38,8 +38,9 @@ export class HostPorts {
   /** Why the Pod cannot run on a node; undefined when it can. */
   faultOn({ name }: SeenNode): string | undefined {
     const taken = this.#takenOn(name);
-    const port = this.#wanted.find((wanted) => taken.some((used) => isSamePort(used, wanted)));
-    return port === undefined ? undefined : `HostPort:${port.port}`;
+    for (const wanted of this.#wanted)
+      for (const used of taken) if (isSamePort(used, wanted)) return `HostPort:${wanted.port}`;
+    return undefined;
   }
 
   #takenOn(node: string): readonly HostPort[] {

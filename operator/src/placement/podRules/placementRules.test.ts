@@ -266,7 +266,7 @@ test.each<[string, Row]>([
     handCluster(NODES, pods, NAMESPACES),
   );
   const found = NODES.flatMap(({ name }) => {
-    const fault = rules.faultOn(name);
+    const fault = rules.nodeFault(name) ?? rules.podFault(name);
     return fault === undefined ? [] : [[name, fault]];
   });
   expect(Object.fromEntries(found)).toEqual(faults);

@@ -15,10 +15,10 @@ function nodeFaultFor(placement: PodPlacement, node: SeenNode): string | undefin
   if (!selectsNode(placement, node)) return 'NodeSelector';
   const os = node.labels[OS];
   if (os === undefined) return undefined;
+  if (placement.os !== undefined && placement.os !== os) return `OperatingSystem:${placement.os}`;
   // The kubelet checks this label of the Pod too.
-  for (const wanted of [placement.os, placement.labels[OS]])
-    if (wanted !== undefined && wanted !== os) return `OperatingSystem:${wanted}`;
-  return undefined;
+  const label = placement.labels[OS];
+  return label === undefined || label === os ? undefined : `OperatingSystem:${label}`;
 }
 
 /**
@@ -68,11 +68,6 @@ export class PlacementRules {
     if (this.#affinity === undefined && pod.placement.podAntiAffinity.length > 0)
       this.#affinity = new PodAffinity(this.#placement, this.#cluster);
     this.#affinity?.change(pod, by);
-  }
-
-  /** Why the Pod cannot run on a node; undefined when it can, or the node is unknown. */
-  faultOn(name: string): string | undefined {
-    return this.nodeFault(name) ?? this.podFault(name);
   }
 
   /** Faults that do not depend on other Pods. */

@@ -45,6 +45,7 @@ export class PodAffinity {
 
   #changeMeant({ node: name, placement: pod }: SeenPod, by: 1 | -1): void {
     const { podAffinity, podAntiAffinity } = this.#placement;
+    if (podAffinity.length + podAntiAffinity.length === 0) return;
     const node = this.#cluster.node(name);
     if (node === undefined) return;
     if (this.#meansAll(podAffinity, pod))
@@ -64,14 +65,11 @@ export class PodAffinity {
   /** Why the Pod cannot run on a node; undefined when it can. */
   faultOn(node: SeenNode): string | undefined {
     const { podAffinity, podAntiAffinity } = this.#placement;
-    const unmetTerm = podAffinity.find(
-      ({ topologyKey }) =>
-        node.labels[topologyKey] === undefined || this.#wanted.at(topologyKey, node) === 0,
-    );
-    if (unmetTerm !== undefined && !this.#mayBeFirst(node))
-      return `PodAffinity:${unmetTerm.topologyKey}`;
-    const shunned = podAntiAffinity.find((term) => this.#shunned.at(term.topologyKey, node) > 0);
-    if (shunned !== undefined) return `PodAntiAffinity:${shunned.topologyKey}`;
+    for (const { topologyKey } of podAffinity)
+      if (this.#wanted.at(topologyKey, node) === 0 && !this.#mayBeFirst(node))
+        return `PodAffinity:${topologyKey}`;
+    for (const { topologyKey } of podAntiAffinity)
+      if (this.#shunned.at(topologyKey, node) > 0) return `PodAntiAffinity:${topologyKey}`;
     const shared = this.#averse.sharedWith(node);
     return shared === undefined ? undefined : `AvoidedByPods:${shared}`;
   }

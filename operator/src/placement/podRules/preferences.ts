@@ -63,7 +63,7 @@ export class Preferences {
   }
 
   #count({ node: name, placement }: SeenPod, by: 1 | -1): void {
-    const node = this.#cluster.node(name);
+    const node = this.#near.length === 0 ? undefined : this.#cluster.node(name);
     if (node === undefined) return;
     for (const { counts, term } of this.#near)
       if (termMatchesPod(term, placement, this.#cluster)) counts.change(term.topologyKey, node, by);

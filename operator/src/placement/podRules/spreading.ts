@@ -31,8 +31,9 @@ export class Spreading {
 
   /** Why the Pod cannot run on a node; undefined when it can. */
   faultOn(node: SeenNode): string | undefined {
-    const broken = this.#rules.find((rule) => !rule.allows(node));
-    return broken === undefined ? undefined : `TopologySpread:${broken.topologyKey}`;
+    for (const rule of this.#rules)
+      if (!rule.allows(node)) return `TopologySpread:${rule.topologyKey}`;
+    return undefined;
   }
 
   /** The number of matching Pods in the domains of the node, over all rules. */

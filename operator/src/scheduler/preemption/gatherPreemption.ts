@@ -19,10 +19,9 @@ import {
   holdAllocation,
   openHolds,
 } from '../../capacity/snapshot.ts';
-import { brokenConstraint } from '../../placement/constraints.ts';
-import { groupPlacement } from '../../placement/groupPlacement.ts';
-import { PlacementRules } from '../../placement/podRules/placementRules.ts';
-import type { SeenCluster } from '../../placement/podRules/seen.ts';
+import { attributesIn } from '../../placement/clusterFigures.ts';
+import { checksReading, failedCheck } from '../../placement/fitChecks.ts';
+import { type AgentHost, Simulation, type SimulationInput } from '../../placement/simulation.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Claim } from './records.ts';
 
@@ -62,17 +61,13 @@ export function gatherPreemption(
     claims,
     places,
     cluster,
+    refusedBy,
     rankOf,
-  }: {
+  }: FitSources & {
     readonly offers: readonly OutstandingOffer[];
     readonly claims: readonly Claim[];
     /** The number of further Pods that agents accept. */
     readonly places: Pick<PodPlaces, 'left'>;
-    /**
-     * Needed to check the placement rules of the task's template and of other Pods. Omit it to skip
-     * these checks.
-     */
-    readonly cluster?: SeenCluster;
     /**
      * Returns the current tier and priority of a running task's job. The task's Pod holds the
      * original values.
@@ -95,7 +90,7 @@ export function gatherPreemption(
   };
   const allocationsOf = Map.groupBy(snapshot.allocations, (allocation) => allocation.agent);
   const offersOf = Map.groupBy(offers, (offer) => offer.agent);
-  const eligible = allowedAgents(task.group, gathered, cluster);
+  const eligible = allowedAgents(task.group, gathered, { cluster, refusedBy });
   const { jobKey, role, tier, priority, resources } = task.group;
   return {
     candidate: {
@@ -131,34 +126,28 @@ export function gatherPreemption(
   };
 }
 
+type FitSources = Required<Pick<SimulationInput<AgentHost>, 'cluster' | 'refusedBy'>>;
+
+/** Evictions free resources and Pod slots, so the choice of victims checks these two. */
+const CHECKS_BEFORE_EVICTION = checksReading('agent', 'otherPods');
+
 /** Returns the agents on which the task could run if they had enough free resources. */
 function allowedAgents(
   group: TaskGroup,
-  { ledger, snapshot: { agents } }: GatheredSnapshot,
-  cluster: SeenCluster | undefined,
+  { ledger, snapshot }: GatheredSnapshot,
+  sources: FitSources,
 ): readonly AllocatorAgent[] {
-  const live = ledger.tasks.filter((task) => task.jobUid === group.jobUid);
-  const attributes = new Map(agents.map((agent) => [agent.id, agent.attributes]));
-  const byValue = new Map(
-    group.constraints.map(({ attribute }) => [
-      attribute,
-      Map.groupBy(live, (task) => attributes.get(task.agent)?.[attribute]),
-    ]),
-  );
-  const perValue = (attribute: string, value: string): number =>
-    byValue.get(attribute)?.get(value)?.length ?? 0;
-  const rules = cluster && new PlacementRules(groupPlacement(group), cluster);
-  const isOpen = ({ schedulable, unschedulableReason, taints }: AllocatorAgent): boolean =>
-    schedulable ||
-    unschedulableReason === 'PodLimitReached' ||
-    // The placement rules decide which taints the task tolerates.
-    (taints !== undefined && rules !== undefined);
-  return agents.filter(
-    (agent) =>
-      isOpen(agent) &&
-      rules?.faultOn(agent.id) === undefined &&
-      brokenConstraint(group.constraints, agent.attributes, perValue) === undefined,
-  );
+  const context = new Simulation({
+    ...sources,
+    hosts: [],
+    attributesOf: attributesIn(snapshot),
+    agentsOfJob: (uid) =>
+      ledger.tasks.filter((task) => task.jobUid === uid).map((task) => task.agent),
+  }).contextOf(group);
+  return snapshot.agents.filter((agent) => {
+    const host = { agent, role: group.role, resources: agent.total, revocable: agent.revocable };
+    return failedCheck(host, context, CHECKS_BEFORE_EVICTION) === undefined;
+  });
 }
 
 /** Models the Pod count as an additional resource, because kubelets have a Pod limit. */

@@ -14,6 +14,7 @@ import { type CapacityHold } from '../../capacity/capacityHold.ts';
 import type { Ledger } from '../../capacity/ledger.ts';
 import { type PodPlaces, podLimitOf } from '../../capacity/podPlaces.ts';
 import type { SchedulingLoop } from '../../offers/scheduling.ts';
+import { refusalsOf } from '../../placement/refusals.ts';
 import { type Controller, type Watch } from '../../runtime/controller.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
@@ -178,7 +179,7 @@ const placesIn = ({ nodes }: World, { podCount }: Ledger): Pick<PodPlaces, 'left
  * cluster.
  */
 function presentState(
-  { scheduling, world, workloads }: PreemptionOptions,
+  { scheduling, world, workloads, clock }: PreemptionOptions,
   held: readonly CapacityHold[],
 ) {
   return {
@@ -186,6 +187,8 @@ function presentState(
     offers: scheduling.offers(),
     places: scheduling.podPlaces(),
     cluster: scheduling.cluster(),
+    refusedBy: (uid: string) =>
+      refusalsOf(world.pods.byIndex('jobUid', uid).map(taskViewOf), clock.nowMs()),
     claims: [...claimsOf(world, workloads), ...held.map((hold) => ({ hold, victims: [] }))],
     rankOf: rankNow(workloads),
   };

@@ -1,0 +1,47 @@
+import { expect, test } from '@jest/globals';
+import { rolePath } from '../../../common/model/ids.ts';
+import type { Resources } from '../../../common/model/resources.ts';
+import { CHECKS_AFTER_OFFER, type QuotaUse, quotaVeto, withTask } from './quotaChecks.ts';
+
+const eng = rolePath('eng');
+const web = rolePath('eng/web');
+const task = (jobUid: string, cpus: number) => ({
+  jobUid,
+  role: web,
+  tier: 'production' as const,
+  resources: { cpus },
+  revocable: {},
+});
+/** 6 of 10 CPUs are in use, and the update of job `a` sets 3 aside. */
+const initialUse = (): QuotaUse => {
+  const roles = [
+    { path: eng, weightMilli: 1_000, guarantees: {}, limits: { cpus: 10 } },
+    { path: web, weightMilli: 1_000, guarantees: {}, limits: {} },
+  ];
+  const consumed = new Map<string, Resources>([['eng', { cpus: 6 }]]);
+  const kept = [{ jobUid: 'a', job: 'apps/a', role: web, resources: { cpus: 3 } }];
+  return { roles, consumed, kept };
+};
+const vetoOnOffer = (use: QuotaUse, jobUid: string, cpus: number) =>
+  quotaVeto(use, task(jobUid, cpus), CHECKS_AFTER_OFFER)?.code;
+
+test('headroom set aside for a job is available to that job but not to others', () => {
+  expect(vetoOnOffer(initialUse(), 'b', 1)).toBeUndefined();
+  expect(vetoOnOffer(initialUse(), 'b', 2)).toBe('KeptForRollback');
+  expect(vetoOnOffer(initialUse(), 'a', 4)).toBeUndefined();
+});
+
+test('a placed task uses up free quota, or the headroom set aside for its own job', () => {
+  const afterB = withTask(initialUse(), task('b', 1), 1);
+  expect(vetoOnOffer(afterB, 'b', 1)).toBe('KeptForRollback');
+  const afterBoth = withTask(afterB, task('a', 2), 1);
+  expect(vetoOnOffer(afterBoth, 'b', 1)).toBe('KeptForRollback');
+  expect(vetoOnOffer(afterBoth, 'a', 1)).toBeUndefined();
+  expect(vetoOnOffer(withTask(initialUse(), task('a', 3), 1), 'b', 1)).toBeUndefined();
+});
+
+test('a role limit does not block a task on an offer, which may be capacity held for it', () => {
+  const full = withTask(initialUse(), task('a', 4), 1);
+  expect(quotaVeto(full, task('a', 1))?.code).toBe('RoleLimit');
+  expect(vetoOnOffer(full, 'a', 1)).toBeUndefined();
+});

@@ -1,0 +1,138 @@
+import type { TaskGroup } from '../../../common/model/job.ts';
+import {
+  add,
+  NO_RESOURCES,
+  type Resources,
+  shortfall,
+  subtract,
+} from '../../../common/model/resources.ts';
+import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { formatQuantity } from '../../../common/schema/quantity.ts';
+import { guaranteeInTheWay } from '../allocator/guaranteeCheck.ts';
+import { type RoleConsumption, wouldExceed } from '../allocator/quotaCheck.ts';
+import { type TierTask, tierExcess } from '../allocator/tierCheck.ts';
+import { type KeptRoom, withKeptRoom } from '../capacity/keptRoom.ts';
+import { tierExcessSentence } from '../capacity/tierGate.ts';
+import type { Sentence } from './fitChecks.ts';
+
+/** What the quota checks read. */
+export interface QuotaUse extends RoleConsumption {
+  /** Headroom that updates have set aside for a rollback. It counts as consumed for other jobs. */
+  readonly kept: readonly KeptRoom[];
+  /** Free resources of all schedulable agents. Only the guarantee check needs them. */
+  readonly free?: Resources;
+}
+
+/** A limit has a `summary` for the whole job. A guarantee has a `sentence` about the agents. */
+export type QuotaVeto =
+  | { readonly code: string; readonly summary: string }
+  | { readonly code: string; readonly sentence: Sentence };
+
+type QuotaRequest = Pick<TaskGroup, 'jobUid' | 'role' | 'tier' | 'resources' | 'revocable'>;
+
+interface QuotaCheck {
+  /** True if the allocator applies the check, so that every offer has passed it already. */
+  readonly isAppliedToOffers: boolean;
+  readonly veto: (use: QuotaUse, request: QuotaRequest) => QuotaVeto | undefined;
+}
+
+/** Whether a role may start one more task on any agent, in the order of reporting. */
+const QUOTA_CHECKS: readonly QuotaCheck[] = [
+  {
+    isAppliedToOffers: false,
+    veto: (use, request) =>
+      isKeptForRollback(use, request) ? limitVeto('KeptForRollback', use, request) : undefined,
+  },
+  { isAppliedToOffers: true, veto: (use, request) => limitVeto('RoleLimit', use, request) },
+  {
+    isAppliedToOffers: false,
+    veto: ({ roles, tierUse }, request) => {
+      const excess = tierExcess(roles, tierUse ?? new Map(), request);
+      return excess ? { code: 'TierLimit', summary: tierExcessSentence(excess) } : undefined;
+    },
+  },
+  {
+    isAppliedToOffers: true,
+    veto: (use, { jobUid, role, resources }) => {
+      const consumption = withKeptRoom(use, use.kept, jobUid);
+      const hold = guaranteeInTheWay({ consumption, free: use.free ?? {} }, role, resources);
+      return hold ? { code: `HeldForGuarantee:${hold.role}`, sentence: HELD } : undefined;
+    },
+  },
+];
+
+const HELD: Sentence = [
+  'has room that is kept for the guarantee of role %',
+  'have room that is kept for the guarantee of role %',
+];
+
+/** The checks that remain for a task that is placed on an offer. */
+export const CHECKS_AFTER_OFFER = QUOTA_CHECKS.filter((check) => !check.isAppliedToOffers);
+
+/** Returns the veto of the first of `checks` that the request fails. */
+export function quotaVeto(
+  use: QuotaUse | undefined,
+  request: QuotaRequest,
+  checks = QUOTA_CHECKS,
+): QuotaVeto | undefined {
+  if (use === undefined) return undefined;
+  for (const check of checks) {
+    const veto = check.veto(use, request);
+    if (veto !== undefined) return veto;
+  }
+  return undefined;
+}
+
+/**
+ * True if only the headroom of another job's update blocks the task. A task that exceeds a limit
+ * anyway is left to the allocator, which knows whether the consumed capacity is held for that task.
+ */
+export function isKeptForRollback(
+  use: QuotaUse,
+  { jobUid, role, resources }: QuotaRequest,
+): boolean {
+  return (
+    use.kept.length > 0 &&
+    wouldExceed(withKeptRoom(use, use.kept, jobUid), role, resources) !== null &&
+    wouldExceed(use, role, resources) === null
+  );
+}
+
+function limitVeto(code: string, use: QuotaUse, request: QuotaRequest): QuotaVeto | undefined {
+  const { jobUid, role, resources } = request;
+  const excess = wouldExceed(withKeptRoom(use, use.kept, jobUid), role, resources);
+  if (excess === null) return undefined;
+  const text = (amount: number): string => formatQuantity(excess.resource, amount);
+  const jobs = new Set(use.kept.filter((room) => room.jobUid !== jobUid).map((room) => room.job));
+  const kept =
+    jobs.size === 0
+      ? ''
+      : `; capacity kept for rolling back these updates also counts as consumed: ${[...jobs].slice(0, 4).join(', ')}`;
+  const summary = `role ${excess.role} is at its limit: ${excess.resource} limit ${text(excess.limit)}, consumed ${text(excess.consumed)}, one instance needs ${text(excess.requested)}; raise the Quota or stop other work of the role${kept}`;
+  return { code, summary };
+}
+
+/** A task as quotas count it. */
+export interface ChargedTask extends TierTask {
+  readonly jobUid: string | undefined;
+}
+
+/** Returns the use with one task added (1) or removed (-1). */
+export function withTask(use: QuotaUse, task: ChargedTask, by: 1 | -1): QuotaUse {
+  const [charge, release] = by === 1 ? [add, subtract] : [subtract, add];
+  const consumed = new Map(use.consumed);
+  const tierUse = new Map(use.tierUse);
+  const held = add(task.resources, task.revocable);
+  for (const path of pathAndAncestors(task.role)) {
+    consumed.set(path, charge(consumed.get(path) ?? NO_RESOURCES, task.resources));
+    const tiers = tierUse.get(path) ?? {};
+    tierUse.set(path, { ...tiers, [task.tier]: charge(tiers[task.tier] ?? NO_RESOURCES, held) });
+  }
+  // A new task uses the headroom of its own job first.
+  const kept = use.kept.map((room) =>
+    by === 1 && room.jobUid === task.jobUid
+      ? { ...room, resources: shortfall(room.resources, task.resources) }
+      : room,
+  );
+  return { ...use, consumed, tierUse, kept, free: release(use.free ?? {}, task.resources) };
+}

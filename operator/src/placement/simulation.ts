@@ -1,0 +1,198 @@
+import type { AgentId } from '../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../common/model/job.ts';
+import { add, subtract } from '../../../common/model/resources.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { AllocatorAgent } from '../allocator/types.ts';
+import type { FitContext, Host } from './fitChecks.ts';
+import { groupPlacement } from './groupPlacement.ts';
+import { PlacementRules } from './podRules/placementRules.ts';
+import type { SeenCluster, SeenPod } from './podRules/seen.ts';
+import { type ChargedTask, type QuotaUse, withTask } from './quotaChecks.ts';
+import type { Refusal } from './refusals.ts';
+import { seenPodOf } from './seenPod.ts';
+
+/** The state from which a simulation starts. The checks skip whatever is unset. */
+export interface SimulationInput<H extends Host> {
+  readonly hosts: readonly H[];
+  readonly attributesOf: FitContext['attributesOf'];
+  /** Returns the agent of each live task of a job. */
+  readonly agentsOfJob: (jobUid: string) => readonly AgentId[];
+  readonly refusedBy?: (jobUid: string) => ReadonlyMap<AgentId, Refusal>;
+  /** The number of further Pods that each agent accepts. */
+  readonly places?: { left(agent: AgentId): number } | undefined;
+  /** Nodes and Pods, for the rules of Pod templates. */
+  readonly cluster?: SeenCluster | undefined;
+  readonly quota?: QuotaUse | undefined;
+}
+
+/** A host with all the free resources of an agent. */
+export interface AgentHost extends Host {
+  readonly agent: AllocatorAgent;
+}
+
+/** A task that the simulation can remove. */
+export interface ExistingTask extends ChargedTask {
+  readonly agent: AgentId;
+  readonly pod?: Pod;
+}
+
+interface Step {
+  readonly by: 1 | -1;
+  readonly agent: AgentId;
+  readonly jobUid: string | undefined;
+  readonly pod: SeenPod | undefined;
+  /** Restores the host and the quota. Amounts stop at zero, so arithmetic cannot restore them. */
+  readonly restore: () => void;
+}
+
+/**
+ * The cluster as it would be after some tasks were placed or removed. It keeps everything that the
+ * fit and quota checks read up to date, and never changes its input.
+ */
+export class Simulation<H extends Host = AgentHost> {
+  readonly hosts: readonly H[];
+  readonly #input: SimulationInput<H>;
+  #quota: QuotaUse | undefined;
+  readonly #steps: Step[] = [];
+  readonly #contexts = new Map<TaskGroup, FitContext>();
+  readonly #spreads = new Map<string, JobSpread>();
+  readonly #addedPods = new Map<AgentId, number>();
+  readonly #attributes = new Map<AgentId, AllocatorAgent['attributes']>();
+  #hostsByAgent: ReadonlyMap<AgentId, H> | undefined;
+
+  constructor(input: SimulationInput<H>) {
+    this.#input = input;
+    this.#quota = input.quota;
+    this.hosts = input.hosts.map((host) => ({ ...host }));
+  }
+
+  get quota(): QuotaUse | undefined {
+    return this.#quota;
+  }
+
+  hostOn(agent: AgentId): H | undefined {
+    this.#hostsByAgent ??= new Map(this.hosts.map((host) => [host.agent.id, host]));
+    return this.#hostsByAgent.get(agent);
+  }
+
+  /** Returns the input of the fit checks for a group. It follows all later steps. */
+  contextOf(group: TaskGroup): FitContext {
+    const known = this.#contexts.get(group);
+    if (known !== undefined) return known;
+    const { cluster, places, refusedBy } = this.#input;
+    const rules = cluster && new PlacementRules(groupPlacement(group), cluster);
+    for (const { pod, by } of this.#steps) if (pod !== undefined) rules?.change(pod, by);
+    const spread = this.spreadOf(group.jobUid);
+    const context: FitContext = {
+      group,
+      rules,
+      refusals: refusedBy?.(group.jobUid),
+      attributesOf: this.#attributesOf,
+      sameJobPerValue: (attribute, value) => spread.perValue(attribute, value),
+      podsLeft: (agent) =>
+        (places?.left(agent) ?? Number.POSITIVE_INFINITY) - (this.#addedPods.get(agent) ?? 0),
+    };
+    this.#contexts.set(group, context);
+    return context;
+  }
+
+  spreadOf(jobUid: string): JobSpread {
+    const spread =
+      this.#spreads.get(jobUid) ??
+      new JobSpread(this.#input.agentsOfJob(jobUid), this.#attributesOf);
+    this.#spreads.set(jobUid, spread);
+    return spread;
+  }
+
+  /** Adds one task of the group to a host of this simulation, without checking that it fits. */
+  place(group: TaskGroup, host: H): void {
+    const agent = host.agent.id;
+    const pod = { node: agent, leaving: false, placement: groupPlacement(group) };
+    this.#apply(group, host, { by: 1, agent, pod });
+  }
+
+  /** Removes a task that the input contains. */
+  remove(task: ExistingTask): void {
+    const { agent, pod } = task;
+    this.#apply(task, this.hostOn(agent), { by: -1, agent, pod: pod && seenPodOf(pod) });
+  }
+
+  /** Reverts the latest `place` or `remove` that was not reverted yet. */
+  undo(): void {
+    const step = this.#steps.pop();
+    if (step === undefined) return;
+    step.restore();
+    this.#count(step, step.by === 1 ? -1 : 1);
+  }
+
+  #apply(task: ChargedTask, host: H | undefined, change: Omit<Step, 'jobUid' | 'restore'>): void {
+    const [quota, before] = [this.#quota, { ...host }];
+    const restore = (): void => {
+      this.#quota = quota;
+      if (host !== undefined) Object.assign(host, before);
+    };
+    const step = { ...change, jobUid: task.jobUid, restore };
+    this.#steps.push(step);
+    this.#count(step, step.by);
+    this.#quota = quota && withTask(quota, task, step.by);
+    if (host === undefined) return;
+    const adjust = step.by === 1 ? subtract : add;
+    Object.assign(host, {
+      resources: adjust(host.resources, task.resources),
+      revocable: adjust(host.revocable, task.revocable),
+    });
+  }
+
+  #count({ agent, jobUid, pod }: Step, by: 1 | -1): void {
+    increment(this.#addedPods, agent, by);
+    if (jobUid !== undefined) this.spreadOf(jobUid).change(agent, by);
+    if (pod !== undefined) for (const { rules } of this.#contexts.values()) rules?.change(pod, by);
+  }
+
+  /** Cached, because every pending job reads the attributes of all agents. */
+  readonly #attributesOf: FitContext['attributesOf'] = (agent) => {
+    const known = this.#attributes.get(agent);
+    if (known !== undefined) return known;
+    const attributes = this.#input.attributesOf(agent);
+    this.#attributes.set(agent, attributes);
+    return attributes;
+  };
+}
+
+/** Counts the tasks of a job per agent and per attribute value. */
+class JobSpread {
+  readonly #attributesOf: FitContext['attributesOf'];
+  readonly #byAgent = new Map<AgentId, number>();
+  readonly #byValue = new Map<string, Map<string | undefined, number>>();
+
+  constructor(agents: readonly AgentId[], attributesOf: FitContext['attributesOf']) {
+    this.#attributesOf = attributesOf;
+    for (const agent of agents) this.change(agent, 1);
+  }
+
+  change(agent: AgentId, by: 1 | -1): void {
+    increment(this.#byAgent, agent, by);
+    for (const [attribute, counts] of this.#byValue)
+      increment(counts, this.#attributesOf(agent)[attribute], by);
+  }
+
+  on(agent: AgentId): number {
+    return this.#byAgent.get(agent) ?? 0;
+  }
+
+  perValue(attribute: string, value: string): number {
+    return (this.#byValue.get(attribute) ?? this.#count(attribute)).get(value) ?? 0;
+  }
+
+  #count(attribute: string): Map<string | undefined, number> {
+    const counts = new Map<string | undefined, number>();
+    for (const [agent, tasks] of this.#byAgent)
+      increment(counts, this.#attributesOf(agent)[attribute], tasks);
+    this.#byValue.set(attribute, counts);
+    return counts;
+  }
+}
+
+function increment<Key>(counts: Map<Key, number>, key: Key, by: number): void {
+  counts.set(key, (counts.get(key) ?? 0) + by);
+}
