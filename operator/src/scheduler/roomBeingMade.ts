@@ -5,7 +5,7 @@ const LEAVING: ReadonlySet<Preemption['phase']> = new Set(['Intended', 'Evicting
 
 /** Describes the tasks that are being stopped for pending instances, if there are any. */
 export function roomBeingMade(
-  preemptions: readonly Pick<Preemption, 'phase' | 'agent' | 'victims'>[] = [],
+  preemptions: readonly Pick<Preemption, 'phase' | 'agent' | 'victims'>[],
 ): string | undefined {
   const open = preemptions.filter(({ phase }) => LEAVING.has(phase));
   if (open.length === 0) return undefined;

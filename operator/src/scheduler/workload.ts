@@ -29,8 +29,9 @@ export interface Workload<Task extends Demand = Demand> {
    */
   buildPod(task: Task): Pod;
   /**
-   * Asks the workload to report again why its tasks wait, because the API server has begun or
-   * ceased to refuse their Pods. The workload decides where users read the reason.
+   * Asks the workload to report again why its tasks wait, because the API server has started or
+   * stopped refusing their Pods. The workload gets the reason from `WorkloadScheduler.rejectionOf`
+   * or `explainWaiting`, and writes it where its users look for it.
    */
   requestReport(): void;
 

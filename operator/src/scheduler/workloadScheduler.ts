@@ -45,7 +45,10 @@ export interface WorkloadScheduler {
   pendingSinceMs(key: string): number | undefined;
   /** Why the API server refused the last Pod of the workload; undefined when it did not. */
   rejectionOf(key: string): JobFault | undefined;
-  /** Requests offers for this role in one of the next cycles, since capacity was freed for one of its tasks. */
+  /**
+   * Requests offers for this role in one of the next cycles, since capacity was freed for one of
+   * its tasks.
+   */
   nudge(role: RolePath): void;
 }
 
@@ -69,8 +72,9 @@ export interface WorkloadSchedulerOptions {
  */
 const REFUSE_MS = 5_000;
 /**
- * Maximum number of tasks being created concurrently. With more, workloads would start slowly, each workload
- * would update its status many times, and an urgent task would have to wait for all the others.
+ * Maximum number of tasks being created concurrently. With more, workloads would start slowly, each
+ * workload would update its status many times, and an urgent task would have to wait for all the
+ * others.
  */
 const MAX_LAUNCHING = 500;
 /** More tasks are placed when the number of launches in flight drops to this value. */
@@ -87,8 +91,8 @@ const PROBE_MAX_MS = 10_000;
  */
 const UNAVAILABLE_MAX_MS = 66_000;
 /**
- * Maximum back-off of a refused workload's other tasks, which are also retried as soon as the first task
- * succeeds.
+ * Maximum back-off of a refused workload's other tasks, which are also retried as soon as the first
+ * task succeeds.
  */
 const REJECTION_MAX_MS = 120_000;
 
@@ -344,7 +348,10 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     });
   }
 
-  /** A launch is complete once its Pod is in the cache; then the workload's controller decides again. */
+  /**
+   * A launch is complete once its Pod is in the cache; then the workload's controller decides
+   * again.
+   */
   #exists(task: PendingTask): boolean {
     const namespace = namespaceOf(task.group.jobKey);
     if (this.#options.world.pods.get({ name: task.podName, namespace }) === undefined) return false;
@@ -374,8 +381,8 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
   }
 
   /**
-   * Requests offers of tainted agents while a pending workload tolerates their taints. Each offer is
-   * still checked against each workload.
+   * Requests offers of tainted agents while a pending workload tolerates their taints. Each offer
+   * is still checked against each workload.
    */
   #tolerate(): void {
     const tolerations = new Map<string, Toleration>();
@@ -403,7 +410,10 @@ class WorkloadQueue implements WorkloadScheduler, FrameworkCallbacks {
     for (const groups of this.#groupsByWorkload.values()) yield* groups;
   }
 
-  /** Sets the timer for throttled and refused tasks. `changed`: tasks that may be due earlier than the current timer. */
+  /**
+   * Sets the timer for throttled and refused tasks. `changed`: tasks that may be due earlier than
+   * the current timer.
+   */
   #planWake(changed: readonly Demand[]): void {
     const nowMs = this.#options.clock.nowMs();
     let nextMs = this.#wakeAtMs;

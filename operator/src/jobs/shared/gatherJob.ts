@@ -1,26 +1,17 @@
 import { shortHash } from '../../../../common/model/hash.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
-import type { JobFault, JobKind, TaskGroup } from '../../../../common/model/job.ts';
+import type { JobFault, JobKind } from '../../../../common/model/job.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { ruleFor } from '../../allocator/preemption/rules.ts';
-import type { AllocatorSnapshot } from '../../allocator/types.ts';
 import { emptiedAgents } from '../../capacity/emptiedAgents.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
-import { allocationsOn, type GatheredSnapshot } from '../../capacity/snapshot.ts';
-import { keptAt, kindsOf, type TaskKind } from '../../placement/clusterFigures.ts';
-import {
-  decidePendingReport,
-  FIRST_PENDING_REPORT_MS,
-} from '../../placement/decidePendingReport.ts';
+import { type GatheredSnapshot } from '../../capacity/snapshot.ts';
+import { FIRST_PENDING_REPORT_MS } from '../../placement/decidePendingReport.ts';
 import { decideReplaceable } from '../../placement/decideReplaceable.ts';
-import { gatherSimulation } from '../../placement/gather/gatherSimulation.ts';
-import { CachedCluster } from '../../placement/gather/seenCluster.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import type { World } from '../../runtime/world.ts';
-import { whyNotPreempting } from '../../scheduler/mayPreempt.ts';
-import { roomBeingMade } from '../../scheduler/roomBeingMade.ts';
+import { explainWaiting, simulateWithoutVictims } from '../../scheduler/explainWaiting.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import {
@@ -106,16 +97,9 @@ export function gatherJob<T extends JobObject>(
   const fault = ownFault && { ...ownFault, ...rest.refusal };
   const storedSince = options.isWaitOver === true ? undefined : status.pending?.since;
   const pendingSinceMs = timeOf(storedSince) ?? options.pendingSinceMs ?? options.nowMs;
-  const simulate = (snapshot: AllocatorSnapshot) =>
-    gatherSimulation({
-      snapshot,
-      kept: keptAt(options.snapshot(), options.world),
-      role: group.role,
-      tasks,
-      nowMs: options.nowMs,
-      cluster: new CachedCluster(options.world, () => options.lateCreates.coming()),
-    });
-  const afterPreemption = () => simulate(withoutVictims(group, options.snapshot()));
+  const { world, snapshot, nowMs } = options;
+  const cluster = { world, snapshot, nowMs, coming: options.lateCreates.coming };
+  const waiting = { group, sinceMs: pendingSinceMs, preemptions: status.preemptions ?? [] };
   const late = comingOf(options.lateCreates, group.jobUid);
   const placed = [...tasks, ...late.coming];
   const mayWait = fault === undefined && mayExplain(object, placed, options.nowMs - pendingSinceMs);
@@ -146,18 +130,15 @@ export function gatherJob<T extends JobObject>(
       ? undefined
       : claimHolds !== undefined
         ? { fits: false, summary: claimHolds, heldBack: [] }
-        : decidePendingReport(simulate(options.snapshot().snapshot), group, {
-            roomBeingMade: roomBeingMade(status.preemptions),
-            whyNotPreempting: () => {
-              const role = roles.roleOf.get(group.role);
-              const why = whyNotPreempting(role, { sinceMs: pendingSinceMs, nowMs: options.nowMs });
-              return why && decidePendingReport(afterPreemption(), group).fits ? why : undefined;
-            },
-          }),
+        : explainWaiting(cluster, waiting),
     replaceable: (wish) =>
       claims?.fault !== undefined
         ? { tasks: [], held: claims.fault }
-        : decideReplaceable(afterPreemption(), withFreedClaims(unclaimed, claims), wish),
+        : decideReplaceable(
+            simulateWithoutVictims(cluster, group),
+            withFreedClaims(unclaimed, claims),
+            wish,
+          ),
     standsSinceMs: options.standsSinceMs,
     pendingSinceMs,
     nowMs: options.nowMs,
@@ -254,21 +235,4 @@ const templateOf = (
 
 export function tasksOf(world: World, jobUid: string): readonly TaskView[] {
   return world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
-}
-
-/** The snapshot without the tasks that the group may preempt. */
-function withoutVictims(
-  group: TaskGroup,
-  { snapshot, ledger }: GatheredSnapshot,
-): AllocatorSnapshot {
-  const isVictim = (kind: TaskKind): boolean =>
-    ruleFor(group, { ...kind, jobKey: '', terminating: false }) !== undefined;
-  if (!kindsOf(ledger.tasks).some(isVictim)) return snapshot;
-  const tasks = ledger.tasks.filter(
-    (task) =>
-      ruleFor(group, { ...task, jobKey: task.jobKey ?? '', terminating: false }) === undefined,
-  );
-  const staying = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
-  const holds = snapshot.allocations.filter((allocation) => allocation.kind === 'hold');
-  return { ...snapshot, allocations: [...staying, ...holds] };
 }

@@ -1,0 +1,257 @@
+import { beforeEach, expect, test } from '@jest/globals';
+import { rolePath } from '../../../common/model/ids.ts';
+import type { TaskGroup, Tier } from '../../../common/model/job.ts';
+import { parseJobKey } from '../../../common/model/keys.ts';
+import { LABEL } from '../../../common/model/labels.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { ROLES } from '../../../common/schema/mezzoKinds.ts';
+import { FakeClock } from '../../../test/support/fakeClock.ts';
+import { silentLog } from '../../../test/support/frameworkHarness.ts';
+import {
+  EventList,
+  ended,
+  NO_METRICS,
+  OperatorWorld,
+  RUNNING,
+  taskPod,
+} from '../../../test/support/operatorWorld.ts';
+import { createScheduling } from '../offers/scheduling.ts';
+import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
+import { createLauncher } from '../tasks/launcher.ts';
+import { explainWaiting, type WaitingGroup } from './explainWaiting.ts';
+import { createPreemptionController } from './preemption/preemptionController.ts';
+import { holdsOf, isOpen } from './preemption/records.ts';
+import { TransientHolds } from './preemption/transientHolds.ts';
+import { StartTimes } from './startTimes.ts';
+import type { Demand, PreemptionRecords, Workload, Workloads } from './workload.ts';
+import { createWorkloadScheduler } from './workloadScheduler.ts';
+
+let clock: FakeClock;
+let all: OperatorWorld;
+let events: EventList;
+let notebooks: Map<string, Notebook>;
+let leader: ReturnType<typeof startLeader>;
+
+/** A kind of workload that Mezzo does not have: one Pod, which needs a whole agent. */
+class Notebook implements Workload {
+  readonly key: string;
+  readonly object: Workload['object'];
+  readonly role = rolePath('research');
+  readonly tier: Tier;
+  readonly priority = 0;
+  records: PreemptionRecords = { preemptions: [], preempted: [] };
+  /** The reason for waiting, as last reported. */
+  report: string | undefined;
+  readonly #group: TaskGroup;
+  readonly #sinceMs = clock.nowMs();
+
+  constructor(name: string, tier: Tier) {
+    this.key = `Notebook/apps/${name}`;
+    this.object = { metadata: { name, namespace: 'apps', uid: `uid-${name}` } };
+    this.tier = tier;
+    this.#group = {
+      jobKey: this.key,
+      jobUid: `uid-${name}`,
+      role: this.role,
+      tier,
+      priority: this.priority,
+      resources: { cpus: 4_000, mem: 2 ** 26 },
+      revocable: {},
+      constraints: [],
+    };
+  }
+
+  get pod(): Pod | undefined {
+    return all.world.pods.byIndex('job', this.key)[0];
+  }
+
+  get pending(): readonly Demand[] {
+    const podName = `${this.object.metadata.name}-0-0`;
+    const task = {
+      group: this.#group,
+      instance: 0,
+      generation: 0,
+      podName,
+      sinceMs: this.#sinceMs,
+    };
+    return this.pod === undefined ? [{ task, notBeforeMs: undefined, templateHash: '' }] : [];
+  }
+
+  buildPod(): Pod {
+    const shape = { job: parseJobKey(this.key).name, role: this.role, tier: this.tier, cpus: '4' };
+    const { metadata, spec, ...pod } = taskPod(shape);
+    const { nodeName: _chosenLater, ...unplaced } = spec;
+    const labels = { ...metadata.labels, [LABEL.jobKind]: 'Notebook' };
+    return { ...pod, metadata: { ...metadata, labels }, spec: unplaced };
+  }
+
+  requestReport(): void {
+    const waiting = {
+      group: this.#group,
+      sinceMs: this.#sinceMs,
+      preemptions: this.records.preemptions,
+    };
+    this.report = leader.explain(waiting).summary;
+  }
+
+  needs(instance: number): boolean {
+    return instance === 0;
+  }
+
+  saveRecords(records: Partial<PreemptionRecords>): Promise<void> {
+    this.records = { ...this.records, ...records };
+    return Promise.resolve();
+  }
+}
+
+const workloads: Workloads = {
+  get: (key) => notebooks.get(key),
+  preempting: () =>
+    [...notebooks.values()].filter(({ records }) => records.preemptions.some(isOpen)),
+};
+
+/** Starts the real allocation cycle, scheduler and preemption controller, with empty memory. */
+function startLeader() {
+  const { world, kube } = all;
+  const { signal } = new AbortController();
+  const shared = {
+    world,
+    kube,
+    clock,
+    log: silentLog,
+    metrics: NO_METRICS,
+    signal,
+    workloads,
+    epoch: () => 1,
+  };
+  const holds = () => holdsOf(world, workloads);
+  const launcher = createLauncher({
+    ...shared,
+    observe: () => undefined,
+    cached: ({ metadata: { name, namespace = '' } }) => world.pods.get({ name, namespace }),
+    retentionMs: 60_000,
+  });
+  const scheduling = createScheduling({
+    ...shared,
+    launcher,
+    holds,
+    mayAct: () => true,
+    reservations: () => new Map(),
+    frameworkReservations: createFrameworkReservations(shared),
+    inMaintenance: () => new Set(),
+    unavailable: () => new Map(),
+    onBackOff: () => undefined,
+    batchMs: 10,
+    sliceMs: 8,
+    safetyNetMs: 5_000,
+    offerTimeoutMs: 60_000,
+    allocate: { minAllocatable: [{ cpus: 10 }], mode: 'mezzo', fairnessExclude: [] },
+  });
+  const scheduler = createWorkloadScheduler({
+    ...shared,
+    scheduling,
+    holds,
+    starts: new StartTimes(shared),
+  });
+  const preemption = createPreemptionController({
+    ...shared,
+    scheduling,
+    scheduler,
+    recorder: events,
+    transientHolds: new TransientHolds(clock),
+    watches: [],
+    delayMs: 0,
+  });
+  const explain = (waiting: WaitingGroup) =>
+    explainWaiting(
+      {
+        world,
+        snapshot: () => scheduling.snapshot(),
+        coming: () => launcher.coming(),
+        nowMs: clock.nowMs(),
+      },
+      waiting,
+    );
+  scheduling.start();
+  return { scheduler, preemption, explain, stop: () => scheduling.stop() };
+}
+
+beforeEach(() => {
+  clock = new FakeClock();
+  all = new OperatorWorld(clock);
+  events = new EventList();
+  notebooks = new Map();
+  all.make(ROLES, 'research', { path: 'research' });
+  all.node('node-1', { cpu: '4', memory: '8Gi', pods: '20' });
+  leader = startLeader();
+});
+
+/** Queues a new notebook, and runs its Pod if it is placed. */
+async function open(name: string, tier: Tier): Promise<Notebook> {
+  const notebook = new Notebook(name, tier);
+  notebooks.set(notebook.key, notebook);
+  leader.scheduler.sync(notebook.key);
+  await clock.advance(100);
+  if (notebook.pod !== undefined) all.report(notebook.pod.metadata.name, RUNNING);
+  leader.scheduler.sync(notebook.key);
+  return notebook;
+}
+
+test('a workload of any kind is placed on an agent', async () => {
+  await open('draft', 'preemptible');
+  expect([...all.api.all(PODS)]).toMatchObject([
+    { metadata: { name: 'draft-0-0' }, spec: { nodeName: 'node-1' } },
+  ]);
+});
+
+test('a workload that does not fit gets the reason why it waits', async () => {
+  await open('draft', 'preemptible');
+  const second = await open('second', 'preemptible');
+  second.requestReport();
+  expect([second.pod, second.report]).toEqual([
+    undefined,
+    expect.stringContaining('too little cpus free (nearest: node-1, which lacks 4 cpus)'),
+  ]);
+});
+
+test('a workload preempts a lower tier and gets the freed capacity', async () => {
+  const draft = await open('draft', 'preemptible');
+  const demo = await open('demo', 'production');
+  await leader.preemption.consider();
+  demo.requestReport();
+  expect(demo.report).toContain('1 task is being stopped on node-1 to make room');
+  expect(draft.pod?.metadata.deletionTimestamp).toBeUndefined();
+
+  await leader.preemption.reconcile(demo.key);
+  expect(draft.pod?.metadata.deletionTimestamp).toBeDefined();
+  expect(draft.records.preempted).toMatchObject([{ pod: 'apps/draft-0-0', by: demo.key }]);
+
+  all.report('draft-0-0', ended(143));
+  await leader.preemption.reconcile(demo.key);
+  await clock.advance(100);
+  await leader.preemption.reconcile(demo.key);
+  expect(demo.pod?.spec.nodeName).toBe('node-1');
+  expect(demo.records.preemptions).toMatchObject([{ phase: 'Completed' }]);
+  expect(events.lines.map((line) => line.split(': ', 2).join(': '))).toEqual([
+    'draft: Warning TaskPreempted',
+    'demo: Normal PreemptionStarted',
+    'demo: Normal PreemptionCompleted',
+  ]);
+});
+
+test("a new leader resumes a preemption from the workload's records, and holds the capacity", async () => {
+  const draft = await open('draft', 'preemptible');
+  const demo = await open('demo', 'production');
+  await leader.preemption.consider();
+  leader.stop();
+
+  leader = startLeader();
+  await leader.preemption.reconcile(demo.key);
+  expect(draft.pod?.metadata.deletionTimestamp).toBeDefined();
+  all.report('draft-0-0', ended(143));
+  const rival = await open('rival', 'production');
+  leader.scheduler.sync(demo.key);
+  await clock.advance(100);
+  expect([rival.pod, demo.pod?.spec.nodeName]).toEqual([undefined, 'node-1']);
+});
