@@ -42,7 +42,7 @@ export async function measureReads(
 /** The views of the cluster as in the operator. The process has no watches, queues or lease here. */
 function scrapedViews({ set }: ControllersByHand, clock: Clock): ScrapedViews {
   const { world } = set.viewInput();
-  const consumption = () => consumptionWithoutOffers(set.scheduling.snapshot().snapshot);
+  const consumption = () => consumptionWithoutOffers(set.allocation.snapshot().snapshot);
   return {
     roles: () => roleViews(set.viewInput()),
     jobs: () => jobViews(set.viewInput()),

@@ -7,7 +7,7 @@ import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { endWithReader } from '../../common/system/endWithReader.ts';
 import { createSystemClock } from '../../common/system/systemClock.ts';
 import { DEFAULT_CONFIG } from '../../operator/src/manager/operatorConfig.ts';
-import { createScheduling, type SchedulingLoop } from '../../operator/src/offers/scheduling.ts';
+import { AllocationLoop } from '../../operator/src/offers/allocationLoop.ts';
 import type { Offer } from '../../operator/src/offers/types.ts';
 import { createFrameworkReservations } from '../../operator/src/reservations/frameworkReservations.ts';
 import { AssumedPods } from '../../operator/src/tasks/assumedPods.ts';
@@ -122,7 +122,7 @@ class Bench {
   readonly #frameworks: number;
   readonly #clock: Clock;
   readonly #all: OperatorWorld;
-  readonly #loop: SchedulingLoop;
+  readonly #loop: AllocationLoop;
   #figures: Figures = { blocks: [], cycles: [], waits: [] };
   #freed: { readonly agent: string; readonly atMs: number } | undefined;
   #tasks = 0;
@@ -210,11 +210,11 @@ class Bench {
       seen = this.#figures.cycles.length;
   }
 
-  #createLoop(): SchedulingLoop {
+  #createLoop(): AllocationLoop {
     const { world, kube } = this.#all;
     const clock = this.#clock;
     const signal = new AbortController().signal;
-    return createScheduling({
+    return new AllocationLoop({
       world,
       launcher: this.#launcher(),
       clock,
@@ -260,7 +260,7 @@ class Bench {
 
   #join(at: number): void {
     const id = frameworkId(`framework-${at}`);
-    this.#loop.register(
+    this.#loop.scheduling.register(
       {
         id,
         roles: [rolePath(`role-${at}`)],
@@ -293,7 +293,7 @@ class Bench {
       const launch = { task: taskId(name), resources, revocable: {}, pod: podOf(name, offer) };
       return { kind: 'launch' as const, launch };
     });
-    this.#loop.perform(offer.framework, [offer.id], operations, 0);
+    this.#loop.scheduling.perform(offer.framework, [offer.id], operations, 0);
   }
 
   #endOne(round: number): void {

@@ -98,7 +98,7 @@ export class BenchCluster {
         this.#writeStatus(task, at);
     }
     this.#step += 1;
-    this.operator.set.scheduling.trigger();
+    this.operator.set.loop.trigger();
   }
 
   /** The next agent reports what its tasks use. */

@@ -55,7 +55,7 @@ export class ControllersByHand {
       observePod: () => undefined,
       relistPods: () => Promise.resolve(),
     });
-    this.set.scheduling.start();
+    this.set.loop.start();
   }
 
   async reconcile(name: string, key: string): Promise<WorkResult> {
@@ -99,6 +99,6 @@ export class ControllersByHand {
   /** What a killed process does: nothing any more. */
   kill(): void {
     this.#stopping.abort(new Error('killed'));
-    this.set.scheduling.stop();
+    this.set.loop.stop();
   }
 }

@@ -22,9 +22,11 @@ import { StatusPace } from '../jobs/shared/statusPace.ts';
 import { SizingBook } from '../jobs/sizing/sizingBook.ts';
 import type { ImaginedJob, WhatIf } from '../jobs/whatIf/types.ts';
 import { whatIf } from '../jobs/whatIf/whatIf.ts';
+import { AllocationLoop } from '../offers/allocationLoop.ts';
+import { type AllocationState } from '../offers/allocationState.ts';
 import { createLedgerAudit, type LedgerAudit } from '../offers/ledgerAudit.ts';
 import { reportBackOff } from '../offers/reportBackOff.ts';
-import { createScheduling, type SchedulingLoop } from '../offers/scheduling.ts';
+import { type Scheduling } from '../offers/types.ts';
 import { createAgentController } from '../platform/agent/agentController.ts';
 import { SuspectAgents } from '../platform/agent/suspectAgents.ts';
 import { createMaintenanceController } from '../platform/maintenance/maintenanceController.ts';
@@ -84,7 +86,9 @@ export interface ControllerSetOptions {
 /** The controllers of one process, wired to each other. Nothing runs until it is started. */
 export interface ControllerSet {
   readonly controllers: readonly Controller[];
-  readonly scheduling: SchedulingLoop;
+  readonly loop: AllocationLoop;
+  readonly scheduling: Scheduling;
+  readonly allocation: AllocationState;
   readonly audit: LedgerAudit;
   readonly suspects: SuspectAgents;
   readonly scheduler: WorkloadScheduler;
@@ -108,11 +112,9 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   const { world, kube, clock, log, metrics, recorder, usage, config, epoch } = options;
   const jobChanges = new Channel();
   const workloads = new JobWorkloads({ world, kube, enqueue: jobChanges.send });
-  const { scheduling, launcher, suspects, holds, transientHolds } = createAllocation(
-    options,
-    workloads,
-  );
-  const scheduler = workloadScheduler(options, scheduling, workloads, holds);
+  const { loop, launcher, suspects, holds, transientHolds } = createAllocation(options, workloads);
+  const { scheduling, state: allocation } = loop;
+  const scheduler = workloadScheduler(options, loop, workloads, holds);
   const preemption = createPreemptionController({
     world,
     kube,
@@ -120,7 +122,8 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     log,
     metrics,
     recorder,
-    scheduling,
+    allocation,
+    rescind: (offers) => loop.rescind(offers),
     scheduler,
     workloads,
     transientHolds,
@@ -134,19 +137,21 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     onChange: (kind, key) => jobChanges.send(`${kind}/${key}`),
   });
   const viewInput = (): ViewInput => {
-    const [gathered, plan] = [scheduling.snapshot(), scheduling.lastPlan()];
+    const [gathered, plan] = [allocation.snapshot(), allocation.lastPlan()];
     return { world, gathered, plan, usage, sizing };
   };
   const lateCreates = {
     coming: () => launcher.coming(),
     previousLeaderWritesUntilMs: options.previousLeaderWritesUntilMs,
   };
-  const parts = { scheduling, launcher, suspects, scheduler, preemption, sizing, viewInput };
+  const parts = { allocation, launcher, suspects, scheduler, preemption, sizing, viewInput };
   return {
     ...parts,
+    loop,
+    scheduling,
     controllers: [
       ...jobControllers(options, {
-        scheduling,
+        allocation,
         scheduler,
         workloads,
         sizing,
@@ -163,12 +168,12 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
       metrics,
       pods: () => world.pods.list(),
       ledgerOf: (pods) => ledgerOf(pods, []),
-      allocator: () => scheduling.audit(),
+      allocator: () => loop.audit(),
       relist: options.relistPods,
     }),
     revoker: new Revoker({ world, kube, clock, log, recorder, usage, workloads }),
-    feed: new Feed({ world, scheduling, usage, clock, log, config, epoch }),
-    whatIf: (imagined) => whatIf({ world, kube, clock, scheduling, preemption }, imagined),
+    feed: new Feed({ world, allocation, usage, clock, log, config, epoch }),
+    whatIf: (imagined) => whatIf({ world, kube, clock, allocation, preemption }, imagined),
   };
 }
 
@@ -189,7 +194,7 @@ function createAllocation(options: ControllerSetOptions, workloads: JobWorkloads
   const transientHolds = new TransientHolds(clock);
   const holds = () => [...holdsOf(world, workloads), ...transientHolds.list()];
   const suspects = new SuspectAgents({ world, clock, log, signal });
-  const scheduling = createScheduling({
+  const loop = new AllocationLoop({
     world,
     clock,
     log,
@@ -211,13 +216,13 @@ function createAllocation(options: ControllerSetOptions, workloads: JobWorkloads
     priorityClasses: config.priorityClasses,
     allocate: { minAllocatable: MIN_ALLOCATABLE, mode: 'mezzo', fairnessExclude: [] },
   });
-  suspects.changes.subscribe(() => scheduling.trigger());
-  return { scheduling, launcher, suspects, holds, transientHolds };
+  suspects.changes.subscribe(() => loop.trigger());
+  return { loop, launcher, suspects, holds, transientHolds };
 }
 
 function workloadScheduler(
   { world, clock, log, metrics }: ControllerSetOptions,
-  scheduling: SchedulingLoop,
+  { scheduling, state: allocation }: AllocationLoop,
   workloads: JobWorkloads,
   holds: () => readonly CapacityHold[],
 ): WorkloadScheduler {
@@ -230,12 +235,12 @@ function workloadScheduler(
     log,
     starts,
     // A hold whose instance was placed is used up, even if its record has not been updated yet.
-    holds: () => scheduling.unspent(holds()),
+    holds: () => allocation.unspent(holds()),
     kept: () => {
       const kept = keptForUpdates(world);
       return kept.length === 0
         ? undefined
-        : { ...consumptionWithoutOffers(scheduling.snapshot().snapshot), kept };
+        : { ...consumptionWithoutOffers(allocation.snapshot().snapshot), kept };
     },
     workloads,
   });
@@ -244,13 +249,13 @@ function workloadScheduler(
 function jobControllers(
   { world, kube, clock, log, recorder, causes, webhook, config }: ControllerSetOptions,
   {
-    scheduling,
+    allocation,
     scheduler,
     workloads,
     sizing,
     lateCreates,
     jobChanges,
-  }: Pick<ControllerSet, 'scheduling' | 'sizing'> &
+  }: Pick<ControllerSet, 'allocation' | 'sizing'> &
     Pick<JobContext, 'scheduler' | 'workloads' | 'lateCreates' | 'jobChanges'>,
 ): readonly Controller[] {
   const { retentionMs, updateWebhooks } = config;
@@ -264,7 +269,7 @@ function jobControllers(
     jobChanges,
     lateCreates,
     retentionMs,
-    snapshot: rememberFor(clock, REPORT_SNAPSHOT_MS, () => scheduling.snapshot()),
+    snapshot: rememberFor(clock, REPORT_SNAPSHOT_MS, () => allocation.snapshot()),
     readiness: new ReadinessWatch(clock),
     pace: new StatusPace(clock),
     trials: new PodTrials({ kube, clock }),
@@ -279,11 +284,11 @@ function jobControllers(
 function platformControllers(
   { world, kube, clock, log, recorder, usage, config }: ControllerSetOptions,
   {
-    scheduling,
+    allocation,
     launcher,
     suspects,
     viewInput,
-  }: Pick<ControllerSet, 'scheduling' | 'launcher' | 'suspects' | 'viewInput'>,
+  }: Pick<ControllerSet, 'allocation' | 'launcher' | 'suspects' | 'viewInput'>,
 ): readonly Controller[] {
   const volumes = { ...config.volumes, namespace: config.namespace };
   return [
@@ -291,7 +296,7 @@ function platformControllers(
       world,
       kube,
       clock,
-      figuresOf: (node) => scheduling.agent(node),
+      figuresOf: (node) => allocation.agent(node),
       suspectChanges: suspects.changes,
       lostAfterMs: config.lostAfterMs,
       labelNodes: config.labelNodes,
@@ -302,15 +307,15 @@ function platformControllers(
       kube,
       clock,
       roleViews: () => roleViews(viewInput()),
-      consumed: () => consumptionWithoutOffers(scheduling.snapshot().snapshot).consumed,
+      consumed: () => consumptionWithoutOffers(allocation.snapshot().snapshot).consumed,
     }),
-    createReservationController({ world, kube, clock, ledger: () => scheduling.snapshot().ledger }),
+    createReservationController({ world, kube, clock, ledger: () => allocation.snapshot().ledger }),
     createMaintenanceController({
       world,
       kube,
       clock,
       recorder,
-      inverseAnswers: () => scheduling.inverseAnswers(),
+      inverseAnswers: () => allocation.inverseAnswers(),
       starting: () => launcher.assumed(),
     }),
     createVolumeController({ world, kube, log, config: volumes }),

@@ -13,7 +13,7 @@ interface MesosSideOptions
   extends Pick<FrameworkHubOptions, 'kube' | 'authorizer' | 'clock' | 'ids' | 'rng' | 'log'> {
   readonly world: World;
   readonly usage: UsageBoard;
-  readonly controllers: Pick<ControllerSet, 'scheduling' | 'launcher' | 'viewInput'>;
+  readonly controllers: Pick<ControllerSet, 'loop' | 'launcher' | 'viewInput'>;
   readonly config: OperatorConfig['frameworks'];
   readonly onAction: NonNullable<FrameworkHubOptions['onAction']>;
 }
@@ -45,7 +45,7 @@ export class MesosSide {
       log,
       onAction,
       counts,
-      scheduling: controllers.scheduling,
+      scheduling: controllers.loop.scheduling,
       config: { ...config, epoch },
       isBusy: () => controllers.launcher.waiting() > 0,
     });
@@ -63,20 +63,20 @@ export class MesosSide {
 
   cluster(): ClusterView {
     const { controllers, clock, config } = this.#options;
-    const { scheduling } = controllers;
+    const { loop } = controllers;
     return gatherClusterView({
       ...controllers.viewInput(),
       summaries: this.#hub?.frameworks() ?? [],
-      outstanding: (framework) => scheduling.outstanding(framework),
+      outstanding: (framework) => loop.scheduling.outstanding(framework),
       nowMs: clock.nowMs(),
       agentPort: config.agentPort,
       agentPorts: config.agentPorts,
       portsIn: (offer) => this.#hub?.portsIn(offer) ?? [],
       counts: this.#counts && {
         ...this.#counts.figures(),
-        'allocator/mesos/allocation_runs': scheduling.cycles(),
+        'allocator/mesos/allocation_runs': loop.cycles(),
       },
-      inverseAnswers: scheduling.inverseAnswers(),
+      inverseAnswers: loop.state.inverseAnswers(),
     });
   }
 

@@ -280,7 +280,7 @@ class OperatorProcess implements Operator {
   async #lead(): Promise<void> {
     const { clock, log, metrics, config } = this.#options;
     const { world } = this.#watches;
-    const { scheduling, audit, preemption } = this.#controllers;
+    const { loop, audit, preemption } = this.#controllers;
     this.#quarantine.resume();
     if (!(await this.#watches.refresh()) || this.#stopping.signal.aborted) return;
     this.#acting = true;
@@ -289,11 +289,11 @@ class OperatorProcess implements Operator {
     for (const unreadable of this.#watches.unreadable()) this.#reportUnreadable(unreadable);
     this.#stops = [
       monitorTransitions(world.pods, metrics, log),
-      triggerOnChanges(world, () => scheduling.trigger()),
+      triggerOnChanges(world, () => loop.trigger()),
       this.#queues.start(),
       repeatPasses(preemption, clock, log),
     ];
-    scheduling.start();
+    loop.start();
     audit.start();
     this.#mesos.start(this.#election.epoch() ?? 0);
     log.info('caches refreshed, controllers started', {
@@ -310,7 +310,7 @@ class OperatorProcess implements Operator {
     this.#electedMs = undefined;
     for (const stop of this.#stops) stop();
     this.#mesos.stop();
-    this.#controllers.scheduling.stop();
+    this.#controllers.loop.stop();
     this.#controllers.audit.stop();
     this.#exit.resolve(reason);
   }

@@ -23,7 +23,7 @@ import type { Watches } from './watches.ts';
 export interface ViewedParts {
   readonly clock: Clock;
   readonly watches: Watches;
-  readonly controllers: Pick<ControllerSet, 'viewInput' | 'scheduling' | 'audit'>;
+  readonly controllers: Pick<ControllerSet, 'viewInput' | 'allocation' | 'audit'>;
   readonly election: LeaderElection;
   readonly quarantine: Quarantine;
   readonly queues: ControllerQueues;
@@ -44,7 +44,7 @@ export function createViews(parts: ViewedParts): Views {
     podScope: (key) => podScope(watches.world, key),
     frameworks: () => liveFrameworks(watches.world),
     frameworkAccesses: () => frameworkAccesses(watches.world),
-    whyNoOffers: (id) => parts.controllers.scheduling.whyNoOffers(frameworkId(id)),
+    whyNoOffers: (id) => parts.controllers.allocation.whyNoOffers(frameworkId(id)),
     watchStalenessSeconds: () =>
       new Map([...watches.stalenessMs()].map(([kind, ms]) => [kind, ms / 1000])),
     clusterHealth: () =>

@@ -7,27 +7,10 @@ import type {
   AllocatorSnapshot,
   PlannedOffer,
 } from '../allocator/types.ts';
-import type { AgentCache } from './agents/agentCache.ts';
-import type { ConnectedFrameworks } from './connectedFrameworks.ts';
+import type { CycleParts } from './cycleParts.ts';
 import { decideRescinds, newestFirst, type Rescind } from './decideRescinds.ts';
-import type { InverseOffers } from './inverseOffers.ts';
-import type { LedgerChanges, LedgerUpdater } from './ledgerUpdater.ts';
-import type { OfferBackOffs } from './offerBackOffs.ts';
-import type { OutstandingOffers } from './outstandingOffers.ts';
+import type { LedgerChanges } from './ledgerUpdater.ts';
 import { offersToMeetLimits } from './rescindRules.ts';
-import type { SchedulingOptions } from './schedulingOptions.ts';
-
-interface CycleParts {
-  readonly options: SchedulingOptions;
-  readonly connected: ConnectedFrameworks;
-  readonly backOffs: OfferBackOffs;
-  readonly inverse: InverseOffers;
-  readonly outstanding: OutstandingOffers;
-  readonly agentCache: AgentCache;
-  readonly updater: LedgerUpdater;
-  /** The complete current state; needed only when policies change. */
-  readonly snapshot: () => AllocatorSnapshot;
-}
 
 /** Number of agents or offers that a run processes between two yields. */
 const RUN_STEPS = 64;
@@ -118,7 +101,7 @@ export class AllocationCycle {
       yield;
     }
     if (changes.formerSpecs !== undefined) {
-      const snapshot = this.#parts.snapshot();
+      const { snapshot } = this.#parts.snapshot();
       const before = { ...snapshot, roles: changes.formerSpecs };
       const offers = outstanding.all();
       yield* this.#rescind(decideRescinds({ snapshot, before, offers, unavailable, mode }));

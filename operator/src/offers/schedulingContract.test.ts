@@ -4,13 +4,13 @@ import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { NO_METRICS } from '../../../test/support/operatorWorld.ts';
 import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
 import { createLauncher } from '../tasks/launcher.ts';
-import { createScheduling } from './scheduling.ts';
+import { AllocationLoop } from './allocationLoop.ts';
 
 describe('the allocation cycle', () => {
   describeScheduling(({ world, kube }, clock) => {
     const { signal } = new AbortController();
     const shared = { world, kube, clock, log: silentLog, signal, epoch: () => 3 };
-    const loop = createScheduling({
+    const loop = new AllocationLoop({
       ...shared,
       launcher: createLauncher({
         ...shared,
@@ -33,6 +33,6 @@ describe('the allocation cycle', () => {
       allocate: { minAllocatable: [{ cpus: 10 }], mode: 'mezzo', fairnessExclude: [] },
     });
     loop.start();
-    return loop;
+    return loop.scheduling;
   });
 });

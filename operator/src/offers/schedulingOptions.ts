@@ -26,7 +26,7 @@ export interface SchedulingOptions {
   readonly frameworkReservations: FrameworkReservations;
   readonly inMaintenance: () => ReadonlySet<string>;
   /** Agents whose nodes may be down. Defaults to none. */
-  readonly suspects?: () => ReadonlySet<string>;
+  readonly suspects?: (() => ReadonlySet<string>) | undefined;
   /** Agents that a maintenance window makes unavailable, now or later. */
   readonly unavailable: () => ReadonlyMap<string, Unavailability>;
   /** Called when a framework enters a back-off because it repeatedly let its offers time out. */
@@ -39,6 +39,6 @@ export interface SchedulingOptions {
   /**
    * Priority class for each tier. If omitted, tasks use their template's priority class, if any.
    */
-  readonly priorityClasses?: PriorityClasses;
+  readonly priorityClasses?: PriorityClasses | undefined;
   readonly allocate: Omit<AllocateOptions, 'nowMs' | 'seed'>;
 }

@@ -135,7 +135,7 @@ describe('a reservation made by a framework', () => {
     await clock.advance(50);
     await bindAll();
     expect(objects()[0]?.status).toMatchObject({ agents: ['node-1'], boundCount: 1 });
-    expect(hands.set.scheduling.snapshot().ledger.tasks).toMatchObject([
+    expect(hands.set.allocation.snapshot().ledger.tasks).toMatchObject([
       { reserved: { cpus: 2000 } },
     ]);
   });
@@ -174,7 +174,7 @@ describe('a reservation made by a framework', () => {
     perform([reserve(3000)]);
     await clock.advance(50);
     all.api.delete(RESERVATIONS, { name: objects()[0]?.metadata.name ?? '' });
-    hands.set.scheduling.trigger();
+    hands.set.loop.trigger();
     await clock.advance(50);
     expect(offered()).toEqual({ cpus: 4000, reserved: 0 });
   });
@@ -191,7 +191,7 @@ describe('a reservation that a framework unreserves', () => {
     perform([reserve(3000)]);
     await clock.advance(50);
     await bindAll();
-    hands.set.scheduling.trigger();
+    hands.set.loop.trigger();
     await clock.advance(50);
     expect(f.last.reserved).toEqual({ cpus: 3000 });
   });

@@ -16,7 +16,7 @@ import {
   RUNNING,
   taskPod,
 } from '../../../test/support/operatorWorld.ts';
-import { createScheduling } from '../offers/scheduling.ts';
+import { AllocationLoop } from '../offers/allocationLoop.ts';
 import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
 import { createLauncher } from '../tasks/launcher.ts';
 import { explainWaiting, type WaitingGroup } from './explainWaiting.ts';
@@ -132,7 +132,7 @@ function startLeader() {
     cached: ({ metadata: { name, namespace = '' } }) => world.pods.get({ name, namespace }),
     retentionMs: 60_000,
   });
-  const scheduling = createScheduling({
+  const loop = new AllocationLoop({
     ...shared,
     launcher,
     holds,
@@ -150,13 +150,14 @@ function startLeader() {
   });
   const scheduler = createWorkloadScheduler({
     ...shared,
-    scheduling,
+    scheduling: loop.scheduling,
     holds,
     starts: new StartTimes(shared),
   });
   const preemption = createPreemptionController({
     ...shared,
-    scheduling,
+    allocation: loop.state,
+    rescind: (offers) => loop.rescind(offers),
     scheduler,
     recorder: events,
     transientHolds: new TransientHolds(clock),
@@ -167,14 +168,14 @@ function startLeader() {
     explainWaiting(
       {
         world,
-        snapshot: () => scheduling.snapshot(),
+        snapshot: () => loop.state.snapshot(),
         coming: () => launcher.coming(),
         nowMs: clock.nowMs(),
       },
       waiting,
     );
-  scheduling.start();
-  return { scheduler, preemption, explain, stop: () => scheduling.stop() };
+  loop.start();
+  return { scheduler, preemption, explain, stop: () => loop.stop() };
 }
 
 beforeEach(() => {

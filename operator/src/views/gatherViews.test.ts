@@ -125,7 +125,7 @@ test('lists agents with allocatable, foreign, allocated and used resources', () 
 test('an agent shows its own offers only', async () => {
   all.node('node-2', { cpu: '1', memory: '1Gi' });
   await operator.hoard(clock, '*');
-  const offers = operator.set.scheduling.offers();
+  const offers = operator.set.allocation.offers();
   expect(offers).not.toEqual([]);
   for (const { agent, offered } of agentViews(operator.set.viewInput()))
     expect(offered).toEqual(offers.find((offer) => offer.agent === agent)?.resources ?? {});

@@ -5,7 +5,7 @@ import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Allocation } from '../../allocator/types.ts';
 import { type KeptRoom, keptForUpdates } from '../../capacity/keptRoom.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
-import type { SchedulingLoop } from '../../offers/scheduling.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
 import { decidePendingReport } from '../../placement/decidePendingReport.ts';
 import { decideStarts } from '../../placement/decideStarts.ts';
 import { gatherSimulation } from '../../placement/gather/gatherSimulation.ts';
@@ -27,7 +27,7 @@ export interface WhatIfOptions {
   /** Reads the claims that the template names. */
   readonly kube: KubeApi;
   readonly clock: Clock;
-  readonly scheduling: Pick<SchedulingLoop, 'snapshot' | 'podPlaces' | 'cluster'>;
+  readonly allocation: Pick<AllocationState, 'snapshot' | 'podPlaces' | 'cluster'>;
   readonly preemption: Pick<PreemptionController, 'propose'>;
 }
 
@@ -40,7 +40,7 @@ const MAX_EVALUATED_INSTANCES = 100;
  * Predicts what the cluster would do with a job now, using the same functions as for existing jobs.
  */
 export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Promise<WhatIf> {
-  const { world, clock, scheduling } = options;
+  const { world, clock, allocation } = options;
   const { kind, job, mayReadClaims, hidesOtherNamespaces = false } = imagined;
   const { namespace = '', uid } = job.metadata;
   const claims = mayReadClaims ? await gatherClaims(options, namespace, job.spec) : undefined;
@@ -76,13 +76,13 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
   }));
   const kept = keptForUpdates(world);
   const simulation = gatherSimulation({
-    snapshot: scheduling.snapshot().snapshot,
+    snapshot: allocation.snapshot().snapshot,
     kept: hidesOtherNamespaces ? hideOtherNamespaces(kept, namespace) : kept,
     role: group.role,
     tasks,
     nowMs,
-    cluster: scheduling.cluster(),
-    places: scheduling.podPlaces(),
+    cluster: allocation.cluster(),
+    places: allocation.podPlaces(),
   });
   const { agents, next, whyNot } = startClaimed(simulation, { world, group, pending, claims });
   const starts = [...Map.groupBy(agents, (agent) => agent)].map(([agent, placed]) => ({

@@ -36,7 +36,7 @@ function gather(summaries: readonly FrameworkSummary[] = []): ClusterView {
     outstanding: (framework) => operator.set.scheduling.outstanding(framework),
     nowMs: clock.nowMs(),
     portsIn: () => [],
-    inverseAnswers: operator.set.scheduling.inverseAnswers(),
+    inverseAnswers: operator.set.allocation.inverseAnswers(),
   });
 }
 

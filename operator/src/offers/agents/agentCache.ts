@@ -29,7 +29,7 @@ export interface AgentCacheSources {
   readonly reservations: () => ReadonlyMap<string, readonly AgentReservation[]>;
   readonly inMaintenance: () => ReadonlySet<string>;
   /** Returns the agents whose nodes may be down. Default: none. */
-  readonly suspects?: () => ReadonlySet<string>;
+  readonly suspects?: (() => ReadonlySet<string>) | undefined;
   readonly offersOn: (agent: AgentId) => Iterable<OutstandingOffer>;
 }
 

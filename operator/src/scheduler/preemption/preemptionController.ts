@@ -1,3 +1,4 @@
+import type { OfferId } from '../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { parseKey } from '../../../../common/model/keys.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
@@ -13,7 +14,7 @@ import type { Allocation } from '../../allocator/types.ts';
 import { type CapacityHold } from '../../capacity/capacityHold.ts';
 import type { Ledger } from '../../capacity/ledger.ts';
 import { type PodPlaces, podLimitOf } from '../../capacity/podPlaces.ts';
-import type { SchedulingLoop } from '../../offers/scheduling.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
 import { refusalsOf } from '../../placement/refusals.ts';
 import { type Controller, type Watch } from '../../runtime/controller.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
@@ -40,7 +41,8 @@ export interface PreemptionOptions {
   readonly log: Logger;
   readonly metrics: Metrics;
   readonly recorder: Recorder;
-  readonly scheduling: SchedulingLoop;
+  readonly allocation: AllocationState;
+  readonly rescind: (offers: readonly OfferId[]) => void;
   readonly scheduler: Pick<WorkloadScheduler, 'waiting' | 'nudge'>;
   readonly workloads: Workloads;
   readonly transientHolds: TransientHolds;
@@ -161,7 +163,7 @@ async function applyPlan(
 ): Promise<void> {
   if (plan.victims.length > 0) return await beginPreemption(options, task, plan);
   options.transientHolds.add(holdFor(task, plan));
-  options.scheduling.rescind(plan.rescind);
+  options.rescind(plan.rescind);
   options.scheduler.nudge(task.group.role);
 }
 
@@ -179,14 +181,14 @@ const placesIn = ({ nodes }: World, { podCount }: Ledger): Pick<PodPlaces, 'left
  * cluster.
  */
 function presentState(
-  { scheduling, world, workloads, clock }: PreemptionOptions,
+  { allocation, world, workloads, clock }: PreemptionOptions,
   held: readonly CapacityHold[],
 ) {
   return {
-    gathered: scheduling.snapshot(),
-    offers: scheduling.offers(),
-    places: scheduling.podPlaces(),
-    cluster: scheduling.cluster(),
+    gathered: allocation.snapshot(),
+    offers: allocation.offers(),
+    places: allocation.podPlaces(),
+    cluster: allocation.cluster(),
     refusedBy: (uid: string) =>
       refusalsOf(world.pods.byIndex('jobUid', uid).map(taskViewOf), clock.nowMs()),
     claims: [...claimsOf(world, workloads), ...held.map((hold) => ({ hold, victims: [] }))],
@@ -228,7 +230,7 @@ async function beginPreemption(
   const record = newRecord(options, workload, task, plan);
   await saveRecord(workload, record);
   options.metrics.preemption('Intended');
-  options.scheduling.rescind(plan.rescind);
+  options.rescind(plan.rescind);
   options.log.info('preemption intended', {
     id: record.id,
     preemptor: record.preemptor,
@@ -277,8 +279,8 @@ function graceOf(options: PreemptionOptions, podKey: string): number {
   return (pod?.spec.terminationGracePeriodSeconds ?? 30) * 1000;
 }
 
-function shareOf({ scheduling }: PreemptionOptions, role: string): string {
-  const { ledger, snapshot } = scheduling.snapshot();
+function shareOf({ allocation }: PreemptionOptions, role: string): string {
+  const { ledger, snapshot } = allocation.snapshot();
   return taskShareOf(role, ledger.tasks, snapshot.agents);
 }
 

@@ -3,7 +3,7 @@ import { sumOf } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { AGENTS, FRAMEWORKS } from '../../../../common/schema/mezzoKinds.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
-import type { SchedulingLoop } from '../../offers/scheduling.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
 import type { Offer } from '../../offers/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { agentRow, offerRow } from './decideRows.ts';
@@ -13,7 +13,7 @@ import type { FrameworkRows } from './frameworkRows.ts';
 import type { Part, Sums } from './sums.ts';
 
 interface AgentRowsOptions {
-  readonly scheduling: Pick<SchedulingLoop, 'followAgents' | 'lastFigures'>;
+  readonly allocation: Pick<AllocationState, 'followAgents' | 'lastFigures'>;
   readonly clock: Clock;
   readonly usage: Pick<UsageBoard, 'usedBy'>;
   readonly tables: FeedTables;
@@ -40,7 +40,7 @@ export class AgentRows {
    * that unsubscribes.
    */
   follow(): () => void {
-    return this.#options.scheduling.followAgents((agent) => this.#marked.add(agent));
+    return this.#options.allocation.followAgents((agent) => this.#marked.add(agent));
   }
 
   /**
@@ -55,7 +55,7 @@ export class AgentRows {
         break;
       }
       this.#marked.add(next.value);
-      yield this.#options.scheduling.lastFigures(next.value)?.ledger.tasks ?? [];
+      yield this.#options.allocation.lastFigures(next.value)?.ledger.tasks ?? [];
     }
   }
 
@@ -69,8 +69,8 @@ export class AgentRows {
   }
 
   #read(agent: AgentId): void {
-    const { scheduling, tables, lostAt } = this.#options;
-    const figures = scheduling.lastFigures(agent);
+    const { allocation, tables, lostAt } = this.#options;
+    const figures = allocation.lastFigures(agent);
     this.#readOffers(agent, figures?.offers ?? []);
     if (figures === undefined) {
       this.#offers.delete(agent);

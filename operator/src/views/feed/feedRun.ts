@@ -1,7 +1,7 @@
 import { type CancelTimer, type Clock, sleep } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
-import type { SchedulingLoop } from '../../offers/scheduling.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
 import { notReadySinceMs } from '../../platform/agent/declareLost.ts';
 import { inSlices } from '../../runtime/inSlices.ts';
 import type { World } from '../../runtime/world.ts';
@@ -16,7 +16,7 @@ import { TaskRows } from './taskRows.ts';
 
 export interface FeedOptions {
   readonly world: World;
-  readonly scheduling: Pick<SchedulingLoop, 'followAgents' | 'lastFigures'>;
+  readonly allocation: Pick<AllocationState, 'followAgents' | 'lastFigures'>;
   readonly usage: Pick<UsageBoard, 'usedBy'>;
   readonly clock: Clock;
   readonly log: Logger;
@@ -63,7 +63,7 @@ export class FeedRun {
 
   /** `onChanges` is called with the changes since the last call, after `tables` was updated. */
   constructor(options: FeedOptions, onChanges: (changes: FeedChanges) => void) {
-    const { world, scheduling, usage, clock, config, epoch } = options;
+    const { world, allocation, usage, clock, config, epoch } = options;
     const { tables } = this;
     const sums = new Sums();
     const frameworks = new FrameworkRows({ frameworks: world.frameworks, tables, sums });
@@ -77,7 +77,7 @@ export class FeedRun {
       const sinceMs = node && notReadySinceMs(node);
       return sinceMs === undefined ? undefined : sinceMs + config.lostAfterMs;
     };
-    this.#agents = new AgentRows({ scheduling, clock, usage, tables, sums, frameworks, lostAt });
+    this.#agents = new AgentRows({ allocation, clock, usage, tables, sums, frameworks, lostAt });
     const roles = new RoleRows({ world, tables, sums });
     const jobs = new JobRows({ world, tables, sums });
     this.#parts = [this.#tasks, this.#agents, roles, jobs, frameworks];

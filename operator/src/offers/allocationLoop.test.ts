@@ -23,8 +23,8 @@ import { matchesNode } from '../placement/podRules/nodeSelector.ts';
 import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
 import type { Launch, Launcher, LaunchFailure, LaunchResult } from '../tasks/launcher.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
+import { AllocationLoop } from './allocationLoop.ts';
 import type { BackOff } from './offerBackOffs.ts';
-import { createScheduling, type SchedulingLoop } from './scheduling.ts';
 import type { FrameworkCallbacks, LaunchRequest, Offer } from './types.ts';
 
 const GIB = 2 ** 30;
@@ -77,7 +77,7 @@ class HandLauncher implements Launcher {
 let clock: FakeClock;
 let all: OperatorWorld;
 let launcher: HandLauncher;
-let loop: SchedulingLoop;
+let loop: AllocationLoop;
 let mayAct: boolean;
 let holds: CapacityHold[];
 let maintained: Set<string>;
@@ -99,7 +99,7 @@ beforeEach(() => {
   backOffs = [];
   counted = [];
   all.node('node-1', { cpu: '4', memory: '4Gi', pods: '10' });
-  loop = createScheduling({
+  loop = new AllocationLoop({
     world: all.world,
     launcher,
     clock,
@@ -138,7 +138,7 @@ beforeEach(() => {
 
 function join(name: string, roles = [WEB], suppressedRoles: (typeof WEB)[] = []): Member {
   const member = new Member();
-  loop.register(
+  loop.scheduling.register(
     {
       id: frameworkId(name),
       roles,
@@ -163,7 +163,7 @@ const accept = (
   launches: readonly LaunchRequest[],
   refuseMs: number,
 ) =>
-  loop.perform(
+  loop.scheduling.perform(
     framework,
     offers,
     launches.map((launch) => ({ kind: 'launch', launch })),
@@ -185,7 +185,7 @@ describe('offers', () => {
   test('are delayed by the batch interval when a cycle has just run', async () => {
     const f = join('f');
     await clock.advance(1);
-    loop.decline(F, idsOf(f), 0);
+    loop.scheduling.decline(F, idsOf(f), 0);
     await clock.advance(9);
     expect(f.offers).toHaveLength(1);
     await clock.advance(1);
@@ -233,7 +233,7 @@ describe('offers', () => {
     await clock.advance(10);
     const [mute, name] = f.offers.length === 1 ? [f, 'f'] : [g, 'g'];
     const other = mute === f ? g : f;
-    loop.unregister(frameworkId(mute === f ? 'g' : 'f'));
+    loop.scheduling.unregister(frameworkId(mute === f ? 'g' : 'f'));
     await clock.advance(120_100);
     expect(backOffs).toEqual([{ framework: name, silences: 2, forMs: 60_000 }]);
     expect(counted).toContain(`backOff ${name}`);
@@ -244,7 +244,7 @@ describe('offers', () => {
     expect(backOffs.at(-1)).toMatchObject({ silences: 3, forMs: 120_000 });
     expect(other.offers).toEqual([]);
     await clock.advance(120_000);
-    loop.decline(frameworkId(name), [mute.offers.at(-1)?.id as OfferId], 0);
+    loop.scheduling.decline(frameworkId(name), [mute.offers.at(-1)?.id as OfferId], 0);
     await clock.advance(60_100);
     expect(backOffs).toHaveLength(2);
     expect(mute.offers.length).toBeGreaterThan(4);
@@ -263,7 +263,7 @@ describe('offers', () => {
     // Each round of expired offers counts as one timeout, not one per agent.
     expect(backOffs).toEqual([{ framework: 'f', silences: 2, forMs: 60_000 }]);
     const before = f.offers.length;
-    loop.decline(F, [f.offers[0]?.id as OfferId], 0);
+    loop.scheduling.decline(F, [f.offers[0]?.id as OfferId], 0);
     await clock.advance(20);
     expect(f.offers.length).toBeGreaterThan(before);
   });
@@ -277,11 +277,11 @@ describe('offers', () => {
       await clock.advance(20);
       return f.offers.length - before;
     };
-    const declineLate = (): void => loop.decline(F, [f.offers[0]?.id as OfferId], 0);
+    const declineLate = (): void => loop.scheduling.decline(F, [f.offers[0]?.id as OfferId], 0);
     expect(await offersAfter(declineLate)).toBe(1);
     await clock.advance(60_100);
     expect(await offersAfter(declineLate)).toBe(0);
-    expect(await offersAfter(() => loop.revive(F, []))).toBe(1);
+    expect(await offersAfter(() => loop.scheduling.revive(F, []))).toBe(1);
   });
 
   test('are not withheld from a framework that lets one offer expire but answers others', async () => {
@@ -294,7 +294,7 @@ describe('offers', () => {
       const answered = f.offers.filter(
         (offer) => offer.id !== kept && !f.rescinded.includes(offer.id),
       );
-      loop.decline(F, [answered.at(-1)?.id as OfferId], 0);
+      loop.scheduling.decline(F, [answered.at(-1)?.id as OfferId], 0);
       await clock.advance(11_000);
     }
     expect(f.rescinded.length).toBeGreaterThan(2);
@@ -333,13 +333,13 @@ describe('offers', () => {
   test('are rescinded when their role is closed, and resume when it reopens', async () => {
     const f = join('f', [WEB]);
     await clock.advance(10);
-    loop.closeRoles(F, [WEB]);
+    loop.scheduling.closeRoles(F, [WEB]);
     await clock.advance(10);
     expect(f.rescinded).toEqual(['3-1']);
-    loop.revive(F, []);
+    loop.scheduling.revive(F, []);
     await clock.advance(10_000);
     expect(idsOf(f)).toEqual(['3-1']);
-    loop.closeRoles(F, []);
+    loop.scheduling.closeRoles(F, []);
     await clock.advance(10);
     expect(idsOf(f)).toEqual(['3-1', '3-2']);
   });
@@ -351,7 +351,7 @@ describe('offers', () => {
     loop.trigger();
     await clock.advance(10);
     expect(f.rescinded).toEqual(['3-1']);
-    expect(loop.offers()).toEqual([]);
+    expect(loop.state.offers()).toEqual([]);
   });
 
   test('are rescinded when they exceed a lowered limit', async () => {
@@ -378,7 +378,7 @@ describe('offers', () => {
     await clock.advance(10);
     expect(f.rescinded).toEqual(['3-1']);
     await clock.advance(20_000);
-    expect(loop.outstanding(F)).toEqual([]);
+    expect(loop.scheduling.outstanding(F)).toEqual([]);
   });
 
   test('go to other frameworks when their framework unregisters, without a rescind notification', async () => {
@@ -387,7 +387,7 @@ describe('offers', () => {
     await clock.advance(10);
     const owner = f.offers.length === 1 ? f : g;
     const { name, other } = owner === f ? { name: 'f', other: g } : { name: 'g', other: f };
-    loop.unregister(frameworkId(name));
+    loop.scheduling.unregister(frameworkId(name));
     await clock.advance(10);
     expect(owner.rescinded).toEqual([]);
     expect(other.offers).toHaveLength(1);
@@ -406,11 +406,11 @@ describe('planned unavailability', () => {
     expect(f.rescinded).toEqual(['3-1']);
     expect(f.offers[1]).toMatchObject({ id: '3-2', unavailability: MAY });
     expect(f.asked).toMatchObject([{ id: '3-I1', agent: 'node-1', unavailability: MAY }]);
-    expect(loop.inverseAnswers()).toMatchObject([
+    expect(loop.state.inverseAnswers()).toMatchObject([
       { framework: 'f', agent: 'node-1', answer: 'unknown' },
     ]);
-    loop.answerInverseOffers(F, [offerId('3-I1')], 'accepted', 30_000);
-    expect(loop.inverseAnswers()).toMatchObject([{ answer: 'accepted' }]);
+    loop.scheduling.answerInverseOffers(F, [offerId('3-I1')], 'accepted', 30_000);
+    expect(loop.state.inverseAnswers()).toMatchObject([{ answer: 'accepted' }]);
     await clock.advance(29_000);
     expect(f.asked).toHaveLength(1);
     await clock.advance(1_100);
@@ -431,8 +431,8 @@ describe('planned unavailability', () => {
     join('f');
     away.set('node-1', MAY);
     await clock.advance(10);
-    loop.unregister(F);
-    expect(loop.inverseAnswers()).toEqual([]);
+    loop.scheduling.unregister(F);
+    expect(loop.state.inverseAnswers()).toEqual([]);
   });
 });
 
@@ -442,7 +442,7 @@ describe('decline', () => {
     await clock.advance(10);
     // Not a multiple of the periodic cycle's interval, so it is the filter's expiry that triggers
     // the cycle.
-    loop.decline(F, ['3-1' as OfferId], 12_345);
+    loop.scheduling.decline(F, ['3-1' as OfferId], 12_345);
     await clock.advance(12_300);
     expect(f.offers).toHaveLength(1);
     await clock.advance(100);
@@ -452,21 +452,21 @@ describe('decline', () => {
     const f = join('f');
     await clock.advance(10);
     const g = join('g', [BATCH]);
-    loop.decline(F, idsOf(f), 60_000);
+    loop.scheduling.decline(F, idsOf(f), 60_000);
     await clock.advance(10);
     expect(g.offers).toHaveLength(1);
   });
   test('sets no filter when the duration is zero', async () => {
     const f = join('f');
     await clock.advance(10);
-    loop.decline(F, idsOf(f), 0);
+    loop.scheduling.decline(F, idsOf(f), 0);
     await clock.advance(10);
     expect(f.offers).toHaveLength(2);
   });
   test('does not filter an offer that is larger than the declined offer', async () => {
     const f = join('f');
     await clock.advance(10);
-    loop.decline(F, idsOf(f), 600_000);
+    loop.scheduling.decline(F, idsOf(f), 600_000);
     await clock.advance(10);
     const node = all.api.get(NODES, { name: 'node-1' }) as Node;
     const allocatable = { cpu: '8', memory: '4Gi', pods: '10' };
@@ -479,7 +479,7 @@ describe('decline', () => {
   });
   test('ignores an unknown offer', () => {
     join('f');
-    expect(() => loop.decline(F, [offerId('1-9')], 5_000)).not.toThrow();
+    expect(() => loop.scheduling.decline(F, [offerId('1-9')], 5_000)).not.toThrow();
   });
 });
 
@@ -488,28 +488,28 @@ describe('suppress and revive', () => {
     const f = join('f', [WEB], [WEB]);
     await clock.advance(6_000);
     expect(f.offers).toEqual([]);
-    loop.revive(F, []);
+    loop.scheduling.revive(F, []);
     await clock.advance(10);
     expect(f.offers).toHaveLength(1);
-    loop.decline(F, idsOf(f), 600_000);
-    loop.suppress(F, [WEB]);
+    loop.scheduling.decline(F, idsOf(f), 600_000);
+    loop.scheduling.suppress(F, [WEB]);
     await clock.advance(6_000);
-    loop.revive(F, [WEB]);
+    loop.scheduling.revive(F, [WEB]);
     await clock.advance(10);
     expect(f.offers).toHaveLength(2);
   });
   test('ignores the whole call if it names a role that the framework does not have', async () => {
     const f = join('f', [WEB], [WEB]);
-    loop.revive(F, [WEB, BATCH]);
+    loop.scheduling.revive(F, [WEB, BATCH]);
     await clock.advance(6_000);
     expect(f.offers).toEqual([]);
   });
   test('an update that unsuppresses a role clears its filters', async () => {
     const f = join('f');
     await clock.advance(10);
-    loop.decline(F, idsOf(f), 600_000);
+    loop.scheduling.decline(F, idsOf(f), 600_000);
     const update = (suppressedRoles: readonly RolePath[]): void =>
-      loop.update({ id: F, roles: [WEB], suppressedRoles, capabilities: NONE });
+      loop.scheduling.update({ id: F, roles: [WEB], suppressedRoles, capabilities: NONE });
     update([WEB]);
     await clock.advance(6_000);
     expect(f.offers).toHaveLength(1);
@@ -520,25 +520,25 @@ describe('suppress and revive', () => {
   test('reports why a connected framework gets no offers', async () => {
     const f = join('f');
     await clock.advance(10);
-    loop.decline(F, idsOf(f), 600_000);
+    loop.scheduling.decline(F, idsOf(f), 600_000);
     await clock.advance(20);
-    const heldBack = () => loop.whyNoOffers(F)?.map((reasons) => reasons.heldBack);
+    const heldBack = () => loop.state.whyNoOffers(F)?.map((reasons) => reasons.heldBack);
     expect(heldBack()).toEqual([[{ check: 'RefusedByFilter', agents: 1 }]]);
-    expect(loop.whyNoOffers(F)?.[0]?.why).toContain('its last filter expires in 10 min');
-    loop.suppress(F, []);
+    expect(loop.state.whyNoOffers(F)?.[0]?.why).toContain('its last filter expires in 10 min');
+    loop.scheduling.suppress(F, []);
     loop.trigger();
     await clock.advance(20);
     expect(heldBack()).toEqual([[{ check: 'RoleSuppressed', agents: 1 }]]);
-    loop.closeRoles(F, [WEB]);
-    expect(loop.whyNoOffers(F)?.[0]?.why).toContain('not open');
-    loop.unregister(F);
-    expect(loop.whyNoOffers(F)).toBeUndefined();
+    loop.scheduling.closeRoles(F, [WEB]);
+    expect(loop.state.whyNoOffers(F)?.[0]?.why).toContain('not open');
+    loop.scheduling.unregister(F);
+    expect(loop.state.whyNoOffers(F)).toBeUndefined();
   });
   test('removing a role from a framework rescinds its offers in that role', async () => {
     const f = join('f');
     await clock.advance(10);
     const capabilities = { revocable: true, gpu: true };
-    loop.update({ id: F, roles: [BATCH], suppressedRoles: [], capabilities });
+    loop.scheduling.update({ id: F, roles: [BATCH], suppressedRoles: [], capabilities });
     await clock.advance(10);
     expect(f.rescinded).toEqual(['3-1']);
     expect(f.offers.map((offer) => offer.role)).toEqual(['web', 'batch']);
@@ -626,7 +626,9 @@ describe('accept', () => {
         { kind: 'launching', task: 't2' },
       ],
     });
-    expect(loop.tierMeter()?.excess(taskViewOf(request('more', { cpus: 1 }).pod))).toMatchObject({
+    expect(
+      loop.scheduling.tierMeter()?.excess(taskViewOf(request('more', { cpus: 1 }).pod)),
+    ).toMatchObject({
       consumed: 2000,
     });
     all.api.delete(QUOTAS, { name: 'web-tiers' });
@@ -685,7 +687,7 @@ describe('accept', () => {
     const f = join('f');
     await clock.advance(10);
     accept(F, [...idsOf(f), offerId('3-99')], [], 600_000);
-    expect(loop.outstanding(F)).toEqual([]);
+    expect(loop.scheduling.outstanding(F)).toEqual([]);
     await clock.advance(10);
     expect(idsOf(f)).toEqual(['3-1', '3-2']);
   });
@@ -698,7 +700,7 @@ describe('accept', () => {
       kind: 'invalidOffers',
       message: 'offer 3-1 was made to another framework',
     });
-    expect(loop.outstanding(F)).toHaveLength(1);
+    expect(loop.scheduling.outstanding(F)).toHaveLength(1);
   });
 
   test('reports the result of each launch, and frees the resources of failed launches', async () => {
@@ -729,7 +731,7 @@ describe('the snapshot', () => {
     expect(g.offers[0]?.resources['cpus']).toBe(1000);
     all.pod(taskPod({ job: 'vip', cpus: '3' }));
     expect(
-      loop.snapshot().snapshot.allocations.filter((allocation) => allocation.kind === 'hold'),
+      loop.state.snapshot().snapshot.allocations.filter((allocation) => allocation.kind === 'hold'),
     ).toEqual([]);
   });
   test('counts Pods, Pods being created, and offers', async () => {
@@ -738,7 +740,7 @@ describe('the snapshot', () => {
     await clock.advance(10);
     accept(F, idsOf(f), [request('a', { cpus: 500, mem: GIB })], 0);
     await clock.advance(10);
-    const { allocations } = loop.snapshot().snapshot;
+    const { allocations } = loop.state.snapshot().snapshot;
     expect(
       allocations.map((allocation) => [allocation.kind, allocation.resources['cpus']]),
     ).toEqual([

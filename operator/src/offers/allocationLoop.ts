@@ -1,0 +1,81 @@
+import { type OfferId } from '../../../common/model/ids.ts';
+import { inSlices } from '../runtime/inSlices.ts';
+import { AllocationCycle } from './allocationCycle.ts';
+import { AllocationState } from './allocationState.ts';
+import { CyclePacer } from './cyclePacer.ts';
+import { CycleParts } from './cycleParts.ts';
+import { FrameworkCalls } from './frameworkCalls.ts';
+import type { SchedulingOptions } from './schedulingOptions.ts';
+import type { Scheduling } from './types.ts';
+
+/** Runs allocation cycles between `start` and `stop`. */
+export class AllocationLoop {
+  /** The interface for frameworks. */
+  readonly scheduling: Scheduling;
+  /** The interface for readers. */
+  readonly state: AllocationState;
+  readonly #parts: CycleParts;
+  readonly #cycle: AllocationCycle;
+  readonly #pacer: CyclePacer;
+
+  constructor(options: SchedulingOptions) {
+    const { clock, batchMs, sliceMs, metrics, mayAct } = options;
+    this.#parts = new CycleParts(options, () => this.trigger());
+    this.scheduling = new FrameworkCalls(this.#parts, this);
+    this.state = new AllocationState(this.#parts);
+    this.#cycle = new AllocationCycle(this.#parts);
+    this.#pacer = new CyclePacer({
+      clock,
+      batchMs,
+      sliceMs,
+      begin: (startedMs) => (mayAct() ? this.#cycle.run(startedMs) : undefined),
+      onDone: (busyMs) => metrics.allocationCycle(busyMs, this.#cycle.offered),
+      untilNextMs: () => this.#untilNextExpiry(),
+    });
+  }
+
+  start(): void {
+    this.#pacer.start();
+  }
+
+  stop(): void {
+    this.#pacer.stop();
+  }
+
+  /** Requests a cycle, which runs within `batchMs`. */
+  trigger(): void {
+    this.#pacer.trigger();
+  }
+
+  /** Rescinds offers and notifies their frameworks. */
+  rescind(ids: readonly OfferId[]): void {
+    this.#parts.outstanding.rescind({ kind: 'rescind', ids }, 'rescinded');
+    if (ids.length > 0) this.trigger();
+  }
+
+  /** Number of cycles since the process started. */
+  cycles(): number {
+    return this.#cycle.count;
+  }
+
+  /** Compares the allocator's state with the objects, repairs it, and returns the differences. */
+  async audit(): Promise<readonly string[]> {
+    const faults = await inSlices(this.#parts.updater.audit(), this.#parts.options);
+    if (faults.length > 0) this.trigger();
+    return faults;
+  }
+
+  /** Time until the next filter, back-off or offer expires, capped at `safetyNetMs`. */
+  #untilNextExpiry(): number {
+    const { clock, safetyNetMs, offerTimeoutMs } = this.#parts.options;
+    const monotonicMs = this.#parts.nowMs();
+    const untilMs = Math.min(
+      safetyNetMs,
+      (this.#parts.updater.nextExpiryMs() ?? Number.POSITIVE_INFINITY) - clock.nowMs(),
+      this.#parts.backOffs.firstEndMs(monotonicMs) - monotonicMs,
+      this.#parts.inverse.nextChangeMs() - monotonicMs,
+      this.#parts.outstanding.oldestAtMs() + offerTimeoutMs - monotonicMs,
+    );
+    return Math.max(untilMs, 1);
+  }
+}

@@ -1,0 +1,94 @@
+import { type AgentId, agentId, type FrameworkId } from '../../../common/model/ids.ts';
+import type { Node } from '../../../common/schema/kubeObjects.ts';
+import type { InverseAnswerRow } from '../allocator/inverseOfferBook.ts';
+import type { AllocationPlan } from '../allocator/types.ts';
+import type { CapacityHold } from '../capacity/capacityHold.ts';
+import type { PodPlaces } from '../capacity/podPlaces.ts';
+import { type AgentFigures, type GatheredSnapshot, openHoldsNow } from '../capacity/snapshot.ts';
+import { CachedCluster } from '../placement/gather/seenCluster.ts';
+import type { CycleParts } from './cycleParts.ts';
+import { decideOfferReasons, type RoleReasons } from './decideOfferReasons.ts';
+import type { Offer } from './types.ts';
+
+/** What the rest of the operator reads from the allocation cycle. No method changes an offer. */
+export class AllocationState {
+  readonly #parts: CycleParts;
+
+  constructor(parts: CycleParts) {
+    this.#parts = parts;
+  }
+
+  /** The current state as the allocator sees it. */
+  snapshot(): GatheredSnapshot {
+    return this.#parts.snapshot();
+  }
+
+  offers(): readonly Offer[] {
+    return this.#parts.outstanding.all();
+  }
+
+  podPlaces(): PodPlaces {
+    return this.#parts.operations.places();
+  }
+
+  cluster(): CachedCluster {
+    const { world, launcher } = this.#parts.options;
+    return new CachedCluster(world, () => launcher.assumed());
+  }
+
+  /** Returns the resource figures of one node; cheaper than `snapshot`. */
+  agent(node: Node): AgentFigures {
+    const offers = [...this.#parts.outstanding.onAgent(agentId(node.metadata.name))];
+    return { ...this.#parts.agentCache.figures(node), offers };
+  }
+
+  /** Returns the cached figures of an agent; undefined if it has no node. */
+  lastFigures(id: AgentId): AgentFigures | undefined {
+    const { facts, ledger } = this.#parts.agentCache.record(id) ?? {};
+    const agent = facts?.agent;
+    if (agent === undefined || ledger === undefined) return undefined;
+    return { agent, ledger, offers: [...this.#parts.outstanding.onAgent(id)] };
+  }
+
+  /**
+   * Calls `follower` for each agent immediately, and again whenever its cached figures change.
+   * Returns a function that unsubscribes. The callback must do no more than record the agent.
+   */
+  followAgents(follower: (agent: AgentId) => void): () => void {
+    return this.#parts.agentCache.follow(follower);
+  }
+
+  /** Returns the holds whose instance is not running yet. */
+  unspent(holds: readonly CapacityHold[]): readonly CapacityHold[] {
+    const { world, launcher } = this.#parts.options;
+    return holds.length === 0 ? holds : openHoldsNow(world, launcher.assumed(), holds);
+  }
+
+  /** The plan of the last cycle; undefined before the first. */
+  lastPlan(): AllocationPlan | undefined {
+    return this.#parts.updater.plan();
+  }
+
+  /**
+   * Why a framework is offered nothing more, by role; undefined when it is not connected. Visits
+   * every agent.
+   */
+  whyNoOffers(framework: FrameworkId): readonly RoleReasons[] | undefined {
+    const known = this.#parts.connected.rolesFor(framework);
+    if (known === undefined) return undefined;
+    const nowMs = this.#parts.options.clock.nowMs();
+    return decideOfferReasons({
+      ...known,
+      framework,
+      heldBack: this.#parts.updater.whyNot(framework),
+      offers: this.offers(),
+      backOffMs: this.#parts.backOffs.leftMs(framework, this.#parts.nowMs()),
+      filterMs: (role) => (this.#parts.updater.lastExpiryMs(framework, role) ?? 0) - nowMs,
+    });
+  }
+
+  /** The answers of frameworks to inverse offers. */
+  inverseAnswers(): readonly InverseAnswerRow[] {
+    return this.#parts.inverse.answers();
+  }
+}

@@ -1,0 +1,99 @@
+import { type FrameworkId } from '../../../common/model/ids.ts';
+import type { AllocatorFramework } from '../allocator/types.ts';
+import { roleTableOf } from '../capacity/roleTable.ts';
+import { type GatheredSnapshot } from '../capacity/snapshot.ts';
+import { TierGate } from '../capacity/tierGate.ts';
+import { AgentCache } from './agents/agentCache.ts';
+import { SnapshotCache } from './agents/snapshotCache.ts';
+import { ConnectedFrameworks } from './connectedFrameworks.ts';
+import { InverseOffers } from './inverseOffers.ts';
+import { LedgerUpdater } from './ledgerUpdater.ts';
+import { OfferBackOffs } from './offerBackOffs.ts';
+import { Operations } from './operations.ts';
+import { OutstandingOffers } from './outstandingOffers.ts';
+import type { SchedulingOptions } from './schedulingOptions.ts';
+
+/** The state that allocation cycles, framework calls and readers share. Private to `offers/`. */
+export class CycleParts {
+  readonly options: SchedulingOptions;
+  readonly connected = new ConnectedFrameworks();
+  readonly backOffs: OfferBackOffs;
+  readonly inverse: InverseOffers;
+  readonly operations: Operations;
+  readonly tiers: TierGate;
+  readonly outstanding: OutstandingOffers;
+  readonly agentCache: AgentCache;
+  readonly updater: LedgerUpdater;
+  readonly #snapshots: SnapshotCache;
+  /** Frameworks that get no offers until their back-off ends. */
+  readonly #backedOff = new Set<FrameworkId>();
+
+  constructor(options: SchedulingOptions, trigger: () => void) {
+    const { clock, epoch, offerTimeoutMs: timeoutMs, world, launcher, metrics } = options;
+    const { holds, reservations, frameworkReservations, inMaintenance, suspects } = options;
+    const { connected } = this;
+    this.options = options;
+    this.backOffs = new OfferBackOffs(timeoutMs);
+    this.inverse = new InverseOffers({ clock, epoch, timeoutMs, connected });
+    this.tiers = new TierGate({ world, assumed: () => launcher.assumed() });
+    const capacity = { world, launcher, reservations, inMaintenance, suspects };
+    this.operations = new Operations({
+      ...capacity,
+      frameworkReservations,
+      metrics,
+      connected,
+      priorityClasses: options.priorityClasses,
+      tiers: this.tiers,
+      onDone: trigger,
+    });
+    this.outstanding = new OutstandingOffers({
+      epoch,
+      metrics,
+      nowMs: () => this.nowMs(),
+      notifyRescind: ({ framework, id }) => connected.callbacks(framework)?.onRescind(id),
+      onEnd: (agent) => this.agentCache.invalidate(agent),
+    });
+    this.agentCache = new AgentCache({
+      ...capacity,
+      clock,
+      holds,
+      offersOn: (agent) => this.outstanding.onAgent(agent),
+    });
+    this.#snapshots = new SnapshotCache(this.agentCache);
+    this.updater = new LedgerUpdater({
+      agentCache: this.agentCache,
+      allocate: options.allocate,
+      specs: () => roleTableOf(world.roles.list(), world.quotas.list()).specs,
+      framework: (id) => this.#member(id),
+      takeFrameworks: () => this.#takeFrameworks(),
+      allFrameworks: () => connected.ids(),
+    });
+  }
+
+  snapshot(): GatheredSnapshot {
+    const { world } = this.options;
+    const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
+    const frameworks = [...this.connected.ids()].flatMap((id) => this.#member(id) ?? []);
+    return this.#snapshots.now(specs, frameworks);
+  }
+
+  /** Monotonic time, in which offers and back-offs are measured. */
+  nowMs(): number {
+    return this.options.clock.monotonicMs();
+  }
+
+  #member(id: FrameworkId): AllocatorFramework | undefined {
+    const isBackedOff = this.backOffs.isBackedOff(id, this.nowMs());
+    if (isBackedOff) this.#backedOff.add(id);
+    return this.connected.forAllocator(id, isBackedOff);
+  }
+
+  #takeFrameworks(): Iterable<FrameworkId> {
+    for (const id of this.#backedOff)
+      if (!this.backOffs.isBackedOff(id, this.nowMs())) {
+        this.#backedOff.delete(id);
+        this.connected.touch(id);
+      }
+    return this.connected.takeTouched();
+  }
+}

@@ -1,0 +1,169 @@
+import { type FrameworkId, type OfferId, type RolePath } from '../../../common/model/ids.ts';
+import { isEmpty, type Resources } from '../../../common/model/resources.ts';
+import type { Toleration } from '../../../common/model/taints.ts';
+import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import { type OutstandingOffer, refusalSentence } from '../allocator/offerBook.ts';
+import type { TierMeter } from '../allocator/tierCheck.ts';
+import type { PodPlaces } from '../capacity/podPlaces.ts';
+import { CachedCluster } from '../placement/gather/seenCluster.ts';
+import type { CycleParts } from './cycleParts.ts';
+import { OutstandingOffers } from './outstandingOffers.ts';
+import type {
+  FrameworkCallbacks,
+  FrameworkRegistration,
+  Offer,
+  OfferOperation,
+  PerformOutcome,
+  Scheduling,
+} from './types.ts';
+
+interface Loop {
+  trigger(): void;
+  rescind(offers: readonly OfferId[]): void;
+}
+
+/** Maximum filter duration: one year. Source: Mesos `Filters.refuse_seconds`. */
+const MAX_REFUSE_MS = 31_536_000_000;
+
+/** Carries out the calls of frameworks, and triggers a cycle when one may change an allocation. */
+export class FrameworkCalls implements Scheduling {
+  readonly #parts: CycleParts;
+  readonly #loop: Loop;
+
+  constructor(parts: CycleParts, loop: Loop) {
+    this.#parts = parts;
+    this.#loop = loop;
+  }
+
+  register(registration: FrameworkRegistration, callbacks: FrameworkCallbacks): void {
+    this.#parts.connected.add(registration, callbacks);
+    this.#parts.backOffs.forget(registration.id);
+    this.#loop.trigger();
+  }
+
+  update(registration: FrameworkRegistration): void {
+    const unsuppressed = this.#parts.connected.replace(registration);
+    if (unsuppressed === undefined) return;
+    this.#parts.updater.clearRefusals(registration.id, unsuppressed);
+    const dropped = this.outstanding(registration.id).filter(
+      (offer) => !registration.roles.includes(offer.role),
+    );
+    this.#loop.rescind(dropped.map((offer) => offer.id));
+    this.#loop.trigger();
+  }
+
+  tolerate(framework: FrameworkId, tolerations: readonly Toleration[]): void {
+    this.#parts.connected.tolerate(framework, tolerations);
+    this.#loop.trigger();
+  }
+
+  closeRoles(framework: FrameworkId, roles: readonly RolePath[]): void {
+    this.#parts.connected.closeRoles(framework, roles);
+    const dropped = this.outstanding(framework).filter((offer) => roles.includes(offer.role));
+    this.#loop.rescind(dropped.map((offer) => offer.id));
+    this.#loop.trigger();
+  }
+
+  unregister(framework: FrameworkId): void {
+    this.#parts.outstanding.drop(framework);
+    this.#parts.inverse.forget(framework);
+    this.#parts.updater.clearRefusals(framework);
+    this.#parts.backOffs.forget(framework);
+    this.#parts.connected.remove(framework);
+    this.#loop.trigger();
+  }
+
+  suppress(framework: FrameworkId, roles: readonly RolePath[]): void {
+    this.#parts.connected.suppress(framework, roles);
+  }
+
+  revive(framework: FrameworkId, roles: readonly RolePath[]): void {
+    this.#parts.updater.clearRefusals(framework, this.#parts.connected.revive(framework, roles));
+    this.#parts.backOffs.revived(framework);
+    this.#loop.trigger();
+  }
+
+  decline(framework: FrameworkId, ids: readonly OfferId[], refuseMs: number): void {
+    const ended = this.#answer({ kind: 'decline', framework, ids }, 'declined');
+    for (const offer of ended) this.#refuse(offer, offer.resources, offer.revocable, refuseMs);
+    this.#loop.trigger();
+  }
+
+  perform(
+    framework: FrameworkId,
+    ids: readonly OfferId[],
+    operations: readonly OfferOperation[],
+    refuseMs: number,
+  ): PerformOutcome {
+    this.#loop.trigger();
+    const [fault] = this.#parts.outstanding.refusals(framework, ids);
+    if (fault !== undefined || ids.length === 0) {
+      // Offers that are still valid go back without a filter. Source: Mesos `Master::accept`.
+      this.#answer({ kind: 'decline', framework, ids }, 'declined');
+      return { kind: 'invalidOffers', message: refusalSentence(fault) };
+    }
+    const offers = this.#answer({ kind: 'accept', framework, ids }, 'accepted');
+    const first = offers[0] as OutstandingOffer;
+    const { agent, role } = first;
+    const { verdicts, left } = this.#parts.operations.carryOut(framework, offers, operations);
+    // A filter matches only amounts, so it would withhold the resources that this call has just
+    // reserved. Mesos does not filter those either.
+    const hasReserved = verdicts.some((verdict) => verdict.kind === 'reserving');
+    this.#refuse(first, left.resources, left.revocable, hasReserved ? 0 : refuseMs);
+    return { kind: 'accepted', agent, role, verdicts };
+  }
+
+  answerInverseOffers(
+    framework: FrameworkId,
+    ids: readonly OfferId[],
+    answer: 'accepted' | 'declined',
+    refuseMs: number,
+  ): void {
+    this.#parts.inverse.answer(framework, ids, answer, Math.min(refuseMs, MAX_REFUSE_MS));
+    this.#loop.trigger();
+  }
+
+  outstanding(framework: FrameworkId): readonly Offer[] {
+    return [...this.#parts.outstanding.of(framework).values()];
+  }
+
+  offered(framework: FrameworkId, id: OfferId): Offer | undefined {
+    return this.#parts.outstanding.of(framework).get(id);
+  }
+
+  tierMeter(): TierMeter | undefined {
+    return this.#parts.tiers.meter();
+  }
+
+  podPlaces(): PodPlaces {
+    return this.#parts.operations.places();
+  }
+
+  cluster(): CachedCluster {
+    const { world, launcher } = this.#parts.options;
+    return new CachedCluster(world, () => launcher.assumed());
+  }
+
+  reservations(): ReadonlyMap<string, ReservationObject> {
+    return this.#parts.options.frameworkReservations.current();
+  }
+
+  /** Ends offers that a framework accepted or declined, and records the answer for its back-off. */
+  #answer(
+    event: Parameters<OutstandingOffers['answer']>[0],
+    how: 'accepted' | 'declined',
+  ): readonly OutstandingOffer[] {
+    const ended = this.#parts.outstanding.answer(event, how);
+    if (ended.length > 0) this.#parts.backOffs.answered(event.framework, this.#parts.nowMs());
+    else this.#parts.backOffs.answeredLate(event.framework);
+    return ended;
+  }
+
+  /** Sets a filter for refused resources, so that others are offered them first. */
+  #refuse(offer: Offer, refused: Resources, refusedRevocable: Resources, refuseMs: number): void {
+    if (refuseMs <= 0 || (isEmpty(refused) && isEmpty(refusedRevocable))) return;
+    const untilMs = this.#parts.options.clock.nowMs() + Math.min(refuseMs, MAX_REFUSE_MS);
+    const { framework, role, agent } = offer;
+    this.#parts.updater.refuse({ framework, role, agent, refused, refusedRevocable, untilMs });
+  }
+}
