@@ -1,4 +1,4 @@
-import { ReviewUnavailable } from '../../../common/access/namespaces.ts';
+import { ReviewUnavailable } from '../../../common/access/visibility.ts';
 import type { Activity, ActivityEntry } from '../../wire.ts';
 import { OperatorAway, type OperatorClient, OperatorRefusal } from '../feed/operatorClient.ts';
 

@@ -1,5 +1,5 @@
 import type { Request, RequestHandler, Response } from 'express';
-import { ReviewUnavailable } from '../../../common/access/namespaces.ts';
+import { ReviewUnavailable } from '../../../common/access/visibility.ts';
 import { limitOf } from '../../../common/http/rateLimit.ts';
 import { KubeApiError } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';

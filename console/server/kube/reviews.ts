@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { AccessQuestion } from '../../../common/access/accessReview.ts';
-import { ReviewUnavailable } from '../../../common/access/namespaces.ts';
+import { ReviewUnavailable } from '../../../common/access/visibility.ts';
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { ask, type Cluster, type ClusterReply, type Identity } from './cluster.ts';
 

@@ -1,6 +1,9 @@
-import type { AccessQuestion } from '../../../common/access/accessReview.ts';
 import { JOB_KINDS } from '../../../common/access/entryKind.ts';
-import { namespacesOf } from '../../../common/access/namespaces.ts';
+import {
+  type AccessScope,
+  type PermissionCheck,
+  reviewScopes,
+} from '../../../common/access/visibility.ts';
 import { FEED_TABLES, type FeedRows, type FeedTable } from '../../../common/schema/http/feed.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { AGENTS, FRAMEWORKS, ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
@@ -16,19 +19,14 @@ export interface Visibility {
   readonly missing: { readonly [Table in FeedTable]?: string };
 }
 
-const KINDS = [ROLES, AGENTS, ...JOB_KINDS.values(), FRAMEWORKS, PODS];
-interface Scope {
-  readonly plural: string;
-  readonly namespace?: string | undefined;
-}
-
-const NEEDED: { readonly [Table in FeedTable]: readonly string[] } = {
-  roles: [ROLES.plural],
-  jobs: [...JOB_KINDS.values()].map(({ plural }) => plural),
-  agents: [AGENTS.plural],
-  frameworks: [FRAMEWORKS.plural],
-  offers: [AGENTS.plural],
-  tasks: [PODS.plural],
+/** The kinds that a user must be allowed to list everywhere to see all rows of a table. */
+const KINDS: { readonly [Table in FeedTable]: readonly AccessScope['ref'][] } = {
+  roles: [ROLES],
+  jobs: [...JOB_KINDS.values()],
+  agents: [AGENTS],
+  frameworks: [FRAMEWORKS],
+  offers: [AGENTS],
+  tasks: [PODS],
 };
 
 /**
@@ -37,69 +35,46 @@ const NEEDED: { readonly [Table in FeedTable]: readonly string[] } = {
  */
 const MAX_NAMESPACES = 1_000;
 
-/**
- * Computes a user's visibility by the same rules as the operator's feed and views. Throws if
- * `mayDo` throws.
- */
-export async function visibilityOf(
-  tables: TableMaps,
-  mayDo: (question: AccessQuestion) => Promise<boolean>,
-): Promise<Visibility> {
-  const scopes = scopesIn(tables);
-  const reviewed = await Promise.all(
-    KINDS.map(async ({ group, plural }) => {
-      const things = scopes.filter((scope) => scope.plural === plural);
-      const { sees, seen } = await namespacesOf(
-        group,
-        plural,
-        things.map(({ namespace }) => ({ namespace })),
-        mayDo,
-        MAX_NAMESPACES,
-      );
-      return { plural, sees, seen, right: `list ${plural}${group === '' ? '' : `.${group}`}` };
-    }),
-  );
-  const byPlural = new Map(reviewed.map((review) => [review.plural, review]));
-  const seesScope = ({ plural, namespace = '' }: Scope): boolean =>
-    byPlural.get(plural)?.sees(namespace) === true;
+/** Reviews which rows a user may see. Throws if `may` throws. */
+export async function visibilityOf(tables: TableMaps, may: PermissionCheck): Promise<Visibility> {
+  const kinds = Object.values(KINDS).flatMap((refs) => refs.map((ref) => ({ ref })));
+  const { key, sees, isWhole } = await reviewScopes([...kinds, ...scopesIn(tables)], may, {
+    maxNamespaces: MAX_NAMESPACES,
+  });
+  const missing = FEED_TABLES.flatMap((table) => {
+    const permissions = KINDS[table]
+      .filter((ref) => !sees({ ref }))
+      .map(({ group, plural }) => `list ${plural}${group === '' ? '' : `.${group}`}`);
+    return permissions.length === 0 ? [] : [[table, permissions.join(', ')] as const];
+  });
   return {
-    key: JSON.stringify(reviewed.map(({ seen }) => seen)),
-    isWhole: reviewed.every(({ seen }) => seen === '*'),
-    sees: (table, row) => seesScope(scopeOf(table, row)),
-    missing: Object.fromEntries(
-      FEED_TABLES.flatMap((table) => {
-        const missing = reviewed.filter(
-          ({ plural, seen }) => NEEDED[table].includes(plural) && seen !== '*',
-        );
-        return missing.length === 0 ? [] : [[table, missing.map(({ right }) => right).join(', ')]];
-      }),
-    ),
+    key,
+    isWhole,
+    sees: (table, row) => sees(scopeOf(table, row)),
+    missing: Object.fromEntries(missing),
   };
 }
 
 /** The resource and namespace that a user must be allowed to list to see a row. */
-function scopeOf(table: FeedTable, row: AnyRow): Scope {
+function scopeOf(table: FeedTable, row: AnyRow): AccessScope {
   switch (table) {
     case 'roles':
-      return { plural: ROLES.plural };
+      return { ref: ROLES };
     case 'agents':
-      return { plural: AGENTS.plural };
+    case 'offers':
+      return { ref: AGENTS };
     case 'jobs': {
       const [kind = '', namespace] = (row as FeedRows['jobs']).job.split('/', 2);
-      return { plural: (JOB_KINDS.get(kind) ?? SERVICE_JOBS).plural, namespace };
+      return { ref: JOB_KINDS.get(kind) ?? SERVICE_JOBS, namespace };
     }
     case 'frameworks': {
       const { namespace } = row as FeedRows['frameworks'];
       // Mezzo's own job scheduler has no object.
-      return namespace === undefined
-        ? { plural: AGENTS.plural }
-        : { plural: FRAMEWORKS.plural, namespace };
+      return namespace === undefined ? { ref: AGENTS } : { ref: FRAMEWORKS, namespace };
     }
-    case 'offers':
-      return { plural: AGENTS.plural };
     case 'tasks': {
       const { task } = row as FeedRows['tasks'];
-      return { plural: PODS.plural, namespace: task.slice(0, task.indexOf('/')) };
+      return { ref: PODS, namespace: task.slice(0, task.indexOf('/')) };
     }
   }
 }
@@ -107,8 +82,8 @@ function scopeOf(table: FeedTable, row: AnyRow): Scope {
 const NAMESPACED = ['jobs', 'frameworks', 'tasks'] as const;
 
 /** All scopes of the rows, without duplicates. */
-function scopesIn(tables: TableMaps): readonly Scope[] {
-  const scopes = new Map<string, Scope>();
+function scopesIn(tables: TableMaps): readonly AccessScope[] {
+  const scopes = new Map<string, AccessScope>();
   for (const table of NAMESPACED)
     for (const row of tables[table].values()) {
       const scope = scopeOf(table, row);
@@ -117,7 +92,7 @@ function scopesIn(tables: TableMaps): readonly Scope[] {
   return [...scopes.values()];
 }
 
-const nameOf = ({ plural, namespace = '' }: Scope): string => `${plural}/${namespace}`;
+const nameOf = ({ ref, namespace = '' }: AccessScope): string => `${ref.plural}/${namespace}`;
 
 /**
  * The set of known namespaces is cleared above this size, which costs a few extra permission

@@ -1,6 +1,6 @@
 import type { AccessQuestion } from '../../../common/access/accessReview.ts';
 import { type EntryScope, kindOfEntry } from '../../../common/access/entryKind.ts';
-import { ReviewUnavailable } from '../../../common/access/namespaces.ts';
+import { ReviewUnavailable, reviewScopes } from '../../../common/access/visibility.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import type { FeedFollower } from '../feed/feedFollower.ts';
@@ -80,12 +80,10 @@ export class VisibilityCache {
    * entry's namespace may no longer have rows. Throws `SessionEnded` or `ReviewUnavailable`.
    */
   async seesEntry(session: Session, entry: EntryScope): Promise<boolean> {
-    const kind = kindOfEntry(entry);
-    if (kind === undefined) return true;
-    const everywhere = { group: kind.group, resource: kind.plural, verb: 'list' };
-    if (await this.#may(session, everywhere)) return true;
-    const { namespace } = entry;
-    return namespace !== '' && (await this.#may(session, { ...everywhere, namespace }));
+    const ref = kindOfEntry(entry);
+    if (ref === undefined) return true;
+    const scope = { ref, namespace: entry.namespace || undefined };
+    return (await reviewScopes([scope], (question) => this.#may(session, question))).sees(scope);
   }
 
   async #ask(session: Session, former: Promise<Visibility> | undefined): Promise<Visibility> {

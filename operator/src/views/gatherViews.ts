@@ -1,3 +1,4 @@
+import type { AccessScope } from '../../../common/access/visibility.ts';
 import { JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
 import { NO_RESOURCES, type Resources, sumOf, times } from '../../../common/model/resources.ts';
 import { AGENTS, FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
@@ -12,7 +13,6 @@ import type { UsageBoard } from '../capacity/usage.ts';
 import type { JobSizing, SizingBook } from '../jobs/sizing/sizingBook.ts';
 import type { World } from '../runtime/world.ts';
 import type { TaskView } from '../tasks/taskView.ts';
-import type { FeedAccess } from './feed/feedAccess.ts';
 import type { AgentView, JobView, TaskRow } from './types.ts';
 
 export interface ViewInput {
@@ -177,8 +177,8 @@ export function liveFrameworks({ frameworks }: Pick<World, 'frameworks'>): Reado
  */
 export function frameworkAccesses({
   frameworks,
-}: Pick<World, 'frameworks'>): ReadonlyMap<string, FeedAccess> {
-  const accesses = new Map<string, FeedAccess>([[JOBS_FRAMEWORK, { ref: AGENTS }]]);
+}: Pick<World, 'frameworks'>): ReadonlyMap<string, AccessScope> {
+  const accesses = new Map<string, AccessScope>([[JOBS_FRAMEWORK, { ref: AGENTS }]]);
   for (const { metadata, spec } of frameworks.list())
     if (spec.frameworkId !== undefined)
       accesses.set(spec.frameworkId, {

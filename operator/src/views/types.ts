@@ -1,9 +1,9 @@
+import type { AccessScope } from '../../../common/access/visibility.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Amounts, RoleView } from '../capacity/roleView.ts';
 import type { JobSizing } from '../jobs/sizing/sizingBook.ts';
 import type { RoleReasons } from '../offers/decideOfferReasons.ts';
 import type { FoundDrifts } from '../offers/ledgerAudit.ts';
-import type { FeedAccess } from './feed/feedAccess.ts';
 import type { ClusterHealth } from './gatherHealth.ts';
 
 export interface JobView extends Amounts {
@@ -78,7 +78,7 @@ export interface Views {
   /** Ids of the frameworks that have not been torn down. */
   frameworks(): ReadonlySet<string>;
   /** Who may see a framework, by its id. */
-  frameworkAccesses(): ReadonlyMap<string, FeedAccess>;
+  frameworkAccesses(): ReadonlyMap<string, AccessScope>;
   /** Why the framework with this id gets no further offers; undefined when it is not connected. */
   whyNoOffers(framework: string): readonly RoleReasons[] | undefined;
   /** Seconds since the newest event or bookmark of each watch. */

@@ -1,6 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import type { AccessReviewer } from '../../../../common/access/accessReview.ts';
-import { ReviewUnavailable } from '../../../../common/access/namespaces.ts';
+import type { AccessScope, VisibleScopes } from '../../../../common/access/visibility.ts';
+import { ReviewUnavailable } from '../../../../common/access/visibility.ts';
 import { markPartial } from '../../../../common/http/markPartial.ts';
 import { JSON_TYPE } from '../../../../common/http/mediaType.ts';
 import type { Principal } from '../../../../common/ports/access.ts';
@@ -8,7 +9,6 @@ import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import type { Feed } from '../../views/feed/feed.ts';
-import type { FeedAccess } from '../../views/feed/feedAccess.ts';
 import type { FeedChanges } from '../../views/feed/feedChanges.ts';
 import type { FeedRun } from '../../views/feed/feedRun.ts';
 import type { StoredRecord } from '../streams/storedRecord.ts';
@@ -20,7 +20,7 @@ import {
   revisionAt,
   snapshotOf,
 } from './feedRecords.ts';
-import { type FeedVisibility, feedVisibilityFor } from './feedVisibility.ts';
+import { feedVisibilityFor } from './feedVisibility.ts';
 
 export interface FeedReadersOptions {
   readonly feed: Feed;
@@ -34,9 +34,9 @@ export interface FeedReadersOptions {
 }
 
 interface Reader {
-  readonly visibility: FeedVisibility;
+  readonly visibility: VisibleScopes;
   /** The access rules with which its permissions were reviewed. */
-  readonly reviewed: WeakSet<FeedAccess>;
+  readonly reviewed: WeakSet<AccessScope>;
   readonly stream: StreamReader;
 }
 
@@ -126,7 +126,7 @@ export class FeedReaders {
   }
 
   /** A recent snapshot if the changes since then are known, else a new one. */
-  async #snapshot(run: FeedRun, visibility: FeedVisibility): Promise<FeedSnapshot> {
+  async #snapshot(run: FeedRun, visibility: VisibleScopes): Promise<FeedSnapshot> {
     const key = `${run.id} ${visibility.key}`;
     const lately = this.#snapshots.get(key);
     if (lately !== undefined) {
@@ -143,7 +143,7 @@ export class FeedReaders {
     this.#reviewNew();
   }
 
-  #sendAll(write: (run: FeedRun, of: FeedVisibility) => readonly StoredRecord[]): void {
+  #sendAll(write: (run: FeedRun, of: VisibleScopes) => readonly StoredRecord[]): void {
     const run = this.#following?.run;
     if (run === undefined) return;
     const written = new Map<string, readonly StoredRecord[]>();
@@ -164,7 +164,7 @@ export class FeedReaders {
     });
   }
 
-  #rules(): readonly FeedAccess[] {
+  #rules(): readonly AccessScope[] {
     return this.#following?.run.tables.accesses() ?? [];
   }
 
@@ -180,7 +180,7 @@ export class FeedReaders {
   }
 
   /** Disconnects a reader whose permissions have changed: when it reconnects, it gets the right rows. */
-  async #reviewAgain({ visibility, stream }: Reader, rules: readonly FeedAccess[]): Promise<void> {
+  async #reviewAgain({ visibility, stream }: Reader, rules: readonly AccessScope[]): Promise<void> {
     try {
       const now = await feedVisibilityFor(rules, stream.principal, this.#options.access);
       if (!rules.every((one) => now.sees(one) === visibility.sees(one)))

@@ -1,3 +1,4 @@
+import type { VisibleScopes } from '../../../../common/access/visibility.ts';
 import { frameRecord } from '../../../../common/http/recordIo.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
 import { FEED_COLUMNS, type FeedRecord } from '../../../../common/schema/http/feed.ts';
@@ -5,7 +6,6 @@ import { allRows, decideUpdates, type TableUpdate } from '../../views/feed/decid
 import type { FeedChanges } from '../../views/feed/feedChanges.ts';
 import type { FeedRun } from '../../views/feed/feedRun.ts';
 import { packRecord, type StoredRecord, storedAsIs } from '../streams/storedRecord.ts';
-import type { FeedVisibility } from './feedVisibility.ts';
 
 /** Everything that some readers may see. */
 export interface FeedSnapshot {
@@ -19,7 +19,7 @@ type Run = Pick<FeedRun, 'id' | 'revision' | 'tables'>;
 /** Packs all rows that these readers may see; yields to the event loop after each part. */
 export async function snapshotOf(
   { revision, tables }: Run,
-  { sees }: FeedVisibility,
+  { sees }: VisibleScopes,
 ): Promise<FeedSnapshot> {
   const records = [plain({ columns: FEED_COLUMNS })];
   for (const update of allRows(tables, sees))
@@ -31,13 +31,13 @@ export async function snapshotOf(
 export const recordsOf = (
   run: Run,
   changes: FeedChanges,
-  visibility: FeedVisibility,
+  visibility: VisibleScopes,
 ): readonly StoredRecord[] => [
   ...decideUpdates(run.tables, changes, visibility.sees).map((update) => framed(textOf(update))),
   positionRecord(run, visibility),
 ];
 
-export const positionRecord = (run: Run, visibility: FeedVisibility): StoredRecord =>
+export const positionRecord = (run: Run, visibility: VisibleScopes): StoredRecord =>
   plain({ position: `${run.id}-${run.revision}-${hashOf(visibility)}` });
 
 /**
@@ -47,14 +47,14 @@ export const positionRecord = (run: Run, visibility: FeedVisibility): StoredReco
 export function revisionAt(
   position: string | undefined,
   run: Pick<Run, 'id'>,
-  visibility: FeedVisibility,
+  visibility: VisibleScopes,
 ): number | undefined {
   const [id, revision = '', hash] = position?.split('-') ?? [];
   const isKnown = id === run.id && hash === hashOf(visibility) && /^[0-9]{1,15}$/.test(revision);
   return isKnown ? Number(revision) : undefined;
 }
 
-const hashOf = ({ key }: FeedVisibility): string => shortHash(key, 11);
+const hashOf = ({ key }: VisibleScopes): string => shortHash(key, 11);
 
 /** Builds the text directly, since rows are stored as JSON. */
 const textOf = ({ table, rows, gone }: TableUpdate): string =>

@@ -1,21 +1,21 @@
 import { expect, test } from '@jest/globals';
 import type { AccessQuestion } from '../../../../common/access/accessReview.ts';
-import { ReviewUnavailable } from '../../../../common/access/namespaces.ts';
+import type { AccessScope } from '../../../../common/access/visibility.ts';
+import { ReviewUnavailable } from '../../../../common/access/visibility.ts';
 import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { FRAMEWORKS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
-import type { FeedAccess } from '../../views/feed/feedAccess.ts';
 import { feedVisibilityFor } from './feedVisibility.ts';
 
-const IN_APPS: FeedAccess = { ref: PODS, namespace: 'apps' };
-const IN_OTHER: FeedAccess = { ref: PODS, namespace: 'other' };
-const OF_ALICE: FeedAccess = { ref: FRAMEWORKS, namespace: 'other', owner: 'alice' };
-const ROLE: FeedAccess = { ref: ROLES };
+const IN_APPS: AccessScope = { ref: PODS, namespace: 'apps' };
+const IN_OTHER: AccessScope = { ref: PODS, namespace: 'other' };
+const OF_ALICE: AccessScope = { ref: FRAMEWORKS, namespace: 'other', owner: 'alice' };
+const ROLE: AccessScope = { ref: ROLES };
 const ALL = [IN_APPS, IN_OTHER, OF_ALICE, ROLE];
 
 const visibilityOf = (
   name: string,
-  accesses: readonly FeedAccess[],
+  accesses: readonly AccessScope[],
   may: (question: AccessQuestion) => boolean = () => false,
 ) =>
   feedVisibilityFor(

@@ -1,5 +1,5 @@
 import { Router } from 'express';
-import { ReviewUnavailable } from '../../../../common/access/namespaces.ts';
+import { ReviewUnavailable } from '../../../../common/access/visibility.ts';
 import { limitOf } from '../../../../common/http/rateLimit.ts';
 import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
 import type { RouteContext } from '../context.ts';

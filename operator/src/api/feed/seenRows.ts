@@ -1,11 +1,11 @@
 import type { ServerResponse } from 'node:http';
-import { ReviewUnavailable } from '../../../../common/access/namespaces.ts';
+import type { AccessScope, VisibleScopes } from '../../../../common/access/visibility.ts';
+import { ReviewUnavailable } from '../../../../common/access/visibility.ts';
 import { markPartial } from '../../../../common/http/markPartial.ts';
 import type { Principal } from '../../../../common/ports/access.ts';
-import type { FeedAccess } from '../../views/feed/feedAccess.ts';
 import type { RouteContext } from '../context.ts';
 import { sendError } from '../errors.ts';
-import { type FeedVisibility, feedVisibilityFor } from './feedVisibility.ts';
+import { feedVisibilityFor } from './feedVisibility.ts';
 
 export interface Caller {
   readonly principal: Principal;
@@ -15,7 +15,7 @@ export interface Caller {
 export interface View<T> {
   readonly rows: readonly T[];
   /** Undefined: everybody may see the row. */
-  readonly accessOf: (row: T) => FeedAccess | undefined;
+  readonly accessOf: (row: T) => AccessScope | undefined;
 }
 
 export interface SeenRows<T> {
@@ -47,8 +47,8 @@ export async function seenRows<T>(
 export async function reviewVisibility(
   { operatorApi }: Pick<RouteContext, 'operatorApi'>,
   { principal, response }: Caller,
-  accesses: readonly FeedAccess[],
-): Promise<FeedVisibility | undefined> {
+  accesses: readonly AccessScope[],
+): Promise<VisibleScopes | undefined> {
   try {
     return await feedVisibilityFor(accesses, principal, operatorApi.access);
   } catch (error) {

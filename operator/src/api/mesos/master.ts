@@ -1,5 +1,5 @@
 import { type Request, type RequestHandler, type Response, Router } from 'express';
-import { ReviewUnavailable } from '../../../../common/access/namespaces.ts';
+import { ReviewUnavailable } from '../../../../common/access/visibility.ts';
 import type { RateLimit } from '../../../../common/http/rateLimit.ts';
 import { limitOf } from '../../../../common/http/rateLimit.ts';
 import { MESOS_VERSION } from '../../../../common/schema/mesos/version.ts';

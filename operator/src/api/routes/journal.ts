@@ -1,9 +1,9 @@
 import { Router } from 'express';
 import { kindOfEntry } from '../../../../common/access/entryKind.ts';
+import type { AccessScope } from '../../../../common/access/visibility.ts';
 import type { JournalEntry, JournalPage } from '../../../../common/ports/journal.ts';
 import { JournalParameters } from '../../../../common/schema/http/journalQuery.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
-import type { FeedAccess } from '../../views/feed/feedAccess.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
 import { type Caller, seenRows } from '../feed/seenRows.ts';
@@ -53,7 +53,7 @@ async function seenPart(
   caller: Caller,
 ): Promise<object | undefined> {
   const frameworks = context.views.frameworkAccesses();
-  const accessOf = (entry: JournalEntry): FeedAccess | undefined => {
+  const accessOf = (entry: JournalEntry): AccessScope | undefined => {
     const ref = kindOfEntry(entry);
     if (ref === undefined) return undefined;
     const owner = frameworks.get(String(entry.details['framework']))?.owner;

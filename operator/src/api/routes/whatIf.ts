@@ -1,4 +1,5 @@
 import { type Request, type Response, Router } from 'express';
+import type { AccessScope } from '../../../../common/access/visibility.ts';
 import { parseJson, readBody } from '../../../../common/http/jsonBody.ts';
 import { limitOf } from '../../../../common/http/rateLimit.ts';
 import {
@@ -11,7 +12,6 @@ import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
 import { SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import { kindEntryOf, schemaFaultOf } from '../../../../common/schema/schemaFault.ts';
 import type { ImaginedJob, WhatIf } from '../../jobs/whatIf/types.ts';
-import type { FeedAccess } from '../../views/feed/feedAccess.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
 import { podAccess, podKeyOf } from '../feed/rowAccess.ts';
@@ -79,8 +79,8 @@ async function withPermissions(
   const { principal, response } = caller;
   const { namespace = '' } = asked.job.metadata;
   const ref = IMAGINED_KINDS[asked.kind];
-  const own: FeedAccess = { ref, namespace };
-  const all: FeedAccess = { ref: SERVICE_JOBS };
+  const own: AccessScope = { ref, namespace };
+  const all: AccessScope = { ref: SERVICE_JOBS };
   const visibility = await reviewVisibility(context, caller, [own, all]);
   if (visibility === undefined) return undefined;
   if (!visibility.sees(own)) {
@@ -106,7 +106,7 @@ async function withSeenVictims(
   if (preempts === undefined) return answer;
   const { views } = context;
   const frameworks = views.frameworkAccesses();
-  const accessOf = ({ pod }: { readonly pod: string }): FeedAccess =>
+  const accessOf = ({ pod }: { readonly pod: string }): AccessScope =>
     podAccess(views.podScope(podKeyOf(pod)), frameworks);
   const found = await seenRows(context, caller, { rows: preempts.victims, accessOf });
   if (found === undefined) return undefined;

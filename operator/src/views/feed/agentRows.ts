@@ -1,3 +1,4 @@
+import type { AccessScope } from '../../../../common/access/visibility.ts';
 import { type AgentId, JOBS_FRAMEWORK, type OfferId } from '../../../../common/model/ids.ts';
 import { sumOf } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
@@ -7,7 +8,6 @@ import type { AllocationState } from '../../offers/allocationState.ts';
 import type { Offer } from '../../offers/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { agentRow, offerRow } from './decideRows.ts';
-import type { FeedAccess } from './feedAccess.ts';
 import type { FeedTables } from './feedTables.ts';
 import type { FrameworkRows } from './frameworkRows.ts';
 import type { Part, Sums } from './sums.ts';
@@ -113,7 +113,7 @@ export class AgentRows {
   /**
    * Offers are visible with their framework. Mezzo's own job scheduler has no object, so its offers are visible with the agents.
    */
-  #accessTo({ framework }: Offer): FeedAccess {
+  #accessTo({ framework }: Offer): AccessScope {
     if (framework === JOBS_FRAMEWORK) return { ref: AGENTS };
     const { metadata, spec } = this.#options.frameworks.object(framework) ?? {};
     return { ref: FRAMEWORKS, namespace: metadata?.namespace, owner: spec?.principal };

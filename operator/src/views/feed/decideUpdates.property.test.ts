@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
+import type { AccessScope } from '../../../../common/access/visibility.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import * as fc from '../../../../test/support/fastCheck.ts';
 import { allRows, decideUpdates, type TableUpdate } from './decideUpdates.ts';
-import type { FeedAccess } from './feedAccess.ts';
 import { FeedHistory } from './feedChanges.ts';
 import { FeedTables } from './feedTables.ts';
 
@@ -74,7 +74,8 @@ class Reader {
     this.#namespaces = namespaces;
   }
 
-  readonly sees = ({ namespace = '' }: FeedAccess): boolean => this.#namespaces.includes(namespace);
+  readonly sees = ({ namespace = '' }: AccessScope): boolean =>
+    this.#namespaces.includes(namespace);
 
   read(): void {
     const { tables, history } = this.#feed;

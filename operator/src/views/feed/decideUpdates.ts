@@ -1,5 +1,5 @@
+import type { AccessScope } from '../../../../common/access/visibility.ts';
 import { FEED_TABLES, type FeedTable } from '../../../../common/schema/http/feed.ts';
-import type { FeedAccess } from './feedAccess.ts';
 import type { FeedChanges } from './feedChanges.ts';
 import type { FeedTables } from './feedTables.ts';
 
@@ -18,7 +18,7 @@ const MAX_ROWS_PER_UPDATE = 400;
 /** All rows that a reader may see, in parts. Rows may change between two parts. */
 export function* allRows(
   tables: Pick<FeedTables, 'rows'>,
-  sees: (access: FeedAccess) => boolean,
+  sees: (access: AccessScope) => boolean,
 ): Generator<TableUpdate, void> {
   for (const table of FEED_TABLES) {
     let rows: string[] = [];
@@ -40,7 +40,7 @@ export function* allRows(
 export function decideUpdates(
   tables: Pick<FeedTables, 'row'>,
   changes: Pick<FeedChanges, 'tables'>,
-  sees: (access: FeedAccess) => boolean,
+  sees: (access: AccessScope) => boolean,
 ): readonly TableUpdate[] {
   const updates: TableUpdate[] = [];
   for (const [table, changed] of changes.tables()) {

@@ -1,26 +1,15 @@
-import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
-
-/**
- * Access rule of a row. The row is visible to users who may list that kind in that namespace, and
- * to the owner.
- */
-export interface FeedAccess {
-  readonly ref: Pick<ResourceRef, 'group' | 'plural'>;
-  readonly namespace?: string | undefined;
-  /** Principal of the framework that the row belongs to. */
-  readonly owner?: string | undefined;
-}
+import type { AccessScope } from '../../../../common/access/visibility.ts';
 
 /** The access rules in use. Rows with equal rules share one object, so that only a few rules must be evaluated. */
 export class FeedAccesses {
-  readonly #known = new Map<string, { readonly access: FeedAccess; rows: number }>();
+  readonly #known = new Map<string, { readonly access: AccessScope; rows: number }>();
 
-  all(): readonly FeedAccess[] {
+  all(): readonly AccessScope[] {
     return [...this.#known.values()].map((entry) => entry.access);
   }
 
   /** Returns the shared rule of a new row. */
-  share(access: FeedAccess): FeedAccess {
+  share(access: AccessScope): AccessScope {
     const key = keyOf(access);
     const known = this.#known.get(key) ?? { access, rows: 0 };
     known.rows += 1;
@@ -29,7 +18,7 @@ export class FeedAccesses {
   }
 
   /** Must be called when a row with this rule was removed. */
-  release(access: FeedAccess): void {
+  release(access: AccessScope): void {
     const key = keyOf(access);
     const known = this.#known.get(key);
     if (known === undefined) return;
@@ -38,5 +27,5 @@ export class FeedAccesses {
   }
 }
 
-const keyOf = ({ ref, namespace = '', owner = '' }: FeedAccess): string =>
+const keyOf = ({ ref, namespace = '', owner = '' }: AccessScope): string =>
   `${ref.plural}/${namespace}/${owner}`;

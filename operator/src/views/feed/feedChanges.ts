@@ -1,12 +1,12 @@
+import type { AccessScope } from '../../../../common/access/visibility.ts';
 import type { FeedTable } from '../../../../common/schema/http/feed.ts';
-import type { FeedAccess } from './feedAccess.ts';
 
 /** The keys of changed rows, each with the rules by which it was visible before. */
-type ChangedRows = ReadonlyMap<string, readonly FeedAccess[]>;
+type ChangedRows = ReadonlyMap<string, readonly AccessScope[]>;
 
 /** A set of changed rows, with the access rules that they had before. */
 export class FeedChanges {
-  readonly #tables = new Map<FeedTable, Map<string, readonly FeedAccess[]>>();
+  readonly #tables = new Map<FeedTable, Map<string, readonly AccessScope[]>>();
   #size = 0;
 
   get size(): number {
@@ -17,8 +17,8 @@ export class FeedChanges {
    * Records a changed row. Its earlier access rules accumulate, because any reader that could see
    * an earlier version may have a copy.
    */
-  note(table: FeedTable, key: string, former: readonly FeedAccess[]): void {
-    const rows = this.#tables.get(table) ?? new Map<string, readonly FeedAccess[]>();
+  note(table: FeedTable, key: string, former: readonly AccessScope[]): void {
+    const rows = this.#tables.get(table) ?? new Map<string, readonly AccessScope[]>();
     this.#tables.set(table, rows);
     const known = rows.get(key);
     if (known === undefined) this.#size += 1;

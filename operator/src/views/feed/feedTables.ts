@@ -1,16 +1,17 @@
+import type { AccessScope } from '../../../../common/access/visibility.ts';
 import {
   FEED_COLUMNS,
   FEED_TABLES,
   type FeedRows,
   type FeedTable,
 } from '../../../../common/schema/http/feed.ts';
-import { type FeedAccess, FeedAccesses } from './feedAccess.ts';
+import { FeedAccesses } from './feedAccess.ts';
 import { FeedChanges } from './feedChanges.ts';
 
 export interface FeedRow {
   /** The row's values as JSON, in column order. */
   readonly text: string;
-  readonly access: FeedAccess;
+  readonly access: AccessScope;
 }
 
 const COLUMNS: { readonly [Table in FeedTable]: readonly (keyof FeedRows[Table])[] } = FEED_COLUMNS;
@@ -28,7 +29,7 @@ export class FeedTables {
     return this.#changes.size;
   }
 
-  accesses(): readonly FeedAccess[] {
+  accesses(): readonly AccessScope[] {
     return this.#accesses.all();
   }
 
@@ -44,7 +45,7 @@ export class FeedTables {
   set<Table extends FeedTable>(
     table: Table,
     key: string,
-    { row, access }: { readonly row: FeedRows[Table]; readonly access: FeedAccess },
+    { row, access }: { readonly row: FeedRows[Table]; readonly access: AccessScope },
   ): void {
     const text = JSON.stringify(COLUMNS[table].map((column) => row[column]));
     const former = this.row(table, key);

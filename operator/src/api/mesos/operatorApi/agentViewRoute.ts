@@ -1,6 +1,6 @@
 import { type Request, type Response, Router } from 'express';
 import type { AccessQuestion } from '../../../../../common/access/accessReview.ts';
-import { ReviewUnavailable } from '../../../../../common/access/namespaces.ts';
+import { ReviewUnavailable } from '../../../../../common/access/visibility.ts';
 import { parseJson, readBody } from '../../../../../common/http/jsonBody.ts';
 import { limitOf } from '../../../../../common/http/rateLimit.ts';
 import type { Principal } from '../../../../../common/ports/access.ts';

@@ -1,5 +1,5 @@
 import { type Request, type RequestHandler, type Response, Router } from 'express';
-import { ReviewUnavailable } from '../../../../../common/access/namespaces.ts';
+import { ReviewUnavailable } from '../../../../../common/access/visibility.ts';
 import { parseJson, readBody } from '../../../../../common/http/jsonBody.ts';
 import { limitOf } from '../../../../../common/http/rateLimit.ts';
 import { ok, type Result, refuse } from '../../../../../common/model/result.ts';

@@ -1,5 +1,5 @@
 import { type Request, type Response, Router } from 'express';
-import { ReviewUnavailable } from '../../../../../common/access/namespaces.ts';
+import { ReviewUnavailable } from '../../../../../common/access/visibility.ts';
 import {
   JSON_TYPE,
   PROTOBUF_TYPE,

@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
 import type { AccessReviewer } from '../../../../../common/access/accessReview.ts';
-import { ReviewUnavailable } from '../../../../../common/access/namespaces.ts';
+import { ReviewUnavailable } from '../../../../../common/access/visibility.ts';
 import { markPartial } from '../../../../../common/http/markPartial.ts';
 import type { WireType } from '../../../../../common/http/mediaType.ts';
 import type { Principal } from '../../../../../common/ports/access.ts';

@@ -1,16 +1,23 @@
-import type { AccessQuestion, AccessReviewer } from '../../../../../common/access/accessReview.ts';
-import { isAllowed, namespacesOf } from '../../../../../common/access/namespaces.ts';
+import type { AccessReviewer } from '../../../../../common/access/accessReview.ts';
+import {
+  type AccessScope,
+  permissionCheckFor,
+  reviewScopes,
+} from '../../../../../common/access/visibility.ts';
 import type { Principal } from '../../../../../common/ports/access.ts';
 import { PODS } from '../../../../../common/schema/kubeKinds.ts';
 import {
   AGENTS,
   FRAMEWORKS,
-  GROUP,
   MAINTENANCE_WINDOWS,
   QUOTAS,
   ROLES,
 } from '../../../../../common/schema/mezzoKinds.ts';
 import type { ClusterView, ViewedFramework, ViewedTask } from '../../../mesos/state/types.ts';
+
+const KINDS = [AGENTS, ROLES, QUOTAS, MAINTENANCE_WINDOWS, FRAMEWORKS, PODS];
+
+type FrameworkIdentity = Pick<ViewedFramework, 'id' | 'namespace'>;
 
 /**
  * The objects that a caller may see: everything it may list with kubectl, plus its own frameworks.
@@ -19,7 +26,7 @@ export interface Visibility {
   /** Callers with the same key see the same part of a view. */
   readonly key: string;
   task(of: Pick<ViewedTask, 'namespace' | 'framework'>): boolean;
-  framework(of: Pick<ViewedFramework, 'id' | 'namespace'>): boolean;
+  framework(of: FrameworkIdentity): boolean;
   readonly allAgents: boolean;
   readonly allRoles: boolean;
   readonly allQuotas: boolean;
@@ -37,38 +44,35 @@ export async function visibilityFor(
   principal: Principal,
   access: AccessReviewer,
 ): Promise<Visibility> {
-  const may = async (question: AccessQuestion): Promise<boolean> =>
-    isAllowed(await access.may(principal, question));
-  const listing = (plural: string): Promise<boolean> =>
-    may({ group: GROUP, resource: plural, verb: 'list' });
-  const [allAgents, allRoles, allQuotas, allWindows, frameworks, tasks] = await Promise.all([
-    listing(AGENTS.plural),
-    listing(ROLES.plural),
-    listing(QUOTAS.plural),
-    listing(MAINTENANCE_WINDOWS.plural),
-    namespacesOf(GROUP, FRAMEWORKS.plural, view.frameworks, may),
-    namespacesOf('', PODS.plural, [...view.tasks, ...(view.executors ?? [])], may),
-  ]);
-  const own = new Set(
-    view.frameworks
-      .filter((framework) => framework.principal === principal.name)
-      .map((framework) => framework.id),
+  const owners = new Map(view.frameworks.map((framework) => [framework.id, framework.principal]));
+  const frameworkScope = ({ id, namespace }: FrameworkIdentity): AccessScope => ({
+    ref: FRAMEWORKS,
+    namespace,
+    owner: owners.get(id),
+  });
+  const podNamespaces = new Set(
+    [...view.tasks, ...(view.executors ?? [])].map(({ namespace }) => namespace),
   );
-  const seesTask = (of: Pick<ViewedTask, 'namespace' | 'framework'>): boolean =>
-    own.has(of.framework) || tasks.sees(of.namespace);
-  // Mezzo's own job scheduler has no namespace, so it is visible to callers who can see any of its tasks.
-  const seesJobs = view.tasks.some(seesTask);
-  const all = [allAgents, allRoles, allQuotas, allWindows];
+  const scopes = [
+    ...KINDS.map((ref) => ({ ref })),
+    ...view.frameworks.map(frameworkScope),
+    ...[...podNamespaces].map((namespace) => ({ ref: PODS, namespace })),
+  ];
+  const may = permissionCheckFor(access, principal);
+  const { key, sees, isWhole } = await reviewScopes(scopes, may, { owner: principal.name });
+  const task: Visibility['task'] = ({ namespace, framework }) =>
+    sees({ ref: PODS, namespace, owner: owners.get(framework) });
+  // Mezzo's own job scheduler has no namespace: callers see it if they see any task.
+  const seesJobs = view.tasks.some(task);
   return {
-    key: JSON.stringify([all, frameworks.seen, tasks.seen, [...own].toSorted()]),
-    task: seesTask,
-    framework: (of) =>
-      own.has(of.id) || (of.namespace === undefined ? seesJobs : frameworks.sees(of.namespace)),
-    allAgents,
-    allRoles,
-    allQuotas,
-    allWindows,
-    isWhole: all.every(Boolean) && frameworks.seen === '*' && tasks.seen === '*',
+    key,
+    isWhole,
+    task,
+    framework: (of) => (of.namespace === undefined ? seesJobs : sees(frameworkScope(of))),
+    allAgents: sees({ ref: AGENTS }),
+    allRoles: sees({ ref: ROLES }),
+    allQuotas: sees({ ref: QUOTAS }),
+    allWindows: sees({ ref: MAINTENANCE_WINDOWS }),
   };
 }
 
