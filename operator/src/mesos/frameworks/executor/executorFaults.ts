@@ -4,7 +4,7 @@ import { idFault } from '../../../../../common/schema/mesos/framework.ts';
 import type { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { taskFault } from '../pod/taskToPod.ts';
 import { amountsFault } from './executorAmounts.ts';
-import { newTask } from './executorRecord.ts';
+import { jsonBytes, newTask } from './executorRecord.ts';
 
 /** Maximum size of one task's description, which is stored on its executor's Pod. */
 const MAX_TASK_BYTES = 65_536;
@@ -30,7 +30,7 @@ function formFault(info: TaskInfo, executor: ExecutorInfo): string | undefined {
   if (info.command !== undefined) return 'exactly one of command and executor must be set';
   if (executor.type === 'DEFAULT')
     return 'executor.type: must be CUSTOM for LAUNCH; use LAUNCH_GROUP for the DEFAULT executor';
-  const bytes = JSON.stringify(newTask(info)).length + JSON.stringify(executor).length;
+  const bytes = jsonBytes(newTask(info)) + jsonBytes(executor);
   return bytes > MAX_TASK_BYTES
     ? `the task and its executor are ${bytes} bytes long as JSON; the maximum is ${MAX_TASK_BYTES}`
     : undefined;

@@ -189,9 +189,12 @@ export function annotationsFor(
   return annotations;
 }
 
+/** Size of a value as JSON in UTF-8, which is how the API server measures annotations. */
+export const jsonBytes = (value: object): number => Buffer.byteLength(JSON.stringify(value));
+
 /** Size of the record on its Pod. */
 export function recordBytes(info: ExecutorInfo, tasks: Iterable<StoredTask>): number {
-  let bytes = JSON.stringify(info).length;
-  for (const task of tasks) bytes += JSON.stringify(task).length + 160;
+  let bytes = jsonBytes(info);
+  for (const task of tasks) bytes += jsonBytes(task) + 160;
   return bytes;
 }
