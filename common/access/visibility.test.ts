@@ -1,12 +1,8 @@
 import { expect, test } from '@jest/globals';
+import type { AccessScope } from '../ports/access.ts';
 import { PODS } from '../schema/kubeKinds.ts';
 import { FRAMEWORKS, ROLES } from '../schema/mezzoKinds.ts';
-import {
-  type AccessScope,
-  type PermissionCheck,
-  type ReviewOptions,
-  reviewScopes,
-} from './visibility.ts';
+import { type PermissionCheck, type ReviewOptions, reviewScopes } from './visibility.ts';
 
 const SHOP: AccessScope = { ref: PODS, namespace: 'shop' };
 const ML: AccessScope = { ref: PODS, namespace: 'ml' };

@@ -1,15 +1,5 @@
-import type { Principal } from '../ports/access.ts';
-import type { ResourceRef } from '../ports/kubeApi.ts';
+import type { AccessScope, Principal } from '../ports/access.ts';
 import type { AccessQuestion, AccessReviewer } from './accessReview.ts';
-
-/** Who may see an object: callers who may list its kind in its namespace, and its owner. */
-export interface AccessScope {
-  readonly ref: Pick<ResourceRef, 'group' | 'plural'>;
-  /** Without a namespace, the caller needs the permission for the whole cluster. */
-  readonly namespace?: string | undefined;
-  /** Principal of the framework that the object belongs to. */
-  readonly owner?: string | undefined;
-}
 
 /** The result of reviewing one caller. */
 export interface VisibleScopes {

@@ -1,5 +1,6 @@
 import type { RolePath } from '../model/ids.ts';
 import type { Privilege } from '../model/privileges.ts';
+import type { ResourceRef } from './kubeApi.ts';
 
 /** The Kubernetes identity of a caller. */
 export interface Principal {
@@ -29,3 +30,12 @@ export type AccessVerdict =
   /** `missing` names the permission: `verb offer on roles.mezzo.dev "eng/web"`. */
   | { readonly kind: 'denied'; readonly missing: string }
   | { readonly kind: 'unavailable'; readonly message: string };
+
+/** Who may see an object: callers who may list its kind in its namespace, and its owner. */
+export interface AccessScope {
+  readonly ref: Pick<ResourceRef, 'group' | 'plural'>;
+  /** Without a namespace, the caller needs the permission for the whole cluster. */
+  readonly namespace?: string | undefined;
+  /** Principal of the framework that the object belongs to. */
+  readonly owner?: string | undefined;
+}

@@ -1,9 +1,6 @@
 import { JOB_KINDS } from '../../../common/access/entryKind.ts';
-import {
-  type AccessScope,
-  type PermissionCheck,
-  reviewScopes,
-} from '../../../common/access/visibility.ts';
+import { type PermissionCheck, reviewScopes } from '../../../common/access/visibility.ts';
+import type { AccessScope } from '../../../common/ports/access.ts';
 import { FEED_TABLES, type FeedRows, type FeedTable } from '../../../common/schema/http/feed.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { AGENTS, FRAMEWORKS, ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';

@@ -1,6 +1,6 @@
-import type { AccessScope } from '../../../common/access/visibility.ts';
 import { JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
 import { NO_RESOURCES, type Resources, sumOf, times } from '../../../common/model/resources.ts';
+import type { AccessScope } from '../../../common/ports/access.ts';
 import { AGENTS, FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
 import { RoleSums } from '../allocator/roleSums.ts';

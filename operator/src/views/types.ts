@@ -1,5 +1,5 @@
-import type { AccessScope } from '../../../common/access/visibility.ts';
 import type { Resources } from '../../../common/model/resources.ts';
+import type { AccessScope } from '../../../common/ports/access.ts';
 import type { Amounts, RoleView } from '../capacity/roleView.ts';
 import type { JobSizing } from '../jobs/sizing/sizingBook.ts';
 import type { RoleReasons } from '../offers/decideOfferReasons.ts';

@@ -1,10 +1,10 @@
 import type { ServerResponse } from 'node:http';
 import type { AccessReviewer } from '../../../../common/access/accessReview.ts';
-import type { AccessScope, VisibleScopes } from '../../../../common/access/visibility.ts';
+import type { VisibleScopes } from '../../../../common/access/visibility.ts';
 import { ReviewUnavailable } from '../../../../common/access/visibility.ts';
 import { markPartial } from '../../../../common/http/markPartial.ts';
 import { JSON_TYPE } from '../../../../common/http/mediaType.ts';
-import type { Principal } from '../../../../common/ports/access.ts';
+import type { AccessScope, Principal } from '../../../../common/ports/access.ts';
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { AccessQuestion } from '../../../../common/access/accessReview.ts';
-import type { AccessScope } from '../../../../common/access/visibility.ts';
 import { ReviewUnavailable } from '../../../../common/access/visibility.ts';
+import type { AccessScope } from '../../../../common/ports/access.ts';
 import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { FRAMEWORKS, ROLES } from '../../../../common/schema/mezzoKinds.ts';

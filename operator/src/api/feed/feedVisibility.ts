@@ -1,11 +1,10 @@
 import type { AccessReviewer } from '../../../../common/access/accessReview.ts';
 import {
-  type AccessScope,
   permissionCheckFor,
   reviewScopes,
   type VisibleScopes,
 } from '../../../../common/access/visibility.ts';
-import type { Principal } from '../../../../common/ports/access.ts';
+import type { AccessScope, Principal } from '../../../../common/ports/access.ts';
 import { FEED_PATH } from '../../../../common/schema/http/feed.ts';
 
 /** The permission to see everything in the feed and in the operator's views, but nowhere else. */

@@ -1,6 +1,6 @@
 import { JOB_KINDS } from '../../../../common/access/entryKind.ts';
-import type { AccessScope } from '../../../../common/access/visibility.ts';
 import { parseKey } from '../../../../common/model/keys.ts';
+import type { AccessScope } from '../../../../common/ports/access.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { FRAMEWORKS } from '../../../../common/schema/mezzoKinds.ts';
 import type { JobView, PodScope } from '../../views/types.ts';

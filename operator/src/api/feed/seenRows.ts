@@ -1,8 +1,8 @@
 import type { ServerResponse } from 'node:http';
-import type { AccessScope, VisibleScopes } from '../../../../common/access/visibility.ts';
+import type { VisibleScopes } from '../../../../common/access/visibility.ts';
 import { ReviewUnavailable } from '../../../../common/access/visibility.ts';
 import { markPartial } from '../../../../common/http/markPartial.ts';
-import type { Principal } from '../../../../common/ports/access.ts';
+import type { AccessScope, Principal } from '../../../../common/ports/access.ts';
 import type { RouteContext } from '../context.ts';
 import { sendError } from '../errors.ts';
 import { feedVisibilityFor } from './feedVisibility.ts';

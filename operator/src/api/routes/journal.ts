@@ -1,6 +1,6 @@
 import { Router } from 'express';
 import { kindOfEntry } from '../../../../common/access/entryKind.ts';
-import type { AccessScope } from '../../../../common/access/visibility.ts';
+import type { AccessScope } from '../../../../common/ports/access.ts';
 import type { JournalEntry, JournalPage } from '../../../../common/ports/journal.ts';
 import { JournalParameters } from '../../../../common/schema/http/journalQuery.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';

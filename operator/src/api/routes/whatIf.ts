@@ -1,7 +1,7 @@
 import { type Request, type Response, Router } from 'express';
-import type { AccessScope } from '../../../../common/access/visibility.ts';
 import { parseJson, readBody } from '../../../../common/http/jsonBody.ts';
 import { limitOf } from '../../../../common/http/rateLimit.ts';
+import type { AccessScope } from '../../../../common/ports/access.ts';
 import {
   IMAGINED_KINDS,
   ImaginedHead,

@@ -1,6 +1,6 @@
-import type { AccessScope } from '../../../../common/access/visibility.ts';
 import { type AgentId, JOBS_FRAMEWORK, type OfferId } from '../../../../common/model/ids.ts';
 import { sumOf } from '../../../../common/model/resources.ts';
+import type { AccessScope } from '../../../../common/ports/access.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { AGENTS, FRAMEWORKS } from '../../../../common/schema/mezzoKinds.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';

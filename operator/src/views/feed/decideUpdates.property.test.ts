@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { AccessScope } from '../../../../common/access/visibility.ts';
+import type { AccessScope } from '../../../../common/ports/access.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import * as fc from '../../../../test/support/fastCheck.ts';
 import { allRows, decideUpdates, type TableUpdate } from './decideUpdates.ts';

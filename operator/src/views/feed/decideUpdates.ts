@@ -1,4 +1,4 @@
-import type { AccessScope } from '../../../../common/access/visibility.ts';
+import type { AccessScope } from '../../../../common/ports/access.ts';
 import { FEED_TABLES, type FeedTable } from '../../../../common/schema/http/feed.ts';
 import type { FeedChanges } from './feedChanges.ts';
 import type { FeedTables } from './feedTables.ts';

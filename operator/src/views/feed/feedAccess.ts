@@ -1,4 +1,4 @@
-import type { AccessScope } from '../../../../common/access/visibility.ts';
+import type { AccessScope } from '../../../../common/ports/access.ts';
 
 /** The access rules in use. Rows with equal rules share one object, so that only a few rules must be evaluated. */
 export class FeedAccesses {

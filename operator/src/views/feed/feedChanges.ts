@@ -1,4 +1,4 @@
-import type { AccessScope } from '../../../../common/access/visibility.ts';
+import type { AccessScope } from '../../../../common/ports/access.ts';
 import type { FeedTable } from '../../../../common/schema/http/feed.ts';
 
 /** The keys of changed rows, each with the rules by which it was visible before. */

@@ -1,4 +1,4 @@
-import type { AccessScope } from '../../../../common/access/visibility.ts';
+import type { AccessScope } from '../../../../common/ports/access.ts';
 import {
   FEED_COLUMNS,
   FEED_TABLES,

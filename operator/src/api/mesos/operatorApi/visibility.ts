@@ -1,10 +1,6 @@
 import type { AccessReviewer } from '../../../../../common/access/accessReview.ts';
-import {
-  type AccessScope,
-  permissionCheckFor,
-  reviewScopes,
-} from '../../../../../common/access/visibility.ts';
-import type { Principal } from '../../../../../common/ports/access.ts';
+import { permissionCheckFor, reviewScopes } from '../../../../../common/access/visibility.ts';
+import type { AccessScope, Principal } from '../../../../../common/ports/access.ts';
 import { PODS } from '../../../../../common/schema/kubeKinds.ts';
 import {
   AGENTS,
