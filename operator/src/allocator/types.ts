@@ -172,6 +172,7 @@ export const HOLD_BACK_CHECKS = [
   'LimitReached',
   'HeldForGuarantees',
   'RefusedByFilter',
+  'NotInLastRun',
 ] as const;
 export type HoldBackCheck = (typeof HOLD_BACK_CHECKS)[number];
 

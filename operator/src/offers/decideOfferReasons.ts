@@ -50,10 +50,10 @@ const CHECK_MESSAGES = {
   NothingFree: 'nothing is free on %',
   BelowMinAllocatable: 'free resources are below the minimum offer size on %',
   LimitReached: 'the role or an ancestor role is at its limit, which prevents offers of %',
-  HeldForGuarantees:
-    'the free resources of % are held for guarantees of other roles or for upcoming offers',
+  HeldForGuarantees: 'the free resources of % are held for guarantees of other roles',
   RefusedByFilter:
     'it declined what is free on %: its last filter expires in #, unless it calls REVIVE before',
+  NotInLastRun: 'the free resources of % can be offered in the next allocation cycle',
 } as const satisfies Record<HoldBackCheck, string>;
 
 /** Returns the reasons for each role, in the order in which the framework named its roles. */

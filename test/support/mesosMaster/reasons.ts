@@ -10,8 +10,7 @@ type Check =
   | 'AgentNotListed'
   | 'RemoteRegion'
   | 'AgentLacksCapability'
-  | 'HoardingOffers'
-  | 'NotInLastRun';
+  | 'HoardingOffers';
 
 export interface Reason extends Pick<HeldBack, 'agents' | 'nearest'> {
   readonly check: Check;
@@ -31,13 +30,9 @@ export function reasonsFor(
   agents: readonly AgentBook[],
   region: string,
 ): readonly Reason[] {
-  const counts = new Map<Check, Reason>();
-  const hasGuarantees = core.ledger.quota.guaranteed.size > 0;
-  for (const one of whyNot(core, framework, role)) {
-    // The allocator also gives this reason for an agent that it could offer now.
-    const check = one.check === 'HeldForGuarantees' && !hasGuarantees ? 'NotInLastRun' : one.check;
-    counts.set(check, { ...one, check });
-  }
+  const counts = new Map<Check, Reason>(
+    whyNot(core, framework, role).map((reason) => [reason.check, reason]),
+  );
   // An inactive or suppressed framework has that as its only reason.
   if (isHoarding && !counts.has('FrameworkInactive') && !counts.has('RoleSuppressed')) {
     const hidden = [...counts.values()].reduce((sum, reason) => sum + reason.agents, 0);

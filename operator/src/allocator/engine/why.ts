@@ -91,7 +91,7 @@ function amountFault(
   if (!cycle.accepts(minimum)) return { check: 'HeldForGuarantees', missing: missing() };
   if (cycle.isRefused(client, agent)) return { check: 'RefusedByFilter' };
   // It could be offered now: the last run was too early for it.
-  return { check: 'HeldForGuarantees' };
+  return { check: 'NotInLastRun' };
 }
 
 /** What the draft lacks for the nearest set of the minimum list. */
