@@ -31,6 +31,7 @@ export type QuotaVeto =
 type QuotaRequest = Pick<TaskGroup, 'jobUid' | 'role' | 'tier' | 'resources' | 'revocable'>;
 
 interface QuotaCheck {
+  readonly name: string;
   /** True if the allocator applies the check, so that every offer has passed it already. */
   readonly isAppliedToOffers: boolean;
   readonly veto: (use: QuotaUse, request: QuotaRequest) => QuotaVeto | undefined;
@@ -39,12 +40,18 @@ interface QuotaCheck {
 /** Whether a role may start one more task on any agent, in the order of reporting. */
 const QUOTA_CHECKS: readonly QuotaCheck[] = [
   {
+    name: 'RollbackHeadroom',
     isAppliedToOffers: false,
     veto: (use, request) =>
       isKeptForRollback(use, request) ? limitVeto('KeptForRollback', use, request) : undefined,
   },
-  { isAppliedToOffers: true, veto: (use, request) => limitVeto('RoleLimit', use, request) },
   {
+    name: 'RoleLimit',
+    isAppliedToOffers: true,
+    veto: (use, request) => limitVeto('RoleLimit', use, request),
+  },
+  {
+    name: 'TierLimit',
     isAppliedToOffers: false,
     veto: ({ roles, tierUse }, request) => {
       const excess = tierExcess(roles, tierUse ?? new Map(), request);
@@ -52,6 +59,7 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
     },
   },
   {
+    name: 'Guarantees',
     isAppliedToOffers: true,
     veto: (use, { jobUid, role, resources }) => {
       const consumption = withKeptRoom(use, use.kept, jobUid);

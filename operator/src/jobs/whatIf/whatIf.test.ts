@@ -64,6 +64,13 @@ const askFrom = (namespace: string, hidesOtherNamespaces: boolean): Promise<What
   });
 
 describe('a what-if query', () => {
+  test('names the Pod limit that the predicted instances reach', async () => {
+    expect(await ask('10m', { instances: 21 })).toMatchObject({
+      starts: [{ agent: 'node-1', instances: 20 }],
+      why: 'the only agent does not fit; 1 agent is at its Pod limit',
+    });
+  });
+
   test('reveals nothing about claims that the caller may not read', async () => {
     const volumes = [
       { name: 'data', mountPath: '/data', persistentVolumeClaim: { claimName: 'secret' } },
