@@ -12,7 +12,12 @@ import {
 import { describeTrouble, describeUnready } from '../shared/describeTask.ts';
 import { recentFailures } from '../shared/recentFailures.ts';
 import type { JobFacts, JobPlan } from '../shared/types.ts';
-import { pendingStatus, type WaitingInstances, whyWaiting } from '../shared/whyWaiting.ts';
+import {
+  isQueued,
+  pendingStatus,
+  type WaitingInstances,
+  whyWaiting,
+} from '../shared/whyWaiting.ts';
 
 type Spec = AdhocJobObject['spec'];
 type Status = NonNullable<AdhocJobObject['status']>;
@@ -62,6 +67,7 @@ export function decideAdhocJob(facts: AdhocJobFacts): JobPlan<Status> {
     releases: common.releases,
     demand: common.demand,
     condition,
+    isQueued: isQueued(facts, waiting),
     wakeAtMs: earliest(common.wakeAtMs, deadlineOf(facts), expiryOf(facts)),
   };
 }

@@ -4,7 +4,7 @@ import { mustLeaveFirst } from '../../tasks/discovery.ts';
 import { countStates, decideCommon } from '../shared/decideCommon.ts';
 import { firstNumbers } from '../shared/rules/slots.ts';
 import type { JobPlan, KillOrder } from '../shared/types.ts';
-import { type WaitingInstances } from '../shared/whyWaiting.ts';
+import { isQueued, type WaitingInstances } from '../shared/whyWaiting.ts';
 import { askedHashOf, isStopped } from './currentUpdate.ts';
 import { decideReadyCondition } from './decideReadyCondition.ts';
 import { decideRolling } from './decideRolling.ts';
@@ -89,6 +89,7 @@ export function decideServiceJob(facts: ServiceJobFacts): JobPlan<Status> {
     // The template of these instances is recorded before they start.
     demand: common.demand.filter(({ task }) => !rolling.catchUp.has(task.instance)),
     condition,
+    isQueued: isQueued(facts, waiting),
     wakeAtMs: wakes.length === 0 ? undefined : Math.min(...wakes),
   };
 }

@@ -32,6 +32,7 @@ test.each([
     demand: [],
     kills: [],
     releases: [],
+    isQueued: false,
     wakeAtMs: undefined,
   };
   const { status } = withKept(plan, 'kept');

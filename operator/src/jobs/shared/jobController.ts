@@ -5,12 +5,11 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { OperatorError } from '../../../../common/system/errors.ts';
-import { FIRST_PENDING_REPORT_MS, WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
+import { FIRST_PENDING_REPORT_MS } from '../../placement/decidePendingReport.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 import { type Controller, type Source, type Watch } from '../../runtime/controller.ts';
 import { missingRight } from '../../runtime/missingRight.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
-import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
@@ -280,29 +279,30 @@ async function updateStatus<T extends JobObject>(
   options: JobControllerOptions<T>,
   object: T,
   jobKey: string,
-  { status, condition }: JobPlan<NonNullable<T['status']>>,
+  { status, condition, isQueued }: JobPlan<NonNullable<T['status']>>,
 ): Promise<number | undefined> {
   const { pace, kube, ref, recorder } = options;
-  const isNew = isNewReason(object, condition);
+  const before = object.status?.conditions?.find(({ type }) => type === condition.type);
+  // Instances that were waiting for an offer and turn out not to fit count as a new reason.
+  const isStuck = pace.wasQueued(jobKey) && !isQueued && status.pending !== undefined;
+  const isNew = before?.reason !== condition.reason || isStuck;
   const isNormal = NORMAL_REASONS.has(condition.reason);
-  const waitMs = isNew && !isNormal ? 0 : pace.waitMs(jobKey, object.status, status);
+  const waitMs = isNew && !isNormal ? 0 : pace.waitMs(jobKey, object.status, status, isQueued);
   if (waitMs > 0) return options.clock.nowMs() + waitMs;
   const written = await writeStatus<JobObject>(kube, ref, object, status);
   if (written !== object) pace.written(jobKey);
+  pace.setQueued(jobKey, isQueued);
   const [from, to] = [object.status, status].map(desiredBy);
   if (from !== undefined && to !== undefined && from !== to)
     recorder.event(object, 'Normal', 'Scaled', `from ${from} to ${to} instances`);
   const dropped = droppedCondition(status);
   if (dropped !== undefined && dropped.message !== droppedCondition(object.status)?.message)
     recorder.event(object, 'Warning', dropped.reason, dropped.message);
-  if (isNew && !isWaitingForOffer(condition))
+  // Instances that wait only for their next offer need no event.
+  if (isNew && !(isQueued && condition.reason === 'InstancesPending'))
     recorder.event(object, isNormal ? 'Normal' : 'Warning', condition.reason, condition.message);
   return undefined;
 }
-
-/** Instances that wait only for their next offer need no event. */
-const isWaitingForOffer = ({ reason, message }: ConditionValue): boolean =>
-  reason === 'InstancesPending' && message.includes(WAITING_FOR_OFFER);
 
 interface StatusWithCounts {
   readonly counts?: { readonly desired?: number | undefined } | undefined;
@@ -438,19 +438,6 @@ const NORMAL_REASONS: ReadonlySet<string> = new Set([
   'UpdatePaused',
   'Running',
 ]);
-
-/**
- * True when the condition's reason changes, and again when an instance that was waiting for an
- * offer turns out not to fit.
- */
-function isNewReason({ status }: JobObject, now: ConditionValue): boolean {
-  const before = status?.conditions?.find((condition) => condition.type === now.type);
-  return (
-    before === undefined ||
-    before.reason !== now.reason ||
-    (before.message.includes(WAITING_FOR_OFFER) && !now.message.includes(WAITING_FOR_OFFER))
-  );
-}
 
 function nextCheck(options: { readonly clock: Clock }, wakeAtMs: number | undefined): WorkResult {
   if (wakeAtMs === undefined) return { kind: 'awaitChange' };

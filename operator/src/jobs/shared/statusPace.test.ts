@@ -27,15 +27,18 @@ test.each<[string, boolean, object]>([
 });
 
 test('writes the end of a pending period immediately, so that the next period starts from zero', () => {
-  expect(isFiguresOnly({ pending: WAITS }, {})).toBe(false);
-  expect(isFiguresOnly({ pending: WAITS }, { pending: { ...WAITS } })).toBe(true);
+  expect(paceOf(1).waitMs('job-0', { pending: WAITS }, {})).toBe(0);
+  expect(paceOf(1).waitMs('job-0', { pending: WAITS }, { pending: WAITS, replicas: 1 })).toBe(
+    1_000,
+  );
 });
 
 const QUEUED = { ...WAITS, summary: '3 of 3 agents have room; waiting for an offer' };
 
 test('delays writing the end of a wait for an offer, and remembers it until then', () => {
   const pace = paceOf(1);
-  pace.waitMs('job-0', { pending: QUEUED }, { pending: QUEUED, replicas: 1 });
+  pace.setQueued('job-0', true);
+  pace.waitMs('job-0', { pending: QUEUED }, { pending: QUEUED, replicas: 1 }, true);
   expect(pace.isWaitOver('job-0')).toBe(false);
   expect(pace.waitMs('job-0', { pending: QUEUED }, {})).toBe(1_000);
   expect(pace.isWaitOver('job-0')).toBe(true);
@@ -70,7 +73,9 @@ test.each([
 ] as const)(
   'delays a status change from %s to %s, while %i jobs are changing, by %i ms',
   (from, to, jobs, waitMs) => {
-    expect(paceOf(jobs).waitMs('job-0', STATUSES[from], STATUSES[to])).toBe(waitMs);
+    const pace = paceOf(jobs);
+    pace.setQueued('job-0', from === 'queued');
+    expect(pace.waitMs('job-0', STATUSES[from], STATUSES[to])).toBe(waitMs);
   },
 );
 
@@ -111,16 +116,17 @@ test('delays counter updates for a second after a write, and schedules no pass f
 });
 
 test.each([
-  ['other agents have room', '2 of 3 agents have room; waiting for an offer', 2, 6_000],
-  ['an instance has started', '2 of 3 agents have room; waiting for an offer', 3, 1_000],
-  ['no room is left', 'none of 3 agents fits', 2, 1_000],
+  ['other agents have room', '2 of 3 agents have room; waiting for an offer', true, 2, 6_000],
+  ['an instance has started', '2 of 3 agents have room; waiting for an offer', true, 3, 1_000],
+  ['no room is left', 'none of 3 agents fits', false, 2, 1_000],
 ])(
   'the status write delay of a job that waits for an offer, when %s',
-  (_what, summary, running, waitMs) => {
+  (_what, summary, isQueued, running, waitMs) => {
     const job = 'ServiceJob/apps/shop';
     const pace = new StatusPace(new FakeClock());
     pace.written(job);
+    pace.setQueued(job, true);
     const next = { counts: { ...COUNTS, running }, pending: { ...WAITS, summary } };
-    expect(pace.waitMs(job, { counts: COUNTS, pending: QUEUED }, next)).toBe(waitMs);
+    expect(pace.waitMs(job, { counts: COUNTS, pending: QUEUED }, next, isQueued)).toBe(waitMs);
   },
 );

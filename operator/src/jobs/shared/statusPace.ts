@@ -1,7 +1,6 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
-import { WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
 
 /** The status fields that ServiceJob and AdhocJob share. */
 interface JobStatus {
@@ -10,9 +9,7 @@ interface JobStatus {
   readonly counts?:
     | { readonly desired?: number | undefined; readonly running?: number | undefined }
     | undefined;
-  readonly pending?:
-    | { readonly since?: string | undefined; readonly summary?: string | undefined }
-    | undefined;
+  readonly pending?: { readonly since?: string | undefined } | undefined;
   readonly update?: UpdateFigures | undefined;
 }
 
@@ -73,6 +70,8 @@ export class StatusPace {
   #changedBefore = 0;
   /** Jobs whose stored status still shows a pending period that has ended. */
   readonly #waitIsOver = new Set<string>();
+  /** Jobs whose stored status reports instances that only wait for an offer. */
+  readonly #queued = new Set<string>();
   #span = 0;
 
   constructor(clock: Clock) {
@@ -81,13 +80,23 @@ export class StatusPace {
 
   /**
    * Returns how long the status write can be delayed. 0 means write now, or that nothing changed.
+   * `isQueued`: `next` reports instances that only wait for an offer.
    */
-  waitMs(jobKey: string, before: JobStatus | undefined, next: JobStatus): number {
+  waitMs(jobKey: string, before: JobStatus | undefined, next: JobStatus, isQueued = false): number {
     const writtenMs = this.#writtenMs.get(jobKey);
     if (writtenMs === undefined || equalJson(before, next)) return 0;
     if (!isFiguresOnly(before ?? {}, next)) return 0;
-    if (endsWait(before ?? {}, next)) this.#waitIsOver.add(jobKey);
-    const { shortestMs, perJobMs, longestMs } = intervalFor(before ?? {}, next);
+    const wasQueued = this.wasQueued(jobKey);
+    if (endsWait(before ?? {}, next)) {
+      // `pending.since` is read back, so its end must be written. The end of a wait for an offer is
+      // kept in memory instead (`isWaitOver`).
+      if (!wasQueued) return 0;
+      this.#waitIsOver.add(jobKey);
+    }
+    const { shortestMs, perJobMs, longestMs } = intervalFor(
+      { ...before, isQueued: wasQueued },
+      { ...next, isQueued },
+    );
     const apartMs = Math.min(Math.max(this.#jobs() * perJobMs, shortestMs), longestMs);
     return Math.max(writtenMs + apartMs - this.#clock.monotonicMs(), 0);
   }
@@ -98,6 +107,16 @@ export class StatusPace {
    */
   isWaitOver(jobKey: string): boolean {
     return this.#waitIsOver.has(jobKey);
+  }
+
+  /** True if the stored status reports instances that only wait for an offer. */
+  wasQueued(jobKey: string): boolean {
+    return this.#queued.has(jobKey);
+  }
+
+  setQueued(jobKey: string, isQueued: boolean): void {
+    if (isQueued) this.#queued.add(jobKey);
+    else this.#queued.delete(jobKey);
   }
 
   /** Returns the minimum pause before the next reconcile of a job. */
@@ -128,16 +147,14 @@ export class StatusPace {
 
   forget(jobKey: string): void {
     this.#writtenMs.delete(jobKey);
+    this.#queued.delete(jobKey);
     this.#waitIsOver.delete(jobKey);
   }
 }
 
-/** True when two statuses differ only in fields that no decision reads. */
+/** True when two statuses differ only in counters, reasons and `pending`. */
 export function isFiguresOnly(before: JobStatus, next: JobStatus): boolean {
-  // `pending.since` is read back, so its end must be written. The end of a wait for an offer is
-  // kept in memory instead (`isWaitOver`).
   return (
-    (!endsWait(before, next) || isQueued(before)) &&
     hasNoNewlyStopped(before.update, next.update) &&
     equalJson(withoutFigures(before), withoutFigures(next))
   );
@@ -146,17 +163,16 @@ export function isFiguresOnly(before: JobStatus, next: JobStatus): boolean {
 const endsWait = (before: JobStatus, next: JobStatus): boolean =>
   before.pending !== undefined && before.pending.since !== next.pending?.since;
 
-function intervalFor(before: JobStatus, next: JobStatus): Interval {
-  const both = [before, next];
-  if (both.every(isQueued) && equalJson(before.counts, next.counts)) return INTERVALS.queued;
-  return both.every(isStarting) ? INTERVALS.starting : INTERVALS.figures;
+type PacedStatus = JobStatus & { readonly isQueued: boolean };
+
+function intervalFor(before: PacedStatus, next: PacedStatus): Interval {
+  if (before.isQueued && next.isQueued && equalJson(before.counts, next.counts))
+    return INTERVALS.queued;
+  return isStarting(before) && isStarting(next) ? INTERVALS.starting : INTERVALS.figures;
 }
 
-const isQueued = ({ pending }: JobStatus): boolean =>
-  pending?.summary?.includes(WAITING_FOR_OFFER) === true;
-
-const isStarting = (status: JobStatus): boolean =>
-  isQueued(status) ||
+const isStarting = (status: PacedStatus): boolean =>
+  status.isQueued ||
   status.conditions?.some(({ reason }) => reason === 'InstancesStarting') === true;
 
 /**

@@ -131,5 +131,7 @@ export interface JobPlan<Status> {
   readonly kills: readonly KillOrder[];
   readonly releases: readonly TaskView[];
   readonly condition: ConditionValue;
+  /** True if `status` reports instances that only wait for an offer. */
+  readonly isQueued: boolean;
   readonly wakeAtMs: number | undefined;
 }

@@ -40,6 +40,12 @@ export function whyWaiting(facts: Facts, { slots, queue }: WaitingInstances): st
     .join('; ');
 }
 
+/** True if some instance may start now and passes all checks, so that it only waits for an offer. */
+export const isQueued = (facts: Facts, { slots }: WaitingInstances): boolean =>
+  (facts.fault ?? facts.rejection) === undefined &&
+  facts.pendingReport?.fits !== false &&
+  slots.some((slot) => slot.notBeforeMs === undefined);
+
 /** `status.pending` of a job with pending instances. */
 export function pendingStatus(
   facts: Facts,
