@@ -3,13 +3,13 @@ import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { Clock } from '../../common/ports/clock.ts';
 import type { Logger } from '../../common/ports/logger.ts';
 import { runCommand } from '../../common/system/commandLine.ts';
+import { createSystemClock } from '../../common/system/systemClock.ts';
 import { readAccess } from './adapters/apiServerAccess.ts';
 import { HttpKubePatch } from './adapters/httpKubePatch.ts';
 import { HttpReportSender } from './adapters/httpReportSender.ts';
 import { createJsonLogger } from './adapters/jsonLogger.ts';
 import type { MesosServers } from './adapters/mesosServers.ts';
 import { createNodeHostFiles } from './adapters/nodeHostFiles.ts';
-import { systemClock } from './adapters/systemClock.ts';
 import { AGENT_COMMAND, type AgentConfig, parseConfig } from './config.ts';
 import { LeftLimits } from './estimator/leftLimits.ts';
 import { LendingStatusReader } from './estimator/lendingStatusReader.ts';
@@ -27,7 +27,7 @@ const main = (args: readonly string[]): Promise<number> =>
   runCommand(AGENT_COMMAND, args, { parse: parseConfig, run: runAgent });
 
 async function runAgent(config: AgentConfig): Promise<number> {
-  const clock = systemClock;
+  const clock = createSystemClock();
   const log = createJsonLogger(config.logLevel);
   const stop = new AbortController();
   const onSignal = (name: string): void => {

@@ -21,7 +21,8 @@ import { DEFAULT_MEMORY_CONFIG } from './estimator/estimateMemory.ts';
 import { LendingStatusReader } from './estimator/lendingStatusReader.ts';
 import { MemoryLender } from './estimator/memoryLender.ts';
 import { DEFAULT_ESTIMATOR_CONFIG } from './estimator/types.ts';
-import { type AgentServer, startAgentServer } from './http/agentServer.ts';
+import { startAgentServer } from './http/agentServer.ts';
+import type { Listener } from './http/listen.ts';
 import { NodeAgent } from './nodeAgent.ts';
 import { Backoff } from './report/backoff.ts';
 import { StatusPublisher } from './report/statusPublisher.ts';
@@ -355,7 +356,7 @@ describe('NodeAgent', () => {
 });
 
 describe('HTTP', () => {
-  let server: AgentServer | undefined;
+  let server: Listener | undefined;
   afterEach(async () => {
     await server?.close();
     server = undefined;

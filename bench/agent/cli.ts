@@ -154,7 +154,7 @@ async function measure({ pods, seconds, hasActuator }: Plan): Promise<object> {
 async function kubeconfigFor(server: string, folder: string): Promise<string> {
   const path = join(folder, 'kubeconfig');
   const config = {
-    clusters: [{ name: 'c', cluster: { server } }],
+    clusters: [{ name: 'c', cluster: { server, 'insecure-skip-tls-verify': true } }],
     contexts: [{ name: 'x', context: { cluster: 'c', user: 'u' } }],
     'current-context': 'x',
   };

@@ -1,5 +1,5 @@
 import { Agent, type Dispatcher } from 'undici';
-import type { TlsMaterial } from './credentials.ts';
+import type { TlsMaterial } from './kubeConfig.ts';
 
 /** Each purpose has its own connections, so that no call waits behind a burst of another kind. */
 export type Purpose = 'watch' | 'read' | 'write';

@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { loadKubeConfig } from './credentials.ts';
+import { FakeClock } from '../../test/support/fakeClock.ts';
+import { Credentials, loadKubeConfig } from './credentials.ts';
 import { KubeConfig } from './kubeConfig.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'mezzo-kubeconfig-'));
@@ -108,7 +109,7 @@ describe('a kubeconfig', () => {
     const provider = { name: 'oidc', config: { 'id-token': token } };
     const config = new KubeConfig();
     config.loadFromString(configOf('oidc', {}, { 'auth-provider': provider }));
-    const { headers } = await config.requestOptions();
-    expect(headers).toEqual({ Authorization: `Bearer ${token}` });
+    const { headers } = await new Credentials(config, new FakeClock()).current();
+    expect(headers).toEqual({ authorization: `Bearer ${token}` });
   });
 });

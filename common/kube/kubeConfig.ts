@@ -15,6 +15,24 @@ import {
 import { ExecAuth } from '@kubernetes/client-node/dist/exec_auth.js';
 import { load } from 'js-yaml';
 
+export interface TlsMaterial {
+  readonly ca?: string | Buffer;
+  readonly cert?: string | Buffer;
+  readonly key?: string | Buffer;
+  readonly rejectUnauthorized?: boolean;
+  readonly servername?: string;
+}
+
+export interface Credential {
+  readonly headers: Readonly<Record<string, string>>;
+  readonly tls: TlsMaterial;
+  /** Changes when new calls must not use existing connections, which were made with other certificates. */
+  readonly tlsFingerprint: string;
+}
+
+/** Loads the implementation of an `auth-provider`, by its name. */
+export type AuthProviders = ReadonlyMap<unknown, () => Promise<Authenticator>>;
+
 interface Contents {
   readonly clusters: Cluster[];
   readonly users: User[];
@@ -22,9 +40,13 @@ interface Contents {
   readonly currentContext: string;
 }
 
+interface WrittenUser {
+  readonly user?: { readonly tokenFile?: string } | null;
+}
+
 interface WrittenConfig {
   readonly clusters?: unknown;
-  readonly users?: unknown;
+  readonly users?: readonly WrittenUser[] | null;
   readonly contexts?: unknown;
   readonly 'current-context'?: string;
 }
@@ -36,24 +58,6 @@ interface LoginProgram {
 
 const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 /**
- * Legacy auth providers that most clients no longer support. Each is loaded only when it is used.
- */
-const LEGACY_PROVIDERS = new Map<unknown, () => Promise<Authenticator>>([
-  [
-    'azure',
-    async () => new (await import('@kubernetes/client-node/dist/azure_auth.js')).AzureAuth(),
-  ],
-  [
-    'gcp',
-    async () =>
-      new (await import('@kubernetes/client-node/dist/gcp_auth.js')).GoogleCloudPlatformAuth(),
-  ],
-  [
-    'oidc',
-    async () => new (await import('@kubernetes/client-node/dist/oidc_auth.js')).OpenIDConnectAuth(),
-  ],
-]);
-/**
  * Ignores invalid contexts. Only the current context needs a cluster, and
  * `kubectl config set-context` can create contexts without one.
  */
@@ -63,7 +67,7 @@ const LENIENT = { onInvalidEntry: 'filter' } as const;
  * Returns the kubeconfig files to read by default. Some of the files listed in `KUBECONFIG` may be
  * missing.
  */
-export function defaultFiles(): readonly string[] {
+function defaultFiles(): readonly string[] {
   const named = (process.env['KUBECONFIG'] ?? '').split(delimiter).filter((path) => path !== '');
   const found = named.filter((path) => existsSync(path));
   const own = join(homedir(), '.kube', 'config');
@@ -114,19 +118,24 @@ export class KubeConfig {
     this.#contents = { clusters: [cluster], users: [user], contexts, currentContext: name };
   }
 
-  loadFromString(text: string): void {
+  /** A relative `tokenFile` is resolved against `folder`. */
+  loadFromString(text: string, folder = '.'): void {
     const written = (load(text) ?? {}) as WrittenConfig;
     this.#contents = {
       clusters: newClusters(written.clusters),
-      users: newUsers(written.users),
+      users: newUsers(written.users).map((user, index) => {
+        // client-node ignores `tokenFile`.
+        const file = written.users?.[index]?.user?.tokenFile;
+        return file === undefined ? user : withTokenFile(user, resolve(folder, file));
+      }),
       contexts: newContexts(written.contexts, LENIENT),
       currentContext: written['current-context'] ?? '',
     };
   }
 
   loadFromFile(path: string): void {
-    this.loadFromString(readFileSync(path, 'utf8'));
     const folder = dirname(path);
+    this.loadFromString(readFileSync(path, 'utf8'), folder);
     for (const cluster of this.getClusters())
       if (cluster.caFile) cluster.caFile = resolve(folder, cluster.caFile);
     for (const user of this.getUsers()) {
@@ -143,10 +152,9 @@ export class KubeConfig {
     const { KUBERNETES_SERVICE_HOST: host = '', KUBERNETES_SERVICE_PORT: port = '' } = process.env;
     const scheme = ['80', '8080', '8001'].includes(port) ? 'http' : 'https';
     const server = `${scheme}://${isIPv6(host) ? `[${host}]` : host}:${port}`;
-    const config = { tokenFile: `${ACCOUNT}/token` };
     this.loadFromClusterAndUser(
       { name: 'inCluster', server, caFile: `${ACCOUNT}/ca.crt`, skipTLSVerify: false },
-      { name: 'inClusterUser', authProvider: { name: 'tokenFile', config } },
+      withTokenFile({ name: 'inClusterUser' }, `${ACCOUNT}/token`),
     );
   }
 
@@ -168,7 +176,7 @@ export class KubeConfig {
    * Returns the options that authenticate a request to the current cluster as the current user.
    * Reads files and runs plug-ins.
    */
-  async requestOptions(): Promise<RequestOptions> {
+  async requestOptions(providers?: AuthProviders): Promise<RequestOptions> {
     const cluster = this.getCurrentCluster();
     // Without a user in the context, the certificate of the cluster still applies.
     const user: User = this.getCurrentUser() ?? { name: '' };
@@ -187,12 +195,53 @@ export class KubeConfig {
       ...(cluster?.tlsServerName && { servername: cluster.tlsServerName }),
       ...(user.username && { auth: `${user.username}:${user.password}` }),
     };
-    const former = await LEGACY_PROVIDERS.get(user.authProvider?.name)?.();
-    if (former !== undefined) await former.applyAuthentication(user, options);
+    const provider = await providers?.get(user.authProvider?.name)?.();
+    if (provider !== undefined) await provider.applyAuthentication(user, options);
     else if (this.#plugins.isAuthProvider(user))
       await this.#plugins.applyAuthentication(user, options);
     if (user.token) headers['Authorization'] = `Bearer ${user.token}`;
     return options;
+  }
+
+  /** The request options as headers and TLS settings, with the content of the token file. */
+  async credential(providers?: AuthProviders): Promise<Credential> {
+    const applied = await this.requestOptions(providers);
+    const tls: TlsMaterial = {
+      ...pick(applied, 'ca'),
+      ...pick(applied, 'cert'),
+      ...pick(applied, 'key'),
+      ...(applied.rejectUnauthorized === false && { rejectUnauthorized: false }),
+      ...(applied.servername !== undefined && { servername: applied.servername }),
+    };
+    const headers: Record<string, string> = {};
+    for (const [name, value] of Object.entries(applied.headers ?? {}))
+      if (value !== undefined) headers[name.toLowerCase()] = String(value);
+    const token = tokenOfFile(this.getCurrentUser());
+    if (token !== undefined) headers['authorization'] = `Bearer ${token}`;
+    if (typeof applied.auth === 'string')
+      headers['authorization'] = `Basic ${Buffer.from(applied.auth).toString('base64')}`;
+    return { headers, tls, tlsFingerprint: fingerprint(tls) };
+  }
+
+  /** The URL of the current cluster, without a trailing slash. Throws if it cannot be used. */
+  server(): string {
+    const cluster = this.getCurrentCluster();
+    if (cluster === null)
+      throw new Error(
+        `kubeconfig: the current context "${this.getCurrentContext()}" names no cluster; set one with kubectl config use-context`,
+      );
+    if (cluster.proxyUrl)
+      throw new Error(
+        `kubeconfig: cluster "${cluster.name}" sets proxy-url, which is not supported; reach the API server directly`,
+      );
+    return cluster.server.replace(/\/+$/, '');
+  }
+
+  /** Returns a copy, without the cached credentials of plug-ins. */
+  copy(users = this.getUsers()): KubeConfig {
+    const copy = new KubeConfig();
+    copy.loadFromOptions({ ...this.#contents, users });
+    return copy;
   }
 
   #context(): Context | null {
@@ -228,4 +277,38 @@ const joined = <T extends Named>(all: readonly T[], more: readonly T[]): T[] => 
 function contentOf(file: string | undefined, data: string | undefined): Buffer | undefined {
   if (file) return readFileSync(file);
   return data ? Buffer.from(data, 'base64') : undefined;
+}
+
+/** A token file overrides the user's `token`. */
+const withTokenFile = (user: User, tokenFile: string): User => ({
+  ...user,
+  authProvider: { name: 'tokenFile', config: { tokenFile } },
+});
+
+function pick(
+  options: RequestOptions,
+  name: 'ca' | 'cert' | 'key',
+): { [part in 'ca' | 'cert' | 'key']?: string | Buffer } {
+  const value = options[name];
+  return typeof value === 'string' || Buffer.isBuffer(value) ? { [name]: value } : {};
+}
+
+/**
+ * Reads the token file on every credential refresh, because the token changes while the process
+ * runs.
+ */
+function tokenOfFile(user: User | null): string | undefined {
+  const provider = user?.authProvider as { config?: { tokenFile?: string } } | undefined;
+  const path = provider?.config?.tokenFile;
+  return path === undefined ? undefined : readFileSync(path, 'utf8').trim();
+}
+
+function fingerprint(tls: TlsMaterial): string {
+  return JSON.stringify([
+    String(tls.ca ?? ''),
+    String(tls.cert ?? ''),
+    String(tls.key ?? ''),
+    tls.rejectUnauthorized ?? true,
+    tls.servername ?? '',
+  ]);
 }

@@ -1,5 +1,6 @@
 import type { RequestListener } from 'node:http';
 import express, { type ErrorRequestHandler, type Response, Router } from 'express';
+import { type OperatorAccess, OperatorClient } from '../../common/http/operatorClient.ts';
 import type { Clock } from '../../common/ports/clock.ts';
 import type { IdSource } from '../../common/ports/idSource.ts';
 import type { Logger } from '../../common/ports/logger.ts';
@@ -22,7 +23,6 @@ import { usageHandler } from './api/usageRoute.ts';
 import { wasteHandler } from './api/wasteRoute.ts';
 import { writeGuard } from './api/writeGuard.ts';
 import { FeedFollower } from './feed/feedFollower.ts';
-import { OperatorClient, type OperatorClientOptions } from './feed/operatorClient.ts';
 import { HistoryBook } from './history/historyBook.ts';
 import { startSampler } from './history/sampler.ts';
 import { sendRefusal } from './http/reply.ts';
@@ -39,7 +39,7 @@ export interface ConsoleOptions {
   readonly log: Logger;
   readonly ids: IdSource;
   readonly cluster: Cluster & Upgrades;
-  readonly operator: OperatorClientOptions;
+  readonly operator: OperatorAccess;
   /** If absent, charts show only the console's own measurements. */
   readonly prometheus?: Prometheus | undefined;
   readonly version?: string | undefined;

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startExecutorServer } from '../../agent-daemonset/src/adapters/httpExecutorServer.ts';
 import { HttpOperatorLink } from '../../agent-daemonset/src/adapters/httpOperatorLink.ts';
-import { systemClock } from '../../agent-daemonset/src/adapters/systemClock.ts';
 import { ExecutorRelay } from '../../agent-daemonset/src/executor/executorRelay.ts';
 import { ANNOTATION } from '../../common/model/labels.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { createSystemClock } from '../../common/system/systemClock.ts';
 import { silentLog } from './frameworkHarness.ts';
 import type { PodProcess } from './pretendKubelet.ts';
 
@@ -27,7 +27,7 @@ export async function startAgentRelays(
         onFault,
       });
       let endpoint = '';
-      const options = { clock: systemClock, log: silentLog };
+      const options = { clock: createSystemClock(), log: silentLog };
       const relay = new ExecutorRelay({ ...options, node, endpoint: () => endpoint, link });
       const server = await startExecutorServer({ ...options, host: '127.0.0.1', port: 0, relay });
       endpoint = `127.0.0.1:${server.port}`;

@@ -6,11 +6,11 @@ import {
   type LendingReport,
 } from '../../../common/schema/http/lendingReport.ts';
 import { runCommand } from '../../../common/system/commandLine.ts';
+import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { HttpReportSender } from '../adapters/httpReportSender.ts';
 import { createJsonLogger } from '../adapters/jsonLogger.ts';
 import { createNodeCgroupFiles } from '../adapters/nodeCgroupFiles.ts';
 import { createNodeHostFiles } from '../adapters/nodeHostFiles.ts';
-import { systemClock } from '../adapters/systemClock.ts';
 import { Backoff } from '../report/backoff.ts';
 import { Actuator } from './actuator.ts';
 import { BorrowerFile } from './borrowerFile.ts';
@@ -44,7 +44,7 @@ function liftOnly({ paths, cgroupRoot }: ActuatorFlags): number {
 async function run(flags: ActuatorFlags): Promise<number> {
   const { node, paths, cgroupRoot, operator, config, lendingFile } = flags;
   if (flags.liftOnly || operator === undefined) return liftOnly(flags);
-  const clock = systemClock;
+  const clock = createSystemClock();
   const log = createJsonLogger(flags.logLevel);
   const files = createNodeCgroupFiles(createNodeHostFiles());
   const stop = new AbortController();

@@ -2,10 +2,9 @@ import {
   createServer,
   type IncomingMessage,
   type RequestListener,
-  type Server,
   type ServerResponse,
 } from 'node:http';
-import type { AddressInfo, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { IDLE_OPTIONS, keepIdle } from '../../../common/http/idleConnections.ts';
 import { parseJson, readBody } from '../../../common/http/jsonBody.ts';
 import {
@@ -31,6 +30,7 @@ import type {
   MadeCall,
   RelayEvent,
 } from '../executor/executorRelay.ts';
+import { type Listener, listen } from '../http/listen.ts';
 
 export interface ExecutorServerOptions {
   readonly host: string;
@@ -56,9 +56,7 @@ const MAX_UNREAD_BYTES = 4 * 1024 * 1024;
 const HEARTBEAT_MS = 30 * 60_000;
 
 /** Serves the v1 executor API of a Mesos agent; resolves when it listens. */
-export async function startExecutorServer(
-  options: ExecutorServerOptions,
-): Promise<{ readonly port: number; close(): Promise<void> }> {
+export async function startExecutorServer(options: ExecutorServerOptions): Promise<Listener> {
   const server = createServer(
     {
       ...IDLE_OPTIONS,
@@ -72,25 +70,14 @@ export async function startExecutorServer(
     },
   );
   const closeIdle = keepIdle(server, MAX_CONNECTIONS);
-  await listen(server, options);
+  const listener = await listen(server, options, '--executor-port');
   return {
-    port: (server.address() as AddressInfo).port,
-    close: () =>
-      new Promise((resolve) => {
-        server.close(() => resolve());
-        closeIdle();
-        server.closeAllConnections();
-      }),
+    port: listener.port,
+    close: () => {
+      closeIdle();
+      return listener.close();
+    },
   };
-}
-
-function listen(server: Server, { host, port }: ExecutorServerOptions): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', (error) =>
-      reject(new Error(`cannot listen on ${host}:${port} (--executor-port): ${error.message}`)),
-    );
-    server.listen(port, host, resolve);
-  });
 }
 
 /** Checks requests in Mesos's order. Source: Mesos `src/slave/http.cpp`, `Http::executor`. */

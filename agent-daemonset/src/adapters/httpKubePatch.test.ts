@@ -47,7 +47,10 @@ async function configure(user: object): Promise<void> {
     clusters: [
       {
         name: 'c',
-        cluster: { server: `http://127.0.0.1:${(server.address() as AddressInfo).port}/` },
+        cluster: {
+          server: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
+          'insecure-skip-tls-verify': true,
+        },
       },
     ],
     users: [{ name: 'u', user }],

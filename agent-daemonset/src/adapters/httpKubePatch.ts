@@ -34,7 +34,6 @@ const CONTENT_TYPES = {
 
 interface CachedConnection {
   readonly access: ApiServerAccess;
-  readonly tls: string;
   readonly http: HttpConnection;
   readonly readMs: number;
 }
@@ -102,13 +101,12 @@ export class HttpKubePatch implements Pick<KubeApi, 'patch'> {
     const held = this.#held;
     if (held !== undefined && readMs - held.readMs < CREDENTIALS_CACHE_MS) return held;
     const access = await readAccess(kubeconfig);
-    const tls = JSON.stringify(access.tls);
     const http =
-      held?.tls === tls
+      held?.access.tlsFingerprint === access.tlsFingerprint
         ? held.http
         : new HttpConnection({ connections: 1, connectMs: CONNECT_MS, tls: access.tls });
     if (held !== undefined && held.http !== http) held.http.close();
-    this.#held = { access, tls, http, readMs };
+    this.#held = { access, http, readMs };
     return this.#held;
   }
 }

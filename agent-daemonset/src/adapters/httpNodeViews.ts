@@ -1,7 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { IncomingMessage } from 'node:http';
-import { textOf } from '../../../common/http/httpConnection.ts';
-import { OperatorConnection, redirectOf } from '../../../common/http/operatorConnection.ts';
+import { OperatorClient, OperatorRefusal } from '../../../common/http/operatorClient.ts';
 import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
@@ -29,20 +27,19 @@ interface CacheEntry {
   readonly untilMs: number;
 }
 
-/** Asks the operator over one persistent connection. Follows a standby's redirect to the leader once. */
+/** Asks the operator what a caller may see, and caches the response briefly. */
 export class HttpNodeViews implements NodeViews {
   readonly #options: HttpNodeViewsOptions;
   readonly #kept = new BoundedMap<string, CacheEntry>(MAX_CACHE_ENTRIES);
-  readonly #connection: OperatorConnection;
+  readonly #client: OperatorClient;
 
   constructor(options: HttpNodeViewsOptions) {
     this.#options = options;
-    this.#connection = new OperatorConnection({
-      ...options,
-      url: options.operatorUrl,
-      connections: 4,
-      connectMs: TIMEOUT_MS,
-    });
+    const { operatorUrl: url, tokenFile, caFile } = options;
+    this.#client = new OperatorClient(
+      { url, tokenFile, caFile },
+      { connections: 4, timeoutMs: TIMEOUT_MS, maxReplyBytes: MAX_REPLY_BYTES },
+    );
   }
 
   viewFor(authorization: string | undefined): Promise<AgentViewReply> {
@@ -58,31 +55,22 @@ export class HttpNodeViews implements NodeViews {
   }
 
   close(): void {
-    this.#connection.close();
+    this.#client.close();
   }
 
   async #ask(authorization: string | undefined): Promise<AgentViewReply> {
-    const { node, operatorUrl, log } = this.#options;
+    const { node, log } = this.#options;
     const body = JSON.stringify({ node, authorization });
     try {
-      const url = new URL(AGENT_VIEW_PATH, operatorUrl);
-      const first = await this.#post(url, body);
-      const leader = redirectOf(first, url);
-      if (leader !== undefined) first.resume();
-      const reply = leader === undefined ? first : await this.#post(leader, body);
-      const text = await textOf(reply, MAX_REPLY_BYTES);
-      if (reply.statusCode === 200) return AgentViewReply.parse(JSON.parse(text));
-      log.warn('the operator refused to authorize a caller', { status: reply.statusCode });
+      return AgentViewReply.parse(JSON.parse(await this.#client.text(AGENT_VIEW_PATH, { body })));
     } catch (error) {
-      log.warn('the operator cannot be reached to authorize a caller', { error });
+      if (error instanceof OperatorRefusal)
+        log.warn('the operator refused to authorize a caller', { status: error.status });
+      else log.warn('the operator cannot be reached to authorize a caller', { error });
     }
     return {
       kind: 'unavailable',
       message: 'The operator cannot be reached at the moment; try again',
     };
-  }
-
-  #post(url: URL, body: string): Promise<IncomingMessage> {
-    return this.#connection.post(url, body, AbortSignal.timeout(TIMEOUT_MS));
   }
 }

@@ -1,6 +1,4 @@
-import type { IncomingMessage } from 'node:http';
-import { textOf } from '../../../common/http/httpConnection.ts';
-import { OperatorConnection, redirectOf } from '../../../common/http/operatorConnection.ts';
+import { OperatorClient } from '../../../common/http/operatorClient.ts';
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import {
   EXECUTOR_CALL_PATH,
@@ -39,35 +37,38 @@ const MAX_REPLY_BYTES = 8 * 1024 * 1024;
 const MAX_LINE_BYTES = 4 * 1024 * 1024;
 const CONNECTIONS = 16;
 
-/** Calls the operator over persistent connections. Follows a standby's redirect to the leader once, and caches it. */
+/** Relays the calls of executors to the operator, and its commands back. */
 export class HttpOperatorLink implements OperatorLink {
-  readonly #options: HttpOperatorLinkOptions;
-  readonly #connection: OperatorConnection;
-  #leader: string | undefined;
+  readonly #client: OperatorClient;
+  readonly #onFault: (error: unknown) => void;
+  readonly #silenceMs: number;
 
-  constructor(options: HttpOperatorLinkOptions) {
-    this.#options = options;
-    this.#connection = new OperatorConnection({
-      ...options,
-      url: options.operatorUrl,
-      connections: CONNECTIONS,
-      connectMs: CONNECT_MS,
-    });
+  constructor({ operatorUrl, tokenFile, caFile, onFault, silenceMs }: HttpOperatorLinkOptions) {
+    this.#client = new OperatorClient(
+      { url: operatorUrl, tokenFile, caFile },
+      {
+        connections: CONNECTIONS,
+        connectMs: CONNECT_MS,
+        maxReplyBytes: MAX_REPLY_BYTES,
+        cachesLeader: true,
+      },
+    );
+    this.#onFault = onFault;
+    this.#silenceMs = silenceMs ?? SILENCE_MS;
   }
 
   async call(call: RelayedCall): Promise<RelayReply | undefined> {
     try {
-      const signal = AbortSignal.timeout(TIMEOUT_MS);
-      const reply = await this.#post(EXECUTOR_CALL_PATH, JSON.stringify(call), signal);
-      const text = await textOf(reply, MAX_REPLY_BYTES);
-      if (reply.statusCode === 200) return RelayReply.parse(JSON.parse(text));
-      this.#leader = undefined;
-      this.#options.onFault(new Error(`the operator answered ${reply.statusCode}: ${text}`));
+      const text = await this.#client.text(EXECUTOR_CALL_PATH, {
+        body: JSON.stringify(call),
+        signal: AbortSignal.timeout(TIMEOUT_MS),
+        silenceMs: this.#silenceMs,
+      });
+      return RelayReply.parse(JSON.parse(text));
     } catch (error) {
-      this.#leader = undefined;
-      this.#options.onFault(error);
+      this.#onFault(error);
+      return undefined;
     }
-    return undefined;
   }
 
   async follow(
@@ -76,32 +77,17 @@ export class HttpOperatorLink implements OperatorLink {
     signal: AbortSignal,
   ): Promise<string> {
     try {
-      const reply = await this.#post(EXECUTOR_LINK_PATH, JSON.stringify(hello), signal);
-      if (reply.statusCode !== 200) {
-        this.#leader = undefined;
-        return `the operator answered ${reply.statusCode}: ${(await textOf(reply, MAX_REPLY_BYTES)).slice(0, 200)}`;
-      }
+      const request = { body: JSON.stringify(hello), signal, silenceMs: this.#silenceMs };
+      const reply = await this.#client.open(EXECUTOR_LINK_PATH, request);
       await readLines(reply, (line) => onCommand(RelayCommand.parse(JSON.parse(line))));
       return 'the operator ended it';
     } catch (error) {
-      this.#leader = undefined;
       return errorMessage(error);
     }
   }
 
   close(): void {
-    this.#connection.close();
-  }
-
-  async #post(path: string, body: string, signal: AbortSignal): Promise<IncomingMessage> {
-    const silenceMs = this.#options.silenceMs ?? SILENCE_MS;
-    const url = new URL(path, this.#leader ?? this.#options.operatorUrl);
-    const first = await this.#connection.post(url, body, signal, silenceMs);
-    const to = redirectOf(first, url);
-    if (to === undefined) return first;
-    first.resume();
-    this.#leader = to.origin;
-    return await this.#connection.post(to, body, signal, silenceMs);
+    this.#client.close();
   }
 }
 

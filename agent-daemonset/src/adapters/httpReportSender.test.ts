@@ -115,7 +115,7 @@ describe('HttpReportSender', () => {
       leader.answer = (response) => response.writeHead(status, headers).end('no');
       expect(await senderTo(leader.url).send(REPORT)).toEqual({
         kind: 'failed',
-        reason: `the operator answered ${status}`,
+        reason: `the operator answered ${status}: no`,
         retryAfterMs,
       });
     },
@@ -152,12 +152,12 @@ describe('HttpReportSender', () => {
     expect(standby.received).toHaveLength(2);
   });
 
-  test('fails after two redirects in a row', async () => {
+  test('fails if replicas redirect to each other', async () => {
     standby.answer = redirectTo(leader.url);
     leader.answer = redirectTo(standby.url, 308);
     expect(await senderTo(standby.url).send(REPORT)).toMatchObject({
       kind: 'failed',
-      reason: expect.stringContaining('redirected twice'),
+      reason: expect.stringContaining('redirect to each other'),
     });
   });
 

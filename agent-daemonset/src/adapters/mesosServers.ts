@@ -4,6 +4,7 @@ import type { Logger } from '../../../common/ports/logger.ts';
 import type { AgentConfig } from '../config.ts';
 import { ExecutorRelay } from '../executor/executorRelay.ts';
 import { agentAtLeast } from '../http/agentAlone.ts';
+import type { Listener } from '../http/listen.ts';
 import { type MesosReadsOptions, mesosReads, startMesosServer } from '../http/mesosServer.ts';
 import { TaskSandbox } from '../mesos/taskSandbox.ts';
 import type { NodeAgent } from '../nodeAgent.ts';
@@ -12,14 +13,9 @@ import { HttpNodeViews } from './httpNodeViews.ts';
 import { HttpOperatorLink } from './httpOperatorLink.ts';
 import { createNodeTaskFiles } from './nodeTaskFiles.ts';
 
-interface RunningServer {
-  readonly port: number;
-  close(): Promise<void>;
-}
-
 export interface MesosServers {
-  readonly mesos: RunningServer | undefined;
-  readonly executors: RunningServer | undefined;
+  readonly mesos: Listener | undefined;
+  readonly executors: Listener | undefined;
   close(): Promise<void>;
 }
 
@@ -72,7 +68,7 @@ function readsOf(
 async function startMesos(
   { mesos }: AgentConfig,
   reads: Reads | undefined,
-): Promise<RunningServer | undefined> {
+): Promise<Listener | undefined> {
   if (mesos === undefined || reads === undefined) return undefined;
   return await startMesosServer({ ...reads, host: mesos.host, port: mesos.port });
 }
@@ -81,7 +77,7 @@ async function startExecutors(
   { node, executors, reportUrl, tokenFile, reportCaFile }: AgentConfig,
   reads: Reads | undefined,
   signal: AbortSignal,
-): Promise<RunningServer | undefined> {
+): Promise<Listener | undefined> {
   if (executors === undefined || reportUrl === undefined || reads === undefined) return undefined;
   const { clock, log } = reads;
   const { host, port, advertised } = executors;

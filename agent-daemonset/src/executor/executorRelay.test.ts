@@ -12,9 +12,9 @@ import {
   EXECUTOR_CALL_CODEC,
   EXECUTOR_EVENT_CODEC,
 } from '../../../common/schema/mesos/executorCall.ts';
+import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { RecordingLogger } from '../../../test/support/agent/recordingLogger.ts';
 import { startExecutorServer } from '../adapters/httpExecutorServer.ts';
-import { systemClock } from '../adapters/systemClock.ts';
 import { agentAtLeast } from '../http/agentAlone.ts';
 import { mesosReads } from '../http/mesosServer.ts';
 import type { OperatorLink } from '../ports/operatorLink.ts';
@@ -89,7 +89,7 @@ beforeEach(async () => {
     node: 'node-1',
     endpoint: () => '192.0.2.1:5051',
     link,
-    clock: systemClock,
+    clock: createSystemClock(),
     log,
   });
   server = await startExecutorServer({
@@ -98,7 +98,7 @@ beforeEach(async () => {
     relay,
     reads: mesosReads({
       node: 'node-1',
-      clock: systemClock,
+      clock: createSystemClock(),
       log,
       views: agentAtLeast({
         viewFor: async () => {
@@ -108,7 +108,7 @@ beforeEach(async () => {
       }),
       newestSample: () => undefined,
     }),
-    clock: systemClock,
+    clock: createSystemClock(),
     log,
   });
   running = relay.run(stop.signal);

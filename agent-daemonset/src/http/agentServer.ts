@@ -1,5 +1,5 @@
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { type Listener, listen } from './listen.ts';
 
 /** The data that the server exposes. It is read on every request. */
 export interface AgentViews {
@@ -10,16 +10,11 @@ export interface AgentViews {
   metrics(): Promise<string>;
 }
 
-export interface AgentServer {
-  readonly port: number;
-  close(): Promise<void>;
-}
-
 const MAX_CONNECTIONS = 64;
 const TIMEOUT_MS = 10_000;
 
 /** Serves `GET /healthz`, `/usage` and `/metrics`; resolves when it listens. Reads no request body. */
-export async function startAgentServer(views: AgentViews, port: number): Promise<AgentServer> {
+export async function startAgentServer(views: AgentViews, port: number): Promise<Listener> {
   const server = createServer(
     { headersTimeout: TIMEOUT_MS, requestTimeout: TIMEOUT_MS, maxHeaderSize: 8192 },
     (request, response) => {
@@ -30,24 +25,7 @@ export async function startAgentServer(views: AgentViews, port: number): Promise
   );
   server.maxConnections = MAX_CONNECTIONS;
   server.setTimeout(TIMEOUT_MS, (socket) => socket.destroy());
-  await listen(server, port);
-  return {
-    port: (server.address() as AddressInfo).port,
-    close: () =>
-      new Promise((resolve) => {
-        server.close(() => resolve());
-        server.closeAllConnections();
-      }),
-  };
-}
-
-function listen(server: Server, port: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', (error) =>
-      reject(new Error(`cannot listen on port ${port} (--http-port): ${error.message}`)),
-    );
-    server.listen(port, resolve);
-  });
+  return await listen(server, { port }, '--http-port');
 }
 
 async function answer(

@@ -4,7 +4,6 @@ import {
   type RequestListener,
   type ServerResponse,
 } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { AgentView } from '../../../common/schema/http/agentView.ts';
@@ -14,6 +13,7 @@ import type { TaskSandbox } from '../mesos/taskSandbox.ts';
 import type { NodeViews } from '../ports/nodeViews.ts';
 import type { UsageSample } from '../usage/usageSample.ts';
 import { browseFiles, downloadFile, type FileSource, readFile } from './fileRoutes.ts';
+import { type Listener, listen } from './listen.ts';
 import { type Answer, json, plain } from './mesosAnswer.ts';
 
 export interface MesosReadsOptions {
@@ -83,33 +83,14 @@ export function mesosReads(options: MesosReadsOptions): RequestListener {
  * Serves the Mesos agent endpoints that legacy UIs read. The operator decides what each caller may
  * see.
  */
-export async function startMesosServer(
-  options: MesosServerOptions,
-): Promise<{ readonly port: number; close(): Promise<void> }> {
+export async function startMesosServer(options: MesosServerOptions): Promise<Listener> {
   const server = createServer(
     { headersTimeout: TIMEOUT_MS, requestTimeout: TIMEOUT_MS, maxHeaderSize: 32 * 1024 },
     mesosReads(options),
   );
   server.maxConnections = MAX_CONNECTIONS;
   server.setTimeout(TIMEOUT_MS, (socket) => socket.destroy());
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', (error) =>
-      reject(
-        new Error(
-          `cannot listen on ${options.host}:${options.port} (--mesos-port): ${error.message}`,
-        ),
-      ),
-    );
-    server.listen(options.port, options.host, resolve);
-  });
-  return {
-    port: (server.address() as AddressInfo).port,
-    close: () =>
-      new Promise((resolve) => {
-        server.close(() => resolve());
-        server.closeAllConnections();
-      }),
-  };
+  return await listen(server, options, '--mesos-port');
 }
 
 async function answer(

@@ -1,7 +1,11 @@
+import {
+  OperatorAway,
+  type OperatorClient,
+  OperatorRefusal,
+} from '../../../common/http/operatorClient.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { HEALTH_PATH, type OperatorHealth } from '../../../common/schema/http/operatorHealth.ts';
 import { SharedReads } from '../activity/sharedReads.ts';
-import { OperatorAway, type OperatorClient, OperatorRefusal } from '../feed/operatorClient.ts';
 
 export type ReadHealth = () => Promise<OperatorHealth | undefined>;
 

@@ -1,6 +1,10 @@
 import { ReviewUnavailable } from '../../../common/access/visibility.ts';
+import {
+  OperatorAway,
+  type OperatorClient,
+  OperatorRefusal,
+} from '../../../common/http/operatorClient.ts';
 import type { Activity, ActivityEntry } from '../../wire.ts';
-import { OperatorAway, type OperatorClient, OperatorRefusal } from '../feed/operatorClient.ts';
 
 export interface JournalRequest {
   readonly operator: Pick<OperatorClient, 'text'>;

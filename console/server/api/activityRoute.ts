@@ -1,8 +1,8 @@
 import { markPartial } from '../../../common/http/markPartial.ts';
+import { OperatorRefusal } from '../../../common/http/operatorClient.ts';
 import type { Activity, ActivityEntry } from '../../wire.ts';
 import { splitQuery } from '../activity/activityQuery.ts';
 import { readJournal } from '../activity/readJournal.ts';
-import { OperatorRefusal } from '../feed/operatorClient.ts';
 import { Refused, sendJson } from '../http/reply.ts';
 import type { ApiContext, Handler } from './context.ts';
 

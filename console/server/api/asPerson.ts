@@ -1,9 +1,9 @@
 import type { Request, RequestHandler, Response } from 'express';
 import { ReviewUnavailable } from '../../../common/access/visibility.ts';
+import { OperatorAway, OperatorRefusal } from '../../../common/http/operatorClient.ts';
 import { limitOf } from '../../../common/http/rateLimit.ts';
 import { KubeApiError } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
-import { OperatorAway, OperatorRefusal } from '../feed/operatorClient.ts';
 import { Refused, sendRefusal } from '../http/reply.ts';
 import { SessionEnded } from '../kube/reviews.ts';
 import type { Session } from '../session/sessions.ts';

@@ -1,9 +1,9 @@
 import type { Request, Response } from 'express';
+import type { OperatorClient } from '../../../common/http/operatorClient.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { ReadHealth } from '../about/operatorHealth.ts';
 import type { FeedFollower } from '../feed/feedFollower.ts';
-import type { OperatorClient } from '../feed/operatorClient.ts';
 import type { HistoryBook } from '../history/historyBook.ts';
 import type { Cluster, Upgrades } from '../kube/cluster.ts';
 import type { LivePages } from '../live/livePages.ts';

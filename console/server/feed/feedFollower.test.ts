@@ -1,13 +1,13 @@
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { OperatorClient } from '../../../common/http/operatorClient.ts';
 import { FEED_COLUMNS, type FeedRecord } from '../../../common/schema/http/feed.ts';
 import { createSystemClock } from '../../../common/system/systemClock.ts';
 import { until } from '../../../test/support/apiHarness.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { FeedFollower } from './feedFollower.ts';
-import { OperatorClient } from './operatorClient.ts';
 
 /** A fake operator replica whose responses are set by the test. */
 class Replica {
@@ -103,11 +103,11 @@ test('reports that there is no leader and keeps its rows', async () => {
 test('finds a new leader within two seconds, however long there was none', async () => {
   const clock = new FakeClock();
   let asked = 0;
-  const get = (): Promise<never> => {
+  const open = (): Promise<never> => {
     asked += 1;
     return Promise.reject(new Error('nobody leads'));
   };
-  const waiting = new FeedFollower({ operator: { get }, clock, log: silentLog });
+  const waiting = new FeedFollower({ operator: { open }, clock, log: silentLog });
   waiting.start();
   await clock.advance(60_000);
   const before = asked;

@@ -1,3 +1,4 @@
+import type { OperatorClient } from '../../../common/http/operatorClient.ts';
 import { reasonOf } from '../../../common/http/reasons.ts';
 import { RecordReader } from '../../../common/http/recordReader.ts';
 import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
@@ -6,10 +7,9 @@ import type { Logger } from '../../../common/ports/logger.ts';
 import { FEED_PATH, type FeedRecord } from '../../../common/schema/http/feed.ts';
 import type { OperatorState } from '../../wire.ts';
 import { FeedRows, type RowChanges, type TableMaps } from './feedRows.ts';
-import type { OperatorClient } from './operatorClient.ts';
 
 export interface FollowerOptions {
-  readonly operator: Pick<OperatorClient, 'get'>;
+  readonly operator: Pick<OperatorClient, 'open'>;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -96,9 +96,9 @@ export class FeedFollower {
     heard();
     try {
       const since = this.#rows.position;
-      const reply = await operator.get(
+      const reply = await operator.open(
         since === undefined ? FEED_PATH : `${FEED_PATH}?since=${encodeURIComponent(since)}`,
-        AbortSignal.any([this.#stopping.signal, silence.signal]),
+        { signal: AbortSignal.any([this.#stopping.signal, silence.signal]) },
       );
       const records = new RecordReader();
       for await (const bytes of reply as AsyncIterable<Buffer>) {

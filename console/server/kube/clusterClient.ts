@@ -1,13 +1,12 @@
 import type { Dispatcher } from 'undici';
 import { Connections, type Purpose } from '../../../common/kube/connections.ts';
 import {
-  type Credential,
   Credentials,
   type KubeConfigSource,
   loadKubeConfig,
 } from '../../../common/kube/credentials.ts';
 import { exchange, type ReplyReader } from '../../../common/kube/exchange.ts';
-import { copyOf } from '../../../common/kube/tokenFiles.ts';
+import type { Credential } from '../../../common/kube/kubeConfig.ts';
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { KubeApiError } from '../../../common/ports/kubeApi.ts';
@@ -30,10 +29,7 @@ export function createClusterClient({
   const kubeConfig = loadKubeConfig(source);
   // Strip the kubeconfig's credentials: a client certificate would take precedence over the user's
   // token.
-  const withoutCredentials = copyOf(
-    kubeConfig,
-    kubeConfig.getUsers().map(({ name }) => ({ name })),
-  );
+  const withoutCredentials = kubeConfig.copy(kubeConfig.getUsers().map(({ name }) => ({ name })));
   const own = new Access(new Credentials(kubeConfig, clock));
   const tokenAccess = new Access(new Credentials(withoutCredentials, clock));
   const accessOf = ({ kind }: Identity): Access => (kind === 'own' ? own : tokenAccess);

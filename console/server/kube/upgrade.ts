@@ -1,5 +1,5 @@
 import { WebSocket } from 'ws';
-import type { TlsMaterial } from '../../../common/kube/credentials.ts';
+import type { TlsMaterial } from '../../../common/kube/kubeConfig.ts';
 import type { UpgradeResult } from './cluster.ts';
 
 interface UpgradeRequest {

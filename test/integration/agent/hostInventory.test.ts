@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import os from 'node:os';
 import { describe, expect, test } from '@jest/globals';
 import { createNodeHostFiles } from '../../../agent-daemonset/src/adapters/nodeHostFiles.ts';
-import { systemClock } from '../../../agent-daemonset/src/adapters/systemClock.ts';
 import { inspectHardware } from '../../../agent-daemonset/src/inventory/inspectHardware.ts';
 import { UsageSampler } from '../../../agent-daemonset/src/usage/usageSampler.ts';
 import { sleep } from '../../../common/ports/clock.ts';
 import { HardwareInventory } from '../../../common/schema/crd/hardwareInventory.ts';
+import { createSystemClock } from '../../../common/system/systemClock.ts';
 
 /**
  * Runs the parsers on this machine's /proc and /sys, and compares the results with those of Node.
@@ -52,13 +52,13 @@ describeOnLinux(`this machine${why}`, () => {
   });
 
   test('has a usage between zero and its capacity', async () => {
-    const sampler = new UsageSampler(files, systemClock, {
+    const sampler = new UsageSampler(files, createSystemClock(), {
       paths: PATHS,
       cgroupRoot: '/',
       nodeUsage: 'machine',
     });
     sampler.sample();
-    await sleep(systemClock, 500);
+    await sleep(createSystemClock(), 500);
     const { node } = sampler.sample();
     expect(node.capacityMillis).toBe(os.cpus().length * 1000);
     expect(node.cpuMillis).toBeGreaterThanOrEqual(0);

@@ -14,10 +14,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { createNodeHostFiles } from '../../../agent-daemonset/src/adapters/nodeHostFiles.ts';
-import { systemClock } from '../../../agent-daemonset/src/adapters/systemClock.ts';
 import type { PodUsage } from '../../../agent-daemonset/src/usage/usageSample.ts';
 import { UsageSampler } from '../../../agent-daemonset/src/usage/usageSampler.ts';
 import { sleep } from '../../../common/ports/clock.ts';
+import { createSystemClock } from '../../../common/system/systemClock.ts';
 
 /**
  * Measures a Pod's usage from real cgroups, laid out as the kubelet does under a separate root,
@@ -55,7 +55,7 @@ async function removeCgroup(path: string): Promise<void> {
       return;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EBUSY') throw error;
-      await sleep(systemClock, 50);
+      await sleep(createSystemClock(), 50);
     }
   }
   throw new Error(`${path} is still busy after 5 s`);
@@ -105,7 +105,7 @@ interface Measured {
  * machine is.
  */
 async function measureOnce(sys: string, readUsec: () => number): Promise<Measured> {
-  const sampler = new UsageSampler(createNodeHostFiles(), systemClock, {
+  const sampler = new UsageSampler(createNodeHostFiles(), createSystemClock(), {
     paths: { proc: '/proc', sys },
     cgroupRoot: ROOT,
     nodeUsage: 'cgroup-root',
@@ -114,7 +114,7 @@ async function measureOnce(sys: string, readUsec: () => number): Promise<Measure
   const outerStart = read();
   sampler.sample();
   const innerStart = read();
-  await sleep(systemClock, 500);
+  await sleep(createSystemClock(), 500);
   const innerEnd = read();
   const { pods, node } = sampler.sample();
   const outerEnd = read();

@@ -1,5 +1,4 @@
-import { readFileSync } from 'node:fs';
-import { Agent, type Dispatcher, request } from 'undici';
+import { OperatorClient } from '../../../../common/http/operatorClient.ts';
 import type {
   Journal,
   JournalEntry,
@@ -13,18 +12,24 @@ import type { JournalPlace } from './journalPlace.ts';
 type HttpPlace = Extract<JournalPlace, { readonly kind: 'http' }>;
 
 const CONNECTIONS = 4;
-const CONNECT_MS = 5_000;
-const ANSWER_MS = 10_000;
+const SILENCE_MS = 10_000;
+const TIMEOUT_MS = 60_000;
+const MAX_REPLY_BYTES = 256 * 1024 * 1024;
 
 /** Creates a client for a journal that another process stores. */
 export const createHttpJournal = (place: HttpPlace): Journal => new HttpJournal(place);
 
 class HttpJournal implements Journal {
-  readonly #place: HttpPlace;
-  #connections: Agent | undefined;
+  readonly #client: OperatorClient;
+  readonly #pending = new Set<Promise<string>>();
 
   constructor(place: HttpPlace) {
-    this.#place = place;
+    this.#client = new OperatorClient(place, {
+      name: place.url,
+      connections: CONNECTIONS,
+      timeoutMs: TIMEOUT_MS,
+      maxReplyBytes: MAX_REPLY_BYTES,
+    });
   }
 
   async append(entries: readonly JournalEntry[]): Promise<readonly RefusedEntry[]> {
@@ -41,51 +46,15 @@ class HttpJournal implements Journal {
   }
 
   async close(): Promise<void> {
-    const connections = this.#connections;
-    this.#connections = undefined;
-    await connections?.close();
+    await Promise.allSettled(this.#pending);
+    this.#client.close();
   }
 
   async #call(call: SentCall): Promise<unknown> {
-    const { statusCode, body } = await this.#post(JSON.stringify(call));
-    const text = await body.text();
-    if (statusCode !== 200)
-      throw new Error(`${this.#place.url} answered ${statusCode}: ${text.slice(0, 500)}`);
+    const body = JSON.stringify(call);
+    const reply = this.#client.text(JOURNAL_CALL_PATH, { body, silenceMs: SILENCE_MS });
+    this.#pending.add(reply);
+    const text = await reply.finally(() => this.#pending.delete(reply));
     return (JSON.parse(text) as { readonly value: unknown }).value;
-  }
-
-  async #post(body: string): Promise<Dispatcher.ResponseData> {
-    const { url, tokenFile } = this.#place;
-    const token = tokenFile === undefined ? undefined : readFileSync(tokenFile, 'utf8').trim();
-    this.#connections ??= this.#connect();
-    try {
-      return await request(new URL(JOURNAL_CALL_PATH, url), {
-        method: 'POST',
-        dispatcher: this.#connections,
-        headers: {
-          'content-type': 'application/json',
-          ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
-        },
-        body,
-      });
-    } catch (error) {
-      // Close the connections so that new ones reload the CA file, which may have caused the error.
-      void this.close();
-      throw error;
-    }
-  }
-
-  #connect(): Agent {
-    const { caFile, tlsName } = this.#place;
-    return new Agent({
-      connections: CONNECTIONS,
-      headersTimeout: ANSWER_MS,
-      bodyTimeout: ANSWER_MS,
-      connect: {
-        timeout: CONNECT_MS,
-        ...(caFile === undefined ? {} : { ca: readFileSync(caFile, 'utf8') }),
-        ...(tlsName === undefined ? {} : { servername: tlsName }),
-      },
-    });
   }
 }

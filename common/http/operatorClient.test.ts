@@ -5,8 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { createAuthority, issue } from '../../local-cluster/pki/certificate.ts';
-import { textOf } from './httpConnection.ts';
-import { OperatorConnection } from './operatorConnection.ts';
+import { OperatorClient } from './operatorClient.ts';
 
 // `localhost` represents the operator's Service, and 127.0.0.1 the Pod that a standby redirects to.
 
@@ -26,32 +25,28 @@ afterEach(async () => {
   }
 });
 
-async function serve(hosts: readonly string[]): Promise<number> {
+/** Starts a server that redirects to `location`, or responds itself without one. */
+async function serve(hosts: readonly string[], location?: string): Promise<number> {
   const pair = issue(authority, { commonName: 'operator', hosts });
-  const server = createServer({ cert: pair.certificate, key: pair.key }, (_asked, response) =>
-    response.end('here'),
+  const server = createServer({ cert: pair.certificate, key: pair.key }, (_request, response) =>
+    location === undefined ? response.end('here') : response.writeHead(307, { location }).end(),
   );
   servers.push(server);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   return (server.address() as AddressInfo).port;
 }
 
-async function ask(port: number, ca = authority.certificate): Promise<string> {
+async function get(url: string, ca = authority.certificate, tlsName?: string): Promise<string> {
   const caFile = join(folder, 'ca.crt');
   await writeFile(caFile, ca);
-  const connection = new OperatorConnection({
-    url: 'https://localhost:1/agent/v1/report',
-    caFile,
-    tokenFile: undefined,
-    connections: 1,
-    connectMs: 2_000,
-  });
-  try {
-    const url = new URL(`https://127.0.0.1:${port}/`);
-    return await textOf(await connection.post(url, '{}', AbortSignal.timeout(10_000)), 100);
-  } finally {
-    connection.close();
-  }
+  const client = new OperatorClient({ url, caFile, tlsName });
+  return await client.text('/').finally(() => client.close());
+}
+
+/** Reaches the server at `port` through a standby's redirect. */
+async function ask(port: number, ca?: string): Promise<string> {
+  const standby = await serve(['localhost'], `//127.0.0.1:${port}/`);
+  return await get(`https://localhost:${standby}`, ca);
 }
 
 test('follows a redirect to an IP address if its certificate is valid for the configured host name', async () => {
@@ -65,4 +60,15 @@ test('rejects a certificate that is valid only for the IP address, even from the
 test('rejects a certificate from another CA', async () => {
   const other = createAuthority('others').certificate;
   await expect(ask(await serve(['localhost']), other)).rejects.toThrow(/certificate/);
+});
+
+test('verifies the certificate against tlsName instead of the host of the URL', async () => {
+  const url = `https://127.0.0.1:${await serve(['journal.test'])}`;
+  expect(await get(url, authority.certificate, 'journal.test')).toBe('here');
+  await expect(get(url, authority.certificate, 'other.test')).rejects.toThrow(/other\.test/);
+});
+
+test('does not follow a redirect from https to http', async () => {
+  const standby = await serve(['localhost'], `http://127.0.0.1:${await serve(['localhost'])}/`);
+  await expect(get(`https://localhost:${standby}`)).rejects.toThrow('from https: to http:');
 });

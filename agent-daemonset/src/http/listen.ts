@@ -1,0 +1,34 @@
+import type { Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+
+export interface Listener {
+  readonly port: number;
+  /** Stops listening and closes all connections. */
+  close(): Promise<void>;
+}
+
+/**
+ * Resolves when the server listens: on all addresses without a host, and on a free port with port
+ * 0. An error names `flag`, with which the user can choose another port.
+ */
+export async function listen(
+  server: Server,
+  { host, port }: { readonly host?: string; readonly port: number },
+  flag: string,
+): Promise<Listener> {
+  await new Promise<void>((resolve, reject) => {
+    const address = host === undefined ? `port ${port}` : `${host}:${port}`;
+    server.once('error', (error) =>
+      reject(new Error(`cannot listen on ${address} (${flag}): ${error.message}`)),
+    );
+    server.listen(port, host, resolve);
+  });
+  return {
+    port: (server.address() as AddressInfo).port,
+    close: () =>
+      new Promise((resolve) => {
+        server.close(() => resolve());
+        server.closeAllConnections();
+      }),
+  };
+}
