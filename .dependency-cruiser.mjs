@@ -75,6 +75,12 @@ const structureRules = [
     {},
   ),
   rule(
+    'shared-job-code-imports-no-kind',
+    'The folder of a kind passes its own parts to the shared controller.',
+    { path: '^operator/src/jobs/(shared|claims)/' },
+    { path: '^operator/src/jobs/', pathNot: '^operator/src/jobs/(shared|claims)/' },
+  ),
+  rule(
     'programs-do-not-import-each-other',
     'Move shared code to common/. Only an example framework uses `mezzo/client`.',
     { path: `^(${PROGRAMS})/`, pathNot: '^local-cluster/examples/' },
@@ -108,7 +114,6 @@ const purityRules = [
         '^operator/src/placement/gather/',
         'node_modules/(?!zod|cron-parser)',
       ],
-      dependencyTypesNot: ['type-only'],
     },
   ),
   rule(

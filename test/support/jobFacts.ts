@@ -1,5 +1,6 @@
 import { rolePath } from '../../common/model/ids.ts';
 import { jobKeyOf } from '../../common/model/job.ts';
+import type { ServiceJobFacts } from '../../operator/src/jobs/service/types.ts';
 import type { JobFacts } from '../../operator/src/jobs/shared/types.ts';
 import { taskViewOf } from '../../operator/src/tasks/taskView.ts';
 import { type TaskShape, taskPod } from './operatorWorld.ts';
@@ -39,12 +40,9 @@ export function factsOf<Spec extends object, Status extends object>(
     },
     templateHash: 'hash-1',
     tasks: tasks.map((shape) => taskViewOf(taskPod({ kind, ...shape }))),
-    emptied: new Set(),
     fault: undefined,
     rejection: undefined,
     pendingReport: undefined,
-    replaceable: ({ candidates, count }) => ({ tasks: candidates.slice(0, count) }),
-    standsSinceMs: ({ readySinceMs, createdAtMs }) => readySinceMs ?? createdAtMs,
     pendingSinceMs: NOW_MS - 90_000,
     nowMs: NOW_MS,
     retentionMs: 120_000,
@@ -53,3 +51,17 @@ export function factsOf<Spec extends object, Status extends object>(
     ...more,
   };
 }
+
+/** The same for a ServiceJob, in a cluster that has room for every update. */
+export const serviceFactsOf = (
+  spec: ServiceJobFacts['spec'],
+  status: ServiceJobFacts['status'],
+  tasks: readonly TaskShape[],
+  more: Partial<ServiceJobFacts> = {},
+): ServiceJobFacts => ({
+  ...factsOf(spec, status, tasks),
+  drainingAgents: new Set(),
+  replaceable: ({ candidates, count }) => ({ tasks: candidates.slice(0, count) }),
+  readinessChangedAtMs: ({ readySinceMs, createdAtMs }) => readySinceMs ?? createdAtMs,
+  ...more,
+});

@@ -1,5 +1,13 @@
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
@@ -40,6 +48,11 @@ function run(cwd: string, program: string, ...args: readonly string[]): Ran {
 describe('the layer rule', () => {
   /** From a file that breaks the rule to the file it must not reach. */
   const BREACHES: readonly { rule: string; from: string; to: string }[] = [
+    {
+      rule: 'shared-job-code-imports-no-kind',
+      from: 'operator/src/jobs/shared/a.ts',
+      to: 'operator/src/jobs/service/x.ts',
+    },
     { rule: 'room-model', from: 'common/model/a.ts', to: 'common/ports/x.ts' },
     { rule: 'room-access', from: 'common/access/a.ts', to: 'operator/src/runtime/x.ts' },
     { rule: 'room-runtime', from: 'operator/src/runtime/a.ts', to: 'operator/src/tasks/x.ts' },
@@ -177,6 +190,13 @@ describe('the layer rule', () => {
     expect(summary.totalCruised).toBeGreaterThan(15);
     expect(summary.totalDependenciesCruised).toBeGreaterThan(15);
   });
+});
+
+test.each(['scheduler', 'placement'])('no file in %s/ names a kind of job', (room) => {
+  const files = globSync(join(REPOSITORY, 'operator/src', room, '**/*.ts'));
+  expect(files.length).toBeGreaterThan(10);
+  const naming = files.filter((file) => /(service|adhoc)_?job/i.test(readFileSync(file, 'utf8')));
+  expect(naming).toEqual([]);
 });
 
 describe('the purity rule', () => {

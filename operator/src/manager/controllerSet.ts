@@ -12,7 +12,6 @@ import { ledgerOf } from '../capacity/ledger.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import { createAdhocJobController } from '../jobs/adhoc/adhocJobController.ts';
 import { createCronJobController } from '../jobs/cron/cronJobController.ts';
-import { ReadinessWatch } from '../jobs/service/readinessWatch.ts';
 import { createServiceJobController } from '../jobs/service/serviceJobController.ts';
 import { type JobContext } from '../jobs/shared/jobController.ts';
 import { watchOpenPreemptions } from '../jobs/shared/jobWatches.ts';
@@ -270,7 +269,6 @@ function jobControllers(
     lateCreates,
     retentionMs,
     snapshot: rememberFor(clock, REPORT_SNAPSHOT_MS, () => allocation.snapshot()),
-    readiness: new ReadinessWatch(clock),
     pace: new StatusPace(clock),
     trials: new PodTrials({ kube, clock }),
   };

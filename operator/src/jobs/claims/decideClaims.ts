@@ -156,11 +156,3 @@ export function startsOf(claims: ClaimsVerdict | undefined): ClaimStarts {
   const starts = claims.oneByOne ? 1 : claims.most;
   return starts === undefined ? boundLater : { ...boundLater, starts };
 }
-
-/** The facts about claims that decisions about a job need. */
-export const claimFacts = (
-  claims: ClaimsVerdict | undefined,
-): ClaimStarts & { readonly exclusiveClaim?: string } => ({
-  ...startsOf(claims),
-  ...(claims?.exclusive === undefined ? {} : { exclusiveClaim: claims.exclusive }),
-});

@@ -1,8 +1,8 @@
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
+import { type FollowedConfig, lastConfigChange } from '../shared/followedConfig.ts';
+import { configName } from '../shared/namedConfig.ts';
 import type { ConfigSnapshot } from './decideFollowed.ts';
-import { type FollowedConfig, lastConfigChange } from './followedConfig.ts';
-import { configName } from './namedConfig.ts';
 
 /** Type of the condition about the config that a job follows. */
 export const CONFIG_FOLLOWED = 'ConfigFollowed';

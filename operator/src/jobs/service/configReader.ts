@@ -15,10 +15,10 @@ import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 import { rememberFor } from '../../runtime/rememberFor.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import type { ConfigFacts } from '../shared/followedConfig.ts';
+import { configName, type NamedConfig, namedConfig } from '../shared/namedConfig.ts';
 import { configCondition } from './configCondition.ts';
 import { type ConfigSnapshot, decideFollowed } from './decideFollowed.ts';
-import type { ConfigFacts } from './followedConfig.ts';
-import { configName, type NamedConfig, namedConfig } from './namedConfig.ts';
 
 export interface ConfigReaderOptions {
   readonly kube: Pick<KubeApi, 'get'>;

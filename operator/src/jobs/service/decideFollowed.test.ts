@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
+import type { FollowedConfig } from '../shared/followedConfig.ts';
 import { type ConfigSnapshot, decideFollowed } from './decideFollowed.ts';
-import type { FollowedConfig } from './followedConfig.ts';
 
 const web = { kind: 'ConfigMap', name: 'web' } as const;
 const before: FollowedConfig = [{ ...web, first: 'a', hash: 'b', changedAt: 'then' }];

@@ -1,5 +1,5 @@
-import type { FollowedConfig } from './followedConfig.ts';
-import type { NamedConfig } from './namedConfig.ts';
+import type { FollowedConfig } from '../shared/followedConfig.ts';
+import type { NamedConfig } from '../shared/namedConfig.ts';
 
 /** The current state of a ConfigMap or Secret. */
 export interface ConfigSnapshot extends NamedConfig {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import { factsOf, NOW_MS } from '../../../../test/support/jobFacts.ts';
+import { NOW_MS, serviceFactsOf } from '../../../../test/support/jobFacts.ts';
 import {
   ended,
   PULL_FAILS,
@@ -25,7 +25,7 @@ const facts = (
   more: Partial<ServiceJobFacts> & { readonly change?: Partial<Spec> } = {},
 ): ServiceJobFacts => {
   const { change, ...rest } = more;
-  return factsOf<Spec, Status>({ ...SPEC, ...change }, more.status ?? {}, tasks, rest);
+  return serviceFactsOf({ ...SPEC, ...change }, more.status ?? {}, tasks, rest);
 };
 const running = (instance: number, more: TaskShape = {}): TaskShape => ({
   instance,
@@ -476,7 +476,7 @@ describe('a changed template', () => {
       facts([old(0), old(1), extra], {
         change: { update: { maxSurge: 1 } },
         status: { update: began },
-        standsSinceMs: () => NOW_MS - 600_000,
+        readinessChangedAtMs: () => NOW_MS - 600_000,
       }),
     );
     expect(plan.status.update).toMatchObject({ state: 'FAILED', failed: '2' });

@@ -1,13 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import { factsOf } from '../../../../test/support/jobFacts.ts';
+import { serviceFactsOf } from '../../../../test/support/jobFacts.ts';
 import { RUNNING, type TaskShape } from '../../../../test/support/operatorWorld.ts';
 import { decideServiceJob } from './decideServiceJob.ts';
 import { extraForDrain } from './extraInstances.ts';
 import type { ServiceJobFacts } from './types.ts';
 
 type Spec = ServiceJobFacts['spec'];
-type Status = ServiceJobFacts['status'];
 
 const SPEC: Spec = {
   role: 'web',
@@ -29,8 +28,8 @@ const facts = (
   tasks: readonly TaskShape[],
   more: Partial<ServiceJobFacts> = {},
 ): ServiceJobFacts =>
-  factsOf<Spec, Status>({ ...SPEC, ...spec }, more.status ?? {}, tasks, {
-    emptied: new Set(['node-1']),
+  serviceFactsOf({ ...SPEC, ...spec }, more.status ?? {}, tasks, {
+    drainingAgents: new Set(['node-1']),
     ...more,
   });
 
@@ -90,7 +89,7 @@ describe('while an agent is drained', () => {
   test('the extra instance is stopped when no task needs to move any more', () => {
     const tasks = [LEFT, RIGHT, on('node-2', 2)];
     const status = { numbers: '0-2' };
-    const { kills } = decideServiceJob(facts({}, tasks, { status, emptied: new Set() }));
+    const { kills } = decideServiceJob(facts({}, tasks, { status, drainingAgents: new Set() }));
     expect(kills.map(({ task }) => task.instance)).toEqual([2]);
   });
 });

@@ -31,7 +31,7 @@ export function extraForDrain(facts: ServiceJobFacts): number {
   if (short < 0 || most <= short) return 0;
   const toMove = facts.tasks.filter(
     ({ agent, terminal, deleting, readySinceMs }) =>
-      facts.emptied.has(agent) && !terminal && !deleting && readySinceMs !== undefined,
+      facts.drainingAgents.has(agent) && !terminal && !deleting && readySinceMs !== undefined,
   ).length;
   return toMove === 0 ? 0 : Math.min(most, short + toMove);
 }

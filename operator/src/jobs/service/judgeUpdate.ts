@@ -123,7 +123,7 @@ function attemptOf(facts: ServiceJobFacts, task: TaskView, deadlineMs: number): 
       crash === undefined
         ? hasFailedWatch(facts, task, deadlineMs)
         : crash.ranMs < watchMsOf(facts, crash.isUnhealthy, deadlineMs),
-    ...(isStarting ? { unreadySinceMs: facts.standsSinceMs(task) } : {}),
+    ...(isStarting ? { unreadySinceMs: facts.readinessChangedAtMs(task) } : {}),
   };
 }
 

@@ -12,6 +12,7 @@ import { ConfigReader } from './configReader.ts';
 import { RevisionBook } from './revisionBook.ts';
 import { ServiceReconciler } from './serviceReconciler.ts';
 import { StepGate } from './stepGate.ts';
+import type { ServiceJobReads } from './types.ts';
 
 export interface PreparationOptions {
   readonly log: Logger;
@@ -25,7 +26,9 @@ export interface PreparationOptions {
 
 const NO_WEBHOOK: Webhook = { post: () => Promise.reject(new Error('there are no webhooks')) };
 
-type Preparation = Required<Pick<JobControllerOptions<ServiceJobObject>, 'prepare' | 'forget'>>;
+type Preparation = Required<
+  Pick<JobControllerOptions<ServiceJobObject, ServiceJobReads>, 'prepare' | 'forget'>
+>;
 
 /** The steps that only a ServiceJob needs: its Services, revisions and config, and the webhook of its update. */
 export function prepareServiceJobs(

@@ -7,13 +7,13 @@ import { CONTROLLER_REVISIONS } from '../../../../common/schema/kubeKinds.ts';
 import { API_VERSION, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { ChangeCauses } from '../../runtime/changeCauses.ts';
 import { REFUSALS } from '../../runtime/refusalCodes.ts';
+import { lastConfigChange } from '../shared/followedConfig.ts';
 import {
   isSameTemplate,
   type Revision,
   type RevisionSpec,
   templateHashOf,
 } from '../shared/revision.ts';
-import { lastConfigChange } from './followedConfig.ts';
 
 interface ControllerRevision extends KubeObject {
   readonly revision: number;

@@ -8,7 +8,9 @@ import { Channel, type Controller, watch } from '../../runtime/controller.ts';
 import { createJobController, type JobContext } from '../shared/jobController.ts';
 import { jobOfKind } from '../shared/jobWatches.ts';
 import { decideServiceJob } from './decideServiceJob.ts';
+import { gatherServiceJob } from './gatherServiceJob.ts';
 import { type PreparationOptions, prepareServiceJobs } from './prepareServiceJobs.ts';
+import { ReadinessWatch } from './readinessWatch.ts';
 
 /** Keeps the instances of ServiceJobs running, and rolls out their updates. */
 export function createServiceJobController(
@@ -17,6 +19,8 @@ export function createServiceJobController(
 ): Controller {
   const { world } = context;
   const webhookAnswers = new Channel();
+  const readiness = new ReadinessWatch(context.clock);
+  const { prepare, forget } = prepareServiceJobs(context, preparation, webhookAnswers.send);
   const jobsOn = (agent: string) =>
     world.pods.byIndex('node', agent).flatMap((pod) => jobOfKind('ServiceJob', pod));
   return createJobController({
@@ -29,8 +33,13 @@ export function createServiceJobController(
       watch(webhookAnswers, (key) => [key]),
       watch(world.maintenanceWindows, (event) => new Set(drainChanges(event).flatMap(jobsOn))),
     ],
-    decide: decideServiceJob,
-    ...prepareServiceJobs(context, preparation, webhookAnswers.send),
+    prepare,
+    decide: (facts, job, reads) =>
+      decideServiceJob(gatherServiceJob(context, readiness, { facts, job, reads })),
+    forget: (key) => {
+      forget(key);
+      readiness.forget(key);
+    },
   });
 }
 

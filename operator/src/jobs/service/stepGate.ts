@@ -4,8 +4,8 @@ import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import type { Webhook, WebhookAnswer } from '../../../../common/ports/webhook.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { StepAnswer } from '../shared/types.ts';
 import { isAllowedAddress } from './isAllowedAddress.ts';
+import type { StepAnswer } from './types.ts';
 import { imagesOf } from './updateMessages.ts';
 
 export interface StepGateOptions {

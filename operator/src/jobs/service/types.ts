@@ -1,10 +1,66 @@
+import type { JobFault } from '../../../../common/model/job.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { Replaceable, ReplaceableInput } from '../../placement/decideReplaceable.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import type { ConfigFacts } from '../shared/followedConfig.ts';
 import type { JobFacts } from '../shared/types.ts';
+import type { MeasuredUsage } from '../sizing/sizingStatus.ts';
+import type { ChosenTemplates } from './chooseTemplate.ts';
 
-export type ServiceJobFacts = JobFacts<
+/** The answer of the webhook that decides on a step of an update. */
+export interface StepAnswer {
+  /** Unset if the webhook has not decided yet. */
+  readonly allowed?: boolean;
+  readonly detail: string;
+}
+
+/** The objects around a ServiceJob that are read before the decision. */
+export interface ServiceJobReads {
+  /** All templates of the job. Unset while the operator may not read them. */
+  readonly templates?: ChosenTemplates;
+  /**
+   * Why the requested template cannot start. The update waits, and these facts describe the former
+   * template instead.
+   */
+  readonly refusal?: JobFault;
+  /** The condition that describes the job's Services. Unset if it has none. */
+  readonly discoverable?: ConditionValue;
+  /** The config maps and secrets that the job follows, if any. */
+  readonly config?: ConfigFacts;
+  /** The answer of the webhook that approves the job's update. Unset if no webhook was called. */
+  readonly stepAnswer?: StepAnswer;
+  /** Measured resource usage of the job's instances, if available. */
+  readonly measured?: MeasuredUsage;
+}
+
+export type SharedFacts = JobFacts<
   ServiceJobObject['spec'],
   NonNullable<ServiceJobObject['status']>
 >;
+
+/** All inputs to the decision about one ServiceJob. */
+export interface ServiceJobFacts extends SharedFacts, ServiceJobReads {
+  /** A claim that tasks on two agents cannot mount together: see `ClaimsVerdict`. */
+  readonly exclusiveClaim?: string;
+  /** Agents that maintenance windows are draining. */
+  readonly drainingAgents: ReadonlySet<string>;
+  /**
+   * True when new instances cannot start for now: a claim is unusable, or their last Pod was
+   * refused.
+   */
+  readonly isTargetBlocked?: boolean;
+  /**
+   * Returns the working tasks that an update may stop because their successors fit. Evaluates the
+   * whole cluster.
+   */
+  readonly replaceable: (wish: ReplaceableInput<TaskView>) => Replaceable<TaskView>;
+  /**
+   * Returns the time since which a live task has been ready or not ready, as observed by this
+   * process.
+   */
+  readonly readinessChangedAtMs: (task: TaskView) => number;
+}
 
 export type UpdateStatus = NonNullable<ServiceJobFacts['status']['update']>;
 

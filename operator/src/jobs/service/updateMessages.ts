@@ -1,9 +1,9 @@
 import type { JobFault } from '../../../../common/model/job.ts';
 import { isSameButConfig, isSameConfig } from '../../../../common/model/templateHash.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
+import { lastConfigChange } from '../shared/followedConfig.ts';
 import type { RevisionSpec } from '../shared/revision.ts';
 import { askedHashOf, isPinned, isRollback } from './currentUpdate.ts';
-import { lastConfigChange } from './followedConfig.ts';
 import { lostImage } from './lostImage.ts';
 import { patchLine } from './patchLine.ts';
 import { looseImages, ranImages } from './ranImages.ts';

@@ -49,7 +49,7 @@ export function updateProgressOf(
       state: task.state.state,
       templateHash: task.templateHash,
       ready: task.readySinceMs !== undefined,
-      sinceMs: facts.standsSinceMs(task),
+      sinceMs: facts.readinessChangedAtMs(task),
     })),
     targetHash: facts.templateHash,
     batchSize: facts.spec.update?.batchSize ?? 1,

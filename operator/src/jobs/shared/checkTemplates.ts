@@ -34,11 +34,13 @@ interface Checks {
  * is invalid or refused, the former template becomes the target, so that the job still replaces
  * lost instances. `refusal` then holds the reason.
  */
-export async function checkTemplates(
+export async function checkTemplates<Reads extends Prepared>(
   options: CheckOptions,
   job: JobObject,
-  { refusal: unrecorded, ...prepared }: Prepared = {},
-): Promise<Prepared> {
+  reads: Reads,
+): Promise<Reads & Prepared> {
+  const { refusal: unrecorded, ...rest } = reads;
+  const prepared = rest as Reads;
   const target = prepared.templates?.target ?? { hash: templateHashOf(job), spec: job.spec };
   if (prepared.templates?.former === undefined)
     return { ...prepared, ...(await check(options, job, target)) };

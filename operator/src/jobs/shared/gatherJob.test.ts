@@ -247,7 +247,6 @@ const optionsAfter = (waitedMs: number, coming: readonly Pod[] = []): GatherOpti
   pendingSinceMs: 100_000 - waitedMs,
   retentionMs: 120_000,
   lateCreates: { coming: () => coming, previousLeaderWritesUntilMs: () => undefined },
-  standsSinceMs: () => 0,
 });
 
 test('takes the start of the pending time from the status, unless that wait has ended', () => {

@@ -4,33 +4,25 @@ import type { JobFault, JobKind } from '../../../../common/model/job.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { emptiedAgents } from '../../capacity/emptiedAgents.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { type GatheredSnapshot } from '../../capacity/snapshot.ts';
 import { FIRST_PENDING_REPORT_MS } from '../../placement/decidePendingReport.ts';
-import { decideReplaceable } from '../../placement/decideReplaceable.ts';
-import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import type { World } from '../../runtime/world.ts';
-import { explainWaiting, simulateWithoutVictims } from '../../scheduler/explainWaiting.ts';
+import { explainWaiting } from '../../scheduler/explainWaiting.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import {
   type ClaimStarts,
   type ClaimsVerdict,
-  claimFacts,
   startsOf,
   withClaims,
-  withFreedClaims,
 } from '../claims/decideClaims.ts';
-import type { ChosenTemplates } from '../service/chooseTemplate.ts';
-import type { ConfigFacts } from '../service/followedConfig.ts';
-import type { MeasuredUsage } from '../sizing/sizingStatus.ts';
 import { decideJobFault } from './decideJobFault.ts';
 import { groupOf } from './groupOf.ts';
 import { isLeftToScheduler } from './leftToScheduler.ts';
 import type { Trial } from './podTrials.ts';
 import { type Revision, type RevisionSpec, templateHashOf } from './revision.ts';
-import type { JobFacts, JobTemplate, StepAnswer } from './types.ts';
+import type { JobFacts, JobTemplate } from './types.ts';
 
 export interface GatherOptions {
   readonly world: World;
@@ -43,7 +35,6 @@ export interface GatherOptions {
   readonly isWaitOver?: boolean;
   readonly retentionMs: number;
   readonly lateCreates: LateCreates;
-  readonly standsSinceMs: JobFacts<unknown, unknown>['standsSinceMs'];
 }
 
 /** Creates in flight, whose Pods the cache does not show yet. */
@@ -59,14 +50,13 @@ export interface LateCreates {
 
 /** What was read from the API server before the decision about a job. */
 export interface Prepared {
-  readonly templates?: ChosenTemplates;
+  /** The template of new instances, and the previous one. If unset, the spec's template applies. */
+  readonly templates?: {
+    readonly target: Pick<Revision, 'hash' | 'spec'>;
+    readonly former?: Revision;
+  };
   /** Why the requested template cannot start: see `checkTemplates`. */
   readonly refusal?: JobFault;
-  readonly discoverable?: ConditionValue;
-  readonly config?: ConfigFacts;
-  readonly stepAnswer?: StepAnswer;
-  /** Measured resource usage of the job's instances. */
-  readonly measured?: MeasuredUsage;
   /** The claims of the template of new instances. */
   readonly claims?: ClaimsVerdict;
   readonly formerClaims?: ClaimsVerdict;
@@ -82,19 +72,18 @@ export function gatherJob<T extends JobObject>(
   options: GatherOptions,
   prepared: Prepared = {},
 ): JobFacts<T['spec'], NonNullable<T['status']>> {
-  const { templates, claims, formerClaims, trial, formerTrial, ...rest } = prepared;
+  const { templates, claims, formerClaims, trial, formerTrial, refusal } = prepared;
   const object = templates === undefined ? stored : withTemplate(stored, templates.target.spec);
   const former = templates?.former;
   const templateHash = templates?.target.hash ?? templateHashOf(object);
-  const unclaimed = groupOf(kind, object, { hash: templateHash, trial });
-  const group = withClaims(unclaimed, claims);
+  const group = withClaims(groupOf(kind, object, { hash: templateHash, trial }), claims);
   const claimHolds = claims?.fault ?? claims?.busy;
   const tasks = tasksOf(options.world, group.jobUid);
   const status = (object.status ?? {}) as NonNullable<T['status']>;
   const roles = roleTableOf(options.world.roles.list(), options.world.quotas.list());
   const ownFault = decideJobFault(object, group, roles) ?? refusalBy(trial);
   // If neither template can start, the user has to correct the requested template.
-  const fault = ownFault && { ...ownFault, ...rest.refusal };
+  const fault = ownFault && { ...ownFault, ...refusal };
   const storedSince = options.isWaitOver === true ? undefined : status.pending?.since;
   const pendingSinceMs = timeOf(storedSince) ?? options.pendingSinceMs ?? options.nowMs;
   const { world, snapshot, nowMs } = options;
@@ -116,30 +105,19 @@ export function gatherJob<T extends JobObject>(
     status,
     group,
     templateHash,
-    ...(templates === undefined ? {} : { templates }),
-    ...rest,
-    ...startFacts(object.spec, claims, trial),
+    ...startsOf(claims),
+    ...boundLater(object.spec, trial),
     ...(former === undefined
       ? {}
       : { former: templateOf(kind, stored, former, { claims: formerClaims, trial: formerTrial }) }),
     tasks,
-    emptied: emptiedAgents(options.world),
     fault,
-    ...obstacles(options.rejectionOf(group.jobKey), claims, templateHash),
+    rejection: options.rejectionOf(group.jobKey),
     pendingReport: !mayWait
       ? undefined
       : claimHolds !== undefined
         ? { fits: false, summary: claimHolds, heldBack: [] }
         : explainWaiting(cluster, waiting),
-    replaceable: (wish) =>
-      claims?.fault !== undefined
-        ? { tasks: [], held: claims.fault }
-        : decideReplaceable(
-            simulateWithoutVictims(cluster, group),
-            withFreedClaims(unclaimed, claims),
-            wish,
-          ),
-    standsSinceMs: options.standsSinceMs,
     pendingSinceMs,
     nowMs: options.nowMs,
     retentionMs: options.retentionMs,
@@ -171,22 +149,6 @@ function instancesOf({ spec, status = {} }: JobObject): number {
 
 const boundLater = (template: RevisionSpec, trial: Trial | undefined): ClaimStarts =>
   isLeftToScheduler(template, trial) ? { boundLater: true } : {};
-
-/** Returns the limits that claims and kube-scheduler put on starting tasks with this template. */
-const startFacts = (
-  template: RevisionSpec,
-  claims: ClaimsVerdict | undefined,
-  trial: Trial | undefined,
-): ReturnType<typeof claimFacts> => ({ ...claimFacts(claims), ...boundLater(template, trial) });
-
-const obstacles = (
-  rejection: JobFault | undefined,
-  claims: ClaimsVerdict | undefined,
-  templateHash: string,
-): Pick<JobFacts<unknown, unknown>, 'rejection' | 'isTargetBlocked'> => ({
-  rejection,
-  isTargetBlocked: claims?.fault !== undefined || rejection?.templateHash === templateHash,
-});
 
 const refusalBy = (trial: Trial | undefined): JobFault | undefined =>
   trial?.kind === 'refused' ? trial.fault : undefined;

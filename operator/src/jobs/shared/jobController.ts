@@ -31,7 +31,6 @@ import {
   shortenGracePeriod,
 } from '../../tasks/taskWrites.ts';
 import { bindingPlanOf } from '../claims/bindingPlan.ts';
-import type { ReadinessWatch } from '../service/readinessWatch.ts';
 import { checkTemplates } from './checkTemplates.ts';
 import { droppedCondition, withDropped } from './decideDropped.ts';
 import { withKept } from './decideKept.ts';
@@ -55,26 +54,31 @@ export interface JobContext {
   readonly snapshot: GatherOptions['snapshot'];
   readonly retentionMs: number;
   readonly lateCreates: GatherOptions['lateCreates'];
-  readonly readiness: ReadinessWatch;
   readonly pace: StatusPace;
   readonly trials: PodTrials;
   /** Keys (`kind/namespace/name`) of jobs whose state in memory has changed. */
   readonly jobChanges: Source<string>;
 }
 
-export interface JobControllerOptions<T extends JobObject> extends JobContext {
+export interface JobControllerOptions<T extends JobObject, Reads extends Prepared = Prepared>
+  extends JobContext {
   readonly name: string;
   readonly kind: JobKind;
   readonly ref: ResourceRef;
   readonly cache: CacheReader<T>;
   /** Watches that only this kind needs. */
   readonly otherWatches?: readonly Watch[];
-  readonly decide: (facts: FactsOf<T>) => JobPlan<NonNullable<T['status']>>;
+  /** `reads` is undefined while a permission for `prepare` is missing. */
+  decide(
+    facts: FactsOf<T>,
+    job: T,
+    reads: (Reads & Prepared) | undefined,
+  ): JobPlan<NonNullable<T['status']>>;
   /**
    * Updates the objects that belong to the job, and reads the data that the decision needs from
    * them.
    */
-  readonly prepare?: (key: string, object: T) => Promise<Prepared>;
+  readonly prepare?: (key: string, object: T) => Promise<Reads>;
   /** Called when the job was deleted. */
   readonly forget?: (key: string) => void;
   /**
@@ -99,8 +103,8 @@ interface PermissionFailure {
 const CONCURRENCY = 16;
 
 /** Gathers, decides and applies for one kind of job; keys are `namespace/name`. */
-export function createJobController<T extends JobObject>(
-  options: JobControllerOptions<T>,
+export function createJobController<T extends JobObject, Reads extends Prepared>(
+  options: JobControllerOptions<T, Reads>,
 ): Controller {
   const { world, kind, cache, jobChanges, otherWatches = [] } = options;
   /** Jobs whose last reconcile failed for a missing permission, by key. */
@@ -151,7 +155,6 @@ async function reconcileKey<T extends JobObject>(
   if (object === undefined) {
     options.workloads.setPending(jobKey, []);
     options.forget?.(key);
-    options.readiness.forget(jobKey);
     options.pace.forget(jobKey);
   }
   const orphans = orphanedTasks(options, jobKey, object?.metadata.uid);
@@ -207,11 +210,14 @@ async function reconcileJob<T extends JobObject>(
     isWaitOver: options.pace.isWaitOver(jobKey),
     retentionMs: options.retentionMs,
     lateCreates: options.lateCreates,
-    standsSinceMs: options.readiness.forJob(jobKey),
   };
   const fromMs = options.clock.monotonicMs();
   const facts = gatherJob<T>(options.kind, object, gather, prepared);
-  const plan = withDropped(withKept(options.decide(facts), kept), facts, prepared?.trial);
+  const plan = withDropped(
+    withKept(options.decide(facts, object, prepared), kept),
+    facts,
+    prepared?.trial,
+  );
   // Must come before the first await: the plan does not know launches that begin meanwhile.
   setPending(
     options,
@@ -266,7 +272,7 @@ async function reconcileJob<T extends JobObject>(
       forbidden?.message ?? 'missing permission to read an object',
     );
   const checkMs = plan.demand.length === 0 ? undefined : pendingReportMs(facts);
-  const retryMs = (facts.fault ?? facts.refusal)?.retryAtMs;
+  const retryMs = (facts.fault ?? prepared.refusal)?.retryAtMs;
   const wakes = [plan.wakeAtMs, statusMs, checkMs, retryMs, binding.wakeAtMs];
   return { ...nextCheck(options, wakes.reduce(earliest, undefined)), restMs };
 }
@@ -366,7 +372,7 @@ async function prepare<T extends JobObject>(
   const { namespace = '', name } = object.metadata;
   try {
     const prepared = await options.prepare?.(`${namespace}/${name}`, object);
-    return await checkTemplates(options, object, prepared);
+    return await checkTemplates(options, object, prepared ?? {});
   } catch (error) {
     if (forbidden !== undefined && isKubeError(error, 'forbidden')) return undefined;
     throw error;

@@ -3,7 +3,7 @@ import { hashWithConfig } from '../../../../common/model/templateHash.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
-import { configMarkOf } from '../service/followedConfig.ts';
+import { configMarkOf } from './followedConfig.ts';
 import { POD_TEMPLATE, type Rules, shortestForm } from './templateForm.ts';
 
 /** The fields of a job's spec that form its template; `templateHashOf` covers them. */

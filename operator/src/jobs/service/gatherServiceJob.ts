@@ -1,0 +1,41 @@
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { emptiedAgents } from '../../capacity/emptiedAgents.ts';
+import { decideReplaceable } from '../../placement/decideReplaceable.ts';
+import { simulateWithoutVictims } from '../../scheduler/explainWaiting.ts';
+import { withFreedClaims } from '../claims/decideClaims.ts';
+import type { Prepared } from '../shared/gatherJob.ts';
+import { groupOf } from '../shared/groupOf.ts';
+import type { JobContext } from '../shared/jobController.ts';
+import type { ReadinessWatch } from './readinessWatch.ts';
+import type { ServiceJobFacts, ServiceJobReads, SharedFacts } from './types.ts';
+
+interface GatheredJob {
+  readonly facts: SharedFacts;
+  readonly job: ServiceJobObject;
+  readonly reads: (ServiceJobReads & Prepared) | undefined;
+}
+
+/** Adds the facts that only a ServiceJob needs, most of them for its updates. */
+export function gatherServiceJob(
+  { world, snapshot, lateCreates }: Pick<JobContext, 'world' | 'snapshot' | 'lateCreates'>,
+  readiness: ReadinessWatch,
+  { facts, job, reads = {} }: GatheredJob,
+): ServiceJobFacts {
+  const { claims, trial } = reads;
+  const { spec, group, templateHash, nowMs } = facts;
+  return {
+    ...reads,
+    ...facts,
+    ...(claims?.exclusive === undefined ? {} : { exclusiveClaim: claims.exclusive }),
+    drainingAgents: emptiedAgents(world),
+    isTargetBlocked: claims?.fault !== undefined || facts.rejection?.templateHash === templateHash,
+    readinessChangedAtMs: readiness.forJob(`${facts.namespace}/${facts.name}`),
+    replaceable: (wish) => {
+      if (claims?.fault !== undefined) return { tasks: [], held: claims.fault };
+      const cluster = { world, snapshot, nowMs, coming: lateCreates.coming };
+      const unclaimed = groupOf('ServiceJob', { ...job, spec }, { hash: templateHash, trial });
+      const successor = withFreedClaims(unclaimed, claims);
+      return decideReplaceable(simulateWithoutVictims(cluster, group), successor, wish);
+    },
+  };
+}
