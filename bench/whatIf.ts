@@ -6,7 +6,8 @@ import { ControllersByHand } from '../test/support/controllers.ts';
 import { FakeClock } from '../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../test/support/operatorWorld.ts';
 
-// How long the leader works on one question about a job, over a cluster that is three quarters full.
+// Measures how long the leader takes to answer a what-if request for a job, in a cluster that is
+// three quarters full.
 
 const USAGE = 'usage: npm run bench:what-if -- [--agents N] [--tasks PER_AGENT] [--rounds R]\n';
 

@@ -16,8 +16,8 @@ export interface CrdFolders {
 const DEFAULT_FOLDERS: CrdFolders = { source: CRDS, chart: CHART_CRDS };
 
 /**
- * Faults of the chart's copies of the CRDs, one sentence each. A packaged chart cannot read files outside its folder, so
- * the copies are committed, and compared with their source here.
+ * Returns one message per problem with the chart's copies of the CRDs. A packaged chart cannot read
+ * files outside its folder, so the copies are committed and compared with their source here.
  */
 export async function staleCrds(folders: CrdFolders = DEFAULT_FOLDERS): Promise<string[]> {
   const [source, copies] = await Promise.all([readYaml(folders.source), readYaml(folders.chart)]);

@@ -5,7 +5,7 @@ import { UsageError } from './src/command.ts';
 import { written } from './src/print.ts';
 import { createProgram } from './src/program.ts';
 
-/** Exit codes: 0 done, 1 it failed, 2 the command line is wrong. */
+/** Exit codes: 0 for success, 1 for failure, 2 for an invalid command line. */
 export async function main(argv: readonly string[]): Promise<number> {
   endWithReader();
   try {

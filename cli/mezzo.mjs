@@ -6,14 +6,15 @@ import { fileURLToPath } from 'node:url';
 const near = (path) => new URL(path, import.meta.url);
 const isCheckout = existsSync(near('main.ts'));
 const { engines } = JSON.parse(readFileSync(near('../package.json'), 'utf8'));
-/** The oldest Node that runs the sources, or the compiled files. */
+/** Minimum Node version for running the sources (in a checkout) or the compiled files. */
 const oldest = isCheckout ? '22.19' : engines.node.replace('>=', '');
 const [major, minor] = process.version.slice(1).split('.').map(Number);
-const [least, leastMinor] = oldest.split('.').map(Number);
-const isTooOld = major < least || (major === least && minor < leastMinor);
+const [minMajor, minMinor] = oldest.split('.').map(Number);
+const isTooOld = major < minMajor || (major === minMajor && minor < minMinor);
 
 if (isCheckout && (isTooOld || !existsSync(near('../node_modules')))) {
-  // As for `npm run up`: installs the dependencies, and runs this file with the Node among them.
+  // As for `npm run up`, install the dependencies and rerun this file with the Node version that
+  // they include.
   process.argv.splice(2, 0, fileURLToPath(import.meta.url));
   await import(near('../local-cluster/bootstrap.mjs').href);
 } else if (isTooOld) {

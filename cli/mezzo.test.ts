@@ -7,7 +7,7 @@ import { type CheckoutManifest, publishedManifest } from '../package/manifest.mj
 
 const MEZZO = join(import.meta.dirname, 'mezzo.mjs');
 
-/** Runs `mezzo --version` in a Node that takes itself for another one. */
+/** Runs `mezzo --version` with `process.version` faked as `version`. */
 function runWith(version: string, mezzo = MEZZO): Promise<ExecResult> {
   const pretend = `Object.defineProperty(process, 'version', { value: '${version}' })`;
   const preload = `data:text/javascript,${encodeURIComponent(pretend)}`;
@@ -19,7 +19,7 @@ test.each(['v18.20.8', 'v20.20.0', 'v22.19.0'])('a checkout runs with Node %s', 
   expect(await runWith(version)).toEqual({ code: 0, stdout, stderr: '' });
 });
 
-test('an installed package names the oldest Node that it takes, and runs with that', async () => {
+test('an installed package reports its minimum Node version, and runs on that version', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'mezzo-package-'));
   const mezzo = join(folder, 'cli', 'mezzo.mjs');
   const compiled = join(folder, 'lib', 'cli');

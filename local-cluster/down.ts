@@ -6,12 +6,12 @@ import { calling } from './up/calling.ts';
 import { endCluster } from './up/endCluster.ts';
 import { parseNameFlag } from './up/nameFlag.ts';
 import { UsageError } from './up/options.ts';
-import { saysVersion } from './up/versionFlag.ts';
+import { handleVersionFlag } from './up/versionFlag.ts';
 
 const write = (text: string): void => void process.stdout.write(text);
 
 async function main(args: readonly string[]): Promise<void> {
-  if (saysVersion(args)) return;
+  if (handleVersionFlag(args)) return;
   const name = parseNameFlag(args);
   if (name === undefined) {
     const usage = calling('down', { flags: '[--name NAME]' });

@@ -8,14 +8,14 @@ import { waitForStart } from './support/waitForStart.ts';
 
 export interface Postgres {
   readonly port: number;
-  /** Of the only user, `mezzo`, who owns the database `postgres`. */
+  /** Password of the only user, `mezzo`, who owns the database `postgres`. */
   readonly password: string;
   readonly process: ManagedProcess;
 }
 
-/** `nobody`: PostgreSQL refuses to run as root. */
+/** ID of the user `nobody`. PostgreSQL refuses to run as root. */
 const NOBODY = 65_534;
-/** A change of user forgets which signal follows the parent's death, so it is set again. */
+/** Changing the user clears the parent-death signal, so it is set again. */
 const AS_NOBODY: readonly string[] = [
   'setpriv',
   `--reuid=${NOBODY}`,
@@ -29,7 +29,7 @@ const AS_NOBODY: readonly string[] = [
 export async function startPostgres(dir: string): Promise<Postgres> {
   const isRoot = process.getuid?.() === 0;
   const { initdb } = await ensureAssets(['initdb', 'postgres']);
-  // The cache of root is closed to others.
+  // Other users cannot read root's cache, so the programs are copied.
   const programs = isRoot ? join(dir, 'programs') : dirname(initdb);
   const data = join(dir, 'data');
   const passwordFile = join(dir, 'password');

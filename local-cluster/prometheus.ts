@@ -6,9 +6,9 @@ import { httpReady } from './support/httpReady.ts';
 import { type ManagedProcess, startProcess } from './support/managedProcess.ts';
 
 export interface ScrapeTarget {
-  /** Host and port; `/metrics` is read there. */
+  /** Host and port from which `/metrics` is scraped. */
   readonly address: string;
-  /** Given to all its series, as a PodMonitor does. */
+  /** Labels added to all series of the target, as a PodMonitor does. */
   readonly labels?: Readonly<Record<string, string>>;
 }
 
@@ -21,7 +21,7 @@ export interface Alert {
 /** Unix time and value. */
 type Point = readonly [number, string];
 
-const ASK_TIMEOUT_MS = 10_000;
+const REQUEST_TIMEOUT_MS = 10_000;
 
 /**
  * A Prometheus on loopback that scrapes and evaluates its rules every second. It ends with this process; its files are in
@@ -75,7 +75,7 @@ export class Prometheus {
     return new Prometheus(dir, url, child);
   }
 
-  /** Scrapes these from now on, and no others. */
+  /** Replaces the list of scrape targets. */
   async scrape(targets: readonly ScrapeTarget[]): Promise<void> {
     const path = targetsIn(this.#dir);
     const groups = targets.map(({ address, labels }) => ({ targets: [address], labels }));
@@ -88,13 +88,13 @@ export class Prometheus {
     return alerts.filter(({ labels }) => labels['alertname'] === name);
   }
 
-  /** Of the first series; NaN where there is none. */
+  /** Returns the current value of the query's first series, or NaN if there is no series. */
   async valueOf(query: string): Promise<number> {
     const [first = Number.NaN] = await this.valuesOf(query);
     return first;
   }
 
-  /** Of every series, now. */
+  /** Returns the current value of each series of the query. */
   async valuesOf(query: string): Promise<readonly number[]> {
     const { result } = await this.#ask<{ readonly result: readonly { readonly value: Point }[] }>(
       'query',
@@ -103,7 +103,7 @@ export class Prometheus {
     return result.map(({ value }) => Number(value[1]));
   }
 
-  /** Of every series, at each step until now. */
+  /** Returns the values of all series of the query, at each step of the last `seconds`. */
   async valuesOver(
     query: string,
     { seconds, step }: { readonly seconds: number; readonly step: number },
@@ -121,7 +121,7 @@ export class Prometheus {
     return this.#ask(`label/${label}/values`, { 'match[]': selector });
   }
 
-  /** Of every rule: `ok`, `err`, or `unknown` before it was evaluated. */
+  /** Returns the health of each rule: `ok`, `err`, or `unknown` before its first evaluation. */
   async ruleHealth(): Promise<readonly string[]> {
     const { groups } = await this.#ask<{
       groups: readonly { readonly rules: readonly { readonly health: string }[] }[];
@@ -133,10 +133,10 @@ export class Prometheus {
     return this.#process.stop();
   }
 
-  /** Throws the error of Prometheus for a query that it cannot answer. */
+  /** Calls the Prometheus HTTP API; throws Prometheus's error if the query fails. */
   async #ask<T>(path: string, query: Readonly<Record<string, string>> = {}): Promise<T> {
     const url = `${this.#url}/api/v1/${path}?${new URLSearchParams(query).toString()}`;
-    const reply = await fetch(url, { signal: AbortSignal.timeout(ASK_TIMEOUT_MS) });
+    const reply = await fetch(url, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
     const { data, error } = (await reply.json()) as { readonly data: T; readonly error?: string };
     if (error !== undefined) throw new Error(error);
     return data;

@@ -5,7 +5,10 @@ import type { ServedCluster } from './controllerManager.ts';
 import { kubeconfig } from './kubeconfig.ts';
 import { type ManagedProcess, startProcess } from './support/managedProcess.ts';
 
-/** Starts kube-scheduler. Tasks of Mezzo are created already placed, but for those with claims that it has to bind. */
+/**
+ * Starts kube-scheduler. Mezzo creates tasks with their node already set, except tasks whose volume
+ * claims kube-scheduler must bind.
+ */
 export async function startScheduler({
   dir,
   url,
@@ -27,7 +30,7 @@ export async function startScheduler({
     args: [
       `--kubeconfig=${path}`,
       '--leader-elect=false',
-      '--secure-port=0', // no listener, since nobody asks it anything
+      '--secure-port=0', // disable the listener, which has no clients
     ],
   });
 }

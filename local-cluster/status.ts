@@ -6,17 +6,20 @@ import { parseNameFlag } from './up/nameFlag.ts';
 import { UsageError } from './up/options.ts';
 import { report } from './up/report.ts';
 import { readState } from './up/state.ts';
-import { saysVersion } from './up/versionFlag.ts';
+import { handleVersionFlag } from './up/versionFlag.ts';
 
 const write = (text: string): void => void process.stdout.write(text);
 
-/** Exit codes: 0 the cluster is up, 1 a part of it is down, 3 no cluster of this name runs. */
+/**
+ * Exit codes: 0 if the cluster is up, 1 if a component is down, 3 if no cluster with this name is
+ * running.
+ */
 async function main(args: readonly string[]): Promise<number> {
-  if (saysVersion(args)) return 0;
+  if (handleVersionFlag(args)) return 0;
   const name = parseNameFlag(args);
   if (name === undefined) {
     const usage = calling('status', { flags: '[--name NAME]' });
-    write(`${usage}   what runs where, and the jobs with their tasks\n`);
+    write(`${usage}   show the cluster's components, jobs and tasks\n`);
     return 0;
   }
   const state = await readState(clusterDir(name));

@@ -18,12 +18,18 @@ export interface TestCluster extends ControlPlane {
 
 export interface TestClusterOptions extends Partial<ControlPlaneOptions> {
   readonly realNodes?: number;
-  /** Whether Pods on real nodes find Services by name (default: no). */
+  /**
+   * Whether to run cluster DNS, so that Pods on real nodes can resolve Services by name (default:
+   * no).
+   */
   readonly dns?: boolean;
-  /** Whether real nodes have volumes for claims that wait for their first consumer (default: no). */
+  /** Whether real nodes get local volumes with `WaitForFirstConsumer` binding (default: no). */
   readonly volumes?: boolean;
   readonly fakeNodes?: number;
-  /** `leaseSeconds` of the fake nodes. Longer ones need a longer `--node-monitor-grace-period` of kube-controller-manager. */
+  /**
+   * Lease duration of the fake nodes. A longer lease needs a longer `--node-monitor-grace-period`
+   * in kube-controller-manager.
+   */
   readonly nodeLeaseSeconds?: number;
 }
 

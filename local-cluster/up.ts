@@ -16,14 +16,14 @@ import { report } from './up/report.ts';
 import { revive } from './up/revive.ts';
 import { type ClusterState, isRunning, readState } from './up/state.ts';
 import { takeDown } from './up/takeDown.ts';
-import { saysVersion } from './up/versionFlag.ts';
+import { handleVersionFlag } from './up/versionFlag.ts';
 import { WEB_CONSOLE } from './up/webConsole.ts';
 
 const write = (text: string): void => void process.stdout.write(text);
 
 /**
- * Resolves on the first Ctrl-C; a second one ends the process at once. Also resolves when the reader of the output ends
- * (`npm run up | head`), except for a detached cluster, which starts all the same.
+ * Resolves on the first Ctrl-C; a second Ctrl-C exits immediately. Also resolves when the output
+ * pipe closes (`npm run up | head`), unless the cluster is detached, in which case it still starts.
  */
 function interrupted({ detach }: UpOptions): Promise<void> {
   return new Promise((done) => {
@@ -34,7 +34,7 @@ function interrupted({ detach }: UpOptions): Promise<void> {
 }
 
 async function main(args: readonly string[]): Promise<number> {
-  if (saysVersion(args)) return 0;
+  if (handleVersionFlag(args)) return 0;
   const options = parseUpOptions(args);
   if (options === undefined) {
     write(UP_HELP);
@@ -53,8 +53,8 @@ async function start(
   dir: string,
   stop: Promise<void>,
 ): Promise<number | ClusterState> {
-  const there = await clearWay(options, dir);
-  if (there !== undefined) return there;
+  const exitCode = await handleExistingCluster(options, dir);
+  if (exitCode !== undefined) return exitCode;
   const startedAt = Date.now();
   const started = await Promise.race([
     bringUp({ options, dir, console: createConsole(write) }),
@@ -66,21 +66,25 @@ async function start(
   if (started === 'failed') return 1;
   if (started === undefined) return finish(dir, 130);
   write(`\n${(await report(started)).text}\n`);
-  write(`up in ${((Date.now() - startedAt) / 1000).toFixed(1)} s. ${ending(options)}\n`);
+  write(`up in ${((Date.now() - startedAt) / 1000).toFixed(1)} s. ${nextStepsHint(options)}\n`);
   return options.detach ? 0 : started;
 }
 
-function ending({ detach, name }: UpOptions): string {
+function nextStepsHint({ detach, name }: UpOptions): string {
   return detach
     ? `${calling('status', { name })} shows it, ${calling('down', { name })} removes all of it.`
-    : 'Changes follow; Ctrl-C takes everything down.';
+    : 'Watching for changes; press Ctrl-C to remove the cluster.';
 }
 
 /**
- * Handles an existing cluster of this name: a running one is kept with its objects, and its ended processes are
- * restarted; remains of a crashed one are removed. Returns the exit code; undefined when no cluster runs.
+ * Handles an existing cluster with this name. A running cluster keeps its objects, and its exited
+ * processes are restarted. A crashed cluster is cleaned up. Returns the exit code, or undefined if
+ * no cluster is running.
  */
-async function clearWay({ name, kubernetes }: UpOptions, dir: string): Promise<number | undefined> {
+async function handleExistingCluster(
+  { name, kubernetes }: UpOptions,
+  dir: string,
+): Promise<number | undefined> {
   if (!existsSync(dir)) return undefined;
   const state = await readState(dir);
   const processes = await findProcesses(dir);
@@ -89,11 +93,11 @@ async function clearWay({ name, kubernetes }: UpOptions, dir: string): Promise<n
     for (const line of await takeDown(dir)) write(`   ${line}\n`);
     return undefined;
   }
-  const ended = processes.filter(({ alive }) => !alive).map((one) => one.name);
+  const ended = processes.filter(({ alive }) => !alive).map((child) => child.name);
   const down = calling('down', { name });
   if (kubernetes !== undefined && kubernetes !== state.kubernetes) {
     write(
-      `"${name}" runs already, and was not started with --kubernetes ${kubernetes}.\n` +
+      `"${name}" is already running, and was not started with --kubernetes ${kubernetes}.\n` +
         `Remove it with ${down}, or start a second cluster with --name.\n`,
     );
     return 1;
@@ -106,22 +110,25 @@ async function clearWay({ name, kubernetes }: UpOptions, dir: string): Promise<n
   });
   if (lost.length > 0) {
     write(
-      `"${name}" runs, but ${lost.join(', ')} ended and cannot be started again; logs are in ${dir}.\n` +
-        `${down} removes it with all that is in it; then ${calling('up', { name })} makes a new one.\n`,
+      `"${name}" is running, but ${lost.join(', ')} exited and cannot be restarted; logs are in ${dir}.\n` +
+        `Run ${down} to remove the cluster and its data, then ${calling('up', { name })} to create a new one.\n`,
     );
     return 1;
   }
   write(`"${name}" is up already (${down} ends it).\n`);
-  if (ended.length > 0) write(`Started again, since they had ended: ${ended.join(', ')}\n`);
+  if (ended.length > 0) write(`Restarted processes that had exited: ${ended.join(', ')}\n`);
   write(`\n${(await report(state)).text}`);
   return 0;
 }
 
-/** A detached cluster is kept for inspection; others end with this process anyway. */
+/**
+ * Keeps a detached cluster for inspection after a failure. Other clusters stop with this process
+ * anyway.
+ */
 async function explainFailure(options: UpOptions, dir: string): Promise<'failed'> {
   if (options.detach && existsSync(dir)) {
     const down = calling('down', { name: options.name });
-    write(`What was started is left running; logs are in ${dir}. ${down} removes it.\n`);
+    write(`The partly started cluster is still running; logs are in ${dir}. ${down} removes it.\n`);
     return 'failed';
   }
   await finish(dir, 1);

@@ -34,7 +34,7 @@ async function main(argv: readonly string[]): Promise<number> {
     );
     return unknown === undefined ? 0 : 2;
   }
-  const steps = STEPS.filter((one) => wanted.includes(one.tier));
+  const steps = STEPS.filter((step) => wanted.includes(step.tier));
   if (values.versions === true) return runOnVersions(steps.filter((step) => step.usesKubernetes));
   return report(await runSteps(steps, { starts, ended }));
 }
@@ -62,7 +62,7 @@ function starts(step: Step): void {
   process.stdout.write(`▸ ${nameOf(step)}\n`);
 }
 
-/** All a step has to say, in one piece. */
+/** Prints a step's whole output in one block. */
 function ended(outcome: StepOutcome): void {
   const { step, passed, failed, skipped, complaint } = outcome;
   const took = `${(outcome.tookMs / 1000).toFixed(1)} s, ${seconds(outcome.processorMs)} of processor time`;
@@ -77,15 +77,17 @@ function ended(outcome: StepOutcome): void {
 const FILES_SHOWN = 5;
 const FAILURES_SHOWN = 10;
 
-/** Each tier with its time from first start to last end, and the files that took longest. */
+/** Formats each tier's duration, from first start to last finish, and its slowest files. */
 function timesOf(outcomes: readonly StepOutcome[]): readonly string[] {
   return TIERS.flatMap((tier) => {
     const steps = outcomes.filter(({ step }) => step.tier === tier);
     if (steps.length === 0) return [];
-    const from = Math.min(...steps.map((one) => one.startedMs));
-    const to = Math.max(...steps.map((one) => one.startedMs + one.tookMs));
-    const processorMs = steps.reduce((sum, one) => sum + one.processorMs, 0);
-    const slowest = steps.flatMap((one) => one.files).toSorted((a, b) => b.tookMs - a.tookMs);
+    const from = Math.min(...steps.map((outcome) => outcome.startedMs));
+    const to = Math.max(...steps.map((outcome) => outcome.startedMs + outcome.tookMs));
+    const processorMs = steps.reduce((sum, outcome) => sum + outcome.processorMs, 0);
+    const slowest = steps
+      .flatMap((outcome) => outcome.files)
+      .toSorted((a, b) => b.tookMs - a.tookMs);
     return [
       `${tier}: ${seconds(to - from)}, ${seconds(processorMs)} of processor time`,
       ...slowest
@@ -105,7 +107,7 @@ function summary(outcomes: readonly StepOutcome[]): string {
 }
 
 function report(outcomes: readonly StepOutcome[]): number {
-  const failed = outcomes.filter((one) => one.failed > 0);
+  const failed = outcomes.filter((outcome) => outcome.failed > 0);
   process.stdout.write(`\n${timesOf(outcomes).join('\n')}\n`);
   process.stdout.write(
     '\nOne tier alone: npm run check, npm run test:unit, npm run test:integration, npm run test:e2e\n',
@@ -118,7 +120,7 @@ function report(outcomes: readonly StepOutcome[]): number {
   return total(outcomes, 'failed') === 0 && total(outcomes, 'passed') > 0 ? 0 : 1;
 }
 
-/** Containers outlive the test that started them. */
+/** Aborts the run and cleans up, because containers outlive the test that started them. */
 async function breakOff(code: number | string): Promise<never> {
   await endRunningSteps();
   await sweepOrphans();
@@ -128,9 +130,9 @@ async function breakOff(code: number | string): Promise<never> {
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   process.once(signal, () => void breakOff(128 + constants.signals[signal]));
 
-// Not all has passed.
+// An interrupted run must not exit with code 0.
 endWithReader(() => void breakOff(process.exitCode ?? 128 + constants.signals.SIGPIPE));
 
 process.exitCode = await main(process.argv.slice(2));
-// Of a step that ran out of time.
+// Clean up the clusters of any step that timed out.
 await sweepOrphans();

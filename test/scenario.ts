@@ -3,7 +3,10 @@ import { resolve } from 'node:path';
 import { env, stderr, stdout } from 'node:process';
 import { runFiles } from './scenarios/runScenario.ts';
 
-/** `npm run scenario -- FILE…`: replays scenario files into the allocator; exit code 0 only if all hold. */
+/**
+ * `npm run scenario -- FILE…` replays scenario files through the allocator. Exits with code 0 only
+ * if all pass.
+ */
 function main(files: readonly string[]): number {
   if (files.length === 0) {
     stderr.write(
@@ -14,7 +17,10 @@ function main(files: readonly string[]): number {
   return runFiles(files.map(fromWhereAsked), (line) => stdout.write(`${line}\n`)) ? 0 : 1;
 }
 
-/** npm changes to the project's folder; a path may be meant from where the user stands. */
+/**
+ * Resolves a path against the user's working directory, because npm changes to the project's
+ * folder.
+ */
 function fromWhereAsked(file: string): string {
   const asked = resolve(env['INIT_CWD'] ?? '.', file);
   return !existsSync(file) && existsSync(asked) ? asked : file;

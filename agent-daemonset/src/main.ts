@@ -37,18 +37,20 @@ async function runAgent(config: AgentConfig): Promise<number> {
   process.once('SIGTERM', onSignal);
   process.once('SIGINT', onSignal);
 
-  // Fails now if the kubeconfig is invalid, instead of at every write.
+  // Fail at startup if the kubeconfig is invalid, instead of on every write.
   await readAccess(config.kubeconfig);
   const kube = new HttpKubePatch({ kubeconfig: config.kubeconfig, clock });
   const sender = senderOf(config);
   const agent = createAgent(config, { clock, log, kube, sender });
   const server = await startAgentServer(agent, config.httpPort);
-  const more = await startMore(config, agent, { clock, log }, stop.signal);
+  const optionalServers = await startOptionalServers(config, agent, { clock, log }, stop.signal);
   log.info('agent started', {
     node: config.node,
     httpPort: server.port,
-    ...(more?.mesos === undefined ? {} : { mesosPort: more.mesos.port }),
-    ...(more?.executors === undefined ? {} : { executorPort: more.executors.port }),
+    ...(optionalServers?.mesos === undefined ? {} : { mesosPort: optionalServers.mesos.port }),
+    ...(optionalServers?.executors === undefined
+      ? {}
+      : { executorPort: optionalServers.executors.port }),
     cgroupRoot: config.cgroupRoot,
     reportUrl: config.reportUrl ?? 'none',
   });
@@ -56,7 +58,7 @@ async function runAgent(config: AgentConfig): Promise<number> {
     await agent.run(stop.signal);
   } finally {
     await server.close();
-    await more?.close();
+    await optionalServers?.close();
     sender?.close();
     kube.close();
   }
@@ -64,8 +66,11 @@ async function runAgent(config: AgentConfig): Promise<number> {
   return 0;
 }
 
-/** Loaded only if enabled: it needs as much memory as the rest of the agent's code. */
-async function startMore(
+/**
+ * Starts the Mesos API servers. Their code is loaded only if they are enabled, because it needs as
+ * much memory as the rest of the agent's code.
+ */
+async function startOptionalServers(
   config: AgentConfig,
   agent: NodeAgent,
   tools: { readonly clock: Clock; readonly log: Logger },

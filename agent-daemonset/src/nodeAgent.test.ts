@@ -34,7 +34,10 @@ const PATHS = { proc: '/proc', sys: '/sys' };
 const INTERVAL_MS = 5000;
 const GIB = 2 ** 30;
 
-/** The whole agent on a machine in memory, against the API server in memory, under a clock that is moved by hand. */
+/**
+ * Test harness: the whole agent with in-memory host files, an in-memory API server and a fake
+ * clock.
+ */
 class Scene {
   readonly clock = new FakeClock();
   readonly files: MemoryHostFiles = hostOf(v2Files(somePods(), 'systemd'), procFiles(4, 1000));
@@ -44,7 +47,7 @@ class Scene {
   readonly reports: AgentReport[] = [];
   readonly stop = new AbortController();
   readonly agent: NodeAgent;
-  /** Of the operator, to each report. */
+  /** The operator's response to each report. */
   answer = '';
   #pods: readonly PodFixture[] = somePods().map((pod) => ({ ...pod, peakBytes: GIB / 8 }));
   #ticks = 1000;
@@ -116,7 +119,7 @@ class Scene {
     return (this.api.get(AGENTS, { name: 'node-1' }) as AgentObject).status ?? {};
   }
 
-  /** Lets the Pods use `cpuMillis` each for some intervals. */
+  /** Advances time by some intervals, during which each Pod uses `cpuMillis`. */
   async live(intervals: number, cpuMillis: number): Promise<void> {
     for (let index = 0; index < intervals; index += 1) {
       const usec = cpuMillis * INTERVAL_MS;
@@ -135,7 +138,7 @@ class Scene {
 }
 
 describe('NodeAgent', () => {
-  test('counts a burst as one violation, although the actuator ends the loan before a sample shows it', async () => {
+  test('counts a burst as one violation, even if the actuator ends the loan before a sample shows the burst', async () => {
     const scene = new Scene('/run/lending');
     void scene.agent.run(scene.stop.signal);
     let count = 0;
@@ -152,7 +155,7 @@ describe('NodeAgent', () => {
     scene.stop.abort();
   });
 
-  test('lends nothing while the actuator advises against it', async () => {
+  test('lends nothing while the actuator reports that lending is unsafe', async () => {
     const scene = new Scene('/run/lending');
     void scene.agent.run(scene.stop.signal);
     const lent = async (status: string): Promise<number | undefined> => {
@@ -168,7 +171,7 @@ describe('NodeAgent', () => {
     expect(await lent('ok')).toBeGreaterThan(1000);
   });
 
-  test('lends memory while the operator says whose it is, and none when that is short', async () => {
+  test('lends memory while the operator reports its owners, and stops when memory is short', async () => {
     const scene = new Scene('/run/lending');
     void scene.agent.run(scene.stop.signal);
     let count = 0;
@@ -196,11 +199,12 @@ describe('NodeAgent', () => {
     scene.stop.abort();
   });
 
-  test('lends what Pods requested and do not use, and reports what they use', async () => {
+  test('lends CPU that Pods requested but do not use, and reports their usage', async () => {
     const scene = new Scene();
     void scene.agent.run(scene.stop.signal);
     await scene.live(12, 100);
-    // Requests 2000m + 250m (26m less by the rounding of weights), use 3 × 100m, room for a rise.
+    // Requests are 2000m + 250m (26m less because weights are rounded). Subtract usage of 3 × 100m
+    // and a margin for increases.
     const { revocable, hardware, agentHeartbeat } = scene.status;
     expect(revocable?.cpuMillis).toBeGreaterThan(1400);
     expect(revocable?.cpuMillis).toBeLessThanOrEqual(2250 - 300);
@@ -218,7 +222,7 @@ describe('NodeAgent', () => {
     scene.stop.abort();
   });
 
-  test('takes it back within one interval of the Pods using it', async () => {
+  test('withdraws lent CPU within one interval once the Pods use it', async () => {
     const scene = new Scene();
     void scene.agent.run(scene.stop.signal);
     await scene.live(12, 100);
@@ -227,7 +231,7 @@ describe('NodeAgent', () => {
     scene.stop.abort();
   });
 
-  test('withdraws everything when the cgroups are gone for too long, and says why once', async () => {
+  test('withdraws all revocable CPU and logs one warning when the cgroups are missing for too long', async () => {
     const scene = new Scene();
     void scene.agent.run(scene.stop.signal);
     await scene.live(12, 100);
@@ -246,7 +250,7 @@ describe('NodeAgent', () => {
   test.each([
     ['back by an hour', -3_600_000],
     ['on by a year', 365 * 86_400_000],
-  ])('a clock that is set %s takes no loan back', async (_how, byMs) => {
+  ])('setting the wall clock %s does not withdraw lent CPU', async (_how, byMs) => {
     const scene = new Scene();
     void scene.agent.run(scene.stop.signal);
     await scene.live(12, 100);
@@ -264,23 +268,26 @@ describe('NodeAgent', () => {
   test.each([
     ['back by an hour', -3_600_000],
     ['on by a year', 365 * 86_400_000],
-  ])('a clock that is set %s makes no owner forget its rises', async (_how, byMs) => {
-    const scene = new Scene();
-    void scene.agent.run(scene.stop.signal);
-    for (let rise = 0; rise < 4; rise += 1) {
-      await scene.live(3, 100);
-      await scene.live(1, 500);
-    }
-    await scene.live(12, 100);
-    const lent = scene.status.revocable?.cpuMillis ?? 0;
-    expect(lent).toBeLessThan(1000);
-    scene.clock.stepWall(byMs);
-    await scene.live(24, 100);
-    expect(scene.status.revocable?.cpuMillis).toBeLessThanOrEqual(lent);
-    scene.stop.abort();
-  });
+  ])(
+    'setting the wall clock %s does not erase the history of usage increases',
+    async (_how, byMs) => {
+      const scene = new Scene();
+      void scene.agent.run(scene.stop.signal);
+      for (let rise = 0; rise < 4; rise += 1) {
+        await scene.live(3, 100);
+        await scene.live(1, 500);
+      }
+      await scene.live(12, 100);
+      const lent = scene.status.revocable?.cpuMillis ?? 0;
+      expect(lent).toBeLessThan(1000);
+      scene.clock.stepWall(byMs);
+      await scene.live(24, 100);
+      expect(scene.status.revocable?.cpuMillis).toBeLessThanOrEqual(lent);
+      scene.stop.abort();
+    },
+  );
 
-  test('lends nothing before it has read what an earlier process learned', async () => {
+  test("lends nothing until it has restored the previous process's estimator state", async () => {
     const scene = new Scene();
     scene.api.delete(AGENTS, { name: 'node-1' });
     void scene.agent.run(scene.stop.signal);
@@ -294,7 +301,7 @@ describe('NodeAgent', () => {
     scene.stop.abort();
   });
 
-  test('continues from the values of an earlier process, and ignores invalid ones', async () => {
+  test("restores the previous process's estimator state, and ignores invalid state", async () => {
     const first = new Scene();
     void first.agent.run(first.stop.signal);
     await first.live(6, 100);
@@ -343,7 +350,7 @@ describe('NodeAgent', () => {
     scene.stop.abort();
   });
 
-  test('ends when its signal aborts, and samples no more', async () => {
+  test('stops sampling and returns when its signal aborts', async () => {
     const scene = new Scene();
     const run = scene.agent.run(scene.stop.signal);
     await scene.live(3, 100);
@@ -367,7 +374,7 @@ describe('HTTP', () => {
     return { status: reply.status, text: await reply.text() };
   };
 
-  test('metrics are about the newest sample only', async () => {
+  test('/metrics reflects only the newest sample', async () => {
     const scene = new Scene();
     server = await startAgentServer(scene.agent, 0);
     void scene.agent.run(scene.stop.signal);
@@ -390,7 +397,7 @@ describe('HTTP', () => {
     scene.stop.abort();
   });
 
-  test('usage is the newest sample with its estimate', async () => {
+  test('/usage returns the newest sample with its estimate', async () => {
     const scene = new Scene();
     server = await startAgentServer(scene.agent, 0);
     expect(await get('/usage')).toMatchObject({ status: 503 });
@@ -407,7 +414,7 @@ describe('HTTP', () => {
     scene.stop.abort();
   });
 
-  test('health turns bad when samples stop coming', async () => {
+  test('/healthz fails when samples stop arriving', async () => {
     const scene = new Scene();
     server = await startAgentServer(scene.agent, 0);
     expect(await get('/healthz')).toEqual({ status: 200, text: 'ok\n' });
@@ -421,12 +428,12 @@ describe('HTTP', () => {
     { path: '/', method: 'GET', status: 404 },
     { path: '/usage/../etc', method: 'GET', status: 404 },
     { path: '/metrics', method: 'POST', status: 405 },
-  ])('$method $path is answered $status', async ({ path, method, status }) => {
+  ])('$method $path returns $status', async ({ path, method, status }) => {
     server = await startAgentServer(new Scene().agent, 0);
     expect((await get(path, { method })).status).toBe(status);
   });
 
-  test('a port in use is an error that names the flag', async () => {
+  test('fails with an error that names the flag when the port is in use', async () => {
     server = await startAgentServer(new Scene().agent, 0);
     await expect(startAgentServer(new Scene().agent, server.port)).rejects.toThrow(
       `cannot listen on port ${server.port} (--http-port)`,

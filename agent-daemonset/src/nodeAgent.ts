@@ -35,13 +35,13 @@ export interface NodeAgentOptions {
   readonly publisher: StatusPublisher;
   /** Absent when no report URL is set. */
   readonly reporter: UsageReporter | undefined;
-  /** Absent: lending is always safe. */
+  /** If absent, lending is always considered safe. */
   readonly lendingStatus?: LendingStatus | undefined;
-  /** Absent where no memory may be lent. */
+  /** Absent if memory lending is disabled. */
   readonly memory?: MemoryLender | undefined;
 }
 
-interface Newest {
+interface LatestReading {
   readonly sample: UsageSample;
   readonly estimate: Estimate;
   readonly memory: MemoryEstimate | undefined;
@@ -52,21 +52,30 @@ const INVENTORY_INTERVAL_MS = 60_000;
 /** Intervals without a sample after which the agent counts as stuck. */
 const MISSED_INTERVALS = 4;
 
-/** The loop of the agent: sample, estimate, publish, report; every interval, until the signal. */
+/**
+ * The agent's main loop. In every interval it samples, estimates, publishes and reports, until the
+ * signal aborts.
+ */
 export class NodeAgent implements AgentViews {
   readonly #options: NodeAgentOptions;
   #state: EstimatorState = EMPTY_ESTIMATOR_STATE;
   #hardware: HardwareInventory;
   #inspectedMs: number;
   #sampledMs: number;
-  #newest: Newest | undefined;
-  /** Lent one sample earlier. A burst that begins within an interval ends the loan before a sample shows its whole size. */
+  #newest: LatestReading | undefined;
+  /**
+   * CPU that was lent one sample earlier. Needed to detect violations: a burst that starts
+   * mid-interval ends the loan before a sample shows its full size.
+   */
   #lentBeforeMillis = 0;
   #podsWereRead = true;
   #notLending: string | undefined;
-  /** Whether the values of an earlier process were read, if there was one. */
+  /** Whether the estimator state of the previous process, if any, has been read. */
   #isRestored = false;
-  /** Wall clock at the start of the monotonic one: a step of the wall clock must not age what was learned. */
+  /**
+   * Wall-clock time at which the monotonic clock was zero. Used so that wall-clock jumps do not age
+   * the estimator's history.
+   */
   readonly #epochMs: number;
 
   constructor(options: NodeAgentOptions) {
@@ -104,12 +113,15 @@ export class NodeAgent implements AgentViews {
     return { nodeName: node, ...sample, estimate, ...(memory && { memoryEstimate: memory }) };
   }
 
-  /** What the estimator learned, as text for the next process. */
+  /** Serializes the estimator's learned state for the next process. */
   save(): string {
     return textOfHistogram(this.#state.rises);
   }
 
-  /** Restores what an earlier process learned; ignores an invalid text. Until this call nothing is lent. */
+  /**
+   * Restores the estimator state of a previous process, ignoring invalid text. Nothing is lent
+   * until this is called.
+   */
   restore(text: string | undefined): void {
     this.#isRestored = true;
     const rises = histogramOf(text);
@@ -197,7 +209,7 @@ export class NodeAgent implements AgentViews {
     else this.#options.log.warn('nothing is lent', { reason });
   }
 
-  /** Logs once that the kubelet's cgroups are missing, and once that they exist. */
+  /** Logs once when the kubelet's cgroups go missing, and once when they reappear. */
   #notePods(sample: UsageSample): void {
     const wereRead = sample.pods.kind === 'read';
     if (wereRead === this.#podsWereRead) return;

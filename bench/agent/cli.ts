@@ -16,16 +16,16 @@ import { type PodFixture, procFiles, v2Files } from '../../test/support/agent/cg
 
 endWithReader();
 
-const HELP = `npm run bench:agent -- [flags]      what the node agent costs on a node where nothing changes
+const HELP = `npm run bench:agent -- [flags]      measure the node agent's overhead on a steady node
 
   --pods N       Pods on the node (110)
   --actuator     with the actuator; every tenth Pod is revocable
-  --seconds N    how long it is measured, after the first 20 s (60)
+  --seconds N    duration of the measurement, after a 20 s warm-up (60)
   --json         one line of JSON
 
-cores is processor time by time, rssMb the most memory it held (binary included), writesPer10s its writes to the API server. The agent is the
-bundle of the image, started as the chart does; Pods are files in a folder, API server and operator are two small servers. What the
-actuator costs besides is in actuatorCores and actuatorRssMb.
+cores is mean CPU usage, rssMb is peak memory (including the binary), writesPer10s counts API server writes. The agent is the
+bundle of the image, started as the chart does; Pods are files in a folder, API server and operator are two small servers. The
+actuator's own overhead is reported as actuatorCores and actuatorRssMb.
 `;
 
 const START_MS = 20_000;
@@ -42,7 +42,7 @@ function chartFlags(program: string): readonly string[] {
   return flags.split(/,\s*/).filter((flag) => flag !== '');
 }
 
-/** Returns the uids of the revocable Pods. */
+/** Writes the fake cgroup and proc files of a node, and returns the UIDs of its revocable Pods. */
 async function nodeOf(pods: number, folder: string): Promise<readonly string[]> {
   const some = Array.from({ length: pods }, (_, index): PodFixture => {
     const digits = String(index).padStart(12, '0');
@@ -68,7 +68,10 @@ async function nodeOf(pods: number, folder: string): Promise<readonly string[]> 
   return some.flatMap(({ uid, qos }) => (qos === 'besteffort' ? [uid] : []));
 }
 
-/** Answers each call with what it sends, as the API server does, or with `answers` by path; counts the calls. */
+/**
+ * Starts a server that counts requests. It responds with the entry of `answers` for the path, or
+ * echoes the request body as the API server does.
+ */
 async function startServer(
   answers: { readonly [path: string]: string } = {},
 ): Promise<{ readonly server: Server; calls: number; url: string }> {
@@ -85,7 +88,8 @@ async function startServer(
 }
 
 function usageOf({ pid }: ChildProcess): { readonly cpuSeconds: number; readonly peakMb: number } {
-  // The fields behind the name, which may hold spaces; utime and stime are the 14th and 15th of all.
+  // Split after the command name, which may contain spaces. utime and stime are fields 14 and 15 of
+  // the whole line.
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
   const peak = /^VmHWM:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'));
   return {
@@ -128,8 +132,8 @@ async function measure({ pods, seconds, hasActuator }: Plan): Promise<object> {
     const callsBefore = kube.calls;
     const before = started.map(usageOf);
     await sleep(seconds * 1000);
-    const weights = started.map((one, index) => {
-      const { cpuSeconds, peakMb } = usageOf(one);
+    const weights = started.map((child, index) => {
+      const { cpuSeconds, peakMb } = usageOf(child);
       const cores = (cpuSeconds - (before[index]?.cpuSeconds ?? 0)) / seconds;
       return { cores: Number(cores.toFixed(4)), rssMb: Math.round(peakMb) };
     });
@@ -142,7 +146,7 @@ async function measure({ pods, seconds, hasActuator }: Plan): Promise<object> {
       ...(actuator && { actuatorCores: actuator.cores, actuatorRssMb: actuator.rssMb }),
     };
   } finally {
-    for (const one of started) one.kill('SIGKILL');
+    for (const child of started) child.kill('SIGKILL');
     for (const { server } of [kube, operator]) {
       server.closeAllConnections();
       server.close();

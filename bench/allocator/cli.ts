@@ -7,8 +7,9 @@ import { build } from 'esbuild';
 import { endWithReader } from '../../common/system/endWithReader.ts';
 
 /**
- * Measures what the image runs: one bundled module without the compiler that strips types, whose 30 to 40 MB would count
- * as the allocator's. `BENCH_NODE_FLAGS` go to the measuring process (`--cpu-prof`).
+ * Runs the benchmark as a single bundled module, as the image does. Otherwise the type-stripping
+ * compiler would add 30 to 40 MB to the measured memory. `BENCH_NODE_FLAGS` (such as `--cpu-prof`)
+ * are passed to the measuring process.
  */
 async function main(): Promise<number> {
   const folder = await mkdtemp(join(tmpdir(), 'bench-allocator-'));
@@ -24,7 +25,7 @@ async function main(): Promise<number> {
       format: 'esm',
       logLevel: 'warning',
     });
-    const flags = (process.env['BENCH_NODE_FLAGS'] ?? '').split(' ').filter((one) => one !== '');
+    const flags = (process.env['BENCH_NODE_FLAGS'] ?? '').split(' ').filter((flag) => flag !== '');
     return await run([...flags, outfile, ...process.argv.slice(2)]);
   } finally {
     await rm(folder, { recursive: true, force: true });

@@ -12,7 +12,10 @@ import type {
 
 const MB = 1024 * 1024;
 
-/** Amounts as the recipes write them: whole or fractional cpus, mem and disk in MB. */
+/**
+ * Converts the recipes' units (whole or fractional CPUs, memory and disk in MB) to resource
+ * amounts.
+ */
 export function amounts(cpus: number, memMb: number, diskMb = 0): Record<string, number> {
   const all: Record<string, number> = { cpus: Math.round(cpus * 1000), mem: memMb * MB };
   if (diskMb > 0) all['disk'] = diskMb * MB;
@@ -26,8 +29,8 @@ const OPTIONS: Omit<AllocateOptions, 'nowMs' | 'seed'> = {
 };
 
 /**
- * What durations are measured with, in milliseconds: `wall`, or the processor time of this thread, which other
- * programs on a shared machine disturb less.
+ * Clock for measuring durations, in milliseconds. It uses wall time or this thread's CPU time,
+ * which is less affected by other programs on a shared machine.
  */
 export const stopwatch = {
   kind: 'wall' as 'wall' | 'cpu',
@@ -38,12 +41,17 @@ export const stopwatch = {
   },
 };
 
-/** The operator's allocator with the input it gets from the operator: the state of agents that changed, and refusals. */
+/**
+ * Drives the allocator with the same input as the operator does: agent updates and decline filters.
+ */
 export class BenchCluster {
   readonly allocator = new IncrementalAllocator(OPTIONS);
   nowMs = 0;
   offers: readonly PlannedOffer[] = [];
-  /** What is used on each agent, without its offer. No recipe answers one of two offers of an agent. */
+  /**
+   * The tasks on each agent, excluding offers. No recipe responds to just one of an agent's two
+   * offers.
+   */
   readonly #tasks = new Map<AgentId, AgentFacts>();
   #seed = 0;
 
@@ -82,7 +90,7 @@ export class BenchCluster {
     return stopwatch.now() - startedMs;
   }
 
-  /** An offer was answered: `used` of it runs now, the rest is free again. */
+  /** Responds to an offer: `used` becomes a running task, and the rest is freed. */
   answer(offer: PlannedOffer, used?: Resources): void {
     const { framework, role, agent: id } = offer;
     let facts = this.#tasks.get(id) as AgentFacts;
@@ -102,7 +110,7 @@ export class BenchCluster {
   /** Checks after the measurement that the ledger is exact. */
   verify(): void {
     const { allocator } = this;
-    // Takes back the open offers.
+    // Rescind the outstanding offers.
     for (const [id, facts] of this.#tasks) allocator.setAgent(id, facts);
     const faults = [
       ...[...allocator.agentIds()].flatMap((id) => allocator.faultOn(id) ?? []),
@@ -121,7 +129,7 @@ const taskOn = (agent: Allocation['agent'], task: TaskOn): Allocation => ({
   kind: 'task',
 });
 
-/** How long something takes, in milliseconds. */
+/** Returns the duration of `work` in milliseconds. */
 export function timed(work: () => void): number {
   const startedMs = stopwatch.now();
   work();

@@ -3,13 +3,17 @@ import { amounts, BenchCluster, quantile, stopwatch, timed } from './cluster.ts'
 import { ExplainMeter } from './explain.ts';
 import { type BenchResult, emptyResult, round, rssMb, spread } from './result.ts';
 
-/** Longer than any run, as in the recipe. */
+/** Filter duration that outlasts any run, as in the Mesos benchmark. */
 const FOREVER_MS = 31_536_000_000;
-/** With more pairs of agent and framework, the round with everything refused is left out. */
+/**
+ * Above this number of agent-framework pairs, the round in which everything is declined is skipped.
+ */
 const MAX_REFUSED_PAIRS = 1_000_000;
-/** Rounds that are timed, and the filters they may leave: as in the table of issue 4. */
+/**
+ * Maximum number of declines, and so of filters, in the timed rounds. Matches the table in issue 4.
+ */
 const MAX_DECLINES = 400_000;
-/** Events that arrive within this long are run together, as the operator does. */
+/** Events that arrive within this time are handled in one run, as in the operator. */
 const BATCH_MS = 10;
 const RELEASES = 500;
 const ROLE = rolePath('*');
@@ -37,7 +41,7 @@ export function runDecline(
     for (let at = 0; at < size.frameworks; at++) cluster.addFramework(`framework-${at}`, ROLE);
   });
   const addAgentsMs = addAgents(cluster, size);
-  // The first offers are taken back, so that every round offers all agents.
+  // Return the first offers, so that every round offers all agents.
   declineAll(cluster, 0);
   for (let at = 0; at < size.suppressed; at++) cluster.addFramework(`framework-${at}`, ROLE, true);
   const rounds = Math.max(3, Math.min(2 * size.frameworks, Math.floor(MAX_DECLINES / size.agents)));
@@ -68,7 +72,9 @@ export function runDecline(
   };
 }
 
-/** Adds agents in batches as of 10 ms, each followed by the run that makes their first offers. */
+/**
+ * Adds agents in 10 ms batches, and runs the allocator after each batch to make their first offers.
+ */
 function addAgents(cluster: BenchCluster, size: Size): number {
   const startedMs = stopwatch.now();
   const first: (typeof cluster.offers)[number][] = [];
@@ -110,14 +116,15 @@ function refusedRounds(cluster: BenchCluster, size: Size): number {
     if (cluster.offers.length === 0) break;
     declineAll(cluster, FOREVER_MS);
   }
-  if (cluster.offers.length > 0) throw new Error('somebody still takes offers');
+  if (cluster.offers.length > 0) throw new Error('a framework is still receiving offers');
   const cycles: number[] = [];
   for (let at = 0; at < 20; at++) cycles.push(round_(cluster));
   return quantile(cycles, 0.5);
 }
 
 /**
- * One agent's resources are freed while everything else is taken: the time from the change to the new offer. The batching delay of the operator (10 ms at most) comes on top of it.
+ * Measures the time from freeing one agent's resources to the new offer, in an otherwise full
+ * cluster. Excludes the operator's batching delay (at most 10 ms).
  */
 export function runRelease(size: Omit<Size, 'suppressed'>): BenchResult {
   const cluster = new BenchCluster();

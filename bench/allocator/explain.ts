@@ -3,9 +3,10 @@ import { type BenchCluster, quantile, timed } from './cluster.ts';
 import { type ExplainCost, round } from './result.ts';
 
 /**
- * Rounds with and without explanations take turns, so that other load on the machine affects both.
+ * Measures the cost of `whyNot` explanations. Rounds with and without explanations alternate, so
+ * that other load on the machine affects both equally.
  *
- * Before every second round, each `every`-th framework is asked why it was not offered more.
+ * Before every second round, it requests an explanation for one in `every` frameworks.
  */
 export class ExplainMeter {
   readonly #every: number;
@@ -18,7 +19,7 @@ export class ExplainMeter {
     this.#every = every;
   }
 
-  /** `run`: carries out one run and says how long it took. */
+  /** Performs one round. `run` executes an allocation run and returns its duration. */
   round(cluster: BenchCluster, frameworks: number, run: () => number): number {
     if (this.#off.length <= this.#on.length) {
       const tookMs = run();

@@ -12,23 +12,26 @@ import { silentLog } from '../../test/support/frameworkHarness.ts';
 
 const EVERY_MS = 10;
 
-/** Longest time for the entries that wait at the end. */
+/** Maximum time to wait at the end for queued entries to be written. */
 const DRAIN_MS = 30_000;
 
-export interface JournalWritten {
+export interface JournalLoadResult {
   readonly entries: number;
   readonly lost: number;
-  /** Entries that waited at the end, and how long it took to write them. */
+  /** Number of entries still queued at the end. `drainMs` is the time it took to write them. */
   readonly waiting: number;
   readonly drainMs: number;
 }
 
-/** Writes so many entries to a journal in a file, besides those of the tasks. Returns a function that stops it. */
+/**
+ * Writes `perMinute` synthetic entries per minute to a file journal, in addition to the tasks'
+ * entries. Returns a function that stops the load.
+ */
 export function startJournalLoad(
   perMinute: number,
   world: World,
   clock: Clock,
-): () => Promise<JournalWritten> {
+): () => Promise<JournalLoadResult> {
   const folder = mkdtempSync(join(tmpdir(), 'bench-journal-'));
   const journal = createThreadJournal({ kind: 'file', path: join(folder, 'journal.db') });
   let entries = 0;

@@ -51,7 +51,7 @@ function main(): number {
     process.stderr.write(USAGE);
     return 2;
   }
-  process.stdout.write(values.json ? `${JSON.stringify(result)}\n` : inWords(result));
+  process.stdout.write(values.json ? `${JSON.stringify(result)}\n` : formatResult(result));
   return 0;
 }
 
@@ -82,11 +82,11 @@ function measure(
   }
 }
 
-/** All but one in a hundred, and never all. */
+/** Returns 99 % of the frameworks, always leaving at least one. */
 const mostOf = (frameworks: number): number =>
   Math.min(frameworks - 1, Math.floor(frameworks * 0.99));
 
-function inWords(result: BenchResult): string {
+function formatResult(result: BenchResult): string {
   return Object.entries(result)
     .filter(([, value]) => value !== null)
     .map(([name, value]) => `${name.padEnd(16)} ${JSON.stringify(value)}\n`)

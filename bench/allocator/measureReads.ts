@@ -12,14 +12,17 @@ import { createMetrics, type ScrapedViews } from '../../operator/src/views/metri
 import { ControllersByHand } from '../../test/support/controllers.ts';
 import type { OperatorWorld } from '../../test/support/operatorWorld.ts';
 
-/** Processor time of work that reads the whole cluster, in milliseconds; medians. */
+/** Median CPU time, in milliseconds, of operations that read the whole cluster. */
 export interface ReadTimes {
   readonly quotaRefresh: number;
   readonly scrape: number;
 }
 
 const SAMPLES = 3;
-/** Longer than statuses share their figures, so that every sample computes them. */
+/**
+ * Pause between samples. It exceeds the time for which status values are cached, so that every
+ * sample recomputes them.
+ */
 const PAUSE_MS = 600;
 
 /** Gives `role` a Quota, then measures the refresh of its status and a scrape of the metrics. */

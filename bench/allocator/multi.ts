@@ -3,7 +3,7 @@ import type { PlannedOffer } from '../../operator/src/allocator/types.ts';
 import { amounts, BenchCluster, timed } from './cluster.ts';
 import { type BenchResult, emptyResult, round, rssMb, spread } from './result.ts';
 
-/** What a framework still wants to launch. */
+/** The tasks that a framework still wants to launch. */
 interface Demand {
   left: number;
   readonly task: Readonly<Record<string, number>>;
@@ -30,7 +30,7 @@ export function runMulti(): BenchResult {
   const addAgentsMs = timed(() => {
     for (let at = 0; at < 80; at++) cluster.addAgent(`agent-${at}`, amounts(64, 488_000));
   });
-  const target = [...demands.values()].reduce((sum, one) => sum + one.left, 0);
+  const target = [...demands.values()].reduce((sum, demand) => sum + demand.left, 0);
   const startedMs = performance.now();
   const cycles: number[] = [];
   let offers = 0;
@@ -71,7 +71,10 @@ function addFrameworks(cluster: BenchCluster, demands: Map<FrameworkId, Demand>)
     add(`spark-${at}`, `spark-${at}`, { left: 20, task: amounts(1, 1000), perOffer: 5 });
 }
 
-/** Launches what fits and is wanted, and gives the rest back. Returns the number of tasks launched. */
+/**
+ * Launches as many wanted tasks as fit in the offer, and declines the rest. Returns the number of
+ * tasks launched.
+ */
 function answer(
   cluster: BenchCluster,
   demands: Map<FrameworkId, Demand>,

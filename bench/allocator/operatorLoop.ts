@@ -14,35 +14,42 @@ import { AssumedPods } from '../../operator/src/tasks/assumedPods.ts';
 import type { LaunchQueue } from '../../operator/src/tasks/launcher.ts';
 import { silentLog } from '../../test/support/frameworkHarness.ts';
 import { NO_METRICS, OperatorWorld } from '../../test/support/operatorWorld.ts';
-import { type JournalWritten, startJournalLoad } from './journalLoad.ts';
+import { type JournalLoadResult, startJournalLoad } from './journalLoad.ts';
 import { measureReads, type ReadTimes } from './measureReads.ts';
 
-// The operator's allocation loop as it runs in the operator, over an API server in memory. Every agent is full of tasks;
-// one of them ends at a time, and its resources are offered and used again. Each time that the loop blocks the event loop
-// is measured. At the end, so are the refresh of a Quota's status and a scrape of the metrics.
+// Benchmarks the operator's real allocation loop against an in-memory API server. Every agent is
+// full of tasks. One task ends at a time, and its resources are offered and used again. The
+// benchmark measures how long the loop blocks the event loop, and finally times a Quota status
+// refresh and a metrics scrape.
 
 const USAGE = `usage: npm run bench:operator -- [--agents N] [--tasks-per-agent T] [--frameworks M] [--rounds R] [--pause MS] [--journal ENTRIES] [--json]
 
---journal plays the rounds twice more, in turns without a journal and with one that gets so many entries a minute.
+--journal repeats the rounds twice, alternating between no journal and a journal that receives ENTRIES entries per minute.
 `;
 
-/** The size of every task; an agent is as large as its tasks together. */
+/** Size of every task. An agent's capacity equals the sum of its tasks. */
 const TASK_CPUS = 4;
 const TASK_GIB = 16;
 
-/** Milliseconds of wall time, which other programs on the machine lengthen, and of processor time. */
+/**
+ * Duration of a block of the event loop, in milliseconds of wall time (affected by other programs)
+ * and of CPU time.
+ */
 interface Block {
   readonly wall: number;
   readonly processor: number;
 }
 
-/** Until the journal has the entries of the tasks that run at its start. */
+/** Time to wait for the journal's initial entries, one for each running task. */
 const FIRST_ENTRIES_MS = 5_000;
 
-/** Rounds that are not counted. */
+/** Number of warm-up rounds, which are not measured. */
 const WARM_UP = 20;
 
-/** Rounds without a journal and with one take turns, so that other load on the machine affects both. */
+/**
+ * Number of alternations between rounds with and without a journal, so that other load on the
+ * machine affects both equally.
+ */
 const TURNS = 6;
 
 interface Figures {
@@ -51,10 +58,12 @@ interface Figures {
   readonly waits: number[];
 }
 
-interface Journaled {
+interface RoundSummary {
   readonly cycleMs: Quantiles;
   readonly nextOfferMs: Quantiles;
-  /** Of the loop itself. A mean, since the processor's time is counted in ticks. */
+  /**
+   * CPU time of the allocation loop per round. It is a mean, because CPU time is counted in ticks.
+   */
   readonly processorMsPerRound: number;
 }
 
@@ -75,9 +84,9 @@ interface Result {
   readonly nextOfferMs: { readonly median: number; readonly p99: number };
   readonly rssMb: number;
   readonly journal?: {
-    readonly without: Journaled;
-    readonly with: Journaled;
-    readonly written: readonly JournalWritten[];
+    readonly without: RoundSummary;
+    readonly with: RoundSummary;
+    readonly written: readonly JournalLoadResult[];
   };
 }
 
@@ -150,7 +159,7 @@ class Bench {
     this.#loop.start();
     await until(() => this.#running === tasks);
     const firstCycleMs = performance.now() - startedMs;
-    await this.#calm();
+    await this.#waitUntilIdle();
     const start = longest(this.#figures.blocks);
     await this.#play(WARM_UP, pauseMs);
     const { blocks, cycles, waits } = (this.#figures = { blocks: [], cycles: [], waits: [] });
@@ -167,7 +176,10 @@ class Bench {
     };
   }
 
-  /** The same rounds without a journal and with one that gets so many entries a minute. */
+  /**
+   * Runs the same rounds without a journal, and with a journal that receives `entriesPerMinute`
+   * entries.
+   */
   async compare(
     rounds: number,
     pauseMs: number,
@@ -175,13 +187,13 @@ class Bench {
   ): Promise<NonNullable<Result['journal']>> {
     const without: Figures = { blocks: [], cycles: [], waits: [] };
     const journaled: Figures = { blocks: [], cycles: [], waits: [] };
-    const written: JournalWritten[] = [];
+    const written: JournalLoadResult[] = [];
     for (let turn = 0; turn < TURNS; turn += 1) {
       const isWith = turn % 2 === 1;
       const stop = isWith
         ? startJournalLoad(entriesPerMinute, this.#all.world, createSystemClock())
         : undefined;
-      // Without the first entries, one for each task that runs.
+      // Exclude the initial entries, one for each running task.
       if (stop !== undefined) await pause(FIRST_ENTRIES_MS);
       this.#figures = isWith ? journaled : without;
       await this.#play(Math.ceil((rounds * 2) / TURNS), pauseMs);
@@ -190,7 +202,10 @@ class Bench {
     return { without: summaryOf(without), with: summaryOf(journaled), written };
   }
 
-  /** Ends the rounds: the Quota that it creates would change them. */
+  /**
+   * Stops the loop and measures cluster-wide reads. Call it last, because the Quota that it creates
+   * would affect the rounds.
+   */
   reads(): Promise<ReadTimes> {
     this.#loop.stop();
     return measureReads(this.#all, createSystemClock(), 'role-0');
@@ -204,8 +219,8 @@ class Bench {
     }
   }
 
-  /** Until no cycle has run for a second. */
-  async #calm(): Promise<void> {
+  /** Waits until no cycle has run for a second. */
+  async #waitUntilIdle(): Promise<void> {
     for (let seen = -1; seen !== this.#figures.cycles.length; await pause(1_000))
       seen = this.#figures.cycles.length;
   }
@@ -239,7 +254,7 @@ class Bench {
     });
   }
 
-  /** Pods are made at once, but not within the call. */
+  /** Returns a launcher that creates Pods asynchronously, without delay. */
   #launcher(): LaunchQueue {
     const assumed = new AssumedPods();
     return {
@@ -284,7 +299,7 @@ class Bench {
     );
   }
 
-  /** Takes all of an offer, in parts as large as a task. */
+  /** Accepts a whole offer by launching as many tasks as fit. */
   #use(offer: Offer): void {
     const parts = Math.max(1, Math.round((offer.resources['cpus'] ?? 0) / (TASK_CPUS * 1000)));
     const operations = Array.from({ length: parts }, () => {
@@ -347,15 +362,15 @@ async function until(isReached: () => boolean): Promise<void> {
 }
 
 const longest = (blocks: readonly Block[]): Block => ({
-  wall: round2(Math.max(0, ...blocks.map((one) => one.wall))),
-  processor: round2(Math.max(0, ...blocks.map((one) => one.processor))),
+  wall: round2(Math.max(0, ...blocks.map((block) => block.wall))),
+  processor: round2(Math.max(0, ...blocks.map((block) => block.processor))),
 });
 
-const summaryOf = ({ blocks, cycles, waits }: Figures): Journaled => ({
+const summaryOf = ({ blocks, cycles, waits }: Figures): RoundSummary => ({
   cycleMs: quantiles(cycles),
   nextOfferMs: quantiles(waits),
   processorMsPerRound: round2(
-    blocks.reduce((sum, one) => sum + one.processor, 0) / Math.max(1, waits.length),
+    blocks.reduce((sum, block) => sum + block.processor, 0) / Math.max(1, waits.length),
   ),
 });
 

@@ -2,17 +2,19 @@ import { quantile } from './cluster.ts';
 
 /** The cost of explanations: see `ExplainMeter` in `explain.ts`. */
 export interface ExplainCost {
-  /** One of this many frameworks was explained. */
+  /** One in this many frameworks was explained. */
   readonly every: number;
-  /** Median of the runs right after explanations, divided by that of the other runs. */
+  /**
+   * Median duration of the runs that follow explanations, divided by the median of the other runs.
+   */
   readonly runRatio: number;
-  /** The same, including the time of the explanations. */
+  /** Like `runRatio`, but including the time spent on the explanations. */
   readonly withAsksRatio: number;
-  /** One explanation: all checks over all agents for one framework. */
+  /** Duration of one explanation, which runs all checks on all agents for one framework. */
   readonly askMs: number;
 }
 
-/** What `--json` prints on one line. Figures a recipe does not measure are null. */
+/** The result that `--json` prints on one line. Values that a recipe does not measure are null. */
 export interface BenchResult {
   readonly recipe: string;
   readonly agents: number;
@@ -27,7 +29,7 @@ export interface BenchResult {
   readonly offers: number;
   readonly tasksLaunched: number | null;
   readonly releaseP99Ms: number | null;
-  /** With `--explain` only. */
+  /** Set only with `--explain`. */
   readonly explain: ExplainCost | null;
   readonly rssMb: number;
 }
@@ -62,7 +64,7 @@ export function spread(of: readonly number[]): NonNullable<BenchResult['cycleMs'
   };
 }
 
-/** Hundredths of a millisecond. */
+/** Rounds to hundredths of a millisecond. */
 export function round(ms: number): number {
   return Math.round(ms * 100) / 100;
 }

@@ -3,9 +3,10 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import type { FromServer } from './server.ts';
 
-// The baseline of `bench:api`: a Node server with the same calls and events that checks and allocates nothing and makes no
-// Pods. Every offer is the same, and every task starts, runs and ends once its last update is acknowledged. No operator on
-// Node can be faster on this machine.
+// Baseline for `bench:api`: a Node server with the same calls and events, which does no validation
+// or allocation and creates no Pods. Every offer is identical, and a task moves to its next state
+// as soon as its last update is acknowledged. This is the upper bound for any Node-based operator
+// on this machine.
 
 interface Stream {
   readonly id: string;
@@ -13,7 +14,7 @@ interface Stream {
   offers: number;
 }
 
-interface SaidCall {
+interface SchedulerCall {
   readonly type: string;
   readonly framework_id?: { readonly value: string };
   readonly accept?: { readonly operations: readonly [{ readonly launch: Launch }] };
@@ -45,17 +46,17 @@ function send({ response }: Stream, event: object): void {
 
 function offer(stream: Stream): void {
   stream.offers += 1;
-  const one = {
+  const newOffer = {
     id: { value: `${stream.id}-${stream.offers}` },
     framework_id: { value: stream.id },
     agent_id: AGENT,
     hostname: AGENT.value,
     resources: RESOURCES,
   };
-  send(stream, { type: 'OFFERS', offers: { offers: [one] } });
+  send(stream, { type: 'OFFERS', offers: { offers: [newOffer] } });
 }
 
-/** The uuid says which state it acknowledges, so no state of tasks is stored. */
+/** Sends a status update. Its UUID encodes the step, so the server needs to store no task state. */
 function update(stream: Stream, task_id: TaskId, step: number): void {
   const state = STATES[step];
   if (state === undefined) return;
@@ -71,7 +72,7 @@ function subscribe(response: ServerResponse): void {
   for (let index = 0; index < 10; index += 1) offer(stream);
 }
 
-function answer(call: SaidCall, response: ServerResponse): void {
+function answer(call: SchedulerCall, response: ServerResponse): void {
   if (call.type === 'SUBSCRIBE') {
     subscribe(response);
     return;
@@ -91,7 +92,7 @@ function onRequest(request: IncomingMessage, response: ServerResponse): void {
   const chunks: Buffer[] = [];
   request.on('data', (chunk: Buffer) => chunks.push(chunk));
   request.on('end', () => {
-    answer(JSON.parse(Buffer.concat(chunks).toString()) as SaidCall, response);
+    answer(JSON.parse(Buffer.concat(chunks).toString()) as SchedulerCall, response);
   });
 }
 

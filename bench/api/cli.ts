@@ -17,14 +17,17 @@ const HELP = `npm run bench:api -- [flags]      the scheduler API under load, ov
   --json           one line of JSON
 
 A cycle is offer, accept, running, acknowledge; its task ends and is acknowledged too. The operator and an API server in
-memory share a process, the load has another. The same load is first put on a bare Node server, which answers and knows
-nothing: ratioBare is the operator's rate by that one's.
+memory share a process, the load has another. The same load is first put on a bare Node server, which responds without doing
+any work: ratioBare is the operator's rate divided by the bare server's.
 `;
 
-/** The heap that Node chooses in the chart's container of 1 GiB. On a large machine it would choose more. */
+/**
+ * The heap size that Node picks in the chart's 1 GiB container. On a large machine it would pick
+ * more.
+ */
 const CONTAINER_HEAP = '--max-old-space-size=512';
 
-const WARMING_CYCLES = 10_000;
+const WARM_UP_CYCLES = 10_000;
 const MAX_WARMING_MS = 60_000;
 
 interface Flags {
@@ -84,14 +87,14 @@ async function startServer(agents: number, file: ServerFile = 'server.ts'): Prom
       child.once('exit', (code) => reject(new Error(`the server ended with ${code}`)));
     });
   const first = await next();
-  if (first.kind !== 'listening') throw new Error('the server does not listen');
+  if (first.kind !== 'listening') throw new Error('the server did not start listening');
   return {
     port: first.port,
     async stats() {
       const answer = next();
       child.send('stats');
       const message = await answer;
-      if (message.kind !== 'stats') throw new Error('no figures');
+      if (message.kind !== 'stats') throw new Error('the server sent no statistics');
       return message.stats;
     },
     stop: () => child.disconnect(),
@@ -114,22 +117,22 @@ async function main(argv: readonly string[]): Promise<number> {
     process.stderr.write(`${errorMessage(error)}\n${HELP}`);
     return 2;
   }
-  const say = (text: string): void => {
+  const print = (text: string): void => {
     if (!flags.json) process.stdout.write(`${text}\n`);
   };
   const bareCyclesPerSecond = await measureBare(flags);
-  const measured = await measureBusy(flags, say);
+  const measured = await measureBusy(flags, print);
   const busy = {
     ...measured,
     bareCyclesPerSecond: round(bareCyclesPerSecond),
     ratioBare: round(measured.cyclesPerSecond / bareCyclesPerSecond),
   };
   if (!flags.json)
-    for (const [name, value] of Object.entries(busy)) say(`${name.padEnd(24)} ${value}`);
+    for (const [name, value] of Object.entries(busy)) print(`${name.padEnd(24)} ${value}`);
   const idleSubscribersCores = await measureIdle(flags);
   const result = { ...busy, idleSubscribersCores };
   if (flags.json) process.stdout.write(`${JSON.stringify(result)}\n`);
-  else say(`${'idleSubscribersCores'.padEnd(24)} ${idleSubscribersCores}`);
+  else print(`${'idleSubscribersCores'.padEnd(24)} ${idleSubscribersCores}`);
   return result.failures === 0 ? 0 : 1;
 }
 
@@ -138,7 +141,7 @@ async function measureBare({ frameworks, seconds }: Flags): Promise<number> {
   const server = await startServer(0, 'bareServer.ts');
   const load = new Load(server.port);
   for (let index = 0; index < frameworks; index += 1) await load.subscribe(`bare-${index}`);
-  load.start(Number.POSITIVE_INFINITY, mostInFlightOf(frameworks));
+  load.start(Number.POSITIVE_INFINITY, maxInFlightFor(frameworks));
   await warm(load);
   load.reset();
   await pause(seconds);
@@ -148,17 +151,20 @@ async function measureBare({ frameworks, seconds }: Flags): Promise<number> {
   return cycles / seconds;
 }
 
-const mostInFlightOf = (frameworks: number): number => Math.max(400, 5 * frameworks);
+const maxInFlightFor = (frameworks: number): number => Math.max(400, 5 * frameworks);
 
-/** Highest rate, then latency at `--rate` or half the highest, without and with a subscriber that reads nothing. */
-async function measureBusy(flags: Flags, say: (text: string) => void) {
+/**
+ * Measures peak throughput, then latency at `--rate` (default: half the peak), without and with a
+ * subscriber that never reads.
+ */
+async function measureBusy(flags: Flags, print: (text: string) => void) {
   const server = await startServer(flags.agents);
   const load = new Load(server.port);
   for (let index = 0; index < flags.frameworks; index += 1)
     await load.subscribe(`framework-${index}`);
-  say(`${flags.frameworks} frameworks, ${flags.agents} agents`);
-  const mostInFlight = mostInFlightOf(flags.frameworks);
-  load.start(Number.POSITIVE_INFINITY, mostInFlight);
+  print(`${flags.frameworks} frameworks, ${flags.agents} agents`);
+  const maxInFlight = maxInFlightFor(flags.frameworks);
+  load.start(Number.POSITIVE_INFINITY, maxInFlight);
   await warm(load);
   load.reset();
   const before = await server.stats();
@@ -171,7 +177,7 @@ async function measureBusy(flags: Flags, say: (text: string) => void) {
   const rate = flags.rate > 0 ? flags.rate : cyclesPerSecond / 2;
   const latencyAt = async (): Promise<{ p99Ms: number; cyclesPerSecond: number }> => {
     await load.drain();
-    load.start(rate, mostInFlight);
+    load.start(rate, maxInFlight);
     await pause(2);
     load.reset();
     await pause(flags.seconds);
@@ -198,13 +204,16 @@ async function measureBusy(flags: Flags, say: (text: string) => void) {
   };
 }
 
-/** Warm-up: the operator runs for weeks, so compiled code is measured, and a few hundred calls compile none. */
+/**
+ * Warms up the JIT compiler. The operator runs for weeks, so compiled code is what matters, and a
+ * few hundred calls are too few to trigger compilation.
+ */
 async function warm(load: Load): Promise<void> {
   const untilMs = performance.now() + MAX_WARMING_MS;
-  while (load.cycles < WARMING_CYCLES && performance.now() < untilMs) await pause(0.2);
+  while (load.cycles < WARM_UP_CYCLES && performance.now() < untilMs) await pause(0.2);
 }
 
-/** A framework that subscribes for all offers and reads nothing of what it is sent. */
+/** Subscribes a framework that receives offers but never reads its stream. */
 function deadReader(port: number) {
   const body = JSON.stringify({
     type: 'SUBSCRIBE',
@@ -219,7 +228,7 @@ function deadReader(port: number) {
   return socket;
 }
 
-/** Cores used for suppressed subscribers. */
+/** Returns the CPU cores that the server spends on idle (suppressed) subscribers. */
 async function measureIdle(flags: Flags): Promise<number> {
   if (flags.idle === 0) return 0;
   const server = await startServer(flags.agents);

@@ -17,7 +17,7 @@ export class Load {
   /** Tasks whose RUNNING was acknowledged since the last `reset`. */
   cycles = 0;
   failures = 0;
-  /** The first thing that went wrong, for the message. */
+  /** Description of the first failure, for the error message. */
   firstFailure = '';
   readonly #target: Target;
   readonly #streams: Stream[] = [];
@@ -26,7 +26,7 @@ export class Load {
   /** Tasks that may be started now; grows with the rate. */
   #due = 0;
   #inFlight = 0;
-  #mostInFlight = 0;
+  #maxInFlight = 0;
   #tasks = 0;
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
@@ -45,7 +45,10 @@ export class Load {
     await this.#follow(name, stream);
   }
 
-  /** Sends SUBSCRIBE, again while the operator answers 503: it makes an object for each new framework. */
+  /**
+   * Sends SUBSCRIBE, and retries on 503. The operator creates a Kubernetes object for each new
+   * framework.
+   */
   async #opened(name: string, suppressed: boolean): Promise<Stream> {
     const body = JSON.stringify({
       type: 'SUBSCRIBE',
@@ -64,7 +67,7 @@ export class Load {
     }
   }
 
-  /** Relies on the server to send one record per chunk, in ASCII. */
+  /** Reads a framework's events. Assumes that the server sends one ASCII record per chunk. */
   async #follow(name: string, stream: Stream): Promise<void> {
     await new Promise<void>((resolve, reject) => {
       let owner: Subscriber | undefined;
@@ -84,15 +87,18 @@ export class Load {
     });
   }
 
-  /** Starts tasks at this rate per second, with at most `mostInFlight` under way; `Infinity`: as fast as they end. */
-  start(ratePerSecond: number, mostInFlight: number): void {
-    this.#mostInFlight = mostInFlight;
+  /**
+   * Starts tasks at `ratePerSecond`, with at most `maxInFlight` unfinished. A rate of `Infinity`
+   * starts tasks as fast as they end.
+   */
+  start(ratePerSecond: number, maxInFlight: number): void {
+    this.#maxInFlight = maxInFlight;
     this.#due = 0;
     let lastMs = performance.now();
     clearInterval(this.#timer);
     this.#timer = setInterval(() => {
       const nowMs = performance.now();
-      // Tasks of one second at most, so that a delay does not end in a burst.
+      // Cap the backlog at one second's worth of tasks, so that a delay does not cause a burst.
       this.#due = Math.min(this.#due + (ratePerSecond * (nowMs - lastMs)) / 1_000, ratePerSecond);
       lastMs = nowMs;
       this.#launchDue();
@@ -141,7 +147,7 @@ export class Load {
   }
 
   #launchDue(): void {
-    while (this.#due >= 1 && this.#inFlight < this.#mostInFlight) {
+    while (this.#due >= 1 && this.#inFlight < this.#maxInFlight) {
       const next = this.#offers.shift();
       if (next === undefined) return;
       if (Number.isFinite(this.#due)) this.#due -= 1;

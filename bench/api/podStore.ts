@@ -15,15 +15,15 @@ import type { Pod } from '../../common/schema/kubeObjects.ts';
 
 type OnEvent = (event: WatchEvent<Pod>) => void;
 
-/** Changes kept for watches that begin between two of them. */
+/** Number of past changes kept for watches that start at an earlier resource version. */
 const HISTORY = 2_000;
 
 /**
- * The Pods of an API server in memory, for benchmarks of its clients: the same creates, patches, deletes and
- * watch events as the fake of the tests, with preconditions and finalizers, but nothing is copied, frozen or checked
- * twice. Every other kind goes to `rest`.
+ * A fast in-memory Pod store for benchmarking API server clients. It supports the same creates,
+ * patches, deletes and watch events as the tests' fake API server, including preconditions and
+ * finalizers, but does not copy, freeze or revalidate objects. Other kinds are delegated to `rest`.
  *
- * Does not: patch anything but metadata, select by labels, count generations.
+ * Does not: patch anything but metadata, select by labels, or count generations.
  */
 export class PodStore implements KubeApi {
   /** Called after each creation, to run the Pod. */
@@ -39,7 +39,7 @@ export class PodStore implements KubeApi {
     this.#rest = rest;
   }
 
-  /** Writes of Pods so far. */
+  /** Number of Pod writes so far. */
   get writes(): number {
     return this.#version - 1_000;
   }
@@ -66,7 +66,7 @@ export class PodStore implements KubeApi {
     if (!isPods(ref)) return this.#rest.watch(ref, options, onEvent, signal);
     const since = Number(options.resourceVersion);
     const deliver = onEvent as unknown as OnEvent;
-    const missed = this.#history.filter((one) => one.version > since);
+    const missed = this.#history.filter((change) => change.version > since);
     if (missed.length !== this.#version - since)
       return Promise.reject(new KubeApiError('gone', `too old resource version: ${since}`));
     for (const { event } of missed) deliver(event);
@@ -123,7 +123,7 @@ export class PodStore implements KubeApi {
       throw new KubeApiError('conflict', `pods "${key.name}": the object has been modified`);
     const annotations = { ...pod.metadata.annotations, ...metadata.annotations };
     const merged = { ...pod, metadata: { ...pod.metadata, ...metadata, annotations } };
-    return this.#kept(merged) as KubeObject as T;
+    return this.#store(merged) as KubeObject as T;
   }
 
   async delete(ref: ResourceRef, key: ObjectKey, options: DeleteOptions = {}): Promise<void> {
@@ -137,7 +137,7 @@ export class PodStore implements KubeApi {
       throw new KubeApiError('conflict', `pods "${key.name}": another uid`);
     const deletionTimestamp = pod.metadata.deletionTimestamp ?? new Date().toISOString();
     const metadata = { ...pod.metadata, deletionTimestamp, deletionGracePeriodSeconds: 0 };
-    this.#kept({ ...pod, metadata });
+    this.#store({ ...pod, metadata });
   }
 
   deleteAll(...call: Parameters<KubeApi['deleteAll']>): Promise<void> {
@@ -152,7 +152,7 @@ export class PodStore implements KubeApi {
     return this.#rest.bind(...call);
   }
 
-  /** Writes a status as the kubelet does; nothing once the Pod is being deleted. */
+  /** Writes a Pod's status as the kubelet does. Does nothing if the Pod is being deleted. */
   report(key: ObjectKey, status: NonNullable<Pod['status']>): void {
     const pod = this.#pods.get(keyOf(key));
     if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return;
@@ -160,7 +160,7 @@ export class PodStore implements KubeApi {
   }
 
   /** Stores a Pod, or removes it when it is being deleted and has no finalizer. */
-  #kept(pod: Pod): Pod {
+  #store(pod: Pod): Pod {
     const { deletionTimestamp, finalizers = [] } = pod.metadata;
     const isOver = deletionTimestamp !== undefined && finalizers.length === 0;
     return this.#commit(isOver ? 'deleted' : 'modified', pod);

@@ -5,7 +5,7 @@ import { connect, type Socket } from 'node:net';
  * request at a time on each connection, which stays open.
  */
 
-interface Waiting {
+interface PendingRequest {
   readonly text: string;
   readonly resolve: (reply: Reply) => void;
   readonly reject: (error: Error) => void;
@@ -31,21 +31,24 @@ export function postText(
   return `POST ${path} HTTP/1.1\r\nHost: ${host}\r\nContent-Type: application/json\r\nContent-Length: ${Buffer.byteLength(body)}\r\n${lines.join('')}\r\n${body}`;
 }
 
-/** Open connections. A request waits until one is free. */
+/** A pool of open connections. A request waits until a connection is free. */
 export class CallPool {
   readonly #free: Connection[] = [];
   readonly #all: Connection[] = [];
-  readonly #waiting: Waiting[] = [];
+  readonly #waiting: PendingRequest[] = [];
 
   constructor(target: Target, connections: number) {
     for (let index = 0; index < connections; index += 1) {
-      const one = new Connection(target, () => this.#next(one));
-      this.#all.push(one);
-      this.#free.push(one);
+      const connection = new Connection(target, () => this.#next(connection));
+      this.#all.push(connection);
+      this.#free.push(connection);
     }
   }
 
-  /** Sends a whole request (`postText`) and gives its reply. Errors: rejects when the connection breaks. */
+  /**
+   * Sends a complete request (see `postText`) and returns its response. Rejects if the connection
+   * breaks.
+   */
   send(text: string): Promise<Reply> {
     return new Promise((resolve, reject) => {
       const waiting = { text, resolve, reject };
@@ -56,7 +59,7 @@ export class CallPool {
   }
 
   destroy(): void {
-    for (const one of this.#all) one.destroy();
+    for (const connection of this.#all) connection.destroy();
   }
 
   #next(connection: Connection): void {
@@ -70,7 +73,7 @@ class Connection {
   readonly #socket: Socket;
   readonly #onFree: () => void;
   #held = '';
-  #now: Waiting | undefined;
+  #now: PendingRequest | undefined;
 
   constructor({ host, port }: Target, onFree: () => void) {
     this.#onFree = onFree;
@@ -84,7 +87,7 @@ class Connection {
     });
   }
 
-  send(waiting: Waiting): void {
+  send(waiting: PendingRequest): void {
     this.#now = waiting;
     this.#socket.write(waiting.text);
   }
@@ -113,7 +116,7 @@ export interface Stream extends Reply {
   readonly streamId: string;
   /** Calls back for each chunk of a streamed reply. */
   follow(onChunk: (chunk: string) => void, onClose: () => void): void;
-  /** Reads nothing from now on. */
+  /** Stops reading from the stream. */
   pause(): void;
   destroy(): void;
 }

@@ -17,14 +17,15 @@ import { silentLog } from '../../test/support/frameworkHarness.ts';
 import { NO_METRICS, nodeOf } from '../../test/support/operatorWorld.ts';
 import { PodStore } from './podStore.ts';
 
-// The whole operator with a real listener, over an API server in memory whose nodes run and end Pods at once. A process of
-// its own: what it uses is what the operator uses, plus the little that the API server in memory needs.
+// Runs the whole operator with a real listener against an in-memory API server, whose nodes run and
+// finish Pods immediately. It is a separate process, so its resource usage is the operator's plus
+// the small overhead of that API server.
 
 export interface ServerStats {
   readonly rssMb: number;
   /** User and system time so far. */
   readonly cpuMs: number;
-  /** Creates, patches, deletes and reports of Pods so far. */
+  /** Number of Pod creates, patches, deletes and status updates so far. */
   readonly podWrites: number;
 }
 
@@ -87,7 +88,8 @@ async function main(agents: number): Promise<void> {
       anonymousPrincipal: 'bench',
     }),
     advertisedAddress: '127.0.0.1:5050',
-    // All frameworks have one principal here; with one each they would be far below the rate limit.
+    // All frameworks share one principal here, so lift the rate limit. With a principal each, they
+    // would stay far below it.
     limits: { ...DEFAULT_LIMITS, callsPerSecond: unlimited, burst: unlimited },
   };
   // The scheduler's endpoint uses only these fields of the context.
@@ -109,21 +111,24 @@ async function main(agents: number): Promise<void> {
   process.on('disconnect', () => process.exit());
 }
 
-const CALM_MS = 1_000;
+const QUIET_PERIOD_MS = 1_000;
 const MAX_SETTLING_MS = 300_000;
 
-/** Waits until the operator has made and filled the objects of all agents. Heartbeats of the lease do not count. */
+/**
+ * Waits until the operator has created and populated all Agent objects. Lease renewals do not count
+ * as activity.
+ */
 async function agentsReady(api: FakeApiServer): Promise<void> {
   let lastChangeMs = performance.now();
   api.onCommit(({ ref }) => {
     if (ref.plural !== 'leases') lastChangeMs = performance.now();
   });
   const deadlineMs = lastChangeMs + MAX_SETTLING_MS;
-  while (performance.now() - lastChangeMs < CALM_MS && performance.now() < deadlineMs)
+  while (performance.now() - lastChangeMs < QUIET_PERIOD_MS && performance.now() < deadlineMs)
     await new Promise((resolve) => setTimeout(resolve, 100));
 }
 
-/** Every Pod of a task runs at once and succeeds a moment later. */
+/** Makes every task Pod start immediately and succeed shortly afterwards. */
 function runPods(pods: PodStore): void {
   pods.onCreated = ({ metadata: { name, namespace = '', labels } }) => {
     if (labels?.[LABEL.framework] === undefined) return;

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Overview, Snapshot, TasksPage } from '../../console/wire.ts';
 import { BusyConsole, loginOf } from './busyConsole.ts';
 
-// What the benchmark measures must be there: a console whose pages have rows that change.
+// Checks the benchmark's setup: the console must serve pages whose rows change.
 
 const SIZE = { agents: 4, tasks: 8, changes: 50 };
 const headers = loginOf('viewer');
@@ -27,7 +27,7 @@ async function get<T>(path: string): Promise<T> {
   return (await response.json()) as T;
 }
 
-test('everybody sees the whole cluster', async () => {
+test('any logged-in user sees the whole cluster', async () => {
   const { capacity, counts, isWhole } = await get<Overview>('overview');
   expect({ isWhole, agents: counts.agents }).toEqual({ isWhole: true, agents: SIZE.agents });
   expect(capacity[0]).toMatchObject({ resource: 'cpus', total: SIZE.tasks * 1_000 });
@@ -35,7 +35,7 @@ test('everybody sees the whole cluster', async () => {
   expect(tables.jobs?.rows).toHaveLength(1);
 });
 
-test('its tasks change all the time', async () => {
+test('the task list changes continuously', async () => {
   const { position, total } = await get<TasksPage>('tasks');
   expect(total).toBeGreaterThan(0);
   const closing = new AbortController();

@@ -9,9 +9,12 @@ import { waitForStart } from '../../local-cluster/support/waitForStart.ts';
 import { type HttpFront, startHttpFront } from '../../test/support/fakeApi/httpFront.ts';
 import { BusyFeed, type BusySize } from '../feed/busyFeed.ts';
 
-/** The heap that Node chooses in the chart's container of 768 MiB. On a large machine it would choose more. */
+/**
+ * The heap size that Node picks in the chart's 768 MiB container. On a large machine it would pick
+ * more.
+ */
 const CONTAINER_HEAP = '--max-old-space-size=384';
-/** As in the chart's command. */
+/** The Node flags from the chart's command. */
 const CHART_FLAGS = ['--max-semi-space-size=4', '--heap-growing-percent=30'];
 
 /** The headers of a user who was logged in by a proxy and may see everything. */
@@ -21,7 +24,7 @@ export const loginOf = (person: string): { readonly authorization: string } => (
 
 /** The console as the image runs it, in its own process, with a busy cluster in this one. */
 export class BusyConsole {
-  /** Of the overview. */
+  /** URL of the overview page. */
   readonly url: string;
   readonly files: readonly BuiltFile[];
   readonly process: ManagedProcess;
@@ -41,7 +44,7 @@ export class BusyConsole {
     this.#front = started.front;
   }
 
-  /** All its files are in `folder`. */
+  /** Builds and starts the console, with all its files in `folder`. */
   static async start(size: BusySize, folder: string): Promise<BusyConsole> {
     const pages = join(folder, 'pages');
     const { files } = await buildPages(pages);

@@ -10,7 +10,7 @@ import type { BusySize } from '../feed/busyFeed.ts';
 import { tableOf } from './goals.ts';
 import { measureConsole } from './measureConsole.ts';
 
-const HELP = `npm run bench:console -- [flags]      what the web console costs browsers, itself and the operator, by its goals
+const HELP = `npm run bench:console -- [flags]      measure the web console's load on browsers, its server and the operator against its goals
 
   --agents N      agents (5000)
   --tasks N       tasks (50000)
@@ -18,7 +18,7 @@ const HELP = `npm run bench:console -- [flags]      what the web console costs b
   --minutes N     how long the page with all tasks stays open, beside 50 viewers (5)
   --json          one line of JSON
 
-bench/README.md says what the figures are. Use a machine that does nothing else, with Chromium.
+bench/README.md explains the results. Run it on an otherwise idle machine with Chromium.
 `;
 
 const FEED = fileURLToPath(new URL('../feed/cli.ts', import.meta.url));

@@ -4,21 +4,21 @@ interface Goal {
   readonly most: number;
 }
 
-/** Every figure is better the lower it is. */
+/** The goal for each measurement. Lower is always better. */
 const GOALS = {
   firstLoadKib: { what: 'first load, compressed', unit: 'KiB', most: 90 },
   everythingKib: { what: 'all pages, compressed', unit: 'KiB', most: 200 },
   overviewMs: {
-    what: 'Overview useful, processor slowed four times',
+    what: 'time to a usable Overview, CPU slowed 4x',
     unit: 'ms',
     most: 1_500,
   },
-  frameP95Ms: { what: 'frame while tasks scroll, 95 % of them', unit: 'ms', most: 17 },
+  frameP95Ms: { what: 'p95 frame time while scrolling tasks', unit: 'ms', most: 17 },
   frameLongestMs: { what: 'longest frame while tasks scroll', unit: 'ms', most: 50 },
-  sameCells: { what: 'cells of the map drawn again without a change', unit: '', most: 0 },
+  sameCells: { what: 'map cells redrawn without a change', unit: '', most: 0 },
   heapMb: { what: 'heap of the page with all tasks at the end', unit: 'MB', most: 150 },
-  consoleMb: { what: "the console's memory with 50 viewers, at most", unit: 'MB', most: 300 },
-  feedPercent: { what: "the feed's part of a core", unit: '%', most: 2 },
+  consoleMb: { what: 'peak console memory with 50 viewers', unit: 'MB', most: 300 },
+  feedPercent: { what: 'CPU used by the feed, of one core', unit: '%', most: 2 },
 } as const satisfies { readonly [figure: string]: Goal };
 
 export type Figures = { readonly [Name in keyof typeof GOALS]: number };

@@ -1,12 +1,14 @@
 // Runs in each page that is measured, before its own scripts; called by `evaluate('bench.…')`.
 
 const CAPACITY = 'table.capacity tbody tr';
-/** As `layoutMap` makes them; smaller squares are the marks within cells. */
-const LEAST_CELL = 5;
+/** Minimum cell size that `layoutMap` produces. Smaller squares are marks inside cells. */
+const MIN_CELL_SIZE = 5;
 
 const nextFrame = () => new Promise((resolve) => requestAnimationFrame(resolve));
 
-/** Milliseconds from the request until the capacity of the cluster was on the screen; undefined before. */
+/**
+ * Milliseconds from the request until the cluster's capacity was on screen; undefined until then.
+ */
 let usefulMs;
 const watcher = new MutationObserver(() => {
   if (document.querySelector(CAPACITY) === null) return;
@@ -19,7 +21,7 @@ const watcher = new MutationObserver(() => {
 });
 watcher.observe(document, { childList: true, subtree: true });
 
-/** Milliseconds between frames while the page scrolls by two thirds of a screen each. */
+/** Scrolls by two thirds of a screen per frame, and returns the milliseconds between frames. */
 async function scrollThrough(frames) {
   const main = document.querySelector('main');
   const took = [];
@@ -33,7 +35,7 @@ async function scrollThrough(frames) {
   return took;
 }
 
-/** Cells of the map that were drawn so far, and those of them that had this colour already. */
+/** Number of map cells drawn so far, and how many of them already had the same colour. */
 const cells = { drawn: 0, same: 0 };
 const colours = new Map();
 const fillRect = Object.getOwnPropertyDescriptor(
@@ -41,7 +43,7 @@ const fillRect = Object.getOwnPropertyDescriptor(
   'fillRect',
 ).value;
 CanvasRenderingContext2D.prototype.fillRect = function (x, y, width, height) {
-  if (width === height && width >= LEAST_CELL) {
+  if (width === height && width >= MIN_CELL_SIZE) {
     const place = `${x} ${y} ${width}`;
     cells.drawn += 1;
     if (colours.get(place) === this.fillStyle) cells.same += 1;
@@ -50,7 +52,7 @@ CanvasRenderingContext2D.prototype.fillRect = function (x, y, width, height) {
   fillRect.call(this, x, y, width, height);
 };
 
-/** Rows of the table, also of those that are not drawn. */
+/** Number of table rows, including rows that are not rendered. */
 const rows = () => Number(document.querySelector('main table')?.ariaRowCount ?? 0);
 
 globalThis.bench = { usefulMs: () => usefulMs, scrollThrough, cells, rows };

@@ -18,18 +18,21 @@ import { browse } from './viewers.ts';
 const VIEWERS = 50;
 
 export interface ConsoleBench extends BusySize {
-  /** How long the page with all tasks stays open, beside the viewers. */
+  /** How long the page with all tasks stays open while the simulated viewers browse. */
   readonly viewedMs: number;
-  /** All files of the console are in this folder. */
+  /** Folder for all of the console's files. */
   readonly folder: string;
-  /** Called with what is measured next. */
+  /** Receives a progress message before each measurement. */
   readonly say: (line: string) => void;
 }
 
-type Measured = Omit<Figures, 'feedPercent'>;
+type ConsoleFigures = Omit<Figures, 'feedPercent'>;
 
-/** Measures the console with a busy cluster in memory. Errors: with the end of its log if it has ended. */
-export async function measureConsole(bench: ConsoleBench): Promise<Measured> {
+/**
+ * Measures the console against a busy in-memory cluster. If the console exits, throws an error with
+ * the end of its log.
+ */
+export async function measureConsole(bench: ConsoleBench): Promise<ConsoleFigures> {
   bench.say('a cluster in memory, and the console …');
   const busy = await BusyConsole.start(bench, bench.folder);
   let browser: Browser | undefined;
@@ -52,7 +55,7 @@ async function measure(
   { url, files, process }: BusyConsole,
   browser: Browser,
   { tasks: count, viewedMs, say }: ConsoleBench,
-): Promise<Measured> {
+): Promise<ConsoleFigures> {
   say('the overview, on a slow machine …');
   const overviewMs = await measureOverview(browser, url);
   say('the map …');

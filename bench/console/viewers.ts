@@ -2,10 +2,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Snapshot, TasksPage } from '../../console/wire.ts';
 import { loginOf } from './busyConsole.ts';
 
-/** The tables of the pages that are open, one for each viewer in turn. Empty: the overview, which polls. */
+/**
+ * The tables on each open page, assigned to viewers round-robin. An empty string means the
+ * overview, which polls.
+ */
 const PAGES = ['jobs', 'agents', 'jobs,roles', 'tasks', ''];
 const OVERVIEW_MS = 5_000;
-/** Pause of a page before it reads everything again. */
+/** Delay before a page reloads all its data. */
 const AGAIN_MS = 1_000;
 
 interface Person {
@@ -14,7 +17,10 @@ interface Person {
   readonly signal: AbortSignal;
 }
 
-/** Requests pages as the browsers of so many people do. Never resolves; rejects when a request fails, or at the end. */
+/**
+ * Simulates the browsers of `people` users. Never resolves; rejects when a request fails or the
+ * signal aborts.
+ */
 export async function browse(url: string, people: number, signal: AbortSignal): Promise<unknown> {
   const persons = Array.from({ length: people }, (_, index) =>
     view({ url, headers: loginOf(`viewer-${index}`), signal }, PAGES[index % PAGES.length] ?? ''),
@@ -51,7 +57,10 @@ async function readTasks(person: Person): Promise<string> {
   return first.position;
 }
 
-/** Until the console ends the stream, or cuts it because this reader is slow: then a page reads everything again. */
+/**
+ * Reads the live stream until the console ends it or disconnects this reader for being slow. The
+ * page then reloads all its data.
+ */
 async function follow({ url, ...init }: Person, path: string): Promise<void> {
   const { body } = await fetch(`${url}api/${path}`, init);
   try {

@@ -7,14 +7,17 @@ import { silentLog } from '../../test/support/frameworkHarness.ts';
 import { createLooseClock } from '../../test/support/looseClock.ts';
 import { BenchCluster, type ClusterSize } from './cluster.ts';
 
-/** Each agent reports what its tasks use this often. */
+/** Interval between an agent's usage reports. */
 const REPORT_SECONDS = 5;
 const TICK_MS = 5;
-/** Without it the history of the API server in memory would fill it within an hour. */
+/**
+ * Interval for compacting the in-memory API server's history, which would otherwise exhaust memory
+ * within an hour.
+ */
 const FORGET_MS = 10_000;
 
 export interface BusySize extends ClusterSize {
-  /** Per second. */
+  /** Task changes per second. */
   readonly changes: number;
 }
 
@@ -38,7 +41,7 @@ export class BusyFeed {
     });
     this.#server = createServer((request, response) => {
       const { pathname, searchParams } = new URL(request.url ?? '', 'http://operator');
-      // There is no journal, for instance.
+      // Only the feed is served; other paths, such as the journal's, return 404.
       if (pathname !== FEED_PATH) {
         response.writeHead(404).end();
         return;
@@ -46,7 +49,8 @@ export class BusyFeed {
       this.#reader = request.socket;
       const principal = { name: 'console', groups: [] };
       const since = searchParams.get('since') ?? undefined;
-      // As the operator answers when there are too many changes at once; readers then try again.
+      // Return 503 as the operator does when there are too many concurrent changes. Readers then
+      // retry.
       this.readers.add(response, principal, since).catch((error: unknown) => {
         response.writeHead(503).end(String(error));
       });
@@ -63,12 +67,12 @@ export class BusyFeed {
     return feed;
   }
 
-  /** Of the operator. */
+  /** Base URL of the simulated operator. */
   get url(): string {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  /** To the last reader. */
+  /** Bytes sent to the most recent reader. */
   get sentBytes(): number {
     return this.#reader?.bytesWritten ?? 0;
   }
@@ -81,7 +85,7 @@ export class BusyFeed {
   }
 }
 
-/** Changes tasks and reports use, evenly. */
+/** Changes tasks and reports usage at a steady rate. */
 function keepChanging(cluster: BenchCluster, { agents, changes }: BusySize): NodeJS.Timeout {
   const startedMs = performance.now();
   let changed = 0;

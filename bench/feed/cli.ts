@@ -7,7 +7,8 @@ import { endWithReader } from '../../common/system/endWithReader.ts';
 import type { FeedReaders } from '../../operator/src/api/feed/feedReaders.ts';
 import { BusyFeed, type BusySize } from './busyFeed.ts';
 
-// The cost of the feed for the operator: the same changes without a reader, then with one in its own process.
+// Measures the feed's cost to the operator. Runs the same changes without a reader, and then with a
+// reader in a separate process.
 
 const USAGE = `usage: npm run bench:feed -- [--agents N] [--tasks N] [--changes PER_SECOND] [--seconds S] [--json]
 `;
@@ -19,7 +20,7 @@ interface Flags extends BusySize {
   readonly seconds: number;
 }
 
-interface Stretch {
+interface LoadMeasurement {
   readonly cores: number;
   readonly longestPauseMs: number;
 }
@@ -91,8 +92,10 @@ async function hasEverything(readers: FeedReaders, reader: ChildProcess): Promis
   await pause(WARM_UP_MS);
 }
 
-/** Processor time of all threads, and the longest time in which no timer could fire. */
-async function watch(until: Promise<void>): Promise<Stretch> {
+/**
+ * Measures the CPU usage of all threads and the longest event loop delay, until `until` resolves.
+ */
+async function watch(until: Promise<void>): Promise<LoadMeasurement> {
   const delays = monitorEventLoopDelay({ resolution: 1 });
   const before = process.cpuUsage();
   const startedMs = performance.now();

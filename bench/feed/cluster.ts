@@ -11,13 +11,13 @@ export interface ClusterSize {
   readonly tasks: number;
 }
 
-/** Instances of one job. */
+/** Number of instances per job. */
 const INSTANCES = 100;
-/** Jobs of one role. */
+/** Number of jobs per role. */
 const JOBS = 5;
 const TASK_MB = 64;
 const TEMPLATE = { image: 'app:1', resources: { cpus: '1', mem: `${TASK_MB}Mi` } };
-/** How long an offer waits for its answer, and then for the next one. */
+/** Delay before an offer is declined. `REFUSE_MS` is the duration of the resulting filter. */
 const ANSWER_MS = 500;
 const REFUSE_MS = 5_000;
 
@@ -55,7 +55,7 @@ export class BenchCluster {
     for (let task = 0; task < tasks; task += 1) this.#start(task, 0);
   }
 
-  /** A framework that declines the offers of what ended tasks used. */
+  /** Registers a framework that declines the offers for resources freed by ended tasks. */
   #declineOffers(): void {
     const { scheduling } = this.operator.set;
     const id = frameworkId('picky');
@@ -68,7 +68,7 @@ export class BenchCluster {
       },
       {
         onOffers: (offers) => {
-          const ids = offers.map((one) => one.id);
+          const ids = offers.map((offer) => offer.id);
           setTimeout(() => scheduling.decline(id, ids, REFUSE_MS), ANSWER_MS);
         },
         onRescind: () => undefined,
@@ -77,7 +77,10 @@ export class BenchCluster {
     );
   }
 
-  /** One change. Four of them end a task and replace it, and each fourth changes its job's status as well. */
+  /**
+   * Makes one change. Four consecutive changes end a task and replace it; the fourth also updates
+   * its job's status.
+   */
   change(): void {
     const at = Math.floor(this.#step / 4);
     const task = (at * 7_919) % this.#size.tasks;
@@ -101,7 +104,7 @@ export class BenchCluster {
     this.operator.set.loop.trigger();
   }
 
-  /** The next agent reports what its tasks use. */
+  /** Makes the next agent report the usage of its tasks. */
   report(): void {
     const agent = `node-${this.#report % this.#size.agents}`;
     this.#report += 1;

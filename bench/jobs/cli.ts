@@ -9,20 +9,20 @@ import { type FleetSize, JobFleet } from './jobFleet.ts';
 import { measureFleet } from './measureFleet.ts';
 import { measureJob } from './measureJob.ts';
 
-const HELP = `npm run bench:jobs -- [flags]      how fast the instances of jobs start and go, on a real API server with kwok nodes
+const HELP = `npm run bench:jobs -- [flags]      measure how fast job instances start and are deleted, on a real API server with kwok nodes
 
   --tasks N        one job of N instances is started and deleted (4000)
   --jobs N         N jobs are started, updated, kept through a restart of the operator and deleted
-  --instances N    of each of these jobs (20)
+  --instances N    instances per job, with --jobs (20)
   --nodes fake:M   nodes (fake:100)
   --json           one line of JSON
 
 Then the same Pods are created and deleted directly, to compare.
-Progress goes to stderr, the figures to stdout. A part in which nothing changes for five minutes ends the run with an error.
-bench/README.md says what the figures are. The operator is the bundle of the image, with the heap Node gives it in the chart's container.
+Progress goes to stderr, the figures to stdout. The run fails if a phase makes no progress for five minutes.
+bench/README.md explains the results. The operator is the bundle of the image, with the heap Node gives it in the chart's container.
 `;
 
-/** The heap that Node chooses in the chart's container. */
+/** The heap size that Node picks in the chart's container. */
 const CONTAINER_HEAP = '--max-old-space-size=512';
 
 /**
@@ -40,7 +40,7 @@ const LEASE_SECONDS = '60';
 
 interface Flags {
   readonly size: FleetSize;
-  /** One job is only started and deleted. */
+  /** Whether to only start and delete a single job. */
   readonly isOneJob: boolean;
   readonly nodes: number;
   readonly json: boolean;

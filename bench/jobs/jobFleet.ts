@@ -10,7 +10,7 @@ import {
   template,
 } from '../../test/integration/operator/operatorCluster.ts';
 import {
-  type Asking,
+  type ApiConnection,
   countOf,
   firstOf,
   firstPending,
@@ -18,30 +18,37 @@ import {
   type PodObject,
   podsOf,
 } from '../launch/benchPods.ts';
-import { readRequests, restedRequests } from '../launch/operatorRequests.ts';
+import { readRequests, requestsWhenIdle } from '../launch/operatorRequests.ts';
 import { report, until, untilNone } from '../launch/until.ts';
 
 export interface FleetSize {
   readonly jobs: number;
-  /** Of each job. */
+  /** Number of instances per job. */
   readonly instances: number;
 }
 
 const SMALL = { resources: { cpus: '10m', mem: '16Mi' } };
-/** Until every node has its Agent. */
+/**
+ * Maximum number of waits for the operator to become idle at startup, while it creates an Agent for
+ * every node.
+ */
 const MAX_RESTS_AT_FIRST = 100;
 /**
- * A new API server has small buffers for watches, and ends those that fall behind; kwok then reads all Pods again and reports
- * starts twice. That would slow whatever is measured first. The buffers grow with so many Pods.
+ * Size of the warm-up job, which makes the API server's watch buffers grow. A new API server has
+ * small buffers and closes watches that fall behind. kwok then relists all Pods and reports starts
+ * twice, which would slow down the first measurement.
  */
 const WARM_UP = { jobs: 1, instances: 1_500 };
-/** How often the operator is asked how many Pods it has created, so that the question costs it nothing that shows. */
-const ASK_MS = 5_000;
+/**
+ * Interval for polling the operator's count of created Pods. It is long enough that polling has no
+ * measurable cost.
+ */
+const POLL_MS = 5_000;
 
 /** ServiceJobs that are all alike, and the operator that runs them. */
 export class JobFleet {
   readonly instances: number;
-  readonly asking: Asking;
+  readonly asking: ApiConnection;
   readonly #all: OperatorCluster;
   readonly #startOperator: () => Promise<OperatorProcess>;
   readonly #size: FleetSize;
@@ -69,7 +76,7 @@ export class JobFleet {
     startOperator: () => Promise<OperatorProcess>,
   ): Promise<JobFleet> {
     const operator = await startOperator();
-    const rested = () => restedRequests(operator.metricsUrl, MAX_RESTS_AT_FIRST);
+    const rested = () => requestsWhenIdle(operator.metricsUrl, MAX_RESTS_AT_FIRST);
     await all.make(ROLES, 'web', { path: 'web' });
     await rested();
     report('warms up');
@@ -89,7 +96,7 @@ export class JobFleet {
     this.asking.agent.destroy();
   }
 
-  /** Makes the jobs; resolves when every instance runs. */
+  /** Creates the jobs; resolves when every instance is running. */
   async start(): Promise<void> {
     const { instances } = this.#size;
     const spec = { role: 'web', instances, template: template('10m', SMALL) };
@@ -108,7 +115,8 @@ export class JobFleet {
     await this.#forEach((name) =>
       this.#all.change(SERVICE_JOBS, name, { spec: { template: { image } } }),
     );
-    // Finding the last old Pods costs the API server a walk through all, so it comes last.
+    // Listing the remaining old Pods makes the API server scan all Pods, so do that only near the
+    // end.
     await until('updated', Math.floor(0.95 * this.instances), created);
     await untilNone('updated', async () => {
       await this.#check();
@@ -124,14 +132,14 @@ export class JobFleet {
     await until('deleted', this.instances, gone);
   }
 
-  /** Stops the operator and starts it anew; resolves to the milliseconds until it is ready and leads. */
+  /** Restarts the operator. Returns the milliseconds until it is ready and is the leader. */
   async restart(): Promise<number> {
     await this.#operator.process.stop();
     const startedMs = performance.now();
     this.#operator = await this.#startOperator();
     await untilNone('restart', async () => {
       await this.#check();
-      // An answer that is late is no error: it counts.
+      // A timed-out check is not an error; its delay counts towards the result.
       const isLeading = await this.#operator.isLeading().catch(() => false);
       return isLeading ? undefined : 'the lease';
     });
@@ -168,7 +176,8 @@ export class JobFleet {
     let [known, readMs] = [before, performance.now()];
     return async () => {
       await this.#check();
-      if (performance.now() - readMs >= ASK_MS) [known, readMs] = [await read(), performance.now()];
+      if (performance.now() - readMs >= POLL_MS)
+        [known, readMs] = [await read(), performance.now()];
       return known - before;
     };
   }

@@ -1,6 +1,6 @@
 import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { cpuMsOf } from '../launch/cpuClock.ts';
-import { readRequests, restedRequests } from '../launch/operatorRequests.ts';
+import { readRequests, requestsWhenIdle } from '../launch/operatorRequests.ts';
 import { report } from '../launch/until.ts';
 import type { JobFleet } from './jobFleet.ts';
 import { MAX_RESTS } from './measureJob.ts';
@@ -10,7 +10,7 @@ import { measureRaw, prepareRaw } from './rawPods.ts';
 /** Starts the jobs, replaces their Pods, restarts the operator, deletes the jobs; then creates and deletes the same Pods directly. */
 export async function measureFleet(fleet: JobFleet, all: OperatorCluster) {
   const { dir } = all.cluster;
-  const rested = () => restedRequests(fleet.operator.metricsUrl, MAX_RESTS);
+  const rested = () => requestsWhenIdle(fleet.operator.metricsUrl, MAX_RESTS);
   await prepareRaw(all);
   const start = await measured(fleet, dir, 'start');
   await rested();
@@ -45,7 +45,7 @@ export async function measureFleet(fleet: JobFleet, all: OperatorCluster) {
   };
 }
 
-/** Throws when the new operator writes to a Pod. */
+/** Restarts the operator and measures it. Throws if the new operator writes to any Pod. */
 async function restarted(fleet: JobFleet, rested: () => Promise<unknown>) {
   const readyMs = await fleet.restart();
   report(`restart: ready after ${round(readyMs / 1_000)} s`);

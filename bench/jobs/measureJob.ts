@@ -1,20 +1,26 @@
 import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
-import { restedRequests } from '../launch/operatorRequests.ts';
+import { requestsWhenIdle } from '../launch/operatorRequests.ts';
 import type { JobFleet } from './jobFleet.ts';
 import { measured, memoryOf, round } from './phase.ts';
 import { measureRaw, prepareRaw } from './rawPods.ts';
 
-/** The status of the job is written some time after the last Pod changed. */
+/**
+ * Maximum number of waits for the operator to become idle. A job's status is written some time
+ * after its last Pod changes.
+ */
 export const MAX_RESTS = 8;
 
-/** Makes the jobs, waits for all instances, deletes them and waits until nothing is left; then does the same with the Pods alone. */
+/**
+ * Creates the jobs, waits for all instances, deletes the jobs and waits until their Pods are gone.
+ * Then repeats this with plain Pods for comparison.
+ */
 export async function measureJob(fleet: JobFleet, all: OperatorCluster) {
   const { dir } = all.cluster;
   await prepareRaw(all);
   const { metricsUrl, process: child } = fleet.operator;
   const idle = memoryOf(child.pid);
   const start = await measured(fleet, dir, 'start');
-  await restedRequests(metricsUrl, MAX_RESTS);
+  await requestsWhenIdle(metricsUrl, MAX_RESTS);
   const running = memoryOf(child.pid);
   const pods = await fleet.pods();
   const deletion = await measured(fleet, dir, 'delete');

@@ -11,15 +11,18 @@ export interface Phase {
   readonly cpu: CpuMs;
   /** The operator's calls per instance. */
   readonly requests: Readonly<Record<string, number>>;
-  /** Requests about Pods of all clients, per instance. */
+  /** Pod requests to the API server from all clients, per instance. */
   readonly server: Readonly<Record<string, number>>;
-  /** Cores the operator used in the median second. */
+  /** Median of the operator's CPU usage in cores, sampled every second. */
   readonly operatorCores: number;
 }
 
 const SAMPLE_MS = 1_000;
 
-/** Runs a change of all instances, and measures it. A later phase may fail, so the time is also reported at once. */
+/**
+ * Applies a change to all instances and measures it. Reports the duration immediately, because a
+ * later phase may fail.
+ */
 export async function measured(
   fleet: JobFleet,
   dir: string,
@@ -67,7 +70,7 @@ class CoresInUse {
   }
 }
 
-/** Resident memory of a process, now and at its highest. */
+/** Returns the current and peak resident memory of a process. */
 export function memoryOf(pid: number): { readonly rssMb: number; readonly peakMb: number } {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   const mb = (field: string): number =>

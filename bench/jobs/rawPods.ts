@@ -16,14 +16,17 @@ const RAW = 'raw';
 
 type RawPhase = Pick<Phase, 'seconds' | 'cpu'>;
 
-/** Call it long before `measureRaw`: Pods need the service account of their namespace. */
+/**
+ * Creates the namespace for raw Pods. Call it well before `measureRaw`, because Pods need the
+ * namespace's service account.
+ */
 export async function prepareRaw(all: OperatorCluster): Promise<void> {
   await all.cluster.kubectl(['create', 'namespace', RAW]);
 }
 
 /**
- * What Kubernetes alone needs for the same Pods, without operator, owner and finalizer: until all run, and until all are gone.
- * As many requests are under way as with the operator.
+ * Measures how long Kubernetes alone takes to start and to delete the same Pods, without operator,
+ * owner or finalizer. Uses the same request concurrency as the operator.
  */
 export async function measureRaw(
   { asking, operator }: JobFleet,

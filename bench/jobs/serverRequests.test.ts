@@ -12,7 +12,7 @@ apiserver_request_total{code="200",component="apiserver",dry_run="",group="coord
 apiserver_request_duration_seconds_count{resource="pods",verb="DELETE"} 27
 `;
 
-test('requests about Pods are counted by verb, part of the Pod and refusal', () => {
+test('counts Pod requests by verb, subresource and error code', () => {
   expect(Object.fromEntries(serverRequestsIn(METRICS))).toEqual({
     'watch pods 0': 4,
     'delete pods': 20,

@@ -1,13 +1,16 @@
 import { apiCall } from '../../local-cluster/apiProbe.ts';
-import type { Asking } from '../launch/benchPods.ts';
+import type { ApiConnection } from '../launch/benchPods.ts';
 import type { Requests } from '../launch/operatorRequests.ts';
 
 const COUNTER = /^apiserver_request_total\{(.+)\} (\S+)$/gm;
 const LABEL = /(\w+)="(.*?)"/g;
 const COUNTED = new Set(['pods', 'events']);
 
-/** Requests about Pods and events that the API server has answered, whoever sent them; refused ones with their code. */
-export async function readServerRequests({ access, agent }: Asking): Promise<Requests> {
+/**
+ * Reads the API server's counts of Pod and event requests from all clients. Failed requests are
+ * keyed with their status code.
+ */
+export async function readServerRequests({ access, agent }: ApiConnection): Promise<Requests> {
   const { status, body } = await apiCall(access, { path: '/metrics', agent });
   if (status !== 200) throw new Error(`GET /metrics answered ${status}`);
   return serverRequestsIn(body);

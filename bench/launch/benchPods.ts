@@ -11,45 +11,53 @@ interface PodPage {
   readonly items: readonly PodObject[];
 }
 
-/** A client with open connections: a handshake for each request would cost more than the request. */
-export interface Asking {
+/**
+ * API access with keep-alive connections. A TLS handshake per request would cost more than the
+ * request.
+ */
+export interface ApiConnection {
   readonly access: ApiAccess;
   readonly agent: Agent;
 }
 
 export const podPath = (namespace: string): string => `/api/v1/namespaces/${namespace}/pods`;
 
-async function page({ access, agent }: Asking, path: string): Promise<PodPage> {
+async function page({ access, agent }: ApiConnection, path: string): Promise<PodPage> {
   const answer = await apiCall(access, { path, agent });
   if (answer.status !== 200) throw new Error(`GET ${path} answered ${answer.status}`);
   return JSON.parse(answer.body) as PodPage;
 }
 
-/** Counts the Pods of a namespace, from a page with one of them. */
-export async function countOf(asking: Asking, namespace: string): Promise<number> {
+/** Counts the Pods of a namespace by requesting a page of size one. */
+export async function countOf(asking: ApiConnection, namespace: string): Promise<number> {
   const { metadata, items } = await page(asking, `${podPath(namespace)}?limit=1`);
   return items.length + (metadata.remainingItemCount ?? 0);
 }
 
 type Selectors = { readonly [selector in 'fieldSelector' | 'labelSelector']?: string };
 
-/** The name of a Pod of the namespace that waits for a node. */
-export const firstUnscheduled = (asking: Asking, namespace: string): Promise<string | undefined> =>
-  firstOf(asking, namespace, { fieldSelector: 'spec.nodeName=' });
+/** Returns the name of an unscheduled Pod in the namespace, if any. */
+export const firstUnscheduled = (
+  asking: ApiConnection,
+  namespace: string,
+): Promise<string | undefined> => firstOf(asking, namespace, { fieldSelector: 'spec.nodeName=' });
 
-/** The name of a Pod of the namespace that does not run yet. */
-export const firstPending = (asking: Asking, namespace: string): Promise<string | undefined> =>
+/** Returns the name of a pending Pod in the namespace, if any. */
+export const firstPending = (
+  asking: ApiConnection,
+  namespace: string,
+): Promise<string | undefined> =>
   firstOf(asking, namespace, { fieldSelector: 'status.phase=Pending' });
 
 /** The name of the first Pod that the selectors find. */
 export const firstOf = async (
-  asking: Asking,
+  asking: ApiConnection,
   namespace: string,
   which: Selectors = {},
 ): Promise<string | undefined> => (await firstPod(asking, namespace, which))?.metadata.name;
 
 export async function firstPod(
-  asking: Asking,
+  asking: ApiConnection,
   namespace: string,
   which: Selectors = {},
 ): Promise<PodObject | undefined> {
@@ -58,7 +66,10 @@ export async function firstPod(
   return items[0];
 }
 
-export async function podsOf(asking: Asking, namespace: string): Promise<readonly PodObject[]> {
+export async function podsOf(
+  asking: ApiConnection,
+  namespace: string,
+): Promise<readonly PodObject[]> {
   const pods: PodObject[] = [];
   let from: string | undefined = '';
   while (from !== undefined) {
@@ -70,7 +81,10 @@ export async function podsOf(asking: Asking, namespace: string): Promise<readonl
   return pods;
 }
 
-/** The same Pod in another namespace, without owner; without its node when kube-scheduler shall choose one. */
+/**
+ * Copies a Pod to another namespace, without its owner. Unless `isPlaced`, the node is omitted so
+ * that kube-scheduler picks it.
+ */
 export function copyOf(pod: PodObject, namespace: string, isPlaced: boolean): object {
   const { name, labels, annotations, finalizers } = pod.metadata;
   const { nodeName, ...spec } = pod.spec;

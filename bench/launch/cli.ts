@@ -4,17 +4,17 @@ import { endWithReader } from '../../common/system/endWithReader.ts';
 import { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { Legs } from './legs.ts';
 
-const HELP = `npm run bench:launch -- [flags]      how fast Pods come to be, on a real API server with kwok nodes
+const HELP = `npm run bench:launch -- [flags]      measure how fast Pods are created, on a real API server with kwok nodes
 
   --tasks N        Pods per measurement (5000)
   --nodes fake:M   nodes (fake:1000)
   --warm-up N      Pods before each measurement, not counted (a tenth of the tasks)
-  --only-mezzo     leaves the two comparisons out
+  --only-mezzo     skip the two comparisons
   --json           one line of JSON
 
 Three measurements in one run, of the same Pods: launched by a framework through Mezzo, posted as they are, and posted without a
 node for kube-scheduler with its client limits lifted. Each ends when the last Pod exists, with a node. cpu is processor milliseconds
-per Pod of each process meanwhile: they share the machine. BENCH_NODE_FLAGS is given to the operator's node.
+per Pod for each process; all share one machine. BENCH_NODE_FLAGS is passed to the operator's Node.js process.
 `;
 
 interface Flags {

@@ -7,7 +7,9 @@ const TICKS_PER_SECOND = 100;
 /** Milliseconds of processor time, user and system, by the name of the process. */
 export type CpuMs = Readonly<Record<string, number>>;
 
-/** Processor time that every process with a pid file in the folder, and this one, has used so far. */
+/**
+ * Returns the CPU time used so far by this process and by each process with a pid file in `dir`.
+ */
 export function readCpu(dir: string): CpuMs {
   const used = process.cpuUsage();
   const cpu: Record<string, number> = { load: (used.user + used.system) / 1_000 };
@@ -23,7 +25,10 @@ export function readCpu(dir: string): CpuMs {
   return cpu;
 }
 
-/** Processor time since `before` for each of `tasks`, and in `total` of all processes together. */
+/**
+ * Returns each process's CPU time per task between two readings. `total` is the sum over all
+ * processes.
+ */
 export function cpuPerTask(before: CpuMs, after: CpuMs, tasks: number): CpuMs {
   const perTask: Record<string, number> = {};
   let totalMs = 0;

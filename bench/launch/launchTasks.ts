@@ -17,8 +17,9 @@ const CALL_CONNECTIONS = 8;
 const SUBSCRIBE_TRIES = 60;
 
 /**
- * A framework that launches as many tasks as requested on any offer, and acknowledges their updates. It shares the machine
- * with what is measured, so it does as little as the client that creates the same Pods directly.
+ * A framework that launches the requested number of tasks on any offer, and acknowledges their
+ * updates. It shares the machine with the processes being measured, so it is kept as lightweight as
+ * the client that creates Pods directly.
  */
 export class LaunchingFramework {
   readonly #offers: Offer[] = [];
@@ -26,7 +27,7 @@ export class LaunchingFramework {
   readonly #calls: Pool;
   #id = '';
   #headers: Record<string, string> = JSON_HEADERS;
-  /** How many tasks there shall be. */
+  /** Target number of tasks. */
   #wanted = 0;
   #launched = 0;
   #running = 0;
@@ -43,7 +44,7 @@ export class LaunchingFramework {
     });
   }
 
-  /** Tasks that had to be launched again. */
+  /** Number of tasks that had to be relaunched. */
   get lost(): number {
     return this.#lost;
   }
@@ -52,7 +53,7 @@ export class LaunchingFramework {
     return this.#subscribed.promise;
   }
 
-  /** Tasks that have been seen running. */
+  /** Number of tasks seen running. */
   get running(): number {
     return this.#running;
   }
@@ -82,7 +83,7 @@ export class LaunchingFramework {
     throw new Error('the operator ended the stream');
   }
 
-  /** Sends SUBSCRIBE until the operator leads and knows its cluster. */
+  /** Retries SUBSCRIBE until the operator is the leader and has loaded the cluster state. */
   async #opened(): Promise<Dispatcher.ResponseData> {
     const info = { user: 'nobody', name: 'bench-launch', failover_timeout: 600 };
     for (let tries = 1; ; tries += 1) {
@@ -93,8 +94,8 @@ export class LaunchingFramework {
         body: JSON.stringify({ type: 'SUBSCRIBE', subscribe: { framework_info: info } }),
       });
       if (reply.statusCode === 200) return reply;
-      const said = `SUBSCRIBE: ${reply.statusCode} ${await reply.body.text()}`;
-      if (reply.statusCode !== 503 || tries === SUBSCRIBE_TRIES) throw new Error(said);
+      const message = `SUBSCRIBE: ${reply.statusCode} ${await reply.body.text()}`;
+      if (reply.statusCode !== 503 || tries === SUBSCRIBE_TRIES) throw new Error(message);
       await new Promise((resolve) => setTimeout(resolve, 500));
     }
   }
@@ -111,7 +112,7 @@ export class LaunchingFramework {
         return;
       case 'RESCIND': {
         const id = event.rescind.offer_id.value;
-        const at = this.#offers.findIndex((one) => one.id.value === id);
+        const at = this.#offers.findIndex((offer) => offer.id.value === id);
         if (at >= 0) this.#offers.splice(at, 1);
         return;
       }
@@ -127,7 +128,7 @@ export class LaunchingFramework {
     }
   }
 
-  /** Launches a task again whose offer was rescinded or whose launch failed. */
+  /** Relaunches a task whose offer was rescinded or whose launch failed. */
   #again(task: string, state: string): void {
     this.#lost += 1;
     if (this.#lost === 1) warn('a task is launched again, and perhaps others', `${task} ${state}`);
@@ -141,7 +142,8 @@ export class LaunchingFramework {
       if (offer === undefined) return;
       const infos = this.#tasksFor(offer);
       const operations = [{ type: 'LAUNCH', launch: { task_infos: infos } }];
-      // The rest of an offer is offered again at once. One that is too small for a task is declined.
+      // The unused part of an offer is re-offered immediately. An offer that is too small for a
+      // task is declined.
       if (infos.length === 0) this.#call('DECLINE', { decline: { offer_ids: [offer.id] } });
       else
         this.#call('ACCEPT', {
@@ -180,7 +182,7 @@ class AcceptedOnly implements Dispatcher.DispatchHandler {
   }
 
   onRequestStart(): void {
-    // Calls are not taken back.
+    // Calls are never aborted.
   }
 
   onResponseStart(_controller: Dispatcher.DispatchController, status: number): void {
@@ -192,11 +194,11 @@ class AcceptedOnly implements Dispatcher.DispatchHandler {
   }
 
   onResponseEnd(): void {
-    // Nobody waits.
+    // No caller waits for the response.
   }
 
   onResponseError(_controller: Dispatcher.DispatchController, error: Error): void {
-    // Acknowledgements may be under way when it is stopped.
+    // Acknowledgements may still be in flight when the framework stops.
     if (!(error instanceof errors.ClientDestroyedError)) warn(`${this.#type} failed`, error);
   }
 }

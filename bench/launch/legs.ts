@@ -6,7 +6,7 @@ import { ensureAssets } from '../../local-cluster/assets/ensure.ts';
 import { describeEnd, startProcess } from '../../local-cluster/support/managedProcess.ts';
 import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import {
-  type Asking,
+  type ApiConnection,
   copyOf,
   countOf,
   firstOf,
@@ -17,10 +17,13 @@ import {
 } from './benchPods.ts';
 import { type CpuMs, cpuPerTask, readCpu } from './cpuClock.ts';
 import { LaunchingFramework } from './launchTasks.ts';
-import { REST_MS, readRequests, requestsPerTask, restedRequests } from './operatorRequests.ts';
+import { REST_MS, readRequests, requestsPerTask, requestsWhenIdle } from './operatorRequests.ts';
 import { rest, until, untilNone } from './until.ts';
 
-/** How many Pods. Some are made before the clock starts, so that code is compiled and caches are full. */
+/**
+ * Number of Pods in a measurement. The warm-up Pods are created before timing starts, so that code
+ * is compiled and caches are filled.
+ */
 export interface LegSize {
   readonly warmUp: number;
   readonly tasks: number;
@@ -32,15 +35,23 @@ export interface Leg {
   readonly cpu: CpuMs;
 }
 
-/** Until every node has its Agent; before that nothing is offered. */
+/**
+ * Maximum number of waits for the operator to become idle at startup. It makes no offers until
+ * every node has an Agent.
+ */
 const MAX_RESTS_AT_FIRST = 100;
-/** After a minute the operator rescinds unused offers, and a framework that lets them expire gets none for a while. */
+/**
+ * Maximum number of waits for the operator to become idle. It is small because unused offers are
+ * rescinded after a minute, and the framework then gets none for a while.
+ */
 const MAX_RESTS = 8;
 
-/** The legs of one run: the same Pods, made in three ways on one cluster. */
+/**
+ * The three measurements (legs) of a run, which create the same Pods in three ways on one cluster.
+ */
 export class Legs {
   readonly #all: OperatorCluster;
-  readonly #asking: Asking;
+  readonly #asking: ApiConnection;
   readonly #size: LegSize;
 
   constructor(all: OperatorCluster, size: LegSize) {
@@ -54,7 +65,7 @@ export class Legs {
     this.#asking.agent.destroy();
   }
 
-  /** Launched by a framework through an operator process. Resolves to the Pods too. */
+  /** Measures launching the Pods from a framework through the operator. Also returns the Pods. */
   async throughMezzo(namespace: string) {
     const { warmUp, tasks } = this.#size;
     const operator = await this.#all.startOperator(
@@ -67,7 +78,7 @@ export class Legs {
         throw new Error(await describeEnd(operator.process));
       if (framework.failure !== undefined) throw framework.failure;
     };
-    await restedRequests(operator.metricsUrl, MAX_RESTS_AT_FIRST);
+    await requestsWhenIdle(operator.metricsUrl, MAX_RESTS_AT_FIRST);
     const framework = new LaunchingFramework(operator.url);
     await framework.subscribed;
     await rest(REST_MS);
@@ -76,7 +87,7 @@ export class Legs {
       await check();
       return framework.running;
     });
-    const requests = await restedRequests(operator.metricsUrl, MAX_RESTS);
+    const requests = await requestsWhenIdle(operator.metricsUrl, MAX_RESTS);
     const leg = await this.#measured(async () => {
       framework.launch(tasks);
       await until('launched', tasks, async () => {
@@ -95,13 +106,16 @@ export class Legs {
     };
   }
 
-  /** Created directly, with their nodes. */
+  /** Measures creating the Pods directly, with their nodes already set. */
   async raw(namespace: string, pods: readonly PodObject[]): Promise<Leg> {
     const copies = pods.map((pod) => copyOf(pod, namespace, true));
     return await this.#posted(namespace, copies, () => Promise.resolve());
   }
 
-  /** Created without a node, for kube-scheduler without client limits. */
+  /**
+   * Measures creating the Pods without a node, to be placed by kube-scheduler with its client rate
+   * limits lifted.
+   */
   async throughScheduler(namespace: string, pods: readonly PodObject[]): Promise<Leg> {
     const scheduler = await startScheduler(this.#all);
     const copies = pods.map((pod) => copyOf(pod, namespace, false));
@@ -165,7 +179,7 @@ async function startScheduler(all: OperatorCluster) {
     dir: all.cluster.dir,
     lifetime: 'parent',
   });
-  // Its caches fill before the clock starts.
+  // Let the scheduler's caches fill before timing starts.
   await rest(5_000);
   return child;
 }

@@ -3,12 +3,15 @@ import { rest } from './until.ts';
 /** Watches and status writes of earlier Pods end within this time. */
 export const REST_MS = 3_000;
 
-/** Requests the operator has sent to the API server, by verb and resource; refused ones with their code. */
+/**
+ * Counts of the operator's API server requests, by verb and resource. Failed requests are keyed
+ * with their error code.
+ */
 export type Requests = ReadonlyMap<string, number>;
 
 const LINE = /^mezzo_kube_requests_total\{verb="(.+?)",resource="(.+?)",code="(.+?)"\} (\d+)$/gm;
 
-/** Reads them off the operator's metrics. */
+/** Reads the request counts from the operator's metrics. */
 export async function readRequests(metricsUrl: string): Promise<Requests> {
   const response = await fetch(`${metricsUrl}/metrics`, { signal: AbortSignal.timeout(30_000) });
   const requests = new Map<string, number>();
@@ -17,7 +20,7 @@ export async function readRequests(metricsUrl: string): Promise<Requests> {
   return requests;
 }
 
-/** What was sent between two readings, per task. */
+/** Returns the requests sent between two readings, per task. */
 export function requestsPerTask(
   before: Requests,
   after: Requests,
@@ -31,7 +34,7 @@ export function requestsPerTask(
   return perTask;
 }
 
-/** Writes without those of the lease, which never end. */
+/** Counts write requests, excluding lease renewals, which never stop. */
 export function writesIn(requests: Requests): number {
   let writes = 0;
   for (const [name, count] of requests)
@@ -39,10 +42,13 @@ export function writesIn(requests: Requests): number {
   return writes;
 }
 
-/** Waits until the operator stops writing, or for `mostRests` pauses; resolves to its requests so far. */
-export async function restedRequests(metricsUrl: string, mostRests: number): Promise<Requests> {
+/**
+ * Waits until the operator stops writing, for at most `maxWaits` pauses. Returns its request
+ * counts.
+ */
+export async function requestsWhenIdle(metricsUrl: string, maxWaits: number): Promise<Requests> {
   let before = await readRequests(metricsUrl);
-  for (let rests = 0; rests < mostRests; rests += 1) {
+  for (let rests = 0; rests < maxWaits; rests += 1) {
     await rest(REST_MS);
     const after = await readRequests(metricsUrl);
     if (writesIn(after) === writesIn(before)) return after;

@@ -1,8 +1,8 @@
-/** Nothing on the way to the goal takes longer, even on a slow machine. */
+/** Maximum time without progress. No single step takes longer, even on a slow machine. */
 const STALLED_MS = 300_000;
 const PRINT_MS = 10_000;
 
-/** Follows a long wait: says how far it is, and ends it when nothing changes any more. */
+/** Tracks a long wait: reports its progress, and fails it when it stalls. */
 export class Progress {
   readonly #what: string;
   readonly #startedMs: number;

@@ -1,19 +1,22 @@
 import { Progress } from './progress.ts';
 
-const SHORTEST_POLL_MS = 20;
+const MIN_POLL_MS = 20;
 const MAX_POLL_MS = 1_000;
-/** The pause where nothing says how much is left. */
+/** Poll interval when the amount of remaining work is unknown. */
 const BLIND_POLL_MS = 200;
 
 export const rest = (ms: number): Promise<void> =>
   new Promise((resolve) => setTimeout(resolve, ms));
 
-/** Prints a line to stderr, since stdout is for the figures. */
+/** Prints a line to stderr, because stdout is reserved for the results. */
 export function report(line: string | undefined): void {
   if (line !== undefined) process.stderr.write(`${line}\n`);
 }
 
-/** Polls until none is left. `first` returns the name of one that is. Throws when it stays the same for minutes. */
+/**
+ * Polls until `first`, which names a remaining item, returns undefined. Throws if it returns the
+ * same name for minutes.
+ */
 export async function untilNone(
   what: string,
   first: () => Promise<string | undefined>,
@@ -26,8 +29,8 @@ export async function untilNone(
 }
 
 /**
- * Polls until so many are there, at first seldom and often towards the end: this costs little, and the end is seen in time.
- * Throws when their number stays the same for minutes.
+ * Polls until `count` reaches `wanted`. Polls slowly at first and faster near the end, which is
+ * cheap and still detects completion promptly. Throws if the count stays the same for minutes.
  */
 export async function until(
   what: string,
@@ -37,11 +40,11 @@ export async function until(
   const startedMs = performance.now();
   const progress = new Progress(what, startedMs);
   for (;;) {
-    const there = await count();
-    if (there >= wanted) return;
+    const current = await count();
+    if (current >= wanted) return;
     const nowMs = performance.now();
-    report(progress.note(`${there} of ${wanted}`, nowMs));
-    const leftMs = there <= 0 ? 0 : ((nowMs - startedMs) * (wanted - there)) / there;
-    await rest(Math.min(MAX_POLL_MS, Math.max(SHORTEST_POLL_MS, leftMs / 3)));
+    report(progress.note(`${current} of ${wanted}`, nowMs));
+    const leftMs = current <= 0 ? 0 : ((nowMs - startedMs) * (wanted - current)) / current;
+    await rest(Math.min(MAX_POLL_MS, Math.max(MIN_POLL_MS, leftMs / 3)));
   }
 }

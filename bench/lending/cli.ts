@@ -5,18 +5,21 @@ import { isWorker, supervise } from '../../test/drill/supervise.ts';
 import { LendingNode } from './lendingNode.ts';
 import { type LendingPlan, measureLending } from './measureLending.ts';
 
-const HELP = `npm run bench:lending -- [flags]      whether lent CPU costs its owner work, on a real kubelet (Linux, root)
+const HELP = `npm run bench:lending -- [flags]      measure whether lending CPU slows its owner down, on a real kubelet (Linux, root)
 
-  --runs N          runs of a production Pod alone, and as many beside revocable Pods that burn all they get (5)
+  --runs N          runs of a production Pod alone, and as many next to revocable Pods that use all available CPU (5)
   --seconds N       how long each run lasts, 3 to 20 (10)
   --operator-down   the operator is killed just before each run
   --json            one line of JSON
 
-bench/README.md says what the figures are. Use a machine that does nothing else.
+bench/README.md explains the results. Run it on an otherwise idle machine.
 `;
 
-/** Longer than a run, so that the borrowers are there for the next one. */
-const PATIENCE_SECONDS = 5;
+/**
+ * Added to a run's length to get the eviction delay, so that the borrowers survive until the next
+ * run.
+ */
+const EVICTION_MARGIN_SECONDS = 5;
 
 function parse(argv: readonly string[]): LendingPlan & { readonly json: boolean } {
   const { values } = parseArgs({
@@ -36,7 +39,9 @@ function parse(argv: readonly string[]): LendingPlan & { readonly json: boolean 
 }
 
 async function measure({ json, ...plan }: ReturnType<typeof parse>): Promise<void> {
-  const node = await LendingNode.start({ evictAfterSeconds: plan.seconds + PATIENCE_SECONDS });
+  const node = await LendingNode.start({
+    evictAfterSeconds: plan.seconds + EVICTION_MARGIN_SECONDS,
+  });
   try {
     const say = (line: string): void => void process.stderr.write(`${line}\n`);
     const figures = await measureLending(node, plan, say);

@@ -17,7 +17,10 @@ import { type Accounts, installRelease } from '../../local-cluster/up/release.ts
 import { clientFor } from '../../test/integration/kube/harness.ts';
 
 export interface LendingOptions {
-  /** A borrower that got too little CPU for this long is evicted. Absent: no actuator runs, so none is limited. */
+  /**
+   * A borrower that is starved of CPU for this long is evicted. If absent, no actuator runs and no
+   * borrower is limited.
+   */
   readonly evictAfterSeconds?: number;
   readonly operatorArgs?: readonly string[];
   readonly agentArgs?: readonly string[];
@@ -32,7 +35,10 @@ interface Parts {
   readonly options: LendingOptions;
 }
 
-/** One real kubelet, with operator, node agent and actuator as processes on this machine that have the rights of the chart. */
+/**
+ * One real kubelet, plus the operator, node agent and actuator as local processes with the chart's
+ * permissions.
+ */
 export class LendingNode {
   readonly kube: KubeApiClient;
   readonly #parts: Parts;
@@ -72,8 +78,8 @@ export class LendingNode {
   }
 
   async stop(): Promise<void> {
-    // The actuator first: it removes its limits.
-    for (const one of [this.#actuator, this.#agent, this.#operator.process]) await one?.stop();
+    // Stop the actuator first, so that it removes its CPU limits.
+    for (const child of [this.#actuator, this.#agent, this.#operator.process]) await child?.stop();
     await this.kube.close();
     await this.#parts.cluster.stop();
   }
@@ -115,7 +121,7 @@ export class LendingNode {
     this.#agent = await this.#start('agent', 'agent-daemonset/src/main.ts', [
       '--kubeconfig',
       await accounts.agentOn(node.name),
-      // Its own Pods only: etcd and others run beside them on this machine.
+      // Count only the node's own Pods, because etcd and other processes share this machine.
       '--node-usage',
       'cgroup-root',
       '--http-port',

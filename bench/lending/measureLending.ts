@@ -4,33 +4,42 @@ import type { LendingNode } from './lendingNode.ts';
 import { type Eviction, type Loan, Tenants } from './tenants.ts';
 
 export interface LendingPlan {
-  /** How long the shop works in each run. */
+  /** Duration of each run of the shop (the production Pod). */
   readonly seconds: number;
-  /** Runs alone, and as many beside the borrowers. */
+  /** Number of runs without borrowers. The same number is run with borrowers. */
   readonly runs: number;
   /** The operator is killed before each run, and started again after it. */
   readonly isOperatorDown: boolean;
 }
 
 export interface LendingFigures extends Loan {
-  /** Thousands of steps that the shop did in the median run. */
+  /**
+   * Thousands of steps that the production Pod completed in the median run, without (`alone`) and
+   * with (`beside`) borrowers.
+   */
   readonly alone: number;
   readonly beside: number;
   readonly ratio: number;
-  /** Of each run beside the borrowers: from the shop's first CPU time until all of them had a quota; null: never. */
+  /**
+   * For each run with borrowers, the time from the production Pod's first CPU use until all
+   * borrowers had a CPU quota; null if that never happened.
+   */
   readonly reactionMs: readonly (number | null)[];
-  /** Null: nobody was evicted. */
+  /** Null if no borrower was evicted. */
   readonly evicted: ({ readonly afterSeconds: number } & Eviction) | null;
 }
 
 /** Time for the borrowers to use all free CPU. */
 const BURN_MS = 2_000;
 const CHECK_MS = 10;
-/** The shop has started once it has used this much CPU time. */
+/** The production Pod counts as started once it has used this much CPU time. */
 const BEGUN_USEC = 20_000;
-/** Limit of one kubectl. */
+/** Time limit for a single kubectl call. */
 const MAX_SECONDS = 100;
-/** The quota doubles every two seconds until it is gone. */
+/**
+ * Wait options for the removal of CPU quotas. A quota doubles every two seconds until it is
+ * removed.
+ */
 const LIFTED = { timeoutMs: 120_000, pollMs: 200 };
 
 export async function measureLending(
@@ -71,7 +80,7 @@ interface Stage {
   readonly plan: LendingPlan;
 }
 
-/** One run of the shop; no Pod has a CPU quota at its start. */
+/** Performs one run of the production Pod, starting when no borrower has a CPU quota. */
 async function oneRun(
   stage: Stage,
 ): Promise<{ readonly done: number; readonly reactionMs: number | null }> {
@@ -84,7 +93,7 @@ async function oneRun(
   return { done, reactionMs };
 }
 
-/** The shop works until a borrower is evicted. */
+/** Keeps the production Pod busy until a borrower is evicted. */
 async function eviction(stage: Stage): Promise<LendingFigures['evicted']> {
   const { node, tenants, plan } = stage;
   await beginCalm(stage);
@@ -109,7 +118,10 @@ async function beginCalm({ node, tenants, plan }: Stage): Promise<void> {
   if (plan.isOperatorDown) await node.killOperator();
 }
 
-/** From the first CPU time of the shop until every borrower has a quota; null when the burst ends before. */
+/**
+ * Measures the time from the production Pod's first CPU use until every borrower has a quota.
+ * Returns null if the burst ends first.
+ */
 async function reactionTo(tenants: Tenants, burst: Promise<unknown>): Promise<number | null> {
   const idleUsec = tenants.shopUsec();
   const over = new AbortController();

@@ -24,9 +24,12 @@ import type { LendingNode } from './lendingNode.ts';
 
 const NAMESPACE = 'default';
 const BORROWERS = 2;
-const PATIENCE = { timeoutMs: 300_000, pollMs: 500 };
+const WAIT_OPTIONS = { timeoutMs: 300_000, pollMs: 500 };
 
-/** Idles on most of the node's two CPUs. Without a limit it may burn all of both. */
+/**
+ * The production job, called the shop. It requests most of the node's two CPUs but idles. It has no
+ * limit, so it can use both CPUs fully.
+ */
 const SHOP = {
   apiVersion: API_VERSION,
   kind: 'ServiceJob',
@@ -50,7 +53,10 @@ const SHOP = {
   },
 };
 
-/** They request little, so that they start early, and use all the CPU they can get. */
+/**
+ * The revocable job. Its Pods request little CPU so that they start early, and use all the CPU they
+ * can get.
+ */
 const BORROWER = {
   apiVersion: API_VERSION,
   kind: 'AdhocJob',
@@ -88,7 +94,10 @@ done
 wait`;
 
 export interface Loan {
-  /** From the start of the shop until its idle CPU was lent, and until all borrowers ran on it. */
+  /**
+   * Seconds from the start of the production Pod until its idle CPU was lent, and until all
+   * borrowers were running.
+   */
   readonly lentAfterSeconds: number;
   readonly borrowedAfterSeconds: number;
 }
@@ -101,7 +110,10 @@ export interface Eviction {
 
 const files = createNodeHostFiles();
 
-/** A shop that idles, and borrowers that use its idle CPU. */
+/**
+ * The benchmark's workloads: an idle production Pod (the shop), and borrowers that use its idle
+ * CPU.
+ */
 export class Tenants {
   readonly loan: Loan;
   readonly #node: LendingNode;
@@ -119,7 +131,7 @@ export class Tenants {
     if (layout === undefined) throw new Error('the node has no cgroups of Pods');
     const all = listPodCgroups(files, layout);
     const cgroupOf = ({ metadata: { name, uid } }: Pod): PodCgroup => {
-      const found = all.find((one) => one.uid === uid);
+      const found = all.find((cgroup) => cgroup.uid === uid);
       if (found === undefined) throw new Error(`Pod ${name} has no cgroup`);
       return found;
     };
@@ -131,7 +143,7 @@ export class Tenants {
     this.#borrowers = pods.borrowers.map(cgroupOf);
   }
 
-  /** Starts them; resolves when all run. */
+  /** Starts the shop and the borrowers; resolves when all are running. */
   static async on(node: LendingNode): Promise<Tenants> {
     await node.cluster.apply(JSON.stringify(SHOP));
     const [shop] = await running(node, 'shop', 1);
@@ -140,7 +152,7 @@ export class Tenants {
     const seconds = (): number => Math.round((performance.now() - fromMs) / 1000);
     await node.cluster.apply(JSON.stringify(BORROWER));
     const isLent = async (): Promise<true | undefined> => (await lentMillis(node)) > 0 || undefined;
-    await waitFor('idle CPU to be lent', isLent, PATIENCE);
+    await waitFor('idle CPU to be lent', isLent, WAIT_OPTIONS);
     const lentAfterSeconds = seconds();
     const borrowers = await running(node, 'borrower', BORROWERS);
     return new Tenants(
@@ -150,14 +162,14 @@ export class Tenants {
     );
   }
 
-  /** Resolves when at least so much CPU is lent; the loan grows slowly. */
+  /** Resolves when at least `cpuMillis` is lent. The lent amount grows slowly. */
   async untilLent(cpuMillis: number): Promise<void> {
     const isLent = async (): Promise<true | undefined> =>
       (await lentMillis(this.#node)) >= cpuMillis || undefined;
-    await waitFor(`${cpuMillis}m to be lent`, isLent, PATIENCE);
+    await waitFor(`${cpuMillis}m to be lent`, isLent, WAIT_OPTIONS);
   }
 
-  /** The shop counts as fast as it can for so long; resolves to its count in thousands. */
+  /** Makes the shop count as fast as it can for `seconds`. Returns its count in thousands. */
   async work(seconds: number): Promise<number> {
     const exec = ['exec', '-n', NAMESPACE, this.#shop, '--'];
     const count = ['sh', '-c', COUNT, 'count', String(seconds)];
@@ -170,7 +182,7 @@ export class Tenants {
     return readPodCpu(files, this.#layout, this.#shopCgroup).cpuUsageUsec ?? 0;
   }
 
-  /** Stopped borrowers use nothing, and keep their place. */
+  /** Suspends the borrowers, so that they use no CPU but stay on the node. */
   async pauseBorrowers(): Promise<void> {
     await signal(this.#borrowers, 'SIGSTOP');
   }
@@ -179,12 +191,15 @@ export class Tenants {
     await signal(this.#borrowers, 'SIGCONT');
   }
 
-  /** Ends whatever the shop still does. */
+  /** Kills all processes of the shop. */
   async closeShop(): Promise<void> {
     await signal([this.#shopCgroup], 'SIGKILL');
   }
 
-  /** Whether every borrower has a CPU quota of the actuator, or none has any. */
+  /**
+   * Whether every borrower has a CPU quota set by the actuator (`ours`), or no borrower has a quota
+   * (`none`).
+   */
   areBorrowers(limited: 'ours' | 'none'): boolean {
     return this.#borrowers.every(
       ({ path }) => readLimit(files, this.#layout, path)?.kind === limited,
@@ -212,7 +227,7 @@ async function signal(cgroups: readonly PodCgroup[], name: NodeJS.Signals): Prom
       try {
         process.kill(pid, name);
       } catch {
-        // It has ended.
+        // The process has already exited.
       }
 }
 
@@ -231,7 +246,7 @@ async function running(node: LendingNode, job: string, count: number): Promise<r
     const pods = (await podsOf(node, job)).filter(({ status }) => status?.phase === 'Running');
     return pods.length === count ? pods : undefined;
   };
-  return await waitFor(`${count} Pods of ${job} to run`, check, PATIENCE).catch(
+  return await waitFor(`${count} Pods of ${job} to run`, check, WAIT_OPTIONS).catch(
     async (cause: unknown) => {
       const seen = await node.cluster.kubectl(['get', 'sj,aj,pods,magent', '-o', 'wide']);
       throw new Error(`${job} does not run:\n${seen}`, { cause });

@@ -13,12 +13,12 @@ const found = [{ name: 'node-1' }];
 
 test.each<[string, WindowObject, string]>([
   ['names it', window({ agents: ['node-1'] }, { phase: 'Active' }), 'draining'],
-  ['found it by a label', window({}, { phase: 'Active', agents: found }), 'draining'],
+  ['selects it by label', window({}, { phase: 'Active', agents: found }), 'draining'],
   ['only freezes', window({ mode: 'Freeze' }, { phase: 'Active', agents: found }), 'frozen'],
   ['is over', window({}, { phase: 'Done', agents: found }), 'active'],
-  ['is for others', window({ agents: ['node-2'] }, { phase: 'Active' }), 'active'],
-])('the state of an agent while a window %s', (_what, one, state) => {
+  ['applies to other agents', window({ agents: ['node-2'] }, { phase: 'Active' }), 'active'],
+])('the state of an agent while a window %s', (_what, maintenance, state) => {
   const ready = { type: 'Ready', status: 'True', reason: 'AgentReady', message: '' };
   const agent = { kind: 'Agent', metadata: { name: 'node-1' }, status: { conditions: [ready] } };
-  expect(stateOf(agent, [one])).toBe(state);
+  expect(stateOf(agent, [maintenance])).toBe(state);
 });

@@ -9,7 +9,10 @@ import { type Column, formatTable } from './table.ts';
 const AGENTS = 'agents.mezzo.dev';
 const WINDOWS = 'maintenancewindows.mezzo.dev';
 
-/** The longest duration that an object can store: a drain lasts until `agent activate`. */
+/**
+ * The maximum duration that a MaintenanceWindow accepts, so that a drain lasts until
+ * `agent activate`.
+ */
 const DRAIN_SECONDS = 31_536_000;
 
 const isDrain = ({ metadata }: WindowObject): boolean =>
@@ -25,7 +28,10 @@ const columns = (windows: readonly WindowObject[]): readonly Column<AgentObject>
   ['MEM CAPACITY', ({ status }) => status?.capacity?.['mem']],
 ];
 
-/** The status lists the agents that match a selector, as soon as the operator has observed the window. */
+/**
+ * Whether a window applies to an agent. Agents that match a selector appear in the window's status
+ * once the operator has observed it.
+ */
 const isFor = ({ spec, status }: WindowObject, agent: string): boolean =>
   spec.agents?.includes(agent) === true ||
   status?.agents?.some(({ name }) => name === agent) === true;
@@ -36,7 +42,7 @@ export function stateOf(
   { metadata, spec, status }: AgentObject,
   windows: readonly WindowObject[],
 ): string {
-  const open = windows.find((one) => isActive(one) && isFor(one, metadata.name));
+  const open = windows.find((window) => isActive(window) && isFor(window, metadata.name));
   if (open !== undefined) return open.spec.mode === 'Freeze' ? 'frozen' : 'draining';
   if (spec?.freeze === true) return 'frozen';
   const ready = status?.conditions?.find(({ type }) => type === 'Ready');
@@ -44,7 +50,10 @@ export function stateOf(
   return ready.status === 'True' ? 'active' : ready.reason;
 }
 
-/** Drains one agent until the window is deleted. DRAIN_AGENT of the operator API creates the same object. */
+/**
+ * Builds a window that drains one agent until it is deleted. The operator API's DRAIN_AGENT call
+ * creates the same object.
+ */
 const drainOf = (agent: string, now: Date, force: boolean) => ({
   apiVersion: API_VERSION,
   kind: 'MaintenanceWindow',
@@ -64,7 +73,7 @@ async function findAgent(cluster: Cluster, name: string): Promise<AgentObject> {
   return agent;
 }
 
-const freezing = async (call: Call, agent: AgentObject, freeze: boolean): Promise<KubeObject> => {
+const setFreeze = async (call: Call, agent: AgentObject, freeze: boolean): Promise<KubeObject> => {
   const patch = withCause({ spec: { freeze } }, agent, call);
   return await call.cluster.patch(AGENTS, agent.metadata.name, patch);
 };
@@ -73,12 +82,14 @@ const activate: CommandEntry['run'] = async (call) => {
   const { cluster, args } = call;
   const [name = ''] = args;
   const agent = await findAgent(cluster, name);
-  const windows = (await cluster.list<WindowObject>(WINDOWS)).filter((one) => isFor(one, name));
-  const drains = windows.filter((one) => isDrain(one) && one.spec.agents?.length === 1);
+  const windows = (await cluster.list<WindowObject>(WINDOWS)).filter((window) =>
+    isFor(window, name),
+  );
+  const drains = windows.filter((window) => isDrain(window) && window.spec.agents?.length === 1);
   for (const { metadata } of drains) await cluster.remove(WINDOWS, metadata.name);
-  const data = await freezing(call, agent, false);
+  const data = await setFreeze(call, agent, false);
   const still = windows
-    .filter((one) => !drains.includes(one) && isActive(one))
+    .filter((window) => !drains.includes(window) && isActive(window))
     .map(({ metadata }) => metadata.name);
   const until = still.length === 0 ? '' : ` once its maintenance is over: ${still.join(', ')}`;
   return { text: `${name} accepts tasks again${until}`, data };
@@ -87,7 +98,7 @@ const activate: CommandEntry['run'] = async (call) => {
 export const AGENT_COMMANDS: readonly CommandEntry[] = [
   {
     usage: 'agent list',
-    does: 'agents: their capacity, and what is allocated',
+    does: 'lists agents with their capacity and allocated resources',
     run: async ({ cluster }) => {
       const agents = await cluster.list<AgentObject>(AGENTS);
       const windows = await cluster.list<WindowObject>(WINDOWS);
@@ -97,22 +108,25 @@ export const AGENT_COMMANDS: readonly CommandEntry[] = [
   },
   {
     usage: 'agent freeze <agent>',
-    does: 'starts no new tasks there; running ones continue (spec.freeze)',
+    does: 'stops new tasks from starting on the agent; running tasks continue (spec.freeze)',
     options: [MESSAGE_OPTION],
     run: async (call) => {
       const [name = ''] = call.args;
-      const data = await freezing(call, await findAgent(call.cluster, name), true);
+      const data = await setFreeze(call, await findAgent(call.cluster, name), true);
       return { text: `${name} gets no new tasks until \`mezzo agent activate ${name}\``, data };
     },
   },
   {
     usage: 'agent drain <agent>',
-    does: 'moves its tasks elsewhere (a MaintenanceWindow)',
-    options: [['--force', 'also below the sla.minAvailable of service jobs'], MESSAGE_OPTION],
+    does: 'moves all tasks off the agent (creates a MaintenanceWindow)',
+    options: [
+      ['--force', 'drain even if service jobs drop below sla.minAvailable'],
+      MESSAGE_OPTION,
+    ],
     run: async ({ cluster, args: [name = ''], options, now }) => {
       await findAgent(cluster, name);
       const drain = drainOf(name, now, options['force'] === true);
-      // Applied, not created: people often repeat a drain that does not end, with --force.
+      // Use apply instead of create, because users often rerun a stuck drain with --force.
       const text = JSON.stringify(madeWithCause(drain, { options, now }));
       const [data] = await cluster.apply({ file: '-', text });
       return {

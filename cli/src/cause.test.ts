@@ -15,10 +15,20 @@ const web = (annotations: Annotations) => ({
 const NONE = { [CAUSE]: null, [AT]: null };
 
 test.each<[string, Annotations, string | undefined, object | undefined]>([
-  ['says why', {}, ' more for the sale ', { [CAUSE]: 'more for the sale', [AT]: TIME }],
-  ['says nothing, as the one before', { team: 'shop' }, undefined, undefined],
-  ['takes off what was said before', { [CAUSE]: 'for the sale' }, undefined, NONE],
-  ['takes it off for an empty message', { [CAUSE]: 'for the sale' }, ' ', NONE],
+  [
+    'with a message records the cause',
+    {},
+    ' more for the sale ',
+    { [CAUSE]: 'more for the sale', [AT]: TIME },
+  ],
+  [
+    'without a message or a previous cause adds no annotations',
+    { team: 'shop' },
+    undefined,
+    undefined,
+  ],
+  ['without a message removes the previous cause', { [CAUSE]: 'for the sale' }, undefined, NONE],
+  ['with an empty message removes the previous cause', { [CAUSE]: 'for the sale' }, ' ', NONE],
 ])('a change %s', (_what, before, message, annotations) => {
   expect(withCause(patch, web(before), { options: { message }, now })).toEqual({
     ...patch,
@@ -26,7 +36,7 @@ test.each<[string, Annotations, string | undefined, object | undefined]>([
   });
 });
 
-test('a new object keeps its name beside why it is made', () => {
+test('adds the change cause to a new object without losing its name', () => {
   const run = { kind: 'AdhocJob', metadata: { name: 'tick-1' } };
   expect(madeWithCause(run, { options: { message: 'by hand' }, now })).toEqual({
     kind: 'AdhocJob',

@@ -3,7 +3,7 @@ import type { KubeObject } from './objects.ts';
 
 /** Options that are passed on to kubectl unchanged. */
 export const KUBECTL_OPTIONS = [
-  ['-n, --namespace <name>', 'namespace; that of the context when left out'],
+  ['-n, --namespace <name>', 'namespace; defaults to the namespace of the context'],
   ['--context <name>', 'context of the kubeconfig'],
   ['--kubeconfig <file>', 'kubeconfig file'],
   ['--as <user>', 'user to act as'],
@@ -31,12 +31,14 @@ export class Cluster {
     );
   }
 
-  /** The same cluster with another namespace; undefined for cluster-scoped objects. */
+  /**
+   * Returns this cluster scoped to another namespace. Pass undefined for cluster-scoped objects.
+   */
   in(namespace: string | undefined): Cluster {
     return namespace === undefined ? this : new Cluster({ ...this.#scope, namespace });
   }
 
-  /** The namespace from the options, or that of the context. */
+  /** Returns the namespace from the options, or else from the kubeconfig context. */
   async namespace(): Promise<string> {
     const { namespace } = this.#scope;
     if (namespace !== undefined) return namespace;
@@ -59,12 +61,12 @@ export class Cluster {
     return this.#read<T>('get', kinds, ...more);
   }
 
-  /** Those of the objects `kind/name` that exist. */
+  /** Fetches the objects named `kind/name`, skipping any that do not exist. */
   async find<T extends KubeObject>(...names: readonly string[]): Promise<readonly T[]> {
     return this.#read<T>('get', ...names, '--ignore-not-found');
   }
 
-  /** Whether the caller has this permission: `delete`, `deployment/web`. */
+  /** Whether the user may perform `verb` on `object`, such as `delete` on `deployment/web`. */
   async may(verb: string, object: string): Promise<boolean> {
     const answer = await kubectl(this.argsOf('auth', 'can-i', verb, object)).catch(() => 'no');
     return answer.startsWith('yes');
@@ -117,7 +119,7 @@ export class Cluster {
   }
 }
 
-/** What kubectl prints as JSON: nothing, an object, or a list of them. */
+/** Parses kubectl's JSON output, which is empty, a single object or a list. */
 function objectsIn(answer: string): readonly KubeObject[] {
   if (answer.trim() === '') return [];
   const read = JSON.parse(answer) as KubeObject & { readonly items?: readonly KubeObject[] };

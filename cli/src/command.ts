@@ -1,10 +1,10 @@
 import type { Cluster } from './cluster.ts';
 
-/** Result of a command: `text` for people, `data` for programs with `--output`. */
+/** Result of a command: `text` for humans, `data` for `--output`. */
 export interface Answer {
   readonly text: string;
   readonly data: unknown;
-  /** A part of the command failed: the exit code is 1. */
+  /** Whether part of the command failed, which makes the exit code 1. */
   readonly failed?: boolean;
   /** Exit code of the program that the command ran. */
   readonly exitCode?: number;
@@ -23,18 +23,21 @@ export interface Call {
 /** An option; the value of a repeatable one is a list. */
 export type OptionEntry = readonly [flags: string, does: string, how?: 'repeatable'];
 
-/** Option of every command, besides those of kubectl. */
+/** The output option that every command accepts, in addition to the kubectl options. */
 export const OUTPUT: OptionEntry = ['-o, --output <format>', 'json or yaml, for programs'];
 
 /** One row of the table of commands. */
 export interface CommandEntry {
-  /** Its name, then its arguments: `job scale <job> <instances>`. */
+  /** The command's name and arguments, such as `job scale <job> <instances>`. */
   readonly usage: string;
   readonly does: string;
   readonly options?: readonly OptionEntry[];
-  /** It runs when only its group is given: `role` for `role tree`. */
+  /** Whether the command runs when only its group is given, as `role` runs `role tree`. */
   readonly isDefault?: boolean;
-  /** It parses its own options, `--help` among them, and accepts none of the common ones. */
+  /**
+   * Whether the command parses its own options, including `--help`. It then accepts none of the
+   * common options.
+   */
   readonly readsOwnOptions?: boolean;
   /** Returns undefined if it has written its output itself, as for logs. */
   readonly run: (call: Call) => Promise<Answer | undefined>;

@@ -12,14 +12,14 @@ import { TASK_COMMANDS } from './task/taskCommands.ts';
 import { TOP_COMMAND } from './top/topCommand.ts';
 import { WHAT_IF_COMMANDS } from './whatIf.ts';
 
-/** Groups of commands, and what they are about. */
+/** Command groups and their descriptions. */
 export const GROUPS: { readonly [word: string]: string } = {
   job: 'service and ad-hoc jobs',
   task: 'tasks of jobs',
   cron: 'cron jobs',
   role: 'the tree of roles',
   quota: 'limits and guarantees',
-  agent: 'nodes under Mezzo',
+  agent: 'nodes managed by Mezzo',
   framework: 'programs that are offered resources',
   journal: 'what happened to tasks and jobs',
   import: 'jobs of other systems',

@@ -3,37 +3,39 @@ import { fileURLToPath } from 'node:url';
 import { type CommandEntry, UsageError } from './command.ts';
 import { packageFile } from './packageFile.ts';
 
-/** The operator's, which all these programs need. */
-const OLDEST_NODE = { major: 22, minor: 19 } as const;
+/** Minimum Node version of the operator, which all of these programs need. */
+const MIN_NODE = { major: 22, minor: 19 } as const;
 
-/** Why `what` cannot run with this version of Node, and what to do; undefined when it can. */
+/** Returns an error message if this Node version is too old to run `what`; otherwise undefined. */
 export function tooOldFor(what: string, version: string): string | undefined {
   const [major = 0, minor = 0] = version.replace(/^v/, '').split('.').map(Number);
-  const { major: least, minor: leastMinor } = OLDEST_NODE;
-  if (major > least || (major === least && minor >= leastMinor)) return undefined;
-  return `${what} needs Node ${least}.${leastMinor} or newer, and this is ${version}; the other commands run with it`;
+  const { major: minMajor, minor: minMinor } = MIN_NODE;
+  if (major > minMajor || (major === minMajor && minor >= minMinor)) return undefined;
+  return `${what} needs Node ${minMajor}.${minMinor} or newer, and this is ${version}; the other commands run with it`;
 }
 
 interface Program {
-  /** Words after `mezzo`. */
+  /** The command's name, without `mezzo`. */
   readonly command: string;
-  /** In a checkout. */
+  /** Path of the entry file in a checkout. */
   readonly source: string;
-  /** In an installed package. */
+  /** Name of the bundle in an installed package. */
   readonly bundle: string;
-  /** Its first arguments. */
+  /** Arguments to put before the user's arguments. */
   readonly words?: readonly string[];
-  /** Why it cannot run here. */
+  /** Returns the reason why the program cannot run here, if any. */
   readonly obstacle: () => string | undefined;
 }
 
-/** Goes on as another program, which reads its own options and sets the exit code. */
+/** Hands control to another program, which parses its own options and sets the exit code. */
 export const continueAs =
   ({ command, source, bundle, words = [], obstacle }: Program): CommandEntry['run'] =>
   async ({ args, options }) => {
-    const [foreign] = Object.keys(options);
-    if (foreign !== undefined)
-      throw new UsageError(`mezzo ${command} takes no --${foreign}; see mezzo ${command} --help`);
+    const [unsupported] = Object.keys(options);
+    if (unsupported !== undefined)
+      throw new UsageError(
+        `mezzo ${command} takes no --${unsupported}; see mezzo ${command} --help`,
+      );
     const reason = obstacle();
     if (reason !== undefined) throw new Error(reason);
     const checkout = packageFile(source);

@@ -42,7 +42,7 @@ const suspending = (suspend: boolean): Pick<CommandEntry, 'options' | 'run'> => 
 export const CRON_COMMANDS: readonly CommandEntry[] = [
   {
     usage: 'cron next [cron]',
-    does: 'when cron jobs run next',
+    does: 'shows when cron jobs run next',
     options: [ALL_NAMESPACES],
     run: async ({ cluster, args: [name], options, now }) => {
       const crons =
@@ -55,7 +55,7 @@ export const CRON_COMMANDS: readonly CommandEntry[] = [
   },
   {
     usage: 'cron run <cron>',
-    does: 'starts a run now, as an AdhocJob of the template',
+    does: 'starts a run now, as an AdhocJob created from the template',
     options: [MESSAGE_OPTION],
     run: async ({ cluster, args: [name = ''], options, now }) => {
       const made = runByHandOf(await findCron(cluster, name), now.getTime());

@@ -25,7 +25,7 @@ const OFFER_COLUMNS: readonly Column<AgentObject>[] = [
 export const FRAMEWORK_COMMANDS: readonly CommandEntry[] = [
   {
     usage: 'framework list',
-    does: 'programs that are offered resources',
+    does: 'lists frameworks, the programs that are offered resources',
     options: [ALL_NAMESPACES],
     run: async ({ cluster, options, now }) => {
       const found = await cluster.list<FrameworkObject>(
@@ -39,7 +39,7 @@ export const FRAMEWORK_COMMANDS: readonly CommandEntry[] = [
   WHY_COMMAND,
   {
     usage: 'offers',
-    does: 'resources of each agent in unanswered offers',
+    does: 'shows the resources in outstanding offers, by agent',
     run: async ({ cluster }) => {
       const agents = await cluster.list<AgentObject>('agents.mezzo.dev');
       const offered = agents.filter(({ status }) =>

@@ -35,14 +35,16 @@ test.each([
 test.each([
   ['twin', 'several frameworks have the name twin; use one of d, e'],
   ['nobody', 'there is no framework nobody in this namespace'],
-])('%s is refused with what to write', (name, said) => {
+])('rejects the name %s with a helpful error', (name, said) => {
   expect(() => frameworkNamed(ALL, name)).toThrow(said);
 });
 
 let folder: string;
 let operator: Server;
 
-/** An operator on this machine, and a kubectl that knows where, and three frameworks. */
+/**
+ * Sets up a local fake operator, and a fake kubectl that returns its address and three frameworks.
+ */
 beforeAll(async () => {
   operator = createServer(({ url = '' }, response) => {
     const roles = [
@@ -81,7 +83,7 @@ test.each([
   ['waits', 'role eng: nothing is free on 2 agents\nrole ads: it suppressed the role\n'],
   ['left', 'Its scheduler is not connected.\n'],
   ['premade', 'No scheduler has subscribed as this framework yet.\n'],
-])('why %s gets no offers', async (name, stdout) => {
+])('explains why %s gets no offers', async (name, stdout) => {
   const PATH = `${folder}${delimiter}${process.env['PATH']}`;
   const result = await tryExec(process.execPath, [MEZZO, 'framework', 'why', name], {
     env: { ...process.env, PATH },

@@ -8,7 +8,10 @@ interface OfferReasons {
   readonly roles: readonly { readonly role: string; readonly why: string }[];
 }
 
-/** Ways to name a framework, the most specific first: a restarted program often has the name of one that has ended. */
+/**
+ * Ways to match a framework, most specific first. A restarted framework often has the same name as
+ * a completed one.
+ */
 const NAMES: readonly ((framework: FrameworkObject, name: string) => boolean)[] = [
   ({ metadata }, name) => metadata.name === name,
   ({ spec }, name) => spec.frameworkId === name,
@@ -16,9 +19,9 @@ const NAMES: readonly ((framework: FrameworkObject, name: string) => boolean)[] 
   ({ spec }, name) => spec.frameworkName === name,
 ];
 
-/** The framework that `name` means. Errors: there is none, or there are several. */
+/** Finds the framework that `name` refers to. Throws if there is no match or more than one. */
 export function frameworkNamed(all: readonly FrameworkObject[], name: string): FrameworkObject {
-  const found = NAMES.map((isNamed) => all.filter((one) => isNamed(one, name)));
+  const found = NAMES.map((isNamed) => all.filter((candidate) => isNamed(candidate, name)));
   const [framework, ...others] = found.find(({ length }) => length > 0) ?? [];
   if (framework === undefined)
     throw new Error(
@@ -29,7 +32,10 @@ export function frameworkNamed(all: readonly FrameworkObject[], name: string): F
   throw new Error(`several frameworks have the name ${name}; use one of ${names.join(', ')}`);
 }
 
-/** For a disconnected framework its object has the reason; for others only the operator knows it. */
+/**
+ * Explains why a framework gets no offers. If it is disconnected, the reason is in its status;
+ * otherwise the operator is asked.
+ */
 async function why({ cluster, args: [name = ''], options }: Call): Promise<Answer> {
   const all = await cluster.list<FrameworkObject>('frameworks.mezzo.dev');
   const { spec, status } = frameworkNamed(all, name);
@@ -46,13 +52,13 @@ async function why({ cluster, args: [name = ''], options }: Call): Promise<Answe
       absent: OLD_OPERATOR,
     },
   );
-  const lines = data.roles.map((one) => `role ${one.role}: ${one.why}`);
+  const lines = data.roles.map((reason) => `role ${reason.role}: ${reason.why}`);
   return { text: data.connected ? lines.join('\n') : 'Its scheduler has just disconnected.', data };
 }
 
 export const WHY_COMMAND: CommandEntry = {
   usage: 'framework why <framework>',
-  does: 'why it gets no more offers, by role; accepts its NAME, its id, or the name it gave itself',
+  does: 'explains, per role, why a framework gets no more offers; accepts its object name, ID or framework name',
   options: OPERATOR_OPTIONS,
   run: why,
 };

@@ -23,7 +23,7 @@ interface Attributes {
   readonly namespace?: string;
 }
 
-/** A permission for objects, or for a path without an object. */
+/** A permission to check: either on a resource or on a non-resource URL path. */
 export type AccessQuestion = Attributes | { readonly path: string; readonly verb: string };
 
 /** Checks the permissions of principals, like `kubectl auth can-i`. */

@@ -18,7 +18,10 @@ export interface EntryScope {
   readonly job: string;
 }
 
-/** Kinds by the `kind` of an entry; for preemptions and jobs the entry has the kind of the job. */
+/**
+ * Maps an entry's `kind` to its Kubernetes resource. Preemption and job entries use the kind of
+ * their job instead.
+ */
 const KINDS = new Map<string, ResourceRef>([
   ['task', PODS],
   ['cron', CRON_JOBS],
@@ -26,10 +29,13 @@ const KINDS = new Map<string, ResourceRef>([
   ['framework', FRAMEWORKS],
 ]);
 export const JOB_KINDS: ReadonlyMap<string, ResourceRef> = new Map(
-  [SERVICE_JOBS, CRON_JOBS, ADHOC_JOBS].map((one) => [one.kind, one]),
+  [SERVICE_JOBS, CRON_JOBS, ADHOC_JOBS].map((ref) => [ref.kind, ref]),
 );
 
-/** The kind that a caller must be allowed to list to see the entry; undefined: everybody may see it. */
+/**
+ * Returns the resource that a caller must be allowed to list in order to see the entry, or
+ * undefined if all callers may see it.
+ */
 export function kindOfEntry({ kind, job }: EntryScope): ResourceRef | undefined {
   if (kind === 'gap') return undefined;
   const [jobKind = ''] = job.split('/', 1);

@@ -12,13 +12,16 @@ export interface KeyPair {
 }
 
 export interface CertificateOptions {
-  /** Folder with `tls.crt` and `tls.key`, as a mounted Secret has them. */
+  /** Folder with `tls.crt` and `tls.key`, as in a mounted TLS Secret. */
   readonly dir: string;
   readonly clock: Clock;
   readonly log: Logger;
 }
 
-/** Interval of checks for changed files; mounted Secrets change up to a minute after their object. */
+/**
+ * How often to check the files for changes. A mounted Secret can lag behind its object by up to a
+ * minute.
+ */
 const CHECK_MS = 10_000;
 
 /** Reads a certificate. Rejects with the folder in the message if a file is missing or key and certificate do not match. */
@@ -38,8 +41,8 @@ export async function readCertificate(dir: string): Promise<KeyPair> {
 }
 
 /**
- * Calls `onChange` with every certificate that replaces `current`. An invalid one is logged and the previous one stays in
- * use, since a Secret may be half written.
+ * Calls `onChange` whenever the certificate on disk changes. An invalid certificate is logged and
+ * the previous certificate stays in use, because the Secret may be half written.
  */
 export function watchCertificate(
   current: KeyPair,

@@ -6,8 +6,8 @@ import { until } from '../../test/support/apiHarness.ts';
 import { IDLE_OPTIONS, keepIdle } from './idleConnections.ts';
 
 const GET = 'GET / HTTP/1.1\r\nHost: x\r\n\r\n';
-/** Node's own time-out, and how often it checks. */
-const IMPATIENT = { headersTimeout: 50, requestTimeout: 100, connectionsCheckingInterval: 10 };
+/** Short values for Node's own timeouts and their check interval. */
+const SHORT_TIMEOUTS = { headersTimeout: 50, requestTimeout: 100, connectionsCheckingInterval: 10 };
 
 const sockets: Socket[] = [];
 let server: Server;
@@ -17,8 +17,8 @@ afterEach(() => {
   server.close();
 });
 
-async function start(maxConnections = 100, patience: object = IMPATIENT): Promise<void> {
-  server = createServer({ ...IDLE_OPTIONS, ...patience }, (request, response) => {
+async function start(maxConnections = 100, timeouts: object = SHORT_TIMEOUTS): Promise<void> {
+  server = createServer({ ...IDLE_OPTIONS, ...timeouts }, (request, response) => {
     let length = 0;
     request.on('data', (chunk: Buffer) => {
       length += chunk.length;
@@ -53,7 +53,7 @@ async function open(): Promise<Client> {
 
 const pause = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 300));
 
-test('a connection may wait for its first request and between requests', async () => {
+test('keeps an idle connection open before its first request and between requests', async () => {
   await start();
   const client = await open();
   for (const count of [1, 2]) {
@@ -65,7 +65,7 @@ test('a connection may wait for its first request and between requests', async (
   expect(client.text).not.toMatch(/keep-alive: timeout/i);
 });
 
-test('a request that comes in many pieces is read whole', async () => {
+test('reads a request that arrives in many chunks', async () => {
   await start(100, {});
   const client = await open();
   const body = 'x'.repeat(500_000);
@@ -75,7 +75,7 @@ test('a request that comes in many pieces is read whole', async () => {
   await until('the reply', () => client.text.includes('read 500000'));
 });
 
-test('a request that is begun has to be finished', async () => {
+test('returns 408 for a request that is started but not finished', async () => {
   await start();
   const client = await open();
   client.socket.write('GET / HTTP/1.1\r\nHo');
@@ -83,7 +83,7 @@ test('a request that is begun has to be finished', async () => {
   expect(client.text).toMatch(/^HTTP\/1\.1 408/);
 });
 
-test('when there are too many, the longest idle one is closed', async () => {
+test('closes the longest idle connection when there are too many connections', async () => {
   await start(2);
   const [first, second] = [await open(), await open()];
   first.socket.write(GET);

@@ -2,13 +2,15 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { Server as TlsServer } from 'node:https';
 import type { Socket } from 'node:net';
 
-/** Longest time for the headers of a request, from its first byte. */
+/** Timeout for a request's headers, from its first byte. */
 const HEADERS_MS = 10_000;
-/** Longest time for a whole request with its body; does not limit streamed replies. */
+/** Timeout for a whole request including its body. It does not limit streamed responses. */
 const REQUEST_MS = 60_000;
 /** Time without data after which TCP keep-alive probes start. */
 const PROBE_MS = 60_000;
-/** Connections beyond the maximum, accepted while the longest idle ones close. */
+/**
+ * Extra connections accepted above the maximum while the longest idle connections are being closed.
+ */
 const SPARE_CONNECTIONS = 100;
 
 /** Options of a server whose clients may keep connections idle without a time limit. */
@@ -21,17 +23,19 @@ export const IDLE_OPTIONS = {
 } as const;
 
 /**
- * Keeps idle connections open, even before their first request: Mesos's own library opens one for later calls, and treats
- * its end as a failure of the master. To protect the server, their number is limited: the longest idle one is closed.
+ * Keeps idle connections open, even before their first request. Mesos's client library opens a
+ * connection for later calls, and treats its closing as a master failure. To protect the server,
+ * the number of connections is limited by closing the longest idle one.
  *
- * Assumes that the server has the options `IDLE_OPTIONS` and no other connection listeners.
+ * Assumes that the server uses `IDLE_OPTIONS` and has no other connection listeners.
  * Returns a function that closes all idle connections.
  */
 export function keepIdle(server: Server, maxConnections: number): () => void {
   const open = new Set<Socket>();
   const idle = new Set<Socket>();
   const event = server instanceof TlsServer ? 'secureConnection' : 'connection';
-  // Node closes a new connection without a request after ten seconds, so it gets the connection with the first data.
+  // Node closes a new connection that sends no request for ten seconds, so hand the connection to
+  // Node only when its first data arrives.
   const serve = server.listeners(event);
   server.removeAllListeners(event);
   server.maxConnections = maxConnections + SPARE_CONNECTIONS;

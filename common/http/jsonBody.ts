@@ -1,7 +1,10 @@
 import type { IncomingMessage } from 'node:http';
 import { ok, type Result, refuse } from '../model/result.ts';
 
-/** Most levels of JSON; deeper JSON is refused before parsing, since recursive code could overflow the stack. */
+/**
+ * Maximum JSON nesting depth. Deeper JSON is rejected before parsing, because recursive code could
+ * overflow the stack.
+ */
 export const MAX_JSON_DEPTH = 64;
 
 export interface BodyFault {
@@ -12,7 +15,10 @@ export interface BodyFault {
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 
-/** Most brackets in a body, which could otherwise create millions of objects from a few bytes each. */
+/**
+ * Maximum number of opening brackets in a body. Without it, a body could create millions of objects
+ * at a few bytes each.
+ */
 const MAX_JSON_BRACKETS = 400_000;
 
 /**

@@ -1,6 +1,9 @@
 import type { ServerResponse } from 'node:http';
 
-/** A header, because the bodies of the Mesos routes and of streams have no field for it. */
+/**
+ * Header that marks a response as incomplete. The bodies of Mesos routes and of streams have no
+ * field for this.
+ */
 export const PARTIAL_HEADER = 'Mezzo-Partial';
 
 /** Marks a reply as limited to the objects that its caller may see. */

@@ -22,8 +22,8 @@ export function accepts(header: string | undefined, type: string): boolean {
   const order = [type, `${major}/*`, '*/*'];
   const qualities = new Map<string, number>();
   for (const range of header.split(',')) {
-    const [name = '', ...parameters] = range.split(';').map((one) => one.trim().toLowerCase());
-    const quality = parameters.find((one) => one.startsWith('q='))?.slice(2);
+    const [name = '', ...parameters] = range.split(';').map((part) => part.trim().toLowerCase());
+    const quality = parameters.find((parameter) => parameter.startsWith('q='))?.slice(2);
     qualities.set(name, quality === undefined ? 1 : Number(quality));
   }
   const match = order.find((range) => qualities.has(range));

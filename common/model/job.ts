@@ -81,7 +81,10 @@ export interface PendingSlot {
   readonly failures: number;
 }
 
-/** A preemption goes strictly downwards in (tier rank, priority), so no chain of preemptions can close a loop. */
+/**
+ * Rank of each tier. A victim is always strictly lower in (tier rank, priority), so preemptions
+ * cannot loop.
+ */
 export const TIER_RANK = {
   production: 2,
   preemptible: 1,

@@ -12,7 +12,7 @@ test.each([
   'test/run.ts',
   'test/simulation/cli.ts',
   'bench/agent/cli.ts',
-])('%s ends quietly when nobody reads its output', async (program) => {
+])('%s exits quietly when its output pipe is closed', async (program) => {
   const script = 'set -o pipefail; "$0" --disable-warning=ExperimentalWarning "$1" --help | true';
   const args = ['-c', script, process.execPath, join(ROOT, program)];
   const { code, stderr } = await tryExec('bash', args);

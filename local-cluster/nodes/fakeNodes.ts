@@ -17,7 +17,10 @@ export interface FakeNodesOptions {
   readonly count?: number;
   /** The capacity of each node; by default 2 CPUs and 6 GiB, like the real nodes. */
   readonly allocatable?: Readonly<Record<string, string>>;
-  /** How long the lease of a node lasts; it is renewed after a quarter of that. By default 40, as with kubelets. */
+  /**
+   * Duration of a node's lease, which is renewed after a quarter of this time. Default: 40, as for
+   * kubelets.
+   */
   readonly leaseSeconds?: number | undefined;
   readonly assets?: AssetOptions;
 }
@@ -61,12 +64,12 @@ export async function startFakeNodes(
     const ready = async () => {
       const path = `/api/v1/nodes?labelSelector=${selector}`;
       const { items } = JSON.parse((await apiCall(access, { path })).body) as NodeList;
-      const there = items.filter(isReady).length;
-      if (there >= count) return true;
-      throw new Error(`${there} of ${count} Ready`);
+      const readyCount = items.filter(isReady).length;
+      if (readyCount >= count) return true;
+      throw new Error(`${readyCount} of ${count} Ready`);
     };
     await waitForStart('simulated nodes to be Ready', ready, {
-      pollMs: Math.max(300, count), // the answer is some kilobytes per node
+      pollMs: Math.max(300, count), // the response is several kilobytes per node
       processes: [child],
     });
   } catch (error) {

@@ -18,17 +18,20 @@ const SETTINGS = [
 const file = (): string => join(cacheRoot(), 'kernel-settings.json');
 const bootId = (): Promise<string> => readFile('/proc/sys/kernel/random/boot_id', 'utf8');
 
-interface Saved {
+interface SavedSettings {
   readonly bootId: string;
   readonly values: Readonly<Record<string, string>>;
 }
 
 export async function saveKernelSettings(): Promise<void> {
-  if ((await read()) !== undefined) return; // noted before an earlier cluster of this boot
+  if ((await read()) !== undefined) return; // already saved for an earlier cluster since this boot
   const values: Record<string, string> = {};
   for (const name of SETTINGS) values[name] = await readFile(join('/proc/sys', name), 'utf8');
   await mkdir(cacheRoot(), { recursive: true });
-  await writeFile(file(), JSON.stringify({ bootId: await bootId(), values } satisfies Saved));
+  await writeFile(
+    file(),
+    JSON.stringify({ bootId: await bootId(), values } satisfies SavedSettings),
+  );
 }
 
 export async function restoreKernelSettings(): Promise<void> {
@@ -40,8 +43,8 @@ export async function restoreKernelSettings(): Promise<void> {
   await rm(file(), { force: true });
 }
 
-async function read(): Promise<Saved | undefined> {
+async function read(): Promise<SavedSettings | undefined> {
   if (!existsSync(file())) return undefined;
-  const saved = JSON.parse(await readFile(file(), 'utf8')) as Saved;
+  const saved = JSON.parse(await readFile(file(), 'utf8')) as SavedSettings;
   return saved.bootId === (await bootId()) ? saved : undefined;
 }

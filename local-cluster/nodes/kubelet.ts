@@ -11,7 +11,7 @@ export interface KubeletOptions {
   readonly name: string;
   readonly dir: string;
   readonly address: string;
-  /** The cluster's DNS server; absent: Pods resolve no names. */
+  /** Address of the cluster's DNS server. If undefined, Pods cannot resolve names. */
   readonly dnsAddress: string | undefined;
   readonly cgroupRoot: string;
   readonly cgroupDriver: CgroupDriver;
@@ -84,7 +84,8 @@ function kubeletConfig(options: KubeletOptions): object {
     failSwapOn: false,
     oomScoreAdj: 0,
     resolvConf: '',
-    // Without a server: an address that refuses connections at once, so that programs do not wait.
+    // Without a DNS server, use an address that refuses connections immediately, so that programs
+    // do not wait.
     clusterDNS: [options.dnsAddress ?? '127.0.0.1'],
     clusterDomain: 'cluster.local',
     volumePluginDir: '/var/lib/kubelet/volume-plugins',

@@ -17,12 +17,13 @@ interface Stage {
 }
 
 /**
- * kwok reads every number of an object as a float, and compares only texts, booleans and integers with the values of a
- * condition: one with a number says the same of every object.
+ * kwok parses every number in an object as a float, but compares only strings, booleans and
+ * integers with a condition's values. A condition on a number therefore gives the same result for
+ * every object.
  * Source: kwok `pkg/utils/expression/selector.go`, hasValue.
  */
 test.each(['local-cluster/nodes/kwokStages.yaml'])(
-  '%s has no condition that compares a number with a text',
+  '%s has no condition that compares a number with a string',
   (file) => {
     const stages = loadAll(readFileSync(join(REPOSITORY, file), 'utf8')) as readonly Stage[];
     const wrong = stages.flatMap(({ metadata: { name }, spec }) =>

@@ -7,10 +7,13 @@ import type { ControlPlane } from '../controlPlane.ts';
 const STORAGE_CLASS = 'local';
 const VOLUMES_PER_NODE = 4;
 const CAPACITY = '1Gi';
-/** On the node; it is a folder of the cluster's, see nodeNamespace.ts. */
+/**
+ * Path on the node. It is a bind mount of a folder in the cluster's directory; see
+ * nodeNamespace.ts.
+ */
 const ROOT = '/var/lib/local-volumes';
 
-/** Creates a storage class and some volumes on each node, which are folders. */
+/** Creates a storage class and several folder-backed volumes on each node. */
 export async function createLocalVolumes(
   cluster: ControlPlane,
   nodes: readonly { readonly name: string; readonly dir: string }[],

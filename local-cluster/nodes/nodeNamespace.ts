@@ -23,9 +23,9 @@ export interface NodeNamespaceOptions {
 }
 
 /**
- * Folders that each node has for itself. kubelet and containerd use fixed paths in them (device plugins, shim sockets,
- * container logs), so two nodes on one machine would conflict, and leave files behind. Mounts inside a namespace end
- * with its last process.
+ * Script that gives a node its own private folders. kubelet and containerd use fixed paths in them
+ * (device plugins, shim sockets, container logs), so two nodes on one machine would conflict and
+ * leave files behind. The mounts disappear when the namespace's last process exits.
  */
 const PREPARE = `set -e
 name=$1 dir=$2 driver=$3; shift 3
@@ -53,7 +53,7 @@ export async function createNodeNamespace(options: NodeNamespaceOptions): Promis
   const { dir, name } = options;
   if (/^\/(run|var\/lib|var\/log)(\/|$)/.test(dir)) {
     throw new Error(
-      `${dir} is under a folder that every node replaces with its own; set MEZZO_CACHE to another place`,
+      `${dir} is under /run, /var/lib or /var/log, which each node mounts over; set MEZZO_CACHE to another directory`,
     );
   }
   await mkdir(join(dir, 'var-lib', 'kubelet'), { recursive: true });

@@ -16,11 +16,14 @@ import { waitFor } from '../support/waitFor.ts';
 import { waitForStart } from '../support/waitForStart.ts';
 
 export interface NodeNetwork {
-  /** The address of this machine for nodes and Pods. */
+  /** The address at which nodes and Pods reach this machine. */
   readonly hostAddress: string;
   /** The address of the cluster's DNS server, which no other program of this machine uses. */
   readonly dnsAddress: string;
-  /** Prefix that runs a command in the fabric, where `dnsAddress` is. */
+  /**
+   * Prefix that runs a command in the network namespace of the bridge (the fabric), which has
+   * `dnsAddress`.
+   */
   readonly enter: readonly string[];
   readonly serviceCidr: string;
   readonly clusterCidr: string;
@@ -69,7 +72,10 @@ export async function createNodeNetwork(options: NodeNetworkOptions): Promise<No
   }
 }
 
-/** Every Linux distribution has both, but not every container image. */
+/**
+ * Checks that iproute2 and util-linux are installed. Every Linux distribution has them, but not
+ * every container image.
+ */
 async function requireTools(): Promise<void> {
   for (const [tool, flag] of [
     ['ip', '-V'],
@@ -94,7 +100,10 @@ async function awaitOwnNetwork(holder: ManagedProcess): Promise<void> {
   await waitForStart(what, left, { pollMs: 10, processes: [holder] });
 }
 
-/** The link's name is the lock, since the kernel creates it only once. */
+/**
+ * Claims the first free address range. The link's name acts as the lock, because the kernel rejects
+ * duplicate names.
+ */
 async function claimSlot(fabric: number, dir: string): Promise<number> {
   await ipIn(fabric, 'link', 'add', 'br0', 'type', 'bridge');
   await ipIn(fabric, 'link', 'set', 'br0', 'up');
@@ -167,7 +176,7 @@ function network(slot: number, holder: ManagedProcess): NodeNetwork {
 }
 
 async function removeLink(name: string): Promise<void> {
-  // The kernel also removes it, shortly after its namespace; a second removal does no harm.
+  // The kernel also removes the link shortly after its namespace; removing it twice is harmless.
   await tryExec('ip', ['link', 'del', name]);
   const gone = async () =>
     (await tryExec('ip', ['link', 'show', name])).code !== 0 ? true : undefined;

@@ -1,5 +1,6 @@
-// When the parent is killed (a test run ended by kill -9), kubelet and containerd die with it, but containers do not. So
-// each cluster with real nodes is registered, and the next start ends the containers of clusters whose owner is gone.
+// When the parent is killed (a test run ended by kill -9), kubelet and containerd die with it, but
+// containers do not. So each cluster with real nodes is registered, and the next start kills the
+// containers of clusters whose owner process has exited.
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, sep } from 'node:path';
@@ -32,7 +33,7 @@ export async function forgetOwner(dir: string): Promise<void> {
   await rm(recordPath(dir), { force: true });
 }
 
-/** Ends the remains of clusters whose owner is gone; returns their folders. */
+/** Cleans up clusters whose owner process has exited; returns their folders. */
 export async function sweepOrphans(): Promise<readonly string[]> {
   const swept: string[] = [];
   for (const name of await readdir(recordsDir()).catch(() => [])) {

@@ -29,13 +29,19 @@ import { type CgroupDriver, runsSystemd } from './systemdSlices.ts';
 export interface RealNode {
   readonly name: string;
   readonly address: string;
-  /** The kubelet's setting of that name, `/mezzo-1a2b3c4d/mezzo-node-1`; systemd's driver uses a slice for it. */
+  /**
+   * The kubelet's `cgroupRoot` setting, such as `/mezzo-1a2b3c4d/mezzo-node-1`. The systemd driver
+   * maps it to a slice.
+   */
   readonly cgroupRoot: string;
   readonly dir: string;
-  /** The process with the node's namespaces: `nsenter -t <pid> -m -n …` runs a command on the node. */
+  /**
+   * The process that holds the node's namespaces: `nsenter -t <pid> -m -n …` runs a command on the
+   * node.
+   */
   readonly pid: number;
   importImage(tarPath: string): Promise<void>;
-  /** Kills the kubelet, as in an unreachable node; its containers keep running. */
+  /** Kills the kubelet to simulate an unreachable node; its containers keep running. */
   killKubelet(): Promise<void>;
   restartKubelet(): Promise<void>;
 }
@@ -50,11 +56,11 @@ export interface RealNodes {
 
 export interface RealNodesOptions {
   readonly count?: number;
-  /** By default it depends on the machine. */
+  /** The default depends on the machine. */
   readonly cgroupDriver?: CgroupDriver | undefined;
-  /** Whether Pods find Services by name (default: no). */
+  /** Whether to run cluster DNS, so that Pods can resolve Services by name (default: no). */
   readonly dns?: boolean;
-  /** Whether there are volumes for claims that wait for their first consumer (default: no). */
+  /** Whether to create local volumes with `WaitForFirstConsumer` binding (default: no). */
   readonly volumes?: boolean;
   readonly assets?: AssetOptions;
   readonly log?: (line: string) => void;
@@ -82,7 +88,7 @@ export async function startRealNodes(
   const { count = 2, cgroupDriver = usualCgroupDriver() } = options;
   requireRoot();
   if (cgroupDriver === 'systemd' && !runsSystemd()) {
-    throw new Error('systemd does not run this machine; use the cgroup driver cgroupfs');
+    throw new Error('systemd is not running on this machine; use the cgroup driver cgroupfs');
   }
   const { network } = cluster;
   if (network === undefined) {

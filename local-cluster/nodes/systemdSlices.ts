@@ -1,7 +1,10 @@
 import { existsSync } from 'node:fs';
 import { exec } from '../support/exec.ts';
 
-/** What creates the cgroups of Pods: the kubelet and runc directly, or systemd for them. */
+/**
+ * Cgroup drivers: with `cgroupfs` the kubelet and runc create Pod cgroups directly; with `systemd`
+ * they ask systemd to.
+ */
 export const CGROUP_DRIVERS = ['systemd', 'cgroupfs'] as const;
 export type CgroupDriver = (typeof CGROUP_DRIVERS)[number];
 
@@ -16,7 +19,7 @@ export function sliceOf(path: string): string {
   return `${parts.map((part) => part.replaceAll('-', '_')).join('-')}.slice`;
 }
 
-/** The cgroup path of that slice: `/mezzo_1a.slice/mezzo_1a-node_1.slice`. */
+/** Returns the path of a cgroup's slice, such as `/mezzo_1a.slice/mezzo_1a-node_1.slice`. */
 export function slicePathOf(path: string): string {
   const parts = path.split('/').filter(Boolean);
   return parts.map((_, index) => `/${sliceOf(parts.slice(0, index + 1).join('/'))}`).join('');

@@ -20,7 +20,7 @@ describe('certificates of a local cluster', () => {
     expect(parsed.issuer).toBe('CN=test-ca');
   });
 
-  test('answer for their names and addresses and for no other', () => {
+  test('are valid only for the given host names and IP addresses', () => {
     const hosts = ['localhost', 'kubernetes.default.svc', '127.0.0.1', '10.200.255.1'];
     const parsed = new X509Certificate(issue(authority, { commonName: 'api', hosts }).certificate);
     expect(parsed.checkHost('kubernetes.default.svc')).toBe('kubernetes.default.svc');
@@ -28,7 +28,7 @@ describe('certificates of a local cluster', () => {
     expect(parsed.checkIP('10.200.255.2')).toBeUndefined();
   });
 
-  test('serve a TLS connection that asks for a client certificate', async () => {
+  test('work for mutual TLS', async () => {
     const server = issue(authority, { commonName: 'server', hosts: ['localhost'] });
     const client = issue(authority, { commonName: 'client' });
     const ca = authority.certificate;

@@ -29,7 +29,7 @@ export const implicit = (n: number, bytes: Buffer): Buffer => tagged(0x80 | n, b
 export function integer(bytes: Buffer): Buffer {
   const first = bytes.findIndex((byte) => byte !== 0);
   const trimmed = first < 0 ? Buffer.from([0]) : bytes.subarray(first);
-  const signed = ((trimmed[0] ?? 0) & 0x80) !== 0; // would read as negative: put a zero before it
+  const signed = ((trimmed[0] ?? 0) & 0x80) !== 0; // the high bit would make it negative, so prepend a zero byte
   return tagged(0x02, signed ? Buffer.concat([Buffer.from([0]), trimmed]) : trimmed);
 }
 

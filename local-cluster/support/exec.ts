@@ -28,7 +28,10 @@ export class ExecError extends Error {
   }
 }
 
-/** For commands that hang. On a slow machine even those that compute for a second take a minute. */
+/**
+ * Timeout for hung commands. It is long because a one-second command can take a minute on a slow
+ * machine.
+ */
 const DEFAULT_TIMEOUT_MS = 5 * 60_000;
 const BEAT_MS = 10_000;
 

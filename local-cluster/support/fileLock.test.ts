@@ -11,20 +11,20 @@ beforeEach(async () => {
 });
 afterEach(() => rm(dir, { recursive: true }));
 
-const AT_ONCE = { timeoutMs: 0 };
+const NO_WAIT = { timeoutMs: 0 };
 
-test('the lock of a process that was killed is taken over at once', async () => {
+test('immediately takes over the lock of a dead process', async () => {
   const path = join(dir, 'lock');
   for (let round = 0; round < 20; round++) {
     await writeFile(path, String(spawnSync('true').pid));
-    expect(await withFileLock(path, AT_ONCE, async () => 'done')).toBe('done');
+    expect(await withFileLock(path, NO_WAIT, async () => 'done')).toBe('done');
   }
   expect(await readdir(dir)).toEqual([]);
 });
 
-test('the lock of a living process is refused by its pid', async () => {
+test("fails with the holder's pid when a running process holds the lock", async () => {
   const path = join(dir, 'lock');
   await writeFile(path, String(process.pid));
-  const taken = withFileLock(path, AT_ONCE, async () => 'done');
-  await expect(taken).rejects.toThrow(`process ${process.pid} is at work and holds ${path}`);
+  const taken = withFileLock(path, NO_WAIT, async () => 'done');
+  await expect(taken).rejects.toThrow(`process ${process.pid} holds the lock ${path}`);
 });

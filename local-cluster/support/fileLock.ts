@@ -31,7 +31,7 @@ export async function withFileLock<T>(
     }
     if (Date.now() > deadline) {
       throw new Error(
-        `process ${holder ?? '?'} is at work and holds ${path}; wait for it, or end it`,
+        `process ${holder ?? '?'} holds the lock ${path}; wait for it to finish, or stop it`,
       );
     }
     await sleep(POLL_MS);
@@ -64,7 +64,7 @@ async function dropIfDead(path: string): Promise<number | undefined> {
     if (!dead) return holder;
     await unlink(path);
   } catch {
-    // Its holder released it meanwhile.
+    // The holder released the lock in the meantime.
   }
   return undefined;
 }

@@ -1,8 +1,8 @@
 import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';
 
-// Below the kernel's range for outgoing connections, so that no connection takes a server's port
-// while the server restarts, and outside the usual NodePorts.
+// This range is below the kernel's ephemeral ports, so that no outgoing connection takes a server's
+// port while the server restarts. It is also outside the usual NodePort range.
 const FIRST = 15_000;
 const LAST = 29_900;
 const ATTEMPTS = 200;
@@ -15,7 +15,7 @@ export async function freePorts(count: number): Promise<readonly number[]> {
     if (!found.has(port) && (await isFree(port))) found.add(port);
   }
   if (found.size < count)
-    throw new Error(`no ${count} free TCP ports between ${FIRST} and ${LAST}`);
+    throw new Error(`could not find ${count} free TCP ports between ${FIRST} and ${LAST}`);
   return [...found];
 }
 

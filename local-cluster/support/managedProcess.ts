@@ -4,7 +4,10 @@ import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { processStartTime } from './processTable.ts';
 
-/** `parent`: dies with the process that started it, even by kill -9. `detached`: keeps running. */
+/**
+ * `parent`: the process dies with its parent, even if the parent is killed by kill -9. `detached`:
+ * it keeps running.
+ */
 export type Lifetime = 'parent' | 'detached';
 
 export interface ProcessSpec {
@@ -37,7 +40,7 @@ export interface PidRecord {
   readonly name: string;
   readonly pid: number;
   readonly startTime: string;
-  /** How to restart it; absent when that needs a special environment. */
+  /** The command to restart the process; absent if the process needs a custom environment. */
   readonly again?: Pick<ProcessSpec, 'command' | 'args' | 'cwd' | 'prefix'>;
 }
 
@@ -55,7 +58,7 @@ export async function startProcess(spec: ProcessSpec): Promise<ManagedProcess> {
     cwd: spec.cwd ?? spec.dir,
     env: spec.env ?? process.env,
     stdio: ['ignore', log, log],
-    detached: true, // its own process group: Ctrl-C in a terminal reaches only us, and we stop it in order
+    detached: true, // a separate process group, so that Ctrl-C reaches only us and we can stop the children in order
   });
   closeSync(log);
   let outcome: string | undefined;
@@ -106,7 +109,9 @@ export async function describeEnd(child: ManagedProcess): Promise<string> {
   return `${child.name} ended (${child.ended() ?? 'still running'}); its log ${child.logPath} ends with:\n${await child.logTail()}`;
 }
 
-/** A restarted process has a new pid in the same file. */
+/**
+ * Whether the pid file still has this pid. A restarted process writes its new pid to the same file.
+ */
 function ownsPidFile(path: string, pid: number): boolean {
   try {
     return (JSON.parse(readFileSync(path, 'utf8')) as PidRecord).pid === pid;
@@ -118,7 +123,10 @@ function ownsPidFile(path: string, pid: number): boolean {
 const WATCH_PARENT =
   'parent=$1; self=$$; shift; (while kill -0 "$parent" && kill -0 "$self"; do sleep 1; done; kill -9 "$self") 2>/dev/null & exec "$@"';
 
-/** Prefix that makes a command end with this process: by a kernel signal, or by a shell that watches. */
+/**
+ * Returns a prefix that makes a command exit with this process, using a parent-death signal or a
+ * watcher shell.
+ */
 function tether(lifetime: Lifetime): readonly string[] {
   if (lifetime === 'detached') return [];
   if (process.platform === 'linux' && existsSync('/usr/bin/setpriv')) {

@@ -3,7 +3,10 @@ import { homedir } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** Root of the repository, or of the installed package, whose bundles lie as deep as this file. */
+/**
+ * Root of the repository or of the installed package. The package's bundles are at the same depth
+ * as this file.
+ */
 export const REPOSITORY = resolve(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
 const GO_ARCH: Readonly<Record<string, string>> = { x64: 'amd64', arm64: 'arm64' };

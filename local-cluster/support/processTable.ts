@@ -21,9 +21,9 @@ export function processStartTime(pid: number): string | undefined {
 }
 
 /**
- * Milliseconds in which a process ran or waited for a CPU; 0 when the system does not report it. For a process that
- * computes, this equals the elapsed time, however busy the machine is. Source: the kernel's
- * `Documentation/scheduler/sched-stats.rst`, /proc/<pid>/schedstat.
+ * Returns the milliseconds that a process spent running or waiting for a CPU; 0 if the system does
+ * not report it. For a CPU-bound process this equals the elapsed time, however busy the machine is.
+ * Source: the kernel's `Documentation/scheduler/sched-stats.rst`, /proc/<pid>/schedstat.
  */
 export function cpuDemandMs(pid: number): number {
   try {
@@ -34,6 +34,6 @@ export function cpuDemandMs(pid: number): number {
     });
     return threads.reduce((sum, ms) => sum + ms, 0);
   } catch {
-    return 0; // it or one of its threads has just ended, or this is no Linux
+    return 0; // the process or one of its threads just exited, or this is not Linux
   }
 }

@@ -2,7 +2,10 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { REPOSITORY } from './paths.ts';
 
-/** Whether this is the package that people install: it brings bundles in place of sources, see package/stage.mjs. */
+/**
+ * Whether this is the installed npm package, which contains bundles instead of sources; see
+ * package/stage.mjs.
+ */
 export const IS_INSTALLED = !import.meta.url.endsWith('.ts');
 
 /** Programs that run on this machine beside a cluster; the bundles have the same names. */
@@ -14,7 +17,7 @@ const SOURCES = {
   fetcher: 'images/fetcher/main.ts',
 } as const;
 
-/** The file that Node runs. */
+/** Returns the path of a program's entry file. */
 export function programPath(program: keyof typeof SOURCES): string {
   const path = IS_INSTALLED ? `local-cluster/programs/${program}.mjs` : SOURCES[program];
   const full = join(REPOSITORY, path);

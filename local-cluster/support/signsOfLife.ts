@@ -1,15 +1,17 @@
 import type { Stats } from 'node:fs';
 import { open } from 'node:fs/promises';
 
-/** More different texts than any successful start logs. */
+/** Maximum number of distinct messages to remember. No successful start logs this many. */
 const MAX_TEXTS = 5_000;
 const MAX_BYTES = 1_000_000;
 
 /**
- * Detects whether a start makes progress: only new texts count, so that a retry loop does not.
+ * Detects whether a startup is making progress. Only new messages count, so a retry loop is not
+ * progress.
  *
- * A retry loop logs the same lines with other times, counts and ids, so the comparison of log lines ignores words with
- * digits. For answers it includes them: "2 of 3 Ready" is new after "1 of 3 Ready".
+ * A retry loop logs the same lines with different times, counts and IDs, so words with digits are
+ * ignored when log lines are compared. In the results of a check, small numbers do count: "2 of 3
+ * Ready" is new after "1 of 3 Ready".
  */
 export class SignsOfLife {
   readonly #seen = new Set<string>();
@@ -23,9 +25,9 @@ export class SignsOfLife {
     return this.#isNew(line.replaceAll(/[\w.:+-]*\d[\w.:+-]*/g, '#'));
   }
 
-  /** Whether a log has new texts since the last call. */
+  /** Whether a log has gained previously unseen messages since the last call. */
   async hasNewLines(logPath: string): Promise<boolean> {
-    const lines = (await this.#readOn(logPath)).split('\n');
+    const lines = (await this.#readAppended(logPath)).split('\n');
     return lines.filter((line) => this.isNewLine(line)).length > 0;
   }
 
@@ -35,7 +37,7 @@ export class SignsOfLife {
     return true;
   }
 
-  async #readOn(path: string): Promise<string> {
+  async #readAppended(path: string): Promise<string> {
     const file = await open(path).catch(() => undefined);
     if (file === undefined) return '';
     try {

@@ -34,7 +34,8 @@ export async function waitFor<T>(
         cause: lastError,
       });
     }
-    // A check that took long has taken processor time from what is waited for: the pause is as long, within bounds.
+    // A slow check takes CPU time from the process we are waiting for, so pause as long as the
+    // check took, up to a limit.
     const tookMs = Math.min(Date.now() - askedMs, MAX_PAUSE_MS);
     await sleep(Math.max(options.pollMs ?? 100, tookMs));
   }

@@ -8,7 +8,10 @@ import { COMPUTING_MS, openWaits, waitForStart } from './waitForStart.ts';
 
 const MINUTE = 60_000;
 
-/** A machine on which only sleeping takes time; `busy` is the share of it that a process wants to compute. */
+/**
+ * A fake machine whose clock advances only during sleep; `busy` is the fraction of time in which a
+ * process demands CPU.
+ */
 function fakeMachine(busy = 0) {
   let nowMs = 0;
   const sleep = async (ms: number) => void (nowMs += ms);
@@ -33,7 +36,9 @@ function processWithLog(ended: () => string | undefined = () => undefined): Mana
   };
 }
 
-/** Checks the answer of `said` once a minute; after an hour the start is complete. */
+/**
+ * Runs a check once a minute that fails with the message from `said`, and succeeds after an hour.
+ */
 function anHourOf(
   said: (minute: number) => Promise<string> | string,
   child = processWithLog(),
@@ -47,50 +52,50 @@ function anHourOf(
   return waitForStart('the server', check, { processes: [child], pollMs: MINUTE, machine });
 }
 
-describe('a start is waited for', () => {
-  test('an hour while its answers change', async () => {
+describe('waitForStart keeps waiting', () => {
+  test("for an hour while the check's message changes", async () => {
     expect(await anHourOf((minute) => `${minute} of 60 parts Ready`)).toBe('started');
   });
 
-  test('an hour while its log says something new', async () => {
+  test('for an hour while the log gains new messages', async () => {
     const name = (minute: number) => String.fromCharCode(97 + minute).repeat(3);
     const child = processWithLog();
     const log = (minute: number) => appendFile(child.logPath, `starting part ${name(minute)}\n`);
     expect(await anHourOf((minute) => log(minute).then(() => 'refused'), child)).toBe('started');
   });
 
-  test('minutes while it computes in silence', async () => {
+  test('for minutes while the process uses CPU without logging', async () => {
     const options = { machine: fakeMachine(0.9), minutes: 9 };
     expect(await anHourOf(() => 'refused', processWithLog(), options)).toBe('started');
   });
 });
 
-describe('a start is given up', () => {
-  test('when nothing moves, with what it says and where its log is', async () => {
+describe('waitForStart fails', () => {
+  test('when there is no progress, and reports the last result and the log path', async () => {
     await expect(anHourOf(() => 'refused')).rejects.toThrow(
-      `the server: nothing has moved for 120 s; the last answer: refused\nSee ${dir}`,
+      `the server: no progress for 120 s; last result: refused\nSee ${dir}`,
     );
   });
 
-  test('when it computes without end, and says nothing', async () => {
+  test('when the process uses CPU indefinitely without logging', async () => {
     const start = anHourOf(() => 'refused', processWithLog(), { machine: fakeMachine(0.9) });
-    await expect(start).rejects.toThrow(`nothing has moved for ${COMPUTING_MS / 1000 + 60} s`);
+    await expect(start).rejects.toThrow(`no progress for ${COMPUTING_MS / 1000 + 60} s`);
   });
 
-  test('when the log only repeats itself with other times, counts and ids', async () => {
+  test('when the log repeats the same line with different times, counts and IDs', async () => {
     const child = processWithLog();
     const log = (minute: number) =>
       appendFile(child.logPath, `00:${minute}:01.5 try ${minute} of pod-x${minute}f failed\n`);
     const start = anHourOf((minute) => log(minute).then(() => 'refused'), child);
-    await expect(start).rejects.toThrow('nothing has moved');
+    await expect(start).rejects.toThrow('no progress');
   });
 
-  test('when answers only differ in the time of day', async () => {
+  test("when the check's messages differ only in their timestamps", async () => {
     const start = anHourOf((minute) => `E1219 00:${minute}:01.123 no answer`);
-    await expect(start).rejects.toThrow('nothing has moved');
+    await expect(start).rejects.toThrow('no progress');
   });
 
-  test('at once when a process has ended, with the end of its log', async () => {
+  test('immediately when a process exits, and includes the end of its log', async () => {
     const start = anHourOf(
       () => 'refused',
       processWithLog(() => 'code 1'),
@@ -99,7 +104,7 @@ describe('a start is given up', () => {
   });
 });
 
-test('what is waited for can be shown, until it is there', async () => {
+test('openWaits lists a wait with its last result until the wait completes', async () => {
   const shown: (readonly string[])[] = [];
   const sleep = async () => void shown.push(openWaits());
   let asked = 0;
@@ -111,7 +116,7 @@ test('what is waited for can be shown, until it is there', async () => {
   expect([...shown, openWaits()]).toEqual([['nodes (1 of 2 Ready)'], []]);
 });
 
-test('a check that takes long is repeated less often', async () => {
+test('a slow check is polled less often', async () => {
   const machine = fakeMachine();
   const check = async () => {
     await machine.sleep(5_000);
@@ -122,7 +127,7 @@ test('a check that takes long is repeated less often', async () => {
   expect(asked).toBe(7);
 });
 
-test('a process that computes wants a CPU all the time, however little it gets', () => {
+test('the CPU demand of a CPU-bound process matches the elapsed time, however little CPU it gets', () => {
   const before = cpuDemandMs(process.pid);
   const until = performance.now() + 300;
   while (performance.now() < until);

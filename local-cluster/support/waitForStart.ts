@@ -5,7 +5,10 @@ import { cpuDemandMs } from './processTable.ts';
 import { SignsOfLife } from './signsOfLife.ts';
 
 export interface StartWait {
-  /** Processes that the start needs: it fails when one ends, and continues while they make progress. */
+  /**
+   * Processes that the startup needs. The wait fails if any of them exits, and continues while they
+   * make progress.
+   */
   readonly processes?: readonly ManagedProcess[] | (() => readonly ManagedProcess[]);
   readonly pollMs?: number;
   readonly machine?: Machine;
@@ -17,9 +20,11 @@ interface Machine {
   cpuDemandMs(pid: number): number;
 }
 
-/** The longest time without progress. Even a slow machine makes some. */
-const STILL_MS = 90_000;
-/** The same while processes compute: a program may take long to load. */
+/** Maximum time without progress. Even a slow machine makes some progress in this time. */
+const STALL_TIMEOUT_MS = 90_000;
+/**
+ * Maximum time without progress while the processes are using CPU: a program may take long to load.
+ */
 export const COMPUTING_MS = 10 * 60_000;
 
 const MACHINE: Machine = { now: () => performance.now(), sleep: (ms) => sleep(ms), cpuDemandMs };
@@ -31,16 +36,18 @@ interface OpenWait {
 
 const open = new Set<OpenWait>();
 
-/** The current waits of this process with their last answers, for showing progress. */
+/** Returns the pending waits of this process with their last results, for showing progress. */
 export function openWaits(): readonly string[] {
   return [...open].map(({ what, said }) => (said === '' ? what : `${what} (${said})`));
 }
 
 /**
- * Repeats a check until it returns a value other than undefined; an error it throws says what is missing.
+ * Repeats a check until it returns a value other than undefined. The check may throw an error that
+ * describes what is missing.
  *
- * Waits without limit while there is progress: a different answer of the check, or a new line in a log. Fails after
- * `STILL_MS` without progress (`COMPUTING_MS` while the processes compute), or at once when a process ends.
+ * Waits indefinitely while there is progress: a different error from the check, or a new line in a
+ * log. Fails after `STALL_TIMEOUT_MS` without progress (`COMPUTING_MS` while the processes use
+ * CPU), or immediately when a process exits.
  */
 export async function waitForStart<T>(
   what: string,
@@ -65,13 +72,13 @@ export async function waitForStart<T>(
       const ended = watched.find((child) => child.ended() !== undefined);
       if (ended !== undefined) throw new Error(`${what}: ${await describeEnd(ended)}`);
       const now = measure(watched.map(({ pid }) => pid));
-      if (await hasMoved(signs, answer.said, watched)) moved = now;
+      if (await hasProgressed(signs, answer.said, watched)) moved = now;
       const stillMs = now.atMs - moved.atMs;
       const computes = now.demandMs - moved.demandMs > stillMs / 2;
-      if (stillMs > (computes ? COMPUTING_MS : STILL_MS)) {
+      if (stillMs > (computes ? COMPUTING_MS : STALL_TIMEOUT_MS)) {
         throw new Error(explain(wait, stillMs, watched));
       }
-      // Pauses at least as long as the check took, which leaves the processor to the start.
+      // Pause at least as long as the check took, to leave CPU time for the starting processes.
       await machine.sleep(Math.max(pollMs, now.atMs - askedMs));
     }
   } finally {
@@ -89,7 +96,7 @@ async function ask<T>(
   }
 }
 
-async function hasMoved(
+async function hasProgressed(
   signs: SignsOfLife,
   said: string,
   processes: readonly ManagedProcess[],
@@ -103,8 +110,8 @@ function explain(
   stillMs: number,
   processes: readonly ManagedProcess[],
 ): string {
-  const last = said === '' ? '' : `; the last answer: ${said}`;
+  const last = said === '' ? '' : `; last result: ${said}`;
   const logs = processes.map(({ logPath }) => logPath).join(', ');
   const see = logs === '' ? '' : `\nSee ${logs}`;
-  return `${what}: nothing has moved for ${Math.floor(stillMs / 1000)} s${last}${see}`;
+  return `${what}: no progress for ${Math.floor(stillMs / 1000)} s${last}${see}`;
 }

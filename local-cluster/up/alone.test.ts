@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { alone } from './alone.ts';
 
-test('where no folder can be made, it is said how to name another one', async () => {
+test('suggests setting MEZZO_CACHE when the cluster folder cannot be created', async () => {
   const home = await mkdtemp(join(tmpdir(), 'mezzo-home-'));
   await writeFile(join(home, '.cache'), 'a file');
   const begun = alone(join(home, '.cache/mezzo/clusters/mezzo'), async () => 'done');

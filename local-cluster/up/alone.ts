@@ -3,7 +3,10 @@ import { dirname } from 'node:path';
 import { errorMessage } from '../../common/model/errorMessage.ts';
 import { withFileLock } from '../support/fileLock.ts';
 
-/** Runs a command on a cluster's folder; fails at once while another command uses it. */
+/**
+ * Runs `work` with a lock on a cluster's folder; fails immediately if another command holds the
+ * lock.
+ */
 export async function alone<T>(dir: string, work: () => Promise<T>): Promise<T> {
   await makeWritable(dirname(dir));
   return withFileLock(`${dir}.lock`, { timeoutMs: 0 }, work);

@@ -31,8 +31,8 @@ export async function mutatingPolicyVersion(kubectl: Kubectl): Promise<string | 
 }
 
 /**
- * Installs the policy that converts `cpus: 0.5` to text, where the server has that kind of policy.
- * It takes effect a moment later.
+ * Installs the MutatingAdmissionPolicy that converts `cpus: 0.5` to a string, if the server
+ * supports such policies. It takes effect after a short delay.
  */
 export async function applyFractions(kubectl: Kubectl): Promise<void> {
   const apiVersion = await mutatingPolicyVersion(kubectl);
@@ -54,7 +54,7 @@ export async function applyCrds(kubectl: Kubectl): Promise<void> {
   await applyText(kubectl, await yamlIn(CRDS), UNCHECKED);
   await applyFractions(kubectl);
   const served = async () => {
-    const { items } = (await getJson(kubectl, '-f', CRDS)) as Listed<CustomResource>;
+    const { items } = (await getJson(kubectl, '-f', CRDS)) as ObjectList<CustomResource>;
     const missing = items.filter((item) => !isEstablished(item)).map((item) => item.metadata.name);
     if (missing.length === 0) return true;
     throw new Error(`not served yet: ${missing.join(', ')}`);
@@ -62,7 +62,7 @@ export async function applyCrds(kubectl: Kubectl): Promise<void> {
   await waitForStart('the CRDs', served);
 }
 
-interface Listed<T> {
+interface ObjectList<T> {
   readonly items: readonly T[];
 }
 
@@ -75,12 +75,17 @@ interface CustomResource {
 }
 
 const isEstablished = ({ status }: CustomResource): boolean =>
-  status?.conditions?.some((one) => one.type === 'Established' && one.status === 'True') ?? false;
+  status?.conditions?.some(
+    (condition) => condition.type === 'Established' && condition.status === 'True',
+  ) ?? false;
 
-/** Applies the examples. Each of the web servers needs its own node, so a single node gets only one. */
+/**
+ * Applies the examples. Each example web server needs its own node, so on a single-node cluster the
+ * job is scaled to one instance.
+ */
 export async function applyExamples(kubectl: Kubectl): Promise<void> {
   await applyText(kubectl, await yamlIn(EXAMPLES));
-  const { items } = (await getJson(kubectl, 'nodes')) as Listed<NodeObject>;
+  const { items } = (await getJson(kubectl, 'nodes')) as ObjectList<NodeObject>;
   if (items.filter(takesTasks).length > 1) return;
   await kubectl(['scale', 'servicejobs.mezzo.dev/hello', '-n', 'default', '--replicas=1']);
 }
@@ -104,10 +109,10 @@ interface FrameworkObject {
 /** The name under which examples/framework.ts subscribes. */
 const FRAMEWORK = 'tick-tock';
 
-/** Deletes the examples. The operator must still run, to end their tasks. */
+/** Deletes the examples. The operator must still be running, because it stops their tasks. */
 export async function deleteExamples(kubectl: Kubectl): Promise<void> {
   const frameworks = await getJson(kubectl, 'frameworks.mezzo.dev', '-A');
-  const { items } = frameworks as Listed<FrameworkObject>;
+  const { items } = frameworks as ObjectList<FrameworkObject>;
   for (const { metadata } of items.filter((item) => item.spec.frameworkName === FRAMEWORK)) {
     const name = `frameworks.mezzo.dev/${metadata.name}`;
     await kubectl(['delete', '-n', metadata.namespace, name, '--timeout=60s']);

@@ -88,7 +88,9 @@ export async function bringUp(input: BringUpInput): Promise<ClusterState> {
       startAgents({ dir, kubeconfigOn, lifetime, nodes, schedulerUrl, agentMesosPort }),
     );
   } else if (options.useCurrent) {
-    console.note('no node agents are started on foreign nodes: install the chart for them');
+    console.note(
+      'node agents are not started in an existing cluster; install the Helm chart to run them',
+    );
   }
   if (options.only === 'mezzo') return full;
   await console.step('applying the example roles, quotas and jobs', () => applyExamples(kubectl));
@@ -103,7 +105,7 @@ export async function bringUp(input: BringUpInput): Promise<ClusterState> {
 
 interface Mezzo {
   readonly operator: OperatorEndpoints;
-  /** Absent in a user's cluster, where the operator has the user's own rights. */
+  /** Absent in a user's own cluster, where the operator runs with the user's permissions. */
   readonly accounts?: Accounts;
 }
 
@@ -114,7 +116,7 @@ interface Cluster {
   readonly mezzo: Mezzo | undefined;
 }
 
-interface Own {
+interface ClusterSettings {
   readonly lifetime: Lifetime;
   readonly assets: AssetOptions;
   readonly agentMesosPort: number;
@@ -124,7 +126,7 @@ interface Own {
 async function installMezzo(
   cluster: ControlPlane,
   kind: UpOptions['nodes']['kind'],
-  { lifetime, assets, agentMesosPort }: Own,
+  { lifetime, assets, agentMesosPort }: ClusterSettings,
 ): Promise<Mezzo> {
   const accounts = await installRelease(cluster, assets);
   const operator = await startOperator({
@@ -137,7 +139,10 @@ async function installMezzo(
   return { operator, accounts };
 }
 
-/** Real nodes have some binaries that are built with Go, or taken from Debian. */
+/**
+ * Fetches the binaries. On failure, suggests fake nodes, because real nodes also need binaries
+ * built with Go or taken from Debian.
+ */
 async function fetchBinaries({ kind, count }: UpOptions['nodes'], assets: AssetOptions) {
   try {
     await ensureAssets(assetsFor(kind), assets);
@@ -148,7 +153,10 @@ async function fetchBinaries({ kind, count }: UpOptions['nodes'], assets: AssetO
   }
 }
 
-async function makeCluster({ options, dir, console }: BringUpInput, own: Own): Promise<Cluster> {
+async function makeCluster(
+  { options, dir, console }: BringUpInput,
+  own: ClusterSettings,
+): Promise<Cluster> {
   const { lifetime, assets } = own;
   const { kind, count } = options.nodes;
   const kubernetes = chooseKubernetes(options.kubernetes);

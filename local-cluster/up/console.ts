@@ -2,13 +2,13 @@ import { openWaits } from '../support/waitForStart.ts';
 
 /** Prints the steps of a command with their durations. */
 export interface Console {
-  /** One line under the current step. */
+  /** Prints a line under the current step. */
   note(line: string): void;
   step<T>(title: string, work: () => Promise<T>): Promise<T>;
 }
 
 const BEAT_MS = 10_000;
-/** One or two lines of a terminal. */
+/** Maximum length of a progress line: one or two terminal lines. */
 const MAX_CHARACTERS = 200;
 
 export function createConsole(write: (text: string) => void): Console {

@@ -20,7 +20,7 @@ export async function streamChanges(
     const child = spawn(kubectl, args, { stdio: ['ignore', 'pipe', 'ignore'] });
     let last = '';
     createInterface({ input: child.stdout }).on('line', (line) => {
-      if (line === last) return; // a watch repeats an object when a part changed that is not shown
+      if (line === last) return; // a watch repeats the line when a field that is not shown changes
       last = line;
       const time = new Date().toTimeString().slice(0, 8);
       write(`${time} ${show(line.trim().split(/\s{2,}/))}\n`);

@@ -7,7 +7,8 @@ import { REPOSITORY } from '../support/paths.ts';
 import { programPath } from '../support/programs.ts';
 import { OPERATOR_NAMESPACE } from './apply.ts';
 
-// Runs Mezzo itself on this machine, in a checkout from the working tree: `npm run down && npm run up` tries a change.
+// Runs Mezzo's own processes on this machine. In a checkout they run from the working tree, so
+// `npm run down && npm run up` picks up a change.
 
 export interface OperatorEndpoints {
   readonly schedulerUrl: string;
@@ -19,11 +20,11 @@ export interface HostOptions {
   readonly dir: string;
   readonly kubeconfigPath: string;
   readonly lifetime: Lifetime;
-  /** Further flags of the operator. */
+  /** Extra command-line flags for the operator. */
   readonly operatorArgs?: readonly string[];
-  /** The port of the operator's API, or of the web console; by default a free one. */
+  /** Port of the operator's API or of the web console. Default: a free port. */
   readonly httpPort?: number;
-  /** The port at which the agents serve the API of Mesos agents; absent: not served. */
+  /** Port on which the node agents serve the Mesos agent API. If absent, they do not serve it. */
   readonly agentMesosPort?: number;
 }
 
@@ -74,7 +75,10 @@ export async function startAgents(
   options: Omit<HostOptions, 'kubeconfigPath'> & {
     readonly nodes: readonly RealNode[];
     readonly schedulerUrl: string;
-    /** Each agent has credentials of its own, which say on which node it is. */
+    /**
+     * Returns the kubeconfig for a node's agent. Each agent has its own credentials, which identify
+     * its node.
+     */
     readonly kubeconfigOn: (node: string) => Promise<string>;
   },
 ): Promise<readonly ManagedProcess[]> {
@@ -140,7 +144,10 @@ function mesosArgs(index: number, node: RealNode, port: number | undefined): rea
 /** The first agent's port for custom executors; it can be fixed, since each cluster has its own address. */
 const FIRST_EXECUTOR_PORT = 5061;
 
-/** Pods reach this machine through the bridge between the nodes, see nodeNetwork.ts. */
+/**
+ * Returns the flags for the agent's executor endpoint. Pods reach this machine through the bridge
+ * between the nodes; see nodeNetwork.ts.
+ */
 function executorArgs(index: number, { address }: RealNode): readonly string[] {
   const host = address.replace(/\.\d+$/, '.1');
   return ['--executor-host', host, '--executor-port', String(FIRST_EXECUTOR_PORT + index)];

@@ -45,11 +45,11 @@ export interface Workload {
 
 const KINDS = 'servicejobs.mezzo.dev,cronjobs.mezzo.dev,adhocjobs.mezzo.dev,frameworks.mezzo.dev';
 
-type Listed = JobObject | (PodObject & { readonly kind: 'Pod' });
+type ListItem = JobObject | (PodObject & { readonly kind: 'Pod' });
 
 export async function readWorkload(kubectl: Kubectl): Promise<Workload> {
   const text = await kubectl(['get', `${KINDS},pods`, '-A', '-o', 'json']);
-  const { items } = JSON.parse(text) as { items: readonly Listed[] };
+  const { items } = JSON.parse(text) as { items: readonly ListItem[] };
   const jobs = items.filter((item): item is JobObject => item.kind !== 'Pod');
   const pods = items.filter((item): item is PodObject & { kind: 'Pod' } => item.kind === 'Pod');
   const isTask = ({ metadata }: PodObject) =>
@@ -73,7 +73,7 @@ function taskState(pod: PodObject): string {
   }
 }
 
-/** Jobs that do not run yet, with the reasons from their objects. */
+/** Lists the jobs that are not running yet, with the reasons from their status. */
 export function notRunningYet(workload: Workload): readonly string[] {
   return workload.jobs.filter((job) => !isUp(job, workload)).map(explain);
 }
@@ -88,25 +88,32 @@ function isUp(job: JobObject, workload: Workload): boolean {
     case 'CronJob':
       return isTrue(job, 'Ready');
     case 'Framework':
-      return running > 0 || isMezzosOwn(job);
+      return running > 0 || isBuiltInScheduler(job);
     default:
       return true;
   }
 }
 
 /** Mezzo's own job scheduler may be listed as a framework; its tasks belong to their jobs. */
-const isMezzosOwn = (job: JobObject): boolean => job.status?.connected === undefined;
+const isBuiltInScheduler = (job: JobObject): boolean => job.status?.connected === undefined;
 
 const isTrue = (job: JobObject, type: string): boolean =>
-  job.status?.conditions?.some((one) => one.type === type && one.status === 'True') ?? false;
+  job.status?.conditions?.some(
+    (condition) => condition.type === type && condition.status === 'True',
+  ) ?? false;
 
 function explain(job: JobObject): string {
-  const conditions = (job.status?.conditions ?? []).filter((one) => one.status !== 'True');
+  const conditions = (job.status?.conditions ?? []).filter(
+    (condition) => condition.status !== 'True',
+  );
   const reasons = [
-    ...conditions.map((one) => `${one.type} is ${one.status} (${one.reason}): ${one.message}`),
+    ...conditions.map(
+      (condition) =>
+        `${condition.type} is ${condition.status} (${condition.reason}): ${condition.message}`,
+    ),
     ...(job.status?.pending === undefined ? [] : [`pending: ${job.status.pending.summary}`]),
   ];
-  const why = reasons.length > 0 ? reasons.join('; ') : 'its status says nothing yet';
+  const why = reasons.length > 0 ? reasons.join('; ') : 'no status reported yet';
   return `${job.kind} ${job.metadata.namespace}/${job.metadata.name}: ${why}`;
 }
 
@@ -156,6 +163,6 @@ function summary(job: JobObject): string {
     return job.status.connected ? 'connected' : 'disconnected';
   }
   if (isTrue(job, 'Ready')) return 'Ready';
-  const first = job.status?.conditions?.find((one) => one.status !== 'True');
+  const first = job.status?.conditions?.find((condition) => condition.status !== 'True');
   return first?.reason ?? 'unknown';
 }

@@ -1,7 +1,10 @@
 import { dirname } from 'node:path';
 import { findOnPath } from '../support/paths.ts';
 
-/** How to use the cluster's own kubectl; undefined where there is one on the PATH. */
+/**
+ * Returns a shell command that adds the cluster's kubectl to PATH, or undefined if PATH already has
+ * a kubectl.
+ */
 export function kubectlHint(own: string, path?: string): string | undefined {
   return findOnPath('kubectl', path) === undefined
     ? `export PATH=$PATH:${dirname(own)}`

@@ -1,7 +1,10 @@
 import { parseArgs } from 'node:util';
 import { parseName, UsageError } from './options.ts';
 
-/** Parses the flags of `down` and `status`; undefined: show the help. */
+/**
+ * Parses the flags of `down` and `status`. Returns the cluster name, or undefined if help was
+ * requested.
+ */
 export function parseNameFlag(args: readonly string[]): string | undefined {
   try {
     const options = {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { lackOf, parseName, parseUpOptions, UsageError } from './options.ts';
+import { missingRequirement, parseName, parseUpOptions, UsageError } from './options.ts';
 
 describe('flags of up', () => {
-  test('have defaults, and each is read', () => {
+  test('are parsed, and have defaults', () => {
     expect(parseUpOptions(['--nodes', 'fake:3'])).toEqual({
       name: 'mezzo',
       nodes: { kind: 'fake', count: 3 },
@@ -40,15 +40,15 @@ describe('flags of up', () => {
     { args: ['--kubernetes', 'latest'], says: '"latest"; use a version such as 1.31.4, ' },
     { args: ['--kubernetes', '1.333'], says: '"1.333"; use a version such as' },
     { args: ['--kubernetes', '1.35'], says: 'add the patch number, as in 1.35.0' },
-    { args: ['--cluster', 'current', '--kubernetes', '1.33'], says: 'makes no cluster' },
+    { args: ['--cluster', 'current', '--kubernetes', '1.33'], says: 'does not create a cluster' },
     { args: ['--cgroup-driver', 'docker'], says: 'use systemd or cgroupfs' },
     { args: ['--detatch'], says: "Unknown option '--detatch'" },
-  ])('the error of a wrong flag says what is allowed: $args', ({ args, says }) => {
+  ])('the error for an invalid flag lists the allowed values: $args', ({ args, says }) => {
     expect(() => parseUpOptions(args)).toThrow(says);
   });
 
   test.each(['../x', 'UPPER', '', 'a/b', '-x'])(
-    'a name that is no folder is refused: %p',
+    'rejects a cluster name that is not a safe folder name: %p',
     (name) => {
       expect(() => parseName(name)).toThrow(UsageError);
     },
@@ -60,6 +60,6 @@ test.each([
   [{ platform: 'linux', isRoot: true, hasCgroups: false }, expect.stringContaining('cgroups')],
   [{ platform: 'linux', isRoot: false, hasCgroups: true }, expect.stringContaining('root')],
   [{ platform: 'darwin', isRoot: true, hasCgroups: false }, expect.stringContaining('Linux')],
-])('%j: real nodes are possible, or the error says what they need', (machine, lack) => {
-  expect(lackOf(machine)).toEqual(lack);
+])('%j: reports which requirement for real nodes is missing, if any', (machine, lack) => {
+  expect(missingRequirement(machine)).toEqual(lack);
 });

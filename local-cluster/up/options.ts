@@ -23,9 +23,9 @@ export interface UpOptions {
   /** Stop after the cluster (no CRDs, no operator), or after Mezzo (no examples). */
   readonly only: Only | undefined;
   readonly assetsFrom: readonly Source[] | undefined;
-  /** The version of Kubernetes that the command line asks for. */
+  /** The Kubernetes version requested on the command line. */
   readonly kubernetes: string | undefined;
-  /** Who makes the cgroups of Pods; undefined: depends on the machine. */
+  /** The cgroup driver for Pods. If undefined, it depends on the machine. */
   readonly cgroupDriver: CgroupDriver | undefined;
 }
 
@@ -34,19 +34,19 @@ export class UsageError extends Error {}
 
 export const UP_HELP = `${calling('up', { flags: '[flags]' })}      a local Kubernetes with Mezzo and examples running on it
 
-  --detach                  return when everything runs (default: stay, show events; Ctrl-C ends all)
+  --detach                  exit once the cluster is up (default: show events until Ctrl-C removes it)
   --nodes real:N | fake:N   real kubelets and containers (Linux, root), or nodes simulated by kwok
                             (default: real:2 where they are possible, otherwise fake:2)
   --cluster current         use the kubeconfig's current context instead of making a cluster
-  --only cluster|mezzo      only the cluster: no CRDs, operator or examples; or that and Mezzo: no examples
+  --only cluster|mezzo      cluster: skip the CRDs, operator and examples; mezzo: skip only the examples
   --kubernetes VERSION      the version of Kubernetes (default: ${DEFAULT_KUBERNETES}). Any release can be downloaded;
-                            ${KUBERNETES_VERSIONS.map(({ version }) => version).join(', ')} also have a package or a build
+                            ${KUBERNETES_VERSIONS.map(({ version }) => version).join(', ')} can also come from a package or be built
   --assets-from download,package,build
                             where missing cluster binaries may come from (default: all, in this order)
   --cgroup-driver systemd|cgroupfs
-                            who makes the cgroups of Pods on real nodes (default: systemd where it runs
+                            the cgroup driver of real nodes (default: systemd where it runs
                             and the machine has cgroup v2, as kubeadm sets nodes up; otherwise cgroupfs)
-  --name NAME               a second cluster beside the first (default: mezzo)
+  --name NAME               the cluster's name, for running several (default: mezzo)
   --help, --version
 
 ${calling('status')} shows what runs; ${calling('down')} removes all of it. Both take --name.
@@ -57,21 +57,21 @@ MEZZO_KUBERNETES.
 const MAX_REAL = 20;
 const MAX_FAKE = 5_000;
 
-/** Parses the flags of `up`; undefined: show the help. */
+/** Parses the flags of `up`. Returns undefined if help was requested. */
 export function parseUpOptions(args: readonly string[]): UpOptions | undefined {
   const values = asUsageError(() => parse(args));
   if (values.help === true) return undefined;
   if (values.cluster !== undefined && values.cluster !== 'current') {
     throw new UsageError(`--cluster is "${values.cluster}"; it takes only "current"`);
   }
-  const only = ONLY.find((one) => one === values.only);
+  const only = ONLY.find((choice) => choice === values.only);
   if (values.only !== undefined && only === undefined) {
     throw new UsageError(`--only is "${values.only}"; use cluster or mezzo`);
   }
   const useCurrent = values.cluster === 'current';
   if (useCurrent && (values.nodes ?? values.only ?? values.kubernetes) !== undefined) {
     throw new UsageError(
-      '--cluster current makes no cluster; leave out --nodes, --only and --kubernetes',
+      '--cluster current does not create a cluster; leave out --nodes, --only and --kubernetes',
     );
   }
   return {
@@ -112,7 +112,7 @@ function asUsageError<T>(read: () => T): T {
 }
 
 function parseDriver(text: string | undefined): CgroupDriver | undefined {
-  const driver = CGROUP_DRIVERS.find((one) => one === text);
+  const driver = CGROUP_DRIVERS.find((candidate) => candidate === text);
   if (text === undefined || driver !== undefined) return driver;
   throw new UsageError(`--cgroup-driver is "${text}"; use systemd or cgroupfs`);
 }
@@ -123,36 +123,39 @@ export function parseName(name = 'mezzo'): string {
   throw new UsageError(`--name is "${name}"; use up to 31 of a-z, 0-9 and "-"`);
 }
 
-/** What real nodes need and `machine` lacks; undefined when it has all. */
-export function lackOf(machine: {
+/**
+ * Returns the requirement for real nodes that `machine` does not meet, or undefined if it meets all
+ * of them.
+ */
+export function missingRequirement(machine: {
   readonly platform: string;
   readonly isRoot: boolean;
   readonly hasCgroups: boolean;
 }): string | undefined {
   if (machine.platform !== 'linux' || !machine.isRoot) return 'Linux and root (sudo)';
-  return machine.hasCgroups ? undefined : 'cgroups to write to (docker run --privileged)';
+  return machine.hasCgroups ? undefined : 'writable cgroups (docker run --privileged)';
 }
 
-const lackHere = (): string | undefined =>
-  lackOf({
+const missingRequirementHere = (): string | undefined =>
+  missingRequirement({
     platform: process.platform,
     isRoot: process.getuid?.() === 0,
     hasCgroups: mayMakeCgroups(),
   });
 
 function parseNodes(text?: string): UpOptions['nodes'] {
-  const lack = lackHere();
-  const wanted = text ?? (lack === undefined ? 'real:2' : 'fake:2');
+  const missing = missingRequirementHere();
+  const wanted = text ?? (missing === undefined ? 'real:2' : 'fake:2');
   const [, kind, digits] = /^(real|fake):(\d{1,4})$/.exec(wanted) ?? [];
   const count = Number(digits);
-  const most = kind === 'real' ? MAX_REAL : MAX_FAKE;
-  if ((kind !== 'real' && kind !== 'fake') || count < 1 || count > most) {
+  const maxCount = kind === 'real' ? MAX_REAL : MAX_FAKE;
+  if ((kind !== 'real' && kind !== 'fake') || count < 1 || count > maxCount) {
     throw new UsageError(
       `--nodes is "${wanted}"; use real:N (1 to ${MAX_REAL}) or fake:N (1 to ${MAX_FAKE})`,
     );
   }
-  if (kind === 'real' && lack !== undefined) {
-    throw new UsageError(`--nodes ${wanted} needs ${lack}; or use fake:${count}`);
+  if (kind === 'real' && missing !== undefined) {
+    throw new UsageError(`--nodes ${wanted} needs ${missing}; or use fake:${count}`);
   }
   return { kind, count };
 }

@@ -15,7 +15,8 @@ export async function findProcesses(dir: string): Promise<readonly FoundProcess[
   const found: FoundProcess[] = [];
   for (const entry of entries) {
     const path = join(dir, entry.name);
-    // Searches one level deep, for the nodes' folders; below those are file systems of containers.
+    // Search only one level deep, in the nodes' folders. Deeper folders hold container file
+    // systems.
     if (entry.isDirectory() && entry.name.startsWith('mezzo-node-')) {
       found.push(...(await readPidFiles(path)));
     }
@@ -61,6 +62,6 @@ function kill(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch {
-    // It ended meanwhile.
+    // The process has already exited.
   }
 }

@@ -11,13 +11,16 @@ import { exec } from '../support/exec.ts';
 import { REPOSITORY } from '../support/paths.ts';
 import { applyCrds, OPERATOR_NAMESPACE } from './apply.ts';
 
-// Operator and agents run on this machine, not in Pods, but with the rights and under the policies that the chart gives
-// them: what works here works where the chart is installed.
+// The operator and agents run on this machine, not in Pods, but with the chart's permissions and
+// admission policies. So anything that works here also works in a chart installation.
 
-/** Kubeconfigs of the accounts of the chart. */
+/** Kubeconfigs for the chart's service accounts. */
 export interface Accounts {
   readonly operator: string;
-  /** The account of the agents, with a token that names the node, as the policy for agents demands. */
+  /**
+   * Returns a kubeconfig for the agents' service account, with a token bound to the node, as the
+   * agents' admission policy requires.
+   */
   readonly agentOn: (node: string) => Promise<string>;
 }
 
@@ -28,10 +31,10 @@ const TEMPLATES = [
   'templates/policy/*',
   'templates/operator/flowschema.yaml',
 ] as const;
-/** Longer than any local cluster lives, since nobody renews the tokens. */
+/** Token lifetime. Tokens are never renewed, so it is longer than the life of any local cluster. */
 const TOKEN_SECONDS = 10 * 365 * 24 * 3_600;
 
-/** Installs the CRDs, and the accounts, rights and policies of the chart. */
+/** Installs the CRDs and the chart's service accounts, RBAC rules and policies. */
 export async function installRelease(
   cluster: ControlPlane,
   assets?: AssetOptions,

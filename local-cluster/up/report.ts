@@ -10,7 +10,7 @@ import { loginLink } from './webConsole.ts';
 
 export interface Report {
   readonly text: string;
-  /** Everything that was started runs, and the API server answers. */
+  /** Whether all started processes are running and the API server responds. */
   readonly healthy: boolean;
 }
 
@@ -20,7 +20,7 @@ export async function report(state: ClusterState): Promise<Report> {
   const kubectl = await kubectlFor(state.kubeconfigPath, assets);
   const processes = await findProcesses(state.dir);
   const dead = processes.filter(({ alive }) => !alive);
-  const table = await tableOrFault(state, kubectl);
+  const table = await tableOrError(state, kubectl);
   const { kubectl: binary } = await ensureAssets(['kubectl'], assets);
   const lines: readonly (readonly [label: string, value: string | undefined])[] = [
     ['kubeconfig', `export KUBECONFIG=${state.kubeconfigPath}`],
@@ -44,7 +44,9 @@ export async function report(state: ClusterState): Promise<Report> {
   const title = `Mezzo "${state.name}", since ${state.startedAt}`;
   const [up, down] = [calling('up', state), calling('down', state)];
   const remedy =
-    dead.length === 0 ? [] : ['', `${up} starts again what has ended; ${down} removes all of it.`];
+    dead.length === 0
+      ? []
+      : ['', `${up} restarts the exited processes; ${down} removes the cluster.`];
   const text = `${[title, ...head, '', table.text, ...remedy].join('\n').trimEnd()}\n`;
   return { text, healthy: dead.length === 0 && table.ok };
 }
@@ -53,7 +55,7 @@ export async function report(state: ClusterState): Promise<Report> {
 const nameIn = (dir: string, pidPath: string): string =>
   relative(dir, pidPath).replace(/\.pid$/, '');
 
-async function tableOrFault(
+async function tableOrError(
   state: ClusterState,
   kubectl: Kubectl,
 ): Promise<{ ok: boolean; text: string }> {

@@ -25,7 +25,7 @@ const sleeper = (name: string, env?: NodeJS.ProcessEnv) =>
     ...(env && { env }),
   });
 
-test('what has ended runs again, what runs is left alone, what cannot be started is named', async () => {
+test('restarts exited processes, leaves running ones alone, and returns those that cannot be restarted', async () => {
   const etcd = await sleeper('etcd');
   const children = [await sleeper('framework'), await sleeper('operator')];
   for (const child of [...children, await sleeper('special', { WHO: 'me' })]) {
@@ -38,7 +38,7 @@ test('what has ended runs again, what runs is left alone, what cannot be started
   };
   expect(await revive(await findProcesses(dir), ready)).toEqual(['special']);
   expect(waitedFor).toEqual(['operator', 'framework']);
-  const alive = (await findProcesses(dir)).filter((one) => one.alive);
+  const alive = (await findProcesses(dir)).filter((found) => found.alive);
   expect(alive.map(({ name }) => name)).toEqual(['etcd', 'framework', 'operator']);
   expect(alive[0]?.pid).toBe(etcd.pid);
 });

@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { type ManagedProcess, startProcess } from '../support/managedProcess.ts';
 import type { FoundProcess } from './processes.ts';
 
-/** Other processes need these, and each needs the ones before it. */
+/** Processes to restart first, in dependency order. */
 const FIRST = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'operator'];
 
 /**
@@ -13,7 +13,7 @@ export async function revive(
   ready: (child: ManagedProcess) => Promise<void>,
 ): Promise<readonly string[]> {
   const ended = processes.filter(({ alive }) => !alive);
-  for (const { name, pidPath, again } of ended.toSorted(byNeed)) {
+  for (const { name, pidPath, again } of ended.toSorted(byStartOrder)) {
     if (again === undefined) continue;
     await ready(
       await startProcess({ ...again, name, dir: dirname(pidPath), lifetime: 'detached' }),
@@ -22,6 +22,6 @@ export async function revive(
   return ended.filter(({ again }) => again === undefined).map(({ name }) => name);
 }
 
-const byNeed = (a: FoundProcess, b: FoundProcess): number => rankOf(a) - rankOf(b);
+const byStartOrder = (a: FoundProcess, b: FoundProcess): number => rankOf(a) - rankOf(b);
 const rankOf = ({ name }: FoundProcess): number =>
   FIRST.includes(name) ? FIRST.indexOf(name) : FIRST.length;

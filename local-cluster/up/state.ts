@@ -10,25 +10,31 @@ export interface ClusterState {
   readonly kubeconfigPath: string;
   readonly apiUrl: string;
   readonly nodes: string;
-  /** The version of Kubernetes; absent for a user's cluster, and for one of an earlier release. */
+  /**
+   * The Kubernetes version. Absent for a user's own cluster, and for a cluster created by an
+   * earlier Mezzo release.
+   */
   readonly kubernetes?: string;
   /** True for a user's cluster, which must not be removed. */
   readonly foreign: boolean;
-  /** True once all of a cluster without Mezzo runs (`--only cluster`). */
+  /** True once a cluster without Mezzo (`--only cluster`) has fully started. */
   readonly isBare?: boolean;
   readonly schedulerUrl?: string;
   readonly metricsUrl?: string;
-  /** Of the web console. */
+  /** URL of the web console. */
   readonly consoleUrl?: string;
-  /** The agents' addresses for the API of Mesos agents, by node. */
+  /** URL of each node's Mesos agent API, by node name. */
   readonly agentUrls?: Readonly<Record<string, string>>;
 }
 
-/** False for what `up` left behind when it ended on the way: nobody has worked with it. */
+/** False if `up` was interrupted before it finished, so the cluster cannot have been used. */
 const isUsable = ({ isBare, schedulerUrl }: ClusterState): boolean =>
   isBare === true || schedulerUrl !== undefined;
 
-/** Whether this is a cluster with somebody's objects in it, even if some of its processes have ended. */
+/**
+ * Whether the cluster finished starting and has at least one live process. Such a cluster may hold
+ * user data.
+ */
 export const isRunning = (
   state: ClusterState | undefined,
   processes: readonly { readonly alive: boolean }[],

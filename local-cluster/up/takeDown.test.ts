@@ -25,7 +25,7 @@ const sleeper = (name: string) =>
   startProcess({ name, command: 'sleep', args: ['600'], dir, lifetime: 'parent' });
 
 describe('taking a cluster down', () => {
-  test('ends what its pid files name, and deletes its folder', async () => {
+  test('stops the processes in its pid files and deletes its folder', async () => {
     const operator = await sleeper('operator');
     const etcd = await sleeper('etcd');
     const removed = await takeDown(dir);
@@ -39,7 +39,7 @@ describe('taking a cluster down', () => {
     expect(existsSync(dir)).toBe(false);
   });
 
-  test('never ends a process that was given the pid of one that is gone', async () => {
+  test('does not kill an unrelated process that reuses a recorded pid', async () => {
     bystander = spawn('sleep', ['600']);
     const pid = bystander.pid ?? 0;
     const record = { name: 'operator', pid, startTime: 'of another process' };
@@ -49,7 +49,7 @@ describe('taking a cluster down', () => {
     expect(processStartTime(pid)).toBeDefined();
   });
 
-  test('says nothing when there is nothing', async () => {
+  test('reports nothing when the cluster does not exist', async () => {
     await rm(dir, { recursive: true });
     expect(await takeDown(dir)).toEqual([]);
   });

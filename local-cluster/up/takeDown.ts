@@ -9,7 +9,7 @@ import { forgetOwner } from '../nodes/orphans.ts';
 import { tryExec } from '../support/exec.ts';
 import { endProcesses, type FoundProcess, findProcesses } from './processes.ts';
 
-/** Clients end before their servers, so that none waits for a response. */
+/** Shutdown order. Clients stop before their servers, so that none hangs waiting for a response. */
 const ORDER = [
   /^(framework|agent-.*|operator)$/,
   /^(kwok|coredns|kube-scheduler|kube-controller-manager)$/,
@@ -21,10 +21,11 @@ const ORDER = [
 const GRACE_MS = 6_000;
 
 /**
- * Removes everything of a cluster from this machine, whether it runs, is half started or has crashed.
+ * Removes all traces of a cluster from this machine, whether it is running, half started or
+ * crashed. Returns one line of output per removed item.
  *
- * Guarantees: kills a process only when pid and start time match the pid file, or when it is in the cluster's own
- * cgroup. Returns a line for each removed thing.
+ * Guarantees: kills a process only if its pid and start time match the pid file, or if it is in the
+ * cluster's own cgroup.
  */
 export async function takeDown(dir: string): Promise<readonly string[]> {
   const removed: string[] = [];
@@ -74,7 +75,10 @@ async function removeNodes(dir: string, removed: string[]): Promise<void> {
   }
 }
 
-/** Normally there are none: the nodes' mounts are in their namespaces and end with them. */
+/**
+ * Unmounts any mounts left under `dir`. Normally there are none, because the nodes' mounts
+ * disappear with their namespaces.
+ */
 async function unmountBelow(dir: string): Promise<readonly string[]> {
   const table = await readFile('/proc/self/mountinfo', 'utf8');
   const points = table

@@ -8,13 +8,16 @@ import { REPOSITORY } from '../support/paths.ts';
 import { IS_INSTALLED, programPath } from '../support/programs.ts';
 import { type HostOptions, NODE_FLAGS } from './hostProcesses.ts';
 
-/** Name of the console's process, and of the file with the code of its next login. */
+/** Name of the console's process, and base name of the file that holds its next login code. */
 export const WEB_CONSOLE = 'console';
-/** On a slow machine. */
+/** Timeout for building the console's pages, long enough for a slow machine. */
 const BUILD_MS = 5 * 60_000;
 const codeFile = (dir: string): string => join(dir, 'console.code');
 
-/** The folder of the pages: the package brings them; a checkout builds them, so that a change is seen. */
+/**
+ * Returns the folder with the console's pages. The installed package includes them; a checkout
+ * builds them, so that local changes show up.
+ */
 async function pagesIn(dir: string): Promise<string> {
   if (IS_INSTALLED) return join(REPOSITORY, 'local-cluster/programs/console-pages');
   const pages = join(dir, 'console-pages');
@@ -23,7 +26,7 @@ async function pagesIn(dir: string): Promise<string> {
   return pages;
 }
 
-/** Starts the console, where a link logs in as the user of this kubeconfig. */
+/** Starts the web console. Its login link signs in as the user of this kubeconfig. */
 export async function startWebConsole({
   dir,
   kubeconfigPath,
@@ -65,7 +68,7 @@ export async function startWebConsole({
   return { url, process: child };
 }
 
-/** A link that logs in once, without a token: each login makes the next one. */
+/** Returns a single-use login link that needs no token. Each login generates the next link. */
 export async function loginLink(dir: string, url: string): Promise<string> {
   const code = await readFile(codeFile(dir), 'utf8').catch(() => '');
   return code === '' ? `${url}/console/` : `${url}/console/#code=${code.trim()}`;

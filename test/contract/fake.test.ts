@@ -1,5 +1,5 @@
 import { createSeededRng } from '../../common/model/seededRng.ts';
-import { FAIR_WEATHER } from '../support/fakeApi/conditions.ts';
+import { NO_FAULTS } from '../support/fakeApi/conditions.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import { FakeKubeClient } from '../support/fakeApi/fakeKubeClient.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
@@ -54,7 +54,7 @@ kubeApiContract(
       world,
       process: world.forProcess(),
       rng: createSeededRng('contract'),
-      conditions: () => FAIR_WEATHER,
+      conditions: () => NO_FAULTS,
     });
     return new FakeKubeClient(api, 'contract', network);
   }),

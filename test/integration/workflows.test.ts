@@ -18,7 +18,7 @@ test('the workflow calls .ci/run, and actionlint accepts it', async () => {
   expect(await lint(workflow)).toEqual({ code: 0, stdout: '', stderr: '' });
 });
 
-test('actionlint finds a misspelt key in it', async () => {
+test('actionlint detects a misspelt key in the workflow', async () => {
   const workflow = (await readFile(WORKFLOW, 'utf8')).replace('runs-on:', 'run-on:');
   expect(await lint(workflow)).toMatchObject({
     code: 1,

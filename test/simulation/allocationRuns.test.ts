@@ -4,7 +4,7 @@ import { FakeApiServer } from '../support/fakeApiServer.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { startOperatorIn } from '../support/operatorInMemory.ts';
 
-test('the leader counts its allocation runs for dashboards of Mesos', async () => {
+test('the leader counts its allocation runs in a Mesos-compatible metric', async () => {
   const clock = new FakeClock();
   const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
   const operator = await startOperatorIn(api, clock);
@@ -12,7 +12,7 @@ test('the leader counts its allocation runs for dashboards of Mesos', async () =
   await clock.advance(10_000);
   const before = runs();
   expect(before).toBeGreaterThan(0);
-  // Without any change there is one every few seconds.
+  // Even without changes, a run happens every few seconds.
   await clock.advance(20_000);
   expect(runs()).toBeGreaterThan(before);
   await Promise.all([operator.stop(), clock.advance(1_000)]);

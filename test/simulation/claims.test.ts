@@ -56,7 +56,7 @@ test.each(['node-1', 'node-2'])(LATE, async (host) => {
   expect(agentsOf(shop)).toEqual([host]);
 });
 
-test('tasks that share a volume for one agent share that agent, through an update too', async () => {
+test('tasks that share a ReadWriteOnce volume run on one agent, also during an update', async () => {
   const shop = new Shop();
   makeClaim(shop, 'ReadWriteOnce');
   mountData(shop);
@@ -68,7 +68,7 @@ test('tasks that share a volume for one agent share that agent, through an updat
   expect(agentsOf(shop)).toHaveLength(1);
 });
 
-test('a running job goes on when its next template names a claim that does not exist', async () => {
+test('a job keeps running when its new template refers to a missing claim', async () => {
   const shop = new Shop();
   await shop.untilRolledOut('good:1');
   mountData(shop);
@@ -79,7 +79,7 @@ test('a running job goes on when its next template names a claim that does not e
   expect(shop.ready()).toHaveLength(4);
 });
 
-test('a claim for one Pod has one, and the others say whose it is', async () => {
+test('only one Pod mounts a ReadWriteOncePod claim, and the job reports which Pod has it', async () => {
   const shop = new Shop();
   makeClaim(shop, 'ReadWriteOncePod');
   mountData(shop);

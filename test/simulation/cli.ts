@@ -35,7 +35,7 @@ function report(result: RunResult, options: CliOptions, tally: Tally): void {
   print(`  replay: npm run sim -- --seed ${result.seed}${plant} --verbose`);
 }
 
-/** One seed, here and now, with its history. */
+/** Runs one seed in this process and prints its history. */
 async function replay(options: CliOptions, tally: Tally): Promise<void> {
   const { plant, checkDeterminism, verbose } = options;
   for (const seed of options.seeds) {
@@ -71,7 +71,9 @@ async function runAll(options: CliOptions, tally: Tally): Promise<void> {
   );
 }
 
-/** A child process works through the queue; its death is an error, never a pass. */
+/**
+ * Runs the queued seeds in a child process. If the child dies, that is an error and never a pass.
+ */
 function drain(queue: number[], options: CliOptions, tally: Tally): Promise<void> {
   return new Promise((resolve, reject) => {
     const child = fork(join(import.meta.dirname, 'worker.ts'));
@@ -100,7 +102,7 @@ function send(child: ChildProcess, queue: number[], options: CliOptions): number
   return seed;
 }
 
-/** Undefined when there is nothing to run: help was asked for, or the arguments make no sense. */
+/** Parses the options. Returns undefined if help was requested or the arguments are invalid. */
 function readOptions(): CliOptions | undefined {
   try {
     const options = parseCliOptions(process.argv.slice(2));

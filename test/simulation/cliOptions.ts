@@ -3,7 +3,7 @@ import { PLANTS } from './plants.ts';
 
 export interface CliOptions {
   readonly seeds: readonly number[];
-  /** A single seed was asked for: its history is shown. */
+  /** Whether a single seed was requested, in which case its history is printed. */
   readonly isReplay: boolean;
   readonly verbose: boolean;
   readonly checkDeterminism: boolean;
@@ -26,7 +26,7 @@ function whole(name: string, text: string, least: number): number {
   return value;
 }
 
-/** Errors: throws with a sentence for the user. */
+/** Parses the command line. Throws an error with a user-facing message if it is invalid. */
 export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
   const { values } = parseArgs({
     args: [...args],
@@ -46,13 +46,15 @@ export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
     throw new Error(`--plant ${values.plant}: choose one of ${Object.keys(PLANTS).join(', ')}`);
   }
   const from = whole('from', values.from, 0);
-  const one = values.seed === undefined ? undefined : whole('seed', values.seed, 0);
+  const singleSeed = values.seed === undefined ? undefined : whole('seed', values.seed, 0);
   const count = whole('seeds', values.seeds, 1);
   const seeds =
-    one === undefined ? Array.from({ length: count }, (_, index) => from + index) : [one];
+    singleSeed === undefined
+      ? Array.from({ length: count }, (_, index) => from + index)
+      : [singleSeed];
   return {
     seeds,
-    isReplay: one !== undefined,
+    isReplay: singleSeed !== undefined,
     verbose: values.verbose,
     checkDeterminism: values['check-determinism'],
     plant: values.plant,

@@ -33,7 +33,10 @@ export interface Shortfall {
   readonly message: string;
 }
 
-/** What is still not as it should be in the end; empty when everything has converged. */
+/**
+ * Lists the differences from the desired state at the end of a run. Empty if everything has
+ * converged.
+ */
 export function shortfalls(
   api: FakeApiServer,
   only: WorkloadOptions['only'],
@@ -61,8 +64,9 @@ export function shortfalls(
 const late = (message: string): Shortfall => ({ oracle: 'convergence', message });
 
 /**
- * The dead Pod of an instance that waits for room is kept on purpose, until its successor exists: so its name stays
- * taken. Only the capped job and the filler have instances that may wait for ever.
+ * Whether a dead Pod is kept on purpose. An instance that waits for capacity keeps its dead Pod
+ * until the replacement exists, so that the name stays taken. Only the capped job and the filler
+ * have instances that may wait forever.
  */
 function keepsItsName(pod: Pod, services: readonly ServiceJobObject[]): boolean {
   const job = services.find(({ metadata }) => metadata.uid === jobUidOf(pod));
@@ -83,8 +87,8 @@ function serviceShortfalls(job: ServiceJobObject, live: readonly Pod[]): readonl
   const { name, uid } = job.metadata;
   if (name === FILLER.job) return [];
   const isBroken = job.spec.template?.image.startsWith('broken:') === true;
-  const good = job.status?.revisions?.find((one) => one.good === true)?.image;
-  // Nothing it ever ran works: there is nothing to return to.
+  const good = job.status?.revisions?.find((revision) => revision.good === true)?.image;
+  // The job never had a working revision, so it cannot roll back.
   if (isBroken && good === undefined) return [];
   const image = isBroken ? good : job.spec.template?.image;
   const own = live.filter((pod) => jobUidOf(pod) === uid);
@@ -104,7 +108,7 @@ function serviceShortfalls(job: ServiceJobObject, live: readonly Pod[]): readonl
   );
 }
 
-/** While the filler waits, no node may have room for one more of it. */
+/** Checks that no node has room for another filler instance while the filler is pending. */
 function idleRoom(
   api: FakeApiServer,
   services: readonly ServiceJobObject[],
@@ -131,17 +135,20 @@ function adhocShortfalls({ metadata, spec, status }: AdhocJobObject): readonly S
   const isSure =
     spec.template?.env?.some(({ name, value }) => name === 'SIM_EXIT_CODE' && value === '0') ===
     true;
-  // Its CronJob stops a run that still waits or works when the next is due.
+  // A CronJob stops a run that is still pending or running when the next run is due.
   const wasStopped = status.conditions?.some(({ reason }) => reason === STOPPED) === true;
   return isSure && !wasStopped && status.result === 'Failed'
     ? [late(`AdhocJob ${metadata.name} failed though each run exits 0`)]
     : [];
 }
 
-/** Time an operator may take to start a run once nothing disturbs it. */
+/** Time allowed for the operator to start a run once faults have stopped. */
 const CRON_SLACK_MS = 20_000;
 
-/** The newest target of a cron job (each fires every minute) must have had its run: in calm weather none lasts until the next. */
+/**
+ * Checks that a cron job's latest scheduled time has a run. Each job fires every minute, and
+ * without faults no run lasts until the next.
+ */
 function missedRun(
   { metadata }: CronJobObject,
   targets: ReadonlyMap<string, string>,
@@ -166,7 +173,7 @@ function strays(
     .filter((pod) => {
       const job = byUid.get(jobUidOf(pod));
       if (job === undefined) return true;
-      // How many instances a service has is judged above; their numbers may have gaps.
+      // A service's instance count is checked above; its instance numbers may have gaps.
       const isBounded = pod.metadata.labels?.[LABEL.jobKind] === 'AdhocJob';
       return (
         isBounded && Number(pod.metadata.labels?.[LABEL.instance]) >= (job.spec.instances ?? 1)

@@ -16,17 +16,17 @@ import { nodeOf } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
 
 const KEY = { namespace: 'shop', name: 'web' };
-const WEB: Written = [ROLES, 'web', { path: 'web' }];
+const WEB: ObjectSpec = [ROLES, 'web', { path: 'web' }];
 
-/** An object as somebody writes it: its kind, name and spec. */
-type Written = readonly [ref: ResourceRef, name: string, spec: object];
+/** An object as a user writes it: kind, name and spec. */
+type ObjectSpec = readonly [ref: ResourceRef, name: string, spec: object];
 
 interface Mistake {
   readonly what: string;
-  readonly written: readonly Written[];
-  /** A part of what the job says. */
+  readonly written: readonly ObjectSpec[];
+  /** A substring of the job's status message. */
   readonly told: string;
-  readonly corrected: Written;
+  readonly corrected: ObjectSpec;
 }
 
 const MISTAKES: readonly Mistake[] = [
@@ -37,7 +37,7 @@ const MISTAKES: readonly Mistake[] = [
     corrected: [QUOTAS, 'web', { limits: { cpus: '2' } }],
   },
   {
-    what: 'a guarantee that keeps all room',
+    what: 'a guarantee that takes all capacity',
     written: [
       WEB,
       [ROLES, 'db', { path: 'db' }],
@@ -67,13 +67,13 @@ const MISTAKES: readonly Mistake[] = [
 ];
 
 test.each(MISTAKES)(
-  'a job starts seconds after somebody corrects $what, and says so before',
+  'a job reports $what, and starts within seconds after it is corrected',
   async ({ written, told, corrected }) => {
     const clock = new FakeClock();
     const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
     pretendKubelet({ api, startMs: 500 });
     api.create(NODES, nodeOf('node-1', { cpu: '4', memory: '8Gi', pods: '110' }));
-    const write = ([ref, name, spec]: Written): void => {
+    const write = ([ref, name, spec]: ObjectSpec): void => {
       const isThere = [...api.all(ref)].some(({ metadata }) => metadata.name === name);
       if (isThere) api.patch(ref, { name }, 'merge', { spec });
       else
@@ -85,7 +85,7 @@ test.each(MISTAKES)(
         } as KubeObject);
     };
     const operator = await startOperatorIn(api, clock);
-    for (const one of written) write(one);
+    for (const object of written) write(object);
     await clock.advance(10_000);
     api.create(SERVICE_JOBS, {
       apiVersion: API_VERSION,

@@ -11,7 +11,7 @@ import { PretendDevices } from '../support/pretendDevices.ts';
 import { pretendScheduler } from '../support/pretendScheduler.ts';
 import { Shop } from './shop.ts';
 
-/** Jobs whose Pods claim a device each, which kube-scheduler gives them. */
+/** Tests jobs whose Pods each claim a device, which kube-scheduler allocates. */
 
 const DRIVER = 'gpu.example.com';
 const CLASS = 'gpu';
@@ -26,7 +26,7 @@ const podTemplate = (image: string) => ({
 const make = (shop: Shop, ref: Parameters<Shop['all']['api']['create']>[0], object: object): void =>
   void shop.all.api.create(ref, object as KubeObject);
 
-/** Devices of a node, in a pool of their own. */
+/** Publishes a node's devices in their own pool. */
 function publish(shop: Shop, nodeName: string, ...devices: readonly string[]): void {
   const pool = { name: nodeName, generation: 1 };
   const spec = { driver: DRIVER, pool, nodeName, devices: devices.map((name) => ({ name })) };
@@ -52,9 +52,9 @@ const makeTemplate = (shop: Shop): void => {
 const agentsOf = (shop: Shop): readonly string[] =>
   shop.live
     .map(({ spec }) => spec.nodeName ?? 'none')
-    .toSorted((one, other) => one.localeCompare(other));
+    .toSorted((left, other) => left.localeCompare(other));
 
-test('as many tasks start as devices are free, where these are; the others say what they wait for', async () => {
+test("one task starts per free device, on the device's node, and the job reports why the others wait", async () => {
   const shop = shopWithDevices();
   shop.change({ instances: 3 });
   await shop.until('reported', () =>
@@ -74,7 +74,7 @@ test('as many tasks start as devices are free, where these are; the others say w
   expect(agentsOf(shop)).toEqual(['node-1', 'node-2', 'node-2']);
 });
 
-test('an update of tasks that have all devices stops each before its successor starts', async () => {
+test('when all devices are in use, an update stops each task before starting its replacement', async () => {
   const shop = shopWithDevices();
   makeTemplate(shop);
   shop.change({ instances: 2 });

@@ -19,7 +19,7 @@ const open = (shop: Shop, discovery: object): void => {
   shop.all.api.patch(SERVICE_JOBS, KEY, 'merge', { spec: { template: { ports }, discovery } });
 };
 
-test('a job is found by its name, and each of its instances by another', async () => {
+test('a job gets one Service for its name and another for addressing its instances', async () => {
   const shop = new Shop();
   open(shop, { enabled: true });
   await shop.until('Services', () => servicesOf(shop).length === 2);
@@ -47,7 +47,7 @@ test('a job is found by its name, and each of its instances by another', async (
   });
 });
 
-test('a Service that is changed, deleted or no longer wanted is put right', async () => {
+test('a Service is restored when changed or deleted, and removed when no longer wanted', async () => {
   const shop = new Shop();
   open(shop, { enabled: true });
   await shop.until('Services', () => servicesOf(shop).length === 2);
@@ -62,7 +62,7 @@ test('a Service that is changed, deleted or no longer wanted is put right', asyn
   await shop.until('not reported any more', () => conditionText(shop) === undefined);
 });
 
-test("somebody else's Service of that name is left alone, and the job says so", async () => {
+test("an unrelated Service with the job's name is left unchanged, and the job reports the conflict", async () => {
   const shop = new Shop();
   const service = { metadata: KEY, spec: { selector: { app: 'web' }, ports: [{ port: 80 }] } };
   shop.all.api.create(SERVICES, service);
@@ -75,7 +75,7 @@ test("somebody else's Service of that name is left alone, and the job says so", 
   expect(servicesOf(shop)[0]?.spec.selector).toEqual({ app: 'web' });
 });
 
-test('a job that runs is found as soon as it asks for it, and what ran before leaves its Service first', async () => {
+test('enabling discovery exposes running instances without a restart, and they leave the Service before they stop', async () => {
   const resources = { cpus: '1', mem: '64Mi' };
   const shop = new Shop({ template: { image: 'good:1', ports, resources } });
   await shop.untilRolledOut('good:1');
@@ -120,10 +120,7 @@ const portsText = (shop: Shop): readonly string[] =>
 const textOf = ({ name, containerPort, protocol = 'TCP' }: Port): string =>
   `${name} ${containerPort}/${protocol} to ${name}`;
 
-/**
- * Whether the Service leads from the number of a Pod's port to that port, as Kubernetes resolves
- * it.
- */
+/** Whether the Service routes a Pod port's number to that port, resolving it as Kubernetes does. */
 const isReached = (shop: Shop, { name, containerPort, protocol = 'TCP' }: Port): boolean =>
   (servicesOf(shop)[0]?.spec.ports ?? []).some(
     (offered) =>
@@ -162,7 +159,7 @@ test.each<{ what: string; after: readonly Port[]; isSelected?: boolean }>([
     const shop = new Shop(specOf('good:1', [HTTP, ADMIN]));
     await shop.untilRolledOut('good:1');
     const unreached = new Set<string>();
-    /** Checks the Service whenever time passes, until the condition holds. */
+    /** Advances time until the condition holds, and checks the Service at every step. */
     const watchUntil = (what: string, holds: () => boolean): Promise<void> =>
       shop.until(
         what,
@@ -196,7 +193,7 @@ test.each([
   ['forbidden', 'a Service needs the label team', 'ServiceRefused'],
   ['unknownOutcome', 'the call timed out', 'ServiceNotUpdated'],
 ] as const)(
-  'a job heals and keeps its revisions while its Service is %s',
+  'a job still replaces instances and rolls back while its Service is %s',
   async (code, message, reason) => {
     const shop = new Shop({ discovery: { enabled: true } });
     shop.admit = (ref) => {

@@ -10,7 +10,7 @@ const WINDOW = { name: 'repair' };
 
 type BusyShop = Shop & { readonly agent: string; readonly most: () => number };
 
-/** A window in which the agent is emptied for an hour. */
+/** Creates a maintenance window that drains the agent for an hour. */
 function drain({ all, clock, agent }: BusyShop, more: object = {}): void {
   const start = new Date(clock.nowMs()).toISOString();
   const spec = { agents: [agent], start, durationSeconds: 3_600, mode: 'Drain', ...more };
@@ -20,11 +20,14 @@ const windowText = ({ all }: Shop): string => {
   const { status } = all.api.get(MAINTENANCE_WINDOWS, WINDOW) as MaintenanceWindowObject;
   return status?.conditions?.[0]?.message ?? '';
 };
-const there = (shop: BusyShop): readonly Pod[] =>
+const podsOnAgent = (shop: BusyShop): readonly Pod[] =>
   shop.live.filter(({ spec }) => spec.nodeName === shop.agent);
-const isEmpty = (shop: BusyShop) => (): boolean => there(shop).length === 0;
+const isEmpty = (shop: BusyShop) => (): boolean => podsOnAgent(shop).length === 0;
 
-/** Four instances, all of which must work, an agent that runs some, and the most that there were at once. */
+/**
+ * Sets up a job with four instances that must all stay available. Also provides an agent that runs
+ * some of them, and the peak number of instances.
+ */
 async function busyShop(spec: object = {}): Promise<BusyShop> {
   const shop = new Shop({ sla: { minAvailable: 4 }, ...spec });
   await shop.untilRolledOut('good:1');
@@ -36,7 +39,7 @@ async function busyShop(spec: object = {}): Promise<BusyShop> {
   return Object.assign(shop, { agent, most: () => most });
 }
 
-test('a job at its minimum leaves an agent one by one, each once its successor is ready', async () => {
+test('a job at minAvailable moves off the agent one instance at a time, each after its replacement is ready', async () => {
   const shop = await busyShop();
   drain(shop);
   await shop.until('the agent is empty', isEmpty(shop));
@@ -48,15 +51,15 @@ test('a job at its minimum leaves an agent one by one, each once its successor i
   expect(shop.report).toBe('AllInstancesRunning: 4 of 4 instances run');
 });
 
-test('it does so though the operator is killed on every step', async () => {
+test('a drain completes even if the operator is killed at every step', async () => {
   const shop = await busyShop();
-  const before = there(shop).length;
+  const before = podsOnAgent(shop).length;
   drain(shop);
   const steps: readonly [string, () => boolean][] = [
     ['the job knows', () => shop.job.status?.numbers === '0-4'],
     ['the extra one is there', () => shop.live.length === 5],
-    ['one is drained', () => there(shop).some(isDrained)],
-    ['one has left', () => there(shop).length < before],
+    ['one is drained', () => podsOnAgent(shop).some(isDrained)],
+    ['one has left', () => podsOnAgent(shop).length < before],
   ];
   for (const [index, [what, holds]] of steps.entries()) {
     await shop.until(what, holds);
@@ -78,11 +81,11 @@ test('a window that ends early leaves no extra instance behind', async () => {
   await shop.until('it is gone', () => shop.live.length === 4);
   await shop.clock.advance(60_000);
   expect(shop.ready()).toHaveLength(4);
-  expect(there(shop).length).toBeGreaterThan(0);
+  expect(podsOnAgent(shop).length).toBeGreaterThan(0);
   expect(shop.fewestReady).toBe(4);
 });
 
-test('where an extra instance finds no room the window waits, says so, and goes on once there is some', async () => {
+test('a drain waits and reports it when a surge instance has no capacity, and continues once there is capacity', async () => {
   const shop = await busyShop({ instances: 16, sla: { minAvailable: 16 } });
   drain(shop);
   const waits = 'an extra instance of ServiceJob/apps/shop must start first and is pending: ';
@@ -94,7 +97,7 @@ test('where an extra instance finds no room the window waits, says so, and goes 
   expect([shop.fewestReady, shop.most()]).toEqual([16, 17]);
 });
 
-test('where none is allowed the window names the settings, and the deadline moves all', async () => {
+test('with maxSurge 0 the window names the blocking settings, and moves all instances at its deadline', async () => {
   const shop = await busyShop({ update: { maxSurge: 0 } });
   drain(shop, { deadlineSeconds: 300 });
   await shop.until('the window says so', () => windowText(shop).includes('spec.update.maxSurge'));
@@ -103,7 +106,7 @@ test('where none is allowed the window names the settings, and the deadline move
   await shop.until('the agent is empty', isEmpty(shop), 300_000);
 });
 
-test('what ran before its job was to be found leaves its Service first', async () => {
+test('instances started before discovery was enabled leave the Service before they are drained', async () => {
   const ports = [{ name: 'http', containerPort: 8080 }];
   const template = { image: 'good:1', ports, resources: { cpus: '1', mem: '64Mi' } };
   const shop = await busyShop({ template });
@@ -120,7 +123,7 @@ test('what ran before its job was to be found leaves its Service first', async (
     if (deletionTimestamp !== undefined && !wasDeleted)
       pausesMs.push(nowMs - (leftMs.get(uid) ?? nowMs));
   });
-  const before = there(shop).length;
+  const before = podsOnAgent(shop).length;
   drain(shop);
   await shop.until('the agent is empty', isEmpty(shop));
   expect(pausesMs).toHaveLength(before);
@@ -128,7 +131,7 @@ test('what ran before its job was to be found leaves its Service first', async (
   expect(shop.fewestReady).toBe(4);
 });
 
-test('an update goes on meanwhile, and takes the instances along', async () => {
+test('a rolling update continues during a drain, and moves the instances off the agent', async () => {
   const shop = await busyShop();
   shop.change({ image: 'good:2' });
   drain(shop);

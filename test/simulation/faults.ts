@@ -20,14 +20,17 @@ export interface FaultOptions {
 
 type Fault = (options: FaultOptions) => string;
 
-/** Each does one thing and says what. A table, so that a reader sees all that may go wrong. */
+/**
+ * All faults that the simulation can inject. Each function injects one fault and returns its
+ * description.
+ */
 const FAULTS = {
   kill: ({ rng, ...world }) => {
     const replica = leaderOrAny(world.replicas, rng);
     replica.kill(rng.int(8000));
     return `kill ${replica.name}`;
   },
-  /** Dies with a write of a Pod on the wire; it may land long after. */
+  /** Kills the operator while a Pod write is in flight. The write may be applied much later. */
   killMidWrite: ({ rng, ...world }) => {
     const replica = leaderOrAny(world.replicas, rng);
     const restartMs = rng.int(4000);
@@ -46,7 +49,7 @@ const FAULTS = {
     });
     return `${replica.name} shall pause in mid-write`;
   },
-  /** SIGSTOP or a long collection: from shorter than the lease to much longer. */
+  /** Simulates SIGSTOP or a long GC pause, from shorter than the lease to much longer. */
   pause: ({ rng, clock, ...world }) => {
     const replica = leaderOrAny(world.replicas, rng);
     const forMs = 2000 + rng.int(30_000);
@@ -62,7 +65,10 @@ const FAULTS = {
     clock.setTimer(forMs, heal);
     return `partition ${replica.name} (${how}) for ${forMs} ms`;
   },
-  /** Now and then the dead Pods are swept away meanwhile, before anybody of Mezzo saw them end. */
+  /**
+   * An outage during which terminated Pods are sometimes garbage-collected before Mezzo has seen
+   * them end.
+   */
   outage: ({ rng, clock, replicas, fleet }) => {
     const forMs = 1000 + rng.int(45_000);
     if (rng.next() < 0.5) clock.setTimer(forMs - 1, () => fleet.sweepEndedPods());
@@ -97,7 +103,7 @@ const FAULTS = {
   },
 } as const satisfies Record<string, Fault>;
 
-/** How often each is drawn. */
+/** Relative probability of each fault. */
 const WEIGHTS = {
   kill: 5,
   killMidWrite: 6,
@@ -115,7 +121,7 @@ function pick<T>(items: readonly T[], rng: Rng): T | undefined {
   return items[rng.int(items.length)];
 }
 
-/** The leader most of the time: it has the most to lose. */
+/** Picks a replica, usually the leader, because faults there have the most impact. */
 function leaderOrAny(replicas: readonly Replica[], rng: Rng): Replica {
   const leader = rng.next() < 0.75 ? replicas.find((replica) => replica.isLeader()) : undefined;
   return leader ?? (pick(replicas, rng) as Replica);
@@ -131,7 +137,7 @@ function draw(rng: Rng): keyof typeof FAULTS {
   return 'kill';
 }
 
-/** Strikes at random times until the active phase ends. */
+/** Injects faults at random times until the active phase ends. */
 export function startFaults(options: FaultOptions): void {
   const { clock, rng, history, activeMs } = options;
   const everyMs = 8000 + rng.int(30_000);
@@ -146,8 +152,8 @@ export function startFaults(options: FaultOptions): void {
   strikeLater();
 }
 
-/** Weather of one run, from nearly fair to rough. */
-export function drawWeather(rng: Rng): NetworkConditions {
+/** Picks random network conditions for a run, from nearly perfect to very unreliable. */
+export function drawNetworkConditions(rng: Rng): NetworkConditions {
   const rough = rng.next() < 0.2 ? 0 : rng.next();
   return {
     calls: {

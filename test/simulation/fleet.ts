@@ -7,9 +7,9 @@ import type { FakeClock } from '../support/fakeClock.ts';
 import { type Kubelets, tolerant } from './kubelet.ts';
 import { isTerminal } from './podFacts.ts';
 
-/** kube-controller-manager waits this long before it calls a silent node unknown. */
+/** Time that kube-controller-manager waits before marking an unresponsive node as Unknown. */
 const MONITOR_GRACE_MS = 40_000;
-/** And this long before it removes Pods of a node that does not exist. */
+/** Time that kube-controller-manager waits before removing the Pods of a deleted node. */
 const POD_GC_MS = 40_000;
 
 export interface FleetOptions {
@@ -17,14 +17,17 @@ export interface FleetOptions {
   readonly clock: FakeClock;
   readonly rng: Rng;
   readonly kubelets: Kubelets;
-  /** Size of every node. */
+  /** Number of CPUs per node. */
   readonly cpus: number;
 }
 
-/** The nodes and what kube-controller-manager does about them: unknown nodes, taints, Pods without a node. */
+/**
+ * Simulates the nodes and kube-controller-manager's handling of them: Unknown status, taints, and
+ * removal of orphaned Pods.
+ */
 export class Fleet {
   readonly #options: FleetOptions;
-  /** World time of the last disruption per node: outages, losses. */
+  /** Simulated time of each node's last outage or loss. */
   readonly disruptedMs = new Map<string, number>();
   #made = 0;
 
@@ -53,7 +56,7 @@ export class Fleet {
     return name;
   }
 
-  /** Cuts a node off; back after `durationMs`, with its containers alive or, after a reboot, dead. */
+  /** Disconnects a node for `durationMs`. Its containers survive unless `isReboot` is set. */
   outage(name: string, durationMs: number, isReboot: boolean): void {
     const { kubelets, clock } = this.#options;
     if (!kubelets.isUp(name)) return;
@@ -70,7 +73,7 @@ export class Fleet {
     });
   }
 
-  /** The machine is gone and its Node object with it. */
+  /** Removes a machine permanently, together with its Node object. */
   lose(name: string): void {
     const { kubelets, api } = this.#options;
     this.#disrupt(name);
@@ -107,7 +110,10 @@ export class Fleet {
     tolerant(() => api.patch(NODES, { name }, 'merge', { spec: { taints } }, { by }));
   }
 
-  /** Source: kube-controller-manager's pod garbage collector, terminated Pods. */
+  /**
+   * Deletes terminated Pods.
+   * Source: kube-controller-manager's Pod garbage collector.
+   */
   sweepEndedPods(): void {
     const { api } = this.#options;
     for (const pod of [...(api.all(PODS) as Iterable<Pod>)].filter(isTerminal)) {
@@ -116,7 +122,10 @@ export class Fleet {
     }
   }
 
-  /** Source: kube-controller-manager's pod garbage collector, orphaned Pods. */
+  /**
+   * Deletes the Pods of a node that no longer exists.
+   * Source: kube-controller-manager's Pod garbage collector.
+   */
   #collectWithoutNode(nodeName: string): void {
     const { api, clock } = this.#options;
     if (nodeName === '' || api.peek(NODES, { name: nodeName }) !== undefined) return;

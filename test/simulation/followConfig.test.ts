@@ -4,7 +4,7 @@ import { CONFIG_MAPS, SECRETS } from '../../common/schema/kubeKinds.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { Shop } from './shop.ts';
 
-/** Jobs that replace their instances when the config map or the secret changes that these read. */
+/** Tests jobs that replace their instances when a ConfigMap or Secret that they read changes. */
 
 type Data = { readonly [key: string]: string };
 
@@ -43,7 +43,7 @@ test.each([
   ['config map', CONFIG_MAPS, 'web', 'ConfigMap web', { data: { level: 'debug' } }],
   ['secret', SECRETS, 'db', 'Secret db', { data: { password: 'bmV3' } }],
 ])(
-  'a changed %s replaces the instances as a changed template does, and the job says why',
+  'a changed %s triggers a rolling update, and the job reports the cause',
   async (_what, ref, name, source, change) => {
     const shop = shopWithConfig();
     await shop.untilRolledOut('good:1');
@@ -71,7 +71,7 @@ test.each([
   },
 );
 
-test('changed config respects spec.sla.minAvailable, and reaches one instance first where there are steps', async () => {
+test('a config change respects spec.sla.minAvailable and the update steps', async () => {
   const update = { steps: [{ instances: 1, approval: true }] };
   const shop = shopWithConfig({ sla: { minAvailable: 4 }, update });
   await shop.untilRolledOut('good:1');
@@ -85,7 +85,7 @@ test('changed config respects spec.sla.minAvailable, and reaches one instance fi
   expect(shop.fewestReady).toBe(4);
 });
 
-test('config that breaks its readers reaches one of them and is named; once it is taken back, no other was touched', async () => {
+test('a broken config reaches only one instance and is reported, and reverting it leaves the other instances untouched', async () => {
   const shop = shopWithConfig();
   await shop.untilRolledOut('good:1');
   let isBad = true;
@@ -107,7 +107,7 @@ test('config that breaks its readers reaches one of them and is named; once it i
   expect(uidsOf(shop)).toEqual(expect.arrayContaining([...kept]));
 });
 
-test('config that changes does not take up an update that somebody aborted', async () => {
+test('a config change does not resume an aborted update', async () => {
   const shop = shopWithConfig();
   await shop.untilRolledOut('good:1');
   shop.change({ image: 'good:2' });
@@ -123,7 +123,7 @@ test('config that changes does not take up an update that somebody aborted', asy
   await shop.until('done', isDone(shop, before));
 });
 
-test('a rollback to an earlier template says that the config is not rolled back', async () => {
+test('a rollback to an earlier template reports that the config is not rolled back', async () => {
   const shop = shopWithConfig();
   await shop.untilRolledOut('good:1');
   setLevel(shop, 'debug');
@@ -136,7 +136,7 @@ test('a rollback to an earlier template says that the config is not rolled back'
   expect(shop.ready()).toHaveLength(4);
 });
 
-test('without the right to read its config a job runs on and names the commands that give it', async () => {
+test('without permission to read its config, a job keeps running and reports the commands that grant it', async () => {
   const shop = shopWithConfig();
   shop.refusal = (what) =>
     what.startsWith('get secrets')
@@ -158,7 +158,7 @@ test('without the right to read its config a job runs on and names the commands 
   expect(uidsOf(shop)).toEqual(before);
 });
 
-test('a job that does not ask for it has its config read by nobody, and goes on when it changes', async () => {
+test('with followConfig off, the operator never reads the config and a change restarts nothing', async () => {
   const shop = shopWithConfig({ update: { followConfig: false } });
   const read: string[] = [];
   shop.refusal = (what) => {
@@ -179,7 +179,7 @@ test('a job that does not ask for it has its config read by nobody, and goes on 
   expect(uidsOf(shop)).toEqual(before);
 });
 
-test('config that changes again and again does not crowd out the earlier templates', async () => {
+test('repeated config changes do not push earlier templates out of the revision history', async () => {
   const shop = shopWithConfig({ instances: 1 });
   await shop.untilRolledOut('good:1');
   shop.change({ image: 'good:2' });

@@ -7,10 +7,16 @@ import { runOne } from './runOne.ts';
 import { referenceController } from './testdata/referenceController.ts';
 import { runSeed } from './world.ts';
 
-/** Enough for doubles where names are random. That rules raise no false alarm is seen in the 1,000 seeds of `npm run sim`, too. */
+/**
+ * Enough seeds to produce duplicate instances with random names. The 1,000 seeds of `npm run sim`
+ * also check for false alarms.
+ */
 const SEEDS = 80;
 
-/** Rules the reference controller breaks, one per seed; with random names the first one is enough. */
+/**
+ * Returns the rules that the reference controller violates, one per seed. With random names it
+ * stops at the first.
+ */
 async function failures(names: 'deterministic' | 'random'): Promise<readonly string[]> {
   const launch = referenceController({ names });
   const found: string[] = [];
@@ -22,18 +28,18 @@ async function failures(names: 'deterministic' | 'random'): Promise<readonly str
   return found;
 }
 
-describe('the harness, tried on a small controller', () => {
-  test('finds doubles when Pods have random names', async () => {
+describe('the simulation harness with a small reference controller', () => {
+  test('detects duplicate instances when Pods have random names', async () => {
     expect(await failures('random')).toContain('instance');
   });
 
-  test('finds nothing wrong when names are made of the decision', async () => {
+  test('reports no violation when Pod names are deterministic', async () => {
     expect(await failures('deterministic')).toEqual([]);
   });
 });
 
 describe('a seed', () => {
-  test('has one history, whatever ran before it', async () => {
+  test('always produces the same history, regardless of earlier runs', async () => {
     const run = async (seed: number): Promise<string> =>
       (await runOne({ seed, plant: undefined, keepsHistory: false, checkDeterminism: false })).hash;
     const first = await run(3);
@@ -42,7 +48,7 @@ describe('a seed', () => {
     expect(other).not.toBe(first);
   });
 
-  test('shows its history when asked, and only then', async () => {
+  test('returns its history only on request', async () => {
     const request = { seed: 5, plant: undefined, checkDeterminism: false };
     const shown = await runOne({ ...request, keepsHistory: true });
     const hidden = await runOne({ ...request, keepsHistory: false });
@@ -56,7 +62,7 @@ describe('the command line', () => {
   const run = promisify(execFile);
   const cli = join(import.meta.dirname, 'cli.ts');
 
-  test('a failing seed is named with the command that replays it, and the exit code is 1', async () => {
+  test('prints a failing seed with its replay command, and exits with code 1', async () => {
     const failed = run(process.execPath, [
       cli,
       '--seeds',
@@ -75,7 +81,7 @@ describe('the command line', () => {
     expect(stdout.trimEnd().split('\n').at(-1)).toBe('0 passed, 2 failed');
   });
 
-  test('refuses what it does not understand, naming it', () => {
+  test('rejects invalid options and names them', () => {
     expect(() => parseCliOptions(['--seeds', 'many'])).toThrow('--seeds must be a whole number');
     expect(() => parseCliOptions(['--plant', 'nothing'])).toThrow('--plant nothing: choose one of');
     expect(() => parseCliOptions(['--sed', '1'])).toThrow("'--sed'");

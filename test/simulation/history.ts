@@ -1,6 +1,8 @@
 import type { Clock } from '../../common/ports/clock.ts';
 
-/** Everything that happened in one run, as a running hash; the lines themselves are kept only when asked for. */
+/**
+ * Records the events of a run as a running hash. The lines themselves are stored only on request.
+ */
 export class History {
   readonly #clock: Clock;
   readonly #keeps: boolean;
@@ -29,7 +31,7 @@ export class History {
     if (this.#keeps) this.lines.push(line);
   }
 
-  /** Kept with the lines but not part of the hash: what a process logs about itself. */
+  /** Records a process's own log line. It is stored with the history but excluded from the hash. */
   note(who: string, what: string): void {
     if (this.#keeps) this.lines.push(`${stamp(this.#clock.monotonicMs())} ${who} : ${what}`);
   }

@@ -2,10 +2,10 @@ import type { KubeObject } from '../../common/ports/kubeApi.ts';
 import type { PersistentVolumeClaim } from '../../common/schema/kubeObjects.ts';
 import type { ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 
-/** The objects users of the simulation write. */
+/** Builders for the objects that simulated users create. */
 
 export const NAMESPACE = 'apps';
-/** The job that asks for more than its role's limit: half of it must stay pending. */
+/** A job that requests more than its role's limit, so half of its instances must stay pending. */
 export const CAPPED = {
   role: 'capped',
   job: 'capped',
@@ -14,7 +14,9 @@ export const CAPPED = {
   eachMillis: 500,
 } as const;
 
-/** In a tight run: a job of the lowest tier that takes all there is, so that every other job must preempt it. */
+/**
+ * A lowest-tier job that fills the cluster in a tight run, so that every other job must preempt it.
+ */
 export const FILLER = { role: 'ops', job: 'filler', eachMillis: 500 } as const;
 
 export function keyOf({ metadata }: KubeObject): {
@@ -44,21 +46,26 @@ export function task(
   return { image, resources: { cpus: `${cpuMillis}m`, mem: '128Mi' }, killGraceSeconds: 5, env };
 }
 
-/** A failed update would rightly stop short of the newest template; one with these settings must arrive. */
-export const PATIENT_UPDATE = {
+/**
+ * Update settings that tolerate failures, so that the update always reaches the newest template.
+ */
+export const TOLERANT_UPDATE = {
   maxPerInstanceFailures: 100,
   maxFailedInstances: 10_000,
   rollbackOnFailure: false,
 } as const;
 
-/** A claim whose volume is made with its first Pod, and can be mounted everywhere: no node takes it along when it goes. */
+/**
+ * Builds a claim whose volume is provisioned for its first Pod and can be mounted on any node, so
+ * it survives the loss of a node.
+ */
 export const waitingClaim = (name: string): PersistentVolumeClaim => ({
   metadata: { name, namespace: NAMESPACE },
   spec: { accessModes: ['ReadWriteMany'], storageClassName: 'shared' },
   status: { phase: 'Pending' },
 });
 
-/** The job with the claim of its name. */
+/** Adds a volume to the job for the claim with the same name. */
 export function withClaim({ metadata, spec }: ServiceJobObject): ServiceJobObject {
   const claim = { persistentVolumeClaim: { claimName: metadata.name } };
   const volumes = [{ name: 'data', mountPath: '/data', ...claim }];
@@ -80,7 +87,7 @@ export function serviceJob(
       role,
       instances,
       template: task('service:1', cpuMillis),
-      update: { watchSeconds: 2, ...PATIENT_UPDATE },
+      update: { watchSeconds: 2, ...TOLERANT_UPDATE },
     },
   };
 }

@@ -19,25 +19,25 @@ import { pretendKubelet } from '../support/pretendKubelet.ts';
 let folder: string;
 let clock: FakeClock;
 let api: FakeApiServer;
-/** Whether the journal refuses what comes. */
-let isAway: boolean;
+/** Whether the journal is unavailable and rejects writes. */
+let isUnavailable: boolean;
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'journal-'));
   clock = new FakeClock();
   api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
-  isAway = false;
+  isUnavailable = false;
   void new GarbageCollector(api, clock, () => 1_000);
   pretendKubelet({ api, startMs: 500, stepsOf: () => [{ afterMs: 5_000, exitCode: 3 }] });
   api.create(NODES, nodeOf('node-1', { cpu: '4', memory: '8Gi', pods: '110' }));
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** An operator with the journal of all of them. */
+/** Starts an operator that uses the journal shared by all operators. */
 async function start(identity: string) {
   const journal = createSqlJournal({ kind: 'file', path: join(folder, 'journal.db') });
   const append: Journal['append'] = (entries) =>
-    isAway ? Promise.reject(new Error('away')) : journal.append(entries);
+    isUnavailable ? Promise.reject(new Error('away')) : journal.append(entries);
   const buffer = new JournalBuffer({
     journal: { append },
     clock,
@@ -75,7 +75,7 @@ const createReport = () =>
     },
   } as unknown as AdhocJobObject);
 
-test('knows how a task ended an hour ago, after its Pod is gone and the operator was restarted', async () => {
+test("the journal still has a task's result an hour later, after Pod deletion and an operator restart", async () => {
   const first = await start('operator-1');
   createReport();
   await clock.advance(3_600_000);
@@ -98,14 +98,14 @@ test('knows how a task ended an hour ago, after its Pod is gone and the operator
   await second.stop();
 });
 
-test('records that entries were lost with an operator that ended while the journal was away', async () => {
+test('the journal records a gap when an operator stops while the journal is unavailable', async () => {
   const first = await start('operator-1');
-  isAway = true;
+  isUnavailable = true;
   createReport();
   await clock.advance(60_000);
   await first.stop();
 
-  isAway = false;
+  isUnavailable = false;
   const second = await start('operator-2');
   await clock.advance(10_000);
   const { entries } = await second.journal.read({ kind: 'gap', limit: 10 });

@@ -4,25 +4,31 @@ import type { AdhocJobObject, ServiceJobObject } from '../../common/schema/mezzo
 import type { Commit } from '../support/fakeApiServer.ts';
 import { isLost, jobUidOf } from './podFacts.ts';
 
-/** A state of a job in which `wants` says whether a Pod of it belongs; a deleted job wants none. */
-interface Wish {
+/**
+ * A job's desired state at some time. `wants` returns whether the job needs a given Pod; a deleted
+ * job needs none.
+ */
+interface DesiredState {
   readonly fromMs: number;
   readonly image: string | undefined;
   readonly instances: number;
 }
 
-/** What each job asked for, when: a kill is right when some state the killer may still believe in did not want the Pod. */
+/**
+ * Records each job's desired state over time. A kill is justified if the Pod was unwanted in any
+ * state that the operator's cache might still have held.
+ */
 export class KillCauses {
-  readonly #wishes = new Map<string, Wish[]>();
+  readonly #wishes = new Map<string, DesiredState[]>();
 
   note({ change }: Commit, nowMs: number): void {
     const { uid = '', generation, deletionTimestamp } = change.object.metadata;
     if (change.type === 'modified' && generation === change.previous?.metadata.generation) return;
     const { spec } = change.object as ServiceJobObject | AdhocJobObject;
-    // Nobody can know what a job wants that cannot be read: what it wanted before, it wants still.
+    // The desired state of an unreadable job is unknown, so its previous state still applies.
     if (typeof (spec.instances ?? 1) !== 'number') return;
     const isGone = change.type === 'deleted' || deletionTimestamp !== undefined;
-    const wish: Wish = {
+    const wish: DesiredState = {
       fromMs: nowMs,
       image: isGone ? undefined : spec.template?.image,
       instances: isGone ? 0 : (spec.instances ?? 1),
@@ -32,7 +38,10 @@ export class KillCauses {
     else known.push(wish);
   }
 
-  /** True when `pod` was wanted by its job all the time since `sinceMs` and nobody asked for its end. */
+  /**
+   * Whether a kill was unjustified: the job wanted `pod` continuously since `sinceMs`, and nothing
+   * requested its termination.
+   */
   isNeedless(pod: Pod, sinceMs: number): boolean {
     if (isLost(pod) || pod.metadata.annotations?.[ANNOTATION.preemptedBy] !== undefined)
       return false;
@@ -42,7 +51,7 @@ export class KillCauses {
     const believed = wishes.filter(
       (_, index) => (wishes[index + 1]?.fromMs ?? Infinity) >= sinceMs,
     );
-    // Which instances of a service go when it is scaled down depends on their health.
+    // Which instances a service removes on scale-down depends on their health.
     const isService = pod.metadata.labels?.[LABEL.jobKind] === 'ServiceJob';
     const most = Math.max(...believed.map((wish) => wish.instances));
     return (

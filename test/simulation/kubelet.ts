@@ -18,11 +18,11 @@ import {
 
 interface Machine {
   readonly name: string;
-  /** How far its clock is off; the times in statuses are its own. */
+  /** Offset of the machine's clock, which is used for the timestamps in Pod statuses. */
   readonly skewMs: number;
   readonly allocatable: Amounts;
   isUp: boolean;
-  /** What the kubelet could not do while its node was cut off. */
+  /** Actions deferred while the node was disconnected. */
   readonly waiting: (() => void)[];
   readonly runs: Map<string, Run>;
 }
@@ -30,12 +30,15 @@ interface Machine {
 interface Run {
   readonly uid: string;
   readonly key: { readonly name: string; readonly namespace: string };
-  /** Held on the node from admission to the end of the containers. */
+  /** Resources that the Pod occupies on the node, from admission until its containers exit. */
   holds: Amounts | undefined;
   isStopping: boolean;
 }
 
-/** How long the container of a task runs and how it ends; from its environment, as set by the workload. */
+/**
+ * How long a task's container runs and how it ends. The workload sets this through environment
+ * variables.
+ */
 interface Script {
   readonly durationMs: number | undefined;
   readonly exitCode: number;
@@ -48,8 +51,9 @@ export interface KubeletOptions {
 }
 
 /**
- * The kubelets of all nodes. Each sees the Pods bound to its node at once, admits them within its allocatable,
- * runs them to their end and honours deletion. Cut off, a node does nothing until it is back.
+ * Simulates the kubelets of all nodes. Each immediately sees the Pods bound to its node, admits
+ * them within its allocatable resources, runs them to completion and honours deletion. A
+ * disconnected node does nothing until it reconnects.
  */
 export class Kubelets {
   readonly #options: KubeletOptions;
@@ -98,7 +102,7 @@ export class Kubelets {
     if (machine !== undefined) machine.isUp = false;
   }
 
-  /** The node is back. After a reboot its containers are dead. */
+  /** Reconnects a node. After a reboot its containers are dead. */
   comeBack(name: string, wasReboot: boolean): void {
     const machine = this.#machines.get(name);
     if (machine === undefined || machine.isUp) return;
@@ -107,7 +111,7 @@ export class Kubelets {
     for (const act of machine.waiting.splice(0)) act();
   }
 
-  /** The machine is gone for good. */
+  /** Removes a machine permanently. */
   remove(name: string): void {
     this.#machines.delete(name);
   }
@@ -198,7 +202,10 @@ export class Kubelets {
     });
   }
 
-  /** Ends the containers within the grace period (now and then only at its end), then lets the record go. */
+  /**
+   * Stops the containers within the grace period (occasionally at its very end), and then deletes
+   * the Pod object.
+   */
   #stopLater(machine: Machine, run: Run, pod: Pod): void {
     if (run.isStopping) return;
     run.isStopping = true;
@@ -216,7 +223,7 @@ export class Kubelets {
     });
   }
 
-  /** The Pod has outlived its deadline: its containers end, it stays. */
+  /** Stops the containers of a Pod that exceeded its deadline. The Pod object remains. */
   #expireLater(machine: Machine, run: Run): void {
     this.#later(machine, run, 100 + this.#options.rng.int(2000), () =>
       this.#end(machine, run, 143, { phase: 'Failed', reason: 'DeadlineExceeded' }),
@@ -240,7 +247,9 @@ export class Kubelets {
   }
 }
 
-/** Most clocks are right to a few seconds; now and then one is minutes off, as without a time server. */
+/**
+ * Picks a clock offset. Most are within a few seconds, but some are minutes off, as without NTP.
+ */
 function drawSkewMs(rng: Rng): number {
   const mostMs = rng.next() < 0.1 ? 120_000 : 2500;
   return rng.int(2 * mostMs + 1) - mostMs;
@@ -257,7 +266,10 @@ function scriptOf(pod: Pod): Script {
   };
 }
 
-/** Runs a call whose object may have gone or changed in the meantime. */
+/**
+ * Runs an API call, and ignores errors caused by the object being deleted or changed in the
+ * meantime.
+ */
 export function tolerant(call: () => unknown): void {
   try {
     call();

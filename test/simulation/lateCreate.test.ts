@@ -9,13 +9,13 @@ import { OneJobWorld, SHOP } from './oneJobWorld.ts';
 const DEADLINE_MS = 6_000;
 
 /**
- * The worst that a create can do which lands late: the task was made a second time meanwhile, that Pod has died, has a
- * successor and was tidied away. The late one would run beside the successor.
+ * The worst case for a delayed create request. Meanwhile the task was created again, and that Pod
+ * died, was replaced and was deleted. The delayed Pod would then run next to the replacement.
  */
 class LateCreate extends OneJobWorld {
   late: Pod | undefined;
 
-  /** A client whose first create of a Pod is on its way and stays there; the caller hears nothing. */
+  /** Returns a client whose first Pod create stays in flight and never gets a response. */
   clientThatLosesOne(): KubeApi {
     const client = directClient(this.all.api);
     const create = client.create.bind(client);
@@ -34,7 +34,7 @@ class LateCreate extends OneJobWorld {
     return client;
   }
 
-  /** The node evicts the Pod, it gets a successor, and a user deletes what is left of it. */
+  /** Evicts the Pod, waits for its replacement, and deletes the old Pod as a user would. */
   async replaceAndTidy(name: string): Promise<void> {
     const { api } = this.all;
     const key = { name, namespace: SHOP.namespace };
@@ -53,18 +53,18 @@ class LateCreate extends OneJobWorld {
     await this.clock.advance(2_000);
   }
 
-  /** The request arrives at last. */
+  /** Delivers the delayed request. */
   land(): void {
     try {
       this.all.api.create(PODS, this.late as KubeObject);
     } catch {
-      // Its name is taken: that is what names are kept for.
+      // The name is still taken, which is why dead Pods are retained.
     }
   }
 }
 
-describe('a create that lands when its Pod has come, died and been tidied away', () => {
-  test('makes no second instance when this leader sent it', async () => {
+describe('a delayed create that arrives after its Pod was recreated, died and was deleted', () => {
+  test('creates no duplicate instance if the current leader sent it', async () => {
     const world = new LateCreate();
     world.operator('a', world.clientThatLosesOne());
     await world.until('a Pod is asked for', () => world.late !== undefined);
@@ -73,7 +73,7 @@ describe('a create that lands when its Pod has come, died and been tidied away',
     expect(world.live).toHaveLength(1);
   });
 
-  test('makes no second instance when a former leader sent it', async () => {
+  test('creates no duplicate instance if a previous leader sent it', async () => {
     const world = new LateCreate();
     const former = world.operator('a', world.clientThatLosesOne());
     await world.until('a Pod is asked for', () => world.late !== undefined);
@@ -84,7 +84,7 @@ describe('a create that lands when its Pod has come, died and been tidied away',
     expect(world.live).toHaveLength(1);
   });
 
-  test('is what alone delays a deletion', async () => {
+  test('is the only reason to delay the deletion of a dead Pod', async () => {
     const world = new LateCreate();
     world.operator('a');
     await world.until('its Pod runs', () => world.pods[0]?.status?.phase === 'Running');

@@ -12,14 +12,14 @@ export interface LeaseWatchOptions {
   readonly identity: string;
   readonly clock: Clock;
   readonly oracles: Oracles;
-  /** Called when a write of a Pod has just been sent: the most interesting moment to die. */
+  /** Called right after a Pod write is sent, which is the riskiest moment for a crash. */
   readonly onPodWrite: () => void;
 }
 
 /**
- * Stands between a process and its client and knows, by the process's own clock, until when its lease is good: from
- * the moment the last successful renewal was sent. A write of Pods or Mezzo's objects after that is a violation,
- * whatever the server would say to it.
+ * Wraps a process's client and tracks when its lease expires, by the process's own clock and
+ * counted from when the last successful renewal was sent. Any later write to Pods or Mezzo objects
+ * is a violation, even if the server would accept it.
  */
 export function watchLease(
   kube: KubeApi,

@@ -2,13 +2,13 @@ import { describe, expect, test } from '@jest/globals';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import { Shop } from './shop.ts';
 
-/** Images whose tags lead elsewhere than they did, or that the registry has removed. */
+/** Tests images whose tag has moved, or that were removed from the registry. */
 
 test.each([
   ['the job by itself', { restart: 'new' }, 'ROLLED_BACK'],
   ['somebody who asks for it', { restart: 'new', rollbackOnFailure: false }, 'FAILED'],
 ])(
-  '%s returns to what ran, though its tag leads to a broken image',
+  '%s restores the image digest that ran before, even if its tag has moved to a broken image',
   async (_who, update, state) => {
     const shop = new Shop({ image: 'app:latest' });
     shop.tags.set('app:latest', 'good:1');
@@ -18,7 +18,7 @@ test.each([
     await shop.until('failed', shop.state(state));
     if (state === 'FAILED') shop.change({ update: { revision: 1 } });
     await shop.until('all work again', () => shop.ready().length === 4);
-    const [ran = ''] = shop.job.status?.revisions?.find((one) => one.good)?.ran ?? [];
+    const [ran = ''] = shop.job.status?.revisions?.find((revision) => revision.good)?.ran ?? [];
     expect(ran).toMatch(/^app:latest@sha256:[0-9a-f]{64}$/);
     expect(shop.images).toEqual([ran, 'app:latest', 'app:latest', 'app:latest']);
     const [, first] = shop.live;
@@ -28,7 +28,7 @@ test.each([
   },
 );
 
-test('where no digest is known the job says so before it stops anything', async () => {
+test('a rollback without a known digest warns before it stops any instance', async () => {
   const shop = new Shop({ image: 'good' });
   await shop.untilRolledOut('good');
   shop.change({ image: 'good:2' });
@@ -56,7 +56,7 @@ describe('a rollback whose image the registry has removed', () => {
     return shop;
   };
 
-  test('says so at once, and what to do, until it has failed and after', async () => {
+  test('is reported immediately with a remedy, both during the rollback and after it fails', async () => {
     const shop = await after('crashes:2');
     shop.removed.add('good:1');
     const remedy =
@@ -71,7 +71,7 @@ describe('a rollback whose image the registry has removed', () => {
     expect(shop.ready()).toHaveLength(3);
   });
 
-  test('says so to somebody who asked for it', async () => {
+  test('is also reported when a user requested the rollback', async () => {
     const shop = await after('good:2');
     await shop.untilRolledOut('app:2');
     shop.removed.add('good:1');

@@ -14,7 +14,10 @@ import { realOperator } from './realOperator.ts';
 
 export const SHOP = { name: 'shop', namespace: 'apps' };
 
-/** One node, a job of one instance, and operators that come and go: for one sequence of events, step by step. */
+/**
+ * A world with one node, a single-instance job and replaceable operators, for scripting an exact
+ * sequence of events.
+ */
 export class OneJobWorld {
   readonly clock = new FakeClock();
   readonly all = new OperatorWorld(this.clock);

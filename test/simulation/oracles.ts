@@ -51,22 +51,29 @@ export interface Violation {
   readonly message: string;
 }
 
-/** Longest time an operator may rightly not know of a change: a silent watch is cut after 5 minutes. */
+/**
+ * Maximum time for which an operator may legitimately miss a change. A silent watch is closed after
+ * 5 minutes.
+ */
 const STALE_VIEW_MS = 390_000;
 
 /**
- * A Pod that exits 0 and is deleted by a user so soon after looks the same, once the kubelet has set its grace to
- * zero, as one that was deleted and exited 0 for that reason: its grace and the kubelet's last step.
+ * If a user deletes a Pod within this time after it exits with code 0, the order of the two events
+ * is ambiguous. Once the kubelet has set the grace period to zero, it looks like a Pod that exited
+ * because it was deleted. The value covers the grace period plus the kubelet's final step.
  */
 const AMBIGUOUS_MS = 10_000;
 
-/** Who made a Pod and when. */
+/** Which process created a Pod, and when. */
 interface Origin {
   readonly by: string;
   readonly atMs: number;
 }
 
-/** Safety rules, judged on the server's truth at every commit. What only shows at the end is in `convergence.ts`. */
+/**
+ * Safety invariants, checked against the API server's state at every commit. End-of-run checks are
+ * in `convergence.ts`.
+ */
 export class Oracles {
   readonly violations: Violation[] = [];
   readonly #api: FakeApiServer;
@@ -76,7 +83,10 @@ export class Oracles {
   readonly #origins = new Map<string, Origin>();
   readonly #startedMs = new Map<string, number>();
   readonly #finishedSlots = new Set<string>();
-  /** Slots of which some run came to its own good end, whatever happened to its Pod later. */
+  /**
+   * Slots in which a task finished successfully on its own, regardless of what later happened to
+   * its Pod.
+   */
   readonly #everFinished = new Set<string>();
   readonly #doubledSlots = new Set<string>();
   readonly #cronRuns = new Map<string, string>();
@@ -164,10 +174,11 @@ export class Oracles {
     if (!isBounded || pod.status?.phase !== 'Succeeded') return;
     const finishedAt = pod.status.containerStatuses?.[0]?.state?.terminated?.finishedAt ?? '';
     const isUnexplained = pod.metadata.annotations?.[ANNOTATION.killedAt] === undefined;
-    // After the kubelet's last step it is no longer known in which order a Pod ended and was deleted.
+    // After the kubelet's final step, it is no longer known whether the Pod ended before or after
+    // its deletion.
     if (isUnexplained && !pod.metadata.deletionGracePeriodSeconds) this.#everFinished.add(slot);
     if (deletionTimestamp === undefined) {
-      // Whatever its Pod says would be done to it: it was not.
+      // The Pod was not deleted, so it finished on its own, even if it was marked to be killed.
       this.#everFinished.add(slot);
       this.#finishedSlots.add(slot);
     } else if (Date.parse(deletionTimestamp) - Date.parse(finishedAt) < AMBIGUOUS_MS) {
@@ -176,8 +187,9 @@ export class Oracles {
   }
 
   /**
-   * A leader answers for what it could know: its own Pods, those there before it started, and foreign ones old
-   * enough for any view. Pods that other processes made since (a request in flight, a paused leader) are theirs.
+   * Checks a placement against the Pods that the leader could know about: its own, those that
+   * existed before it started, and foreign Pods old enough to be in any cache. Pods that other
+   * processes created since (an in-flight request, a paused leader) are not counted against it.
    */
   #judgePlacement(placed: Pod, by: string): void {
     const nodeName = placeOf(placed);
@@ -230,7 +242,9 @@ export class Oracles {
     else known.push({ fromMs, limit });
   }
 
-  /** The loosest limit that an operator may still believe in; undefined: none. */
+  /**
+   * Returns the highest limit that an operator's cache may still hold, or undefined for no limit.
+   */
   #loosestLimit(role: string): Amounts | undefined {
     const steps = this.#limits.get(role);
     if (steps === undefined) return undefined;
@@ -239,7 +253,7 @@ export class Oracles {
     for (const [index, { fromMs, limit }] of steps.entries()) {
       const untilMs = steps[index + 1]?.fromMs ?? Infinity;
       if (untilMs < sinceMs) continue;
-      // A quota made after the start of the run was preceded by no limit.
+      // If the quota was created after the run started, the role had no limit before that.
       if (limit === undefined || (index === 0 && fromMs > 0 && fromMs > sinceMs)) return undefined;
       loosest = {
         cpuMillis: Math.max(loosest?.cpuMillis ?? 0, limit.cpuMillis ?? Infinity),
@@ -249,7 +263,10 @@ export class Oracles {
     return loosest;
   }
 
-  /** A kill needs a cause: the job changed or went, the node was disrupted, it makes room, its slot was doubled. */
+  /**
+   * Checks that a kill had a cause: the job was changed or deleted, the node was disrupted, the Pod
+   * was preempted, or its slot had a duplicate.
+   */
   #judgeKill(pod: Pod, previous: Pod | undefined, by: string): void {
     if (previous === undefined || previous.metadata.deletionTimestamp !== undefined) return;
     if (pod.metadata.deletionTimestamp === undefined || previous.status?.phase !== 'Running')
@@ -261,7 +278,7 @@ export class Oracles {
     this.fail('needless', `${by} killed ${podKey(pod)}, which was running and wanted`);
   }
 
-  /** A job that says it succeeded must have had a whole run of each instance. */
+  /** Checks that a job that reports success had a complete run of each instance. */
   #judgeResult({ change }: Commit): void {
     const { metadata, spec, status } = change.object as AdhocJobObject;
     if (status?.result !== 'Succeeded' || change.type === 'deleted') return;
@@ -286,7 +303,7 @@ export class Oracles {
     this.#cronRuns.set(target, change.object.metadata.name);
   }
 
-  /** Targets of a CronJob that got a run, as `uid@name`. */
+  /** The scheduled times of CronJobs that got a run, as `uid@name`. */
   get cronTargets(): ReadonlyMap<string, string> {
     return this.#cronRuns;
   }

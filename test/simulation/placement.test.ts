@@ -67,7 +67,7 @@ const places = (): readonly string[] =>
     .map(({ spec }) => `${spec.containers[0]?.image} on ${spec.nodeName}`)
     .toSorted((left, right) => (left < right ? -1 : 1));
 
-test('a port of the host is never given twice, not even while a job is updated', async () => {
+test('a host port is never assigned twice on a node, even during an update', async () => {
   for (const name of ['node-1', 'node-2', 'node-3']) addNode(name);
   const doubles: string[] = [];
   api.onCommit(() => {
@@ -88,7 +88,7 @@ test('a port of the host is never given twice, not even while a job is updated',
   expect(doubles).toEqual([]);
 });
 
-test('an update with a port of the host starts its extra instance on the agent that is free', async () => {
+test('an update of a job with a host port starts its surge instance on the free agent', async () => {
   for (const name of ['node-1', 'node-2']) addNode(name);
   makeJob(2, webServer('shop:1'));
   await clock.advance(30_000);
@@ -98,14 +98,14 @@ test('an update with a port of the host starts its extra instance on the agent t
   expect(places()).toEqual(['shop:1 on node-1', 'shop:1 on node-2', 'shop:2 on node-3']);
 });
 
-test('instances are spread over the agents although nobody asked for it', async () => {
+test('instances are spread over the agents by default', async () => {
   for (const name of ['node-1', 'node-2', 'node-3']) addNode(name);
   makeJob(3, { spec: { containers: [{ name: 'web', image: 'shop:1' }] } });
   await clock.advance(30_000);
   expect(places()).toEqual(['shop:1 on node-1', 'shop:1 on node-2', 'shop:1 on node-3']);
 });
 
-test('a tainted agent runs only what tolerates its taint', async () => {
+test('a tainted agent runs only tasks that tolerate its taint', async () => {
   addNode('node-1');
   addNode('gpu', [{ key: 'gpu', value: 'yes', effect: 'NoSchedule' }]);
   makeJob(2, webServer('shop:1'));
@@ -119,7 +119,7 @@ test('a tainted agent runs only what tolerates its taint', async () => {
   expect(places()).toEqual(['shop:2 on gpu', 'shop:2 on node-1']);
 });
 
-test('a cordoned agent runs only what kube-scheduler would place there', async () => {
+test('a cordoned agent runs only tasks that tolerate the unschedulable taint', async () => {
   addNode('node-1');
   addNode('node-2');
   api.patch(NODES, { name: 'node-2' }, 'merge', { spec: { unschedulable: true } });
@@ -136,7 +136,7 @@ test('a cordoned agent runs only what kube-scheduler would place there', async (
   expect(places()).toEqual(['shop:2 on node-1', 'shop:2 on node-2']);
 });
 
-test('room that kube-scheduler cleared for a Pod is left to it', async () => {
+test('capacity that kube-scheduler freed for a nominated Pod is not used for tasks', async () => {
   addNode('node-1');
   const resources = { requests: { cpu: '4' } };
   const waiting: Pod = {

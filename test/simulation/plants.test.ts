@@ -3,7 +3,9 @@ import type { Oracle } from './oracles.ts';
 import { PLANTS, type Plant } from './plants.ts';
 import { runOne } from './runOne.ts';
 
-/** An oracle that has never caught anything proves nothing: each planted bug must be noticed within so many seeds. */
+/**
+ * Each planted bug must be detected within this many seeds. This shows that the oracles can fail.
+ */
 const MAX_SEEDS = 80;
 const FIRST_SEED = 500;
 
@@ -29,7 +31,7 @@ describe('planted bugs', () => {
     },
   );
 
-  test('between them they show that each oracle of a safety rule can speak', () => {
+  test('together trigger every safety oracle', () => {
     const shown = new Set<Oracle>(Object.values(PLANTS).flatMap(({ caughtBy }: Plant) => caughtBy));
     const expected: readonly Oracle[] = [
       'instance',

@@ -14,13 +14,13 @@ import type { Oracle } from './oracles.ts';
 import { isMezzo } from './podFacts.ts';
 
 /**
- * Bugs put in between the operator and its client, to see that the oracles notice. The operator itself is not
- * touched: a planted bug changes what it sees or what it sends.
+ * A bug injected between the operator and its API client, to verify that the oracles detect it. The
+ * operator itself is unchanged; the bug alters the data that it reads or sends.
  */
 export interface Plant {
-  /** What a careless author might have done. */
+  /** Description of the programming mistake that is simulated. */
   readonly bug: string;
-  /** Any of these noticing it will do: one mistake shows in several ways. */
+  /** Detection by any of these oracles is enough, because one bug can show up in several ways. */
   readonly caughtBy: readonly Oracle[];
   readonly wrap: (kube: KubeApi, identity: string) => KubeApi;
 }
@@ -270,7 +270,7 @@ function specOf(object: KubeObject): object {
   return (object as { spec?: object }).spec ?? {};
 }
 
-/** A client's methods as an object that can be spread: a class's are not. */
+/** Copies a client's methods into a plain object, because class methods cannot be spread. */
 function methodsOf(kube: KubeApi): KubeApi {
   return {
     get: (ref, key, signal) => kube.get(ref, key, signal),
@@ -286,7 +286,10 @@ function methodsOf(kube: KubeApi): KubeApi {
   };
 }
 
-/** A process lists all when it starts and again when it leads; what is listed after that looks as it did then. */
+/**
+ * Returns a `list` that serves stale data. A process lists everything at startup and again when it
+ * becomes leader; later lists return the state from that time.
+ */
 function answeredFromTheStart(kube: KubeApi): KubeApi['list'] {
   let lists = 0;
   let kept: ListPage<KubeObject> | undefined;

@@ -2,7 +2,10 @@ import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { parseQuantity } from '../../common/schema/quantity.ts';
 
-/** What the simulation reads from Pods; on purpose not the operator's own reading of them. */
+/**
+ * The simulation's own helpers for reading Pods. They are deliberately independent of the
+ * operator's code.
+ */
 
 export interface Amounts {
   readonly cpuMillis: number;
@@ -49,11 +52,14 @@ export function requestsOf(pod: Pod): Amounts {
 export const isMezzo = ({ metadata }: Pod): boolean =>
   metadata.labels?.[LABEL.framework] !== undefined;
 
-/** Its node, or the one it is to get; none for a Pod that nobody has placed. */
+/** Returns the Pod's node, or the node chosen for it. Empty if the Pod has not been placed. */
 export const placeOf = ({ metadata, spec }: Pod): string =>
   spec.nodeName || (metadata.annotations?.[ANNOTATION.agent] ?? '');
 
-/** A Pod that was deleted before it had a node gets none any more. */
+/**
+ * Whether the Pod has ended. A Pod that was deleted before it was bound counts as ended, because it
+ * will never get a node.
+ */
 export const isTerminal = ({ metadata, spec, status }: Pod): boolean =>
   status?.phase === 'Succeeded' ||
   status?.phase === 'Failed' ||
@@ -62,7 +68,7 @@ export const isTerminal = ({ metadata, spec, status }: Pod): boolean =>
 export const isLost = ({ metadata }: Pod): boolean =>
   metadata.annotations?.[ANNOTATION.lost] !== undefined;
 
-/** `jobUid/instance`; undefined for Pods that are no instance of a job. */
+/** Returns `jobUid/instance`, or undefined for a Pod that is not an instance of a job. */
 export function slotOf({ metadata }: Pod): string | undefined {
   const uid = metadata.labels?.[LABEL.jobUid];
   return uid === undefined ? undefined : `${uid}/${metadata.labels?.[LABEL.instance] ?? '?'}`;

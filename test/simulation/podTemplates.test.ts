@@ -3,7 +3,7 @@ import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from '../../common/schem
 import { type PodTemplate, templateOfDeployment } from '../support/deployment.ts';
 import { Shop } from './shop.ts';
 
-/** Jobs that have the template of a Deployment. */
+/** Tests jobs that use a Deployment's Pod template. */
 
 const plain = (image: string, spec: object = {}): PodTemplate => ({
   spec: { containers: [{ name: 'web', image, resources: { requests: { cpu: '1' } } }], ...spec },
@@ -25,7 +25,7 @@ test("a Deployment's template runs as it is, and its update starts new instances
   expect(shop.fewestReady).toBe(4);
 });
 
-test('one with ports goes on for five seconds when it has to stop, so that no Service leads to nobody', async () => {
+test('a Pod with ports keeps running for five seconds when stopped, so that Services can remove it first', async () => {
   const shop = new Shop({ podTemplate: templateOfDeployment('good:1') });
   await shop.untilRolledOut('good:1');
   const preStop = { sleep: { seconds: 5 } };
@@ -39,7 +39,7 @@ test('one with ports goes on for five seconds when it has to stop, so that no Se
   expect(other.live[0]?.spec.terminationGracePeriodSeconds).toBe(30);
 });
 
-test('the same template in other words touches no Pod', async () => {
+test('an equivalent template with explicit defaults restarts no Pod', async () => {
   const shop = new Shop({ podTemplate: plain('good:1') });
   await shop.untilRolledOut('good:1');
   const uids = shop.live.map(({ metadata }) => metadata.uid);
@@ -73,7 +73,7 @@ test.each([
     { initContainers: [{ name: 'migrate', image: 'good:1' }] },
   ],
 ])(
-  'a %s that crashes again and again fails the update, though no Pod ends',
+  'a %s in a crash loop fails the update, even though no Pod terminates',
   async (_which, name, more) => {
     const shop = new Shop({ podTemplate: plain('good:1') });
     await shop.untilRolledOut('good:1');
@@ -87,7 +87,7 @@ test.each([
   },
 );
 
-test('a volume for one agent is never asked for by two Pods: the old one stops first', async () => {
+test('a ReadWriteOnce volume is never claimed by two Pods, because the old Pod stops first', async () => {
   const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
   const shop = new Shop({ instances: 1, podTemplate: plain('good:1', { volumes }) });
   const { api } = shop.all;

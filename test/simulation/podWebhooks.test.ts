@@ -28,7 +28,10 @@ beforeEach(() => {
   api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
 });
 
-/** Starts a cluster whose API server does this to the spec of each new Pod, and a job in it. */
+/**
+ * Starts a cluster whose API server applies `change` to each new Pod's spec, and creates a job in
+ * it.
+ */
 async function startWith(change: (spec: Pod['spec']) => Pod['spec'], kube: KubeApi): Promise<void> {
   const ofPods = BUILT_IN_KINDS.find(({ ref }) => ref === PODS);
   if (ofPods === undefined) throw new Error('the API server in memory has no Pods');
@@ -55,7 +58,7 @@ async function startWith(change: (spec: Pod['spec']) => Pod['spec'], kube: KubeA
 const pods = (): readonly Pod[] => [...api.all(PODS)] as Pod[];
 const runs = (): boolean => pods().some(({ status }) => status?.phase === 'Running');
 
-test('a Pod to which a webhook adds more than it says before is bound by kube-scheduler, which sees all of it', async () => {
+test('a Pod that a webhook enlarges without dry-run support is bound by kube-scheduler, which sees its full size', async () => {
   const plain = directClient(api, 'operator');
   const create: KubeApi['create'] = async (ref, object, options) => {
     if (ref === PODS && options?.dryRun === true)
@@ -73,7 +76,7 @@ test('a Pod to which a webhook adds more than it says before is bound by kube-sc
   ]);
 });
 
-test('a Pod to which a webhook has added a sidecar is not replaced for that', async () => {
+test('a Pod is not replaced because a webhook added a sidecar', async () => {
   const sidecar = { name: 'mesh', image: 'mesh:1' };
   const withSidecar = (spec: Pod['spec']): Pod['spec'] => ({
     ...spec,
@@ -88,7 +91,7 @@ test('a Pod to which a webhook has added a sidecar is not replaced for that', as
   expect((api.get(SERVICE_JOBS, KEY) as ServiceJobObject).status?.revisions).toHaveLength(1);
 });
 
-test('a Pod with the scheduling gate of another controller waits for that, and the job says so', async () => {
+test("a Pod with another controller's scheduling gate waits, and the job reports the gate", async () => {
   const gate = { name: 'queue.example.com/admission' };
   const withGate = (spec: Pod['spec']): Pod['spec'] => ({
     ...spec,

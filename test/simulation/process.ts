@@ -5,7 +5,7 @@ import type { Logger } from '../../common/ports/logger.ts';
 import type { Rng } from '../../common/ports/rng.ts';
 import type { Webhook } from '../../common/ports/webhook.ts';
 
-/** What a process of the operator gets instead of the real world. */
+/** The simulated dependencies of an operator process. */
 export interface ProcessPorts {
   readonly identity: string;
   readonly kube: KubeApi;
@@ -13,16 +13,16 @@ export interface ProcessPorts {
   readonly rng: Rng;
   readonly ids: IdSource;
   readonly log: Logger;
-  /** Answers at https://gate.test; absent: nothing does. */
+  /** Handles requests to https://gate.test. If absent, nothing responds there. */
   readonly webhook?: Webhook;
-  /** The operator noticed that it misjudged a task. */
+  /** Called when the operator detects an illegal task state transition. */
   readonly illegalTransition: (from: string, to: string) => void;
 }
 
 /** An operator as the simulation runs it. */
 export interface OperatorProcess {
   start(): Promise<void>;
-  /** Resolves when the process ended itself, as it does when it loses its lease. */
+  /** Resolves when the process exits on its own, such as after losing its lease. */
   readonly exited: Promise<unknown>;
   isLeader(): boolean;
 }

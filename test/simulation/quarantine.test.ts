@@ -5,7 +5,10 @@ import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import { OneJobWorld, SHOP } from './oneJobWorld.ts';
 
-/** A client whose server can be replaced by its backup: watches break, and lists are older than what was seen. */
+/**
+ * A client whose server can be restored from a backup: watches break, and lists return older
+ * versions than were already seen.
+ */
 class RestorableServer {
   readonly #end = Promise.withResolvers<never>();
   readonly client: KubeApi;
@@ -32,7 +35,7 @@ class RestorableServer {
   }
 }
 
-test('after a restored backup nothing is killed for five minutes, though the operator that noticed it has gone', async () => {
+test('no task is killed for five minutes after a backup is restored, even if the operator that detected it has exited', async () => {
   const world = new OneJobWorld();
   const server = new RestorableServer(world);
   const former = world.operator('a', server.client);
@@ -48,7 +51,7 @@ test('after a restored backup nothing is killed for five minutes, though the ope
   expect(await world.clock.runUntil(() => world.live.length === 0, 600_000)).toBe(true);
 });
 
-test('what a standby has noticed holds for the next leader too, though it has seen nothing', async () => {
+test('a restore detected by a standby also quarantines the next leader', async () => {
   const world = new OneJobWorld();
   const server = new RestorableServer(world);
   const former = world.operator('a', server.client);
@@ -67,7 +70,7 @@ test('what a standby has noticed holds for the next leader too, though it has se
   expect(await world.clock.runUntil(() => world.live.length === 0, 600_000)).toBe(true);
 });
 
-test('who restored the backup can say so on the lease, also while an operator leads', async () => {
+test('an administrator can start the quarantine by annotating the lease, even while an operator leads', async () => {
   const world = new OneJobWorld();
   world.operator('a');
   await world.until('its Pod runs', () => world.pods[0]?.status?.phase === 'Running');

@@ -25,12 +25,12 @@ const NO_METRICS: Metrics = {
   backOff: nothing,
 };
 
-/** The operator itself, all of it but sockets, on simulated ports. */
+/** Runs the real operator, without its sockets, on simulated dependencies. */
 export const realOperator: LaunchOperator = ({ identity, illegalTransition, ...ports }) =>
   createOperator({
     ...ports,
     metrics: { ...NO_METRICS, illegalTransition },
-    // No external framework takes part: their calls come through sockets.
+    // No external frameworks take part, because they would need sockets.
     authorizer: {
       mayOffer: () =>
         Promise.resolve({ kind: 'denied', missing: 'the simulation has no frameworks' }),
@@ -43,12 +43,12 @@ export const realOperator: LaunchOperator = ({ identity, illegalTransition, ...p
       ...DEFAULT_CONFIG,
       identity,
       namespace: 'mezzo-system',
-      // A fifth of the usual, as are the network's limits (deadline 6 s for 30 s, 12 s on the way for 60 s), and
-      // 4 s for clocks that differ.
+      // A fifth of the default, matching the network's scaled limits (a 6 s deadline instead of 30
+      // s, 12 s in flight instead of 60 s), plus 4 s for clock skew.
       retentionMs: DEFAULT_CONFIG.retentionMs / 5 + 4000,
-      // Fewer and fuller cycles: the same decisions in less time.
+      // Fewer, larger cycles make the same decisions in less time.
       batchMs: 200,
-      // Cycles that are left wherever they may be: whatever can come between does.
+      // Yield at every opportunity in a cycle, so that every possible interleaving can occur.
       sliceMs: 0,
       safetyNetMs: 20_000,
       updateWebhooks: ['https://gate.test'],

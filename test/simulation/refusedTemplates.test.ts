@@ -13,7 +13,7 @@ const pod = (image: string, container: object = {}, spec: object = {}): Change =
   podTemplate: { spec: { containers: [{ name: 'web', image, ...container }], ...spec } },
 });
 
-/** Refuses objects of one kind that contain the image of the update. */
+/** Makes the API server reject objects of one kind that contain the update's image. */
 const refuse =
   (code: KubeErrorCode, message: string, kind = PODS) =>
   (shop: Shop): void => {
@@ -30,7 +30,7 @@ interface Mistake {
   readonly setUp?: (shop: Shop) => void;
   readonly change: Change;
   readonly report: RegExp;
-  /** The corrected spec; absent: the cluster admits the same template again. */
+  /** The corrected spec. If absent, the cluster starts admitting the same template instead. */
   readonly corrected?: Change;
 }
 
@@ -118,7 +118,7 @@ const MISTAKES: readonly Mistake[] = [
 ];
 
 test.each(MISTAKES)(
-  'a job heals during an update with $what',
+  'a job replaces lost instances during an update with $what',
   async ({ first, setUp, change, report, corrected }) => {
     const shop = new Shop(first);
     await shop.untilRolledOut('good:1');
@@ -143,7 +143,7 @@ test.each(MISTAKES)(
   },
 );
 
-test('a job heals with a revision that was never known to be good', async () => {
+test('a job replaces lost instances from a revision that was never marked good', async () => {
   const shop = new Shop({ update: { watchSeconds: 3_600 } });
   await shop.until('running', () => shop.ready().length === 4);
   refuse('invalid', 'no')(shop);
@@ -154,7 +154,7 @@ test('a job heals with a revision that was never known to be good', async () => 
   expect(shop.images).toEqual(OLD);
 });
 
-test('a job heals with the revision that runs, not with an older good one', async () => {
+test('a job replaces lost instances from the running revision, not from an older good revision', async () => {
   const shop = new Shop({ image: 'good:0' });
   await shop.untilRolledOut('good:0');
   shop.change({ image: 'good:1', update: { watchSeconds: 3_600, batchSize: 4 } });
@@ -166,7 +166,7 @@ test('a job heals with the revision that runs, not with an older good one', asyn
   expect(shop.images).toEqual(OLD);
 });
 
-test('a refusal that no dry run shows costs one batch, however many instances are lost', async () => {
+test('a rejection that a dry run cannot detect costs only one batch, however many instances are lost', async () => {
   const shop = new Shop();
   await shop.untilRolledOut('good:1');
   refuse('quotaExceeded', 'exceeded quota: memory')(shop);
@@ -181,7 +181,7 @@ test('a refusal that no dry run shows costs one batch, however many instances ar
   await shop.untilRolledOut('good:2');
 });
 
-test('a job whose role is closed to it starts no revision', async () => {
+test('a job starts no instances of any revision when its role does not allow its namespace', async () => {
   const shop = new Shop();
   await shop.untilRolledOut('good:1');
   shop.all.api.patch(ROLES, { name: 'eng' }, 'merge', { spec: { namespaces: ['other'] } });

@@ -21,7 +21,7 @@ export interface ReplicaOptions {
   readonly oracles: Oracles;
   readonly conditions: () => NetworkConditions;
   readonly launch: LaunchOperator;
-  /** Plants a bug: what the operator gets instead of its client. */
+  /** Wraps the operator's client to inject a bug. */
   readonly sabotage: (kube: KubeApi, identity: string) => KubeApi;
 }
 
@@ -32,7 +32,7 @@ interface Incarnation {
   readonly process: OperatorProcess;
 }
 
-/** One replica of the operator's Deployment: a process, and the next one whenever it ended. */
+/** One replica of the operator's Deployment: a process that is restarted whenever it exits. */
 export class Replica {
   readonly name: string;
   readonly #options: ReplicaOptions;
@@ -124,26 +124,28 @@ export class Replica {
     return this.#current?.process.isLeader() ?? false;
   }
 
-  /** kill -9, and a new process after the delay. */
+  /** Simulates kill -9, and starts a new process after the delay. */
   kill(restartAfterMs: number): void {
     if (this.#current === undefined) return;
     this.#bury(this.#current);
     this.#startLater(restartAfterMs);
   }
 
-  /** Ends it for good, at the end of the run. */
+  /** Stops the replica permanently, at the end of the run. */
   end(): void {
     if (this.#current !== undefined) this.#bury(this.#current);
   }
 
-  /** Returns how to resume the process that was paused, should it still be there. */
+  /** Pauses the process. Returns a function that resumes it if it still exists. */
   pause(): () => void {
     const clock = this.#current?.clock;
     clock?.pause();
     return () => clock?.resume();
   }
 
-  /** As soon as this replica has sent its next write of a Pod, before any answer can come. */
+  /**
+   * Calls `act` right after this replica sends its next Pod write, before a response can arrive.
+   */
   atNextPodWrite(act: () => void): void {
     this.#armed = act;
   }
@@ -151,7 +153,8 @@ export class Replica {
   #podWriteSent(): void {
     const act = this.#armed;
     this.#armed = undefined;
-    // Some other sends of the same turn may still follow; the first request needs a millisecond to arrive.
+    // Other requests from the same turn may still be sent. The first request takes a millisecond to
+    // arrive.
     if (act !== undefined) this.#options.clock.setTimer(0.5, act);
   }
 

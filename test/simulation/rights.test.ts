@@ -20,7 +20,7 @@ test.each([
   ['create', 2],
   ['delete', 0],
 ])(
-  'a job says that the right to %s Pods is missing, and goes on seconds after it is back',
+  'a job reports a missing permission to %s Pods, and continues within seconds after it is granted',
   async (verb, instances) => {
     const clock = new FakeClock();
     const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });

@@ -9,7 +9,7 @@ export interface RunRequest {
   readonly checkDeterminism: boolean;
 }
 
-/** Runs one seed with the operator itself, twice if its determinism is in question. */
+/** Runs one seed with the real operator. Runs it twice when checking determinism. */
 export async function runOne(request: RunRequest): Promise<RunResult> {
   const plant: Plant | undefined =
     request.plant === undefined ? undefined : plantNamed(request.plant);

@@ -15,8 +15,8 @@ const OPTIONS: MasterOptions = {
   allocationIntervalMs: 1000,
 };
 
-/** A master that receives altered events, or misses one. */
-function deafTo(
+/** Wraps a master so that events are altered or dropped. */
+function withAlteredEvents(
   master: PlayedMaster,
   heard: (event: ClusterEvent) => ClusterEvent | undefined,
 ): PlayedMaster {
@@ -45,7 +45,9 @@ function replayed(
   return replay;
 }
 
-/** Which of up to 200 histories first shows such a fault; undefined: none does. */
+/**
+ * Returns the first of up to 200 histories that shows the wanted fault, or undefined if none does.
+ */
 function shownBy(
   wanted: string,
   plant: (master: PlayedMaster) => PlayedMaster,
@@ -64,16 +66,19 @@ describe('long random histories', () => {
     { sorter: 'random' },
     { offers: 'fairShare' },
     { agentOrder: 'bestFit' },
-  ])('never above total or limit, guarantees met, nothing leaked or doubled: %j', (options) => {
-    fc.assert(
-      fc.property(histories, (moves) => {
-        expect(replayed(moves, options).faults).toEqual([]);
-      }),
-      { numRuns: 15 },
-    );
-  });
+  ])(
+    'stay within totals and limits, meet guarantees, and leak or duplicate nothing: %j',
+    (options) => {
+      fc.assert(
+        fc.property(histories, (moves) => {
+          expect(replayed(moves, options).faults).toEqual([]);
+        }),
+        { numRuns: 15 },
+      );
+    },
+  );
 
-  test("as Mesos does it: all but the limits of sub-roles, which Mesos's limits do not bind", () => {
+  test('in mesos mode satisfy every property except sub-role limits, which Mesos does not enforce', () => {
     fc.assert(
       fc.property(histories, (moves) => {
         const { faults } = replayed(moves, { mode: 'mesos' });
@@ -95,10 +100,10 @@ describe('long random histories', () => {
   });
 });
 
-describe('the properties can fail', () => {
-  test('above total: a master that takes agents for larger than they are', () => {
+describe('the properties detect injected bugs', () => {
+  test('the total check catches a master that overstates agent capacity', () => {
     const plant = (master: PlayedMaster) =>
-      deafTo(master, (event) =>
+      withAlteredEvents(master, (event) =>
         event.kind === 'addAgent' && event.total !== undefined
           ? { ...event, total: { ...event.total, cpus: (event.total['cpus'] ?? 0) + 1 } }
           : event,
@@ -106,13 +111,13 @@ describe('the properties can fail', () => {
     expect(shownBy('over total', plant)).toBeDefined();
   });
 
-  test('above limit: a master that binds top-level roles only', () => {
+  test('the limit check catches a master that enforces only top-level limits', () => {
     expect(shownBy('over limit', (master) => master, { mode: 'mesos' })).toBeDefined();
   });
 
-  test('guarantees: a master that forgets them', () => {
+  test('the guarantee check catches a master that ignores guarantees', () => {
     const plant = (master: PlayedMaster) =>
-      deafTo(master, (event) =>
+      withAlteredEvents(master, (event) =>
         event.kind === 'setQuota'
           ? { ...event, guarantees: {}, limits: { cpus: 0, mem: 0 } }
           : event,
@@ -120,25 +125,25 @@ describe('the properties can fail', () => {
     expect(shownBy('guarantee:', plant)).toBeDefined();
   });
 
-  test('entitlement: a master that does not hear who suppresses', () => {
+  test('the entitlement check catches a master that ignores suppression', () => {
     const plant = (master: PlayedMaster) =>
-      deafTo(master, (event) => (event.kind === 'suppress' ? undefined : event));
+      withAlteredEvents(master, (event) => (event.kind === 'suppress' ? undefined : event));
     expect(shownBy('not entitled', plant)).toBeDefined();
   });
 
-  test('leaks: a master that misses what is given back', () => {
+  test('the leak check catches a master that ignores recovered resources', () => {
     const plant = (master: PlayedMaster) =>
-      deafTo(master, (event) => (event.kind === 'recover' ? undefined : event));
+      withAlteredEvents(master, (event) => (event.kind === 'recover' ? undefined : event));
     expect(shownBy('ledger:', plant)).toBeDefined();
   });
 
-  test('leaks at the end: a master that keeps what a removed framework held', () => {
+  test("the final leak check catches a master that keeps a removed framework's resources", () => {
     const plant = (master: PlayedMaster) =>
-      deafTo(master, (event) => (event.kind === 'removeFramework' ? undefined : event));
+      withAlteredEvents(master, (event) => (event.kind === 'removeFramework' ? undefined : event));
     expect(shownBy('leaked on', plant)).toBeDefined();
   });
 
-  test('determinism: runs with other seeds give other plans', () => {
+  test('the determinism check sees different plans for different seeds', () => {
     const differs = fc.sample(histories, { numRuns: 60, seed: 7 }).some(
       (moves) =>
         replayed(moves, { sorter: 'random' }).plans.join('\n') !==

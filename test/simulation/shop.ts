@@ -14,7 +14,7 @@ import { isTerminal } from './podFacts.ts';
 import { seededIds } from './process.ts';
 import { realOperator } from './realOperator.ts';
 
-/** What happens to a task, by the first word of its image. */
+/** The simulated behaviour of a task, keyed by its image name. */
 const FATES: Readonly<Record<string, readonly PodStep[]>> = {
   good: [{ afterMs: 0, ready: true }],
   crashes: [{ afterMs: 1_000, exitCode: 3 }],
@@ -31,29 +31,32 @@ export const KEY = { name: 'shop', namespace: 'apps' };
 type Spec = ServiceJobObject['spec'];
 type Change = Partial<Spec> & { readonly image?: string };
 
-/** One ServiceJob of four instances, the whole operator, and nodes whose tasks do what their image says. */
+/**
+ * Test fixture: a ServiceJob with four instances, the whole operator, and nodes on which a task's
+ * image name determines its behaviour.
+ */
 export class Shop {
   readonly clock = new FakeClock();
   readonly all = new OperatorWorld(this.clock);
-  /** Fewest ready instances since `watchReady`. */
+  /** Lowest number of ready instances since `watchReady`. */
   fewestReady = Number.POSITIVE_INFINITY;
-  /** Images whose new tasks do not start any more. */
+  /** Images whose new tasks no longer start. */
   readonly gone = new Set<string>();
-  /** Images that the registry has no more: new tasks cannot pull them. */
+  /** Images removed from the registry, which new tasks cannot pull. */
   readonly removed = new Set<string>();
-  /** Where tags of the registry lead, if not to what they say themselves. */
+  /** Maps a registry tag to the image it points to. An unlisted tag points to itself. */
   readonly tags = new Map<string, string>();
-  /** What else makes new tasks crash. */
+  /** Predicate that makes further new tasks crash. */
   breaks: (pod: Pod) => boolean = () => false;
-  /** What the API server says to a call of the operator that it forbids. */
+  /** Returns the API server's error message for an operator call that it forbids. */
   refusal: Authorizer = () => undefined;
-  /** Admission of new objects of the kinds in `ADMITTED`: throws the error of a refusal. */
+  /** Admission hook for new objects of the kinds in `ADMITTED`. Throws to reject an object. */
   admit: (ref: ResourceRef, object: KubeObject) => void = () => undefined;
   /** How long tasks of an image take to stop. */
   readonly stopMs = new Map<string, number>();
-  /** Nodes that refuse each new Pod. */
+  /** Nodes that reject every new Pod. */
   readonly refusing = new Set<string>();
-  /** What https://gate.test says, and what it was asked. */
+  /** The handler for https://gate.test. `asked` records its requests. */
   gate: (question: object) => Promise<WebhookAnswer> = () => Promise.reject(new Error('refused'));
   readonly asked: object[] = [];
   #process: ProcessClock;
@@ -119,7 +122,7 @@ export class Shop {
     return clock;
   }
 
-  /** What an image is: by its digest, or where its tag leads now. */
+  /** Resolves an image reference, by its digest or by its tag's current target. */
   #contentOf(image: string): string {
     const [tag = '', digest] = image.split('@sha256:');
     return digest === undefined
@@ -142,7 +145,9 @@ export class Shop {
       this.live.filter(
         ({ metadata, status }) =>
           metadata.deletionTimestamp === undefined &&
-          status?.conditions?.some((one) => one.type === 'Ready' && one.status === 'True') === true,
+          status?.conditions?.some(
+            (condition) => condition.type === 'Ready' && condition.status === 'True',
+          ) === true,
       );
   }
 
@@ -155,7 +160,7 @@ export class Shop {
     return this.live.toSorted((left, right) => instanceOf(left) - instanceOf(right)).map(imageOf);
   }
 
-  /** Reason and message of its condition Ready. */
+  /** Reason and message of the job's Ready condition. */
   get report(): string {
     const { reason, message } =
       this.job.status?.conditions?.find(({ type }) => type === 'Ready') ?? {};
@@ -196,8 +201,9 @@ export class Shop {
     await this.until(
       `${image} is known to be good`,
       () =>
-        this.images.every((one) => one === image) &&
-        this.job.status?.revisions?.find((one) => one.good)?.image.split(', ')[0] === image,
+        this.images.every((liveImage) => liveImage === image) &&
+        this.job.status?.revisions?.find((revision) => revision.good)?.image.split(', ')[0] ===
+          image,
     );
     this.fewestReady = this.ready().length;
   }

@@ -16,9 +16,9 @@ import { startOperatorIn } from '../support/operatorInMemory.ts';
 import { nodeOf } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
 
-/** Each has room for four instances. */
+/** Node names. Each node has capacity for four instances. */
 const NAMES = ['node-1', 'node-2', 'node-3'];
-const MOST = 12;
+const MAX_INSTANCES = 12;
 const REPORT_MS = 5_000;
 const JOB = { namespace: 'web', name: 'shop' };
 
@@ -50,7 +50,7 @@ afterEach(async () => {
   await Promise.all([operator.stop(), clock.advance(1_000)]);
 });
 
-/** The Pods that run, by node. */
+/** Returns the running Pods, optionally only on one node. */
 const running = (node?: string): readonly string[] =>
   ([...api.all(PODS)] as Pod[])
     .filter(
@@ -63,44 +63,44 @@ const scale = (instances: number): void => {
 };
 const whyPending = (): string =>
   (api.get(SERVICE_JOBS, JOB) as ServiceJobObject).status?.pending?.summary ?? '';
-/** Why the agent takes no tasks; undefined if it does. */
+/** Returns the reason why the agent accepts no tasks, or undefined if it accepts them. */
 const closedFor = (name: string): string | undefined => {
   const { status } = api.get(AGENTS, { name }) as AgentObject;
   const ready = status?.conditions?.find(({ type }) => type === 'Ready');
   return ready?.status === 'True' ? undefined : ready?.reason;
 };
 
-test('a node whose agent falls silent gets no new tasks and keeps those it runs, until the agent reports', async () => {
+test('a node whose agent stops reporting keeps its tasks but gets no new ones until it reports again', async () => {
   const before = running('node-3');
   expect(before).toHaveLength(1);
   reporting.delete('node-3');
   await clock.advance(25_000);
   expect(NAMES.map(closedFor)).toEqual([undefined, undefined, 'AgentSuspect']);
-  scale(MOST);
+  scale(MAX_INSTANCES);
   await clock.advance(20_000);
   expect(running('node-3')).toEqual(before);
   expect(running()).toHaveLength(8 + before.length);
   expect(whyPending()).toContain('1 agent may be down, since its node agent has stopped reporting');
 
   reporting.add('node-3');
-  expect(await clock.runUntil(() => running().length === MOST, 15_000)).toBe(true);
+  expect(await clock.runUntil(() => running().length === MAX_INSTANCES, 15_000)).toBe(true);
   expect(running('node-3')).toEqual(expect.arrayContaining([...before]));
   expect(closedFor('node-3')).toBeUndefined();
 });
 
-test('a node that is still ready after two minutes takes tasks again, though its agent is silent', async () => {
+test('a node that is still Ready after two minutes gets tasks again, even if its agent is not reporting', async () => {
   reporting.delete('node-3');
   await clock.advance(25_000);
-  scale(MOST);
+  scale(MAX_INSTANCES);
   await clock.advance(60_000);
-  expect(running().length).toBeLessThan(MOST);
-  expect(await clock.runUntil(() => running().length === MOST, 60_000)).toBe(true);
+  expect(running().length).toBeLessThan(MAX_INSTANCES);
+  expect(await clock.runUntil(() => running().length === MAX_INSTANCES, 60_000)).toBe(true);
 });
 
 test('while no agent can reach the operator, tasks start everywhere', async () => {
   reporting.clear();
   await clock.advance(25_000);
   expect(NAMES.map(closedFor)).toEqual([undefined, undefined, undefined]);
-  scale(MOST);
-  expect(await clock.runUntil(() => running().length === MOST, 15_000)).toBe(true);
+  scale(MAX_INSTANCES);
+  expect(await clock.runUntil(() => running().length === MAX_INSTANCES, 15_000)).toBe(true);
 });

@@ -4,7 +4,7 @@ import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import { OneJobWorld } from './oneJobWorld.ts';
 
-test('while the API server answers slowly, many jobs are worked on at once', async () => {
+test('many jobs are reconciled concurrently when the API server is slow', async () => {
   const world = new OneJobWorld();
   const client = directClient(world.all.api);
   const update = client.update.bind(client);

@@ -4,7 +4,7 @@ import { FakeApiServer } from '../support/fakeApiServer.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { operatorInMemory } from '../support/operatorInMemory.ts';
 
-test('a second Mezzo stands by, says so, and leads while the first is gone', async () => {
+test('a second Mezzo installation reports that it is on standby, and leads while the first is gone', async () => {
   const clock = new FakeClock();
   const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
   const start = (identity: string, namespace: string) => {

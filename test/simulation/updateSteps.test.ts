@@ -7,14 +7,14 @@ import { imageOf, KEY, Shop } from './shop.ts';
 
 const six = { instances: 6 };
 const has = (shop: Shop, image: string): number =>
-  shop.images.filter((one) => one === image).length;
+  shop.images.filter((liveImage) => liveImage === image).length;
 const message = (shop: Shop): string => shop.job.status?.update?.message ?? '';
-/** Waits until the update stops for somebody. */
+/** Waits until the update pauses for a decision. */
 const stops = (shop: Shop): Promise<void> =>
   shop.until('it stops', shop.state('ROLL_FORWARD_PAUSED'));
 
 describe('an update in steps', () => {
-  test('replaces so many, and goes on by itself once they were watched', async () => {
+  test("replaces each step's number of instances, and continues automatically after the watch period", async () => {
     const steps = [{ instances: 1 }, { instances: '34%' }];
     const shop = new Shop({ ...six, update: { steps, batchSize: 6 } });
     await shop.untilRolledOut('good:1');
@@ -25,10 +25,10 @@ describe('an update in steps', () => {
       if (seen.at(-1) !== now) seen.push(now);
       return shop.state('ROLLED_FORWARD')();
     });
-    expect(seen.filter((one) => [1, 3, 6].includes(one))).toEqual([1, 3, 6]);
+    expect(seen.filter((count) => [1, 3, 6].includes(count))).toEqual([1, 3, 6]);
   });
 
-  test('stops until a person approves, with the command that it names', async () => {
+  test('pauses until a user approves, and reports the command to do so', async () => {
     const steps = [
       { instances: 1, approval: true },
       { instances: 3, approval: true },
@@ -63,7 +63,7 @@ describe('an update in steps', () => {
     ]);
   });
 
-  test('gets the cure of a job that crashes to its first instance, and waits for none of the others', async () => {
+  test('rolls out a fix to the first instance of a crashing job without waiting for the other instances', async () => {
     const shop = new Shop({ update: { steps: [{ instances: 1, approval: true }] } });
     await shop.untilRolledOut('good:1');
     shop.gone.add('good:1');
@@ -78,7 +78,7 @@ describe('an update in steps', () => {
     await shop.untilRolledOut('good:2');
   });
 
-  test('that gives way to another starts with its first step again, and returns to the last good one', async () => {
+  test('restarts at the first step when superseded, and rolls back to the last good revision', async () => {
     const steps = [{ instances: 1, approval: true }];
     const shop = new Shop({ ...six, update: { steps } });
     await shop.untilRolledOut('good:1');
@@ -103,7 +103,7 @@ describe('an update in steps', () => {
     expect(shop.fewestReady).toBe(5);
   });
 
-  test('fills each gap with the version the instance had, while it waits for a person', async () => {
+  test('replaces lost instances with their previous revision while it waits for approval', async () => {
     const update = {
       steps: [{ instances: 1, approval: true }],
       maxSurge: 1,
@@ -125,7 +125,7 @@ describe('an update in steps', () => {
     }
   });
 
-  test('is returned from when its instance crashes while it waits', async () => {
+  test('is rolled back if its canary crashes while it waits for approval', async () => {
     const shop = new Shop({ update: { steps: [{ instances: 1, approval: true }] } });
     await shop.untilRolledOut('good:1');
     shop.change({ image: 'good:2' });
@@ -138,8 +138,8 @@ describe('an update in steps', () => {
   });
 });
 
-describe('a rollback that a person requests', () => {
-  test('has no steps, needs no approval, and is not kept by spec.update.paused', async () => {
+describe('a rollback requested by a user', () => {
+  test('skips the steps, needs no approval, and is not blocked by spec.update.paused', async () => {
     const steps = [{ instances: 2, approval: true }];
     const shop = new Shop({ ...six, update: { steps } });
     await shop.untilRolledOut('good:1');
@@ -156,7 +156,7 @@ describe('a rollback that a person requests', () => {
     expect(shop.report).toContain('AllInstancesRunning: 6 of 6 instances run revision 1');
   });
 
-  test('that fails ends there: there is no other to go to', async () => {
+  test('ends in FAILED if it fails, without a further rollback', async () => {
     const shop = new Shop();
     await shop.untilRolledOut('good:1');
     shop.change({ image: 'good:2' });
@@ -172,7 +172,7 @@ describe('a rollback that a person requests', () => {
 });
 
 describe('an update that is aborted', () => {
-  test('leaves each instance as it is, and says how to go back and on', async () => {
+  test('leaves all instances unchanged, and reports the commands to roll back or continue', async () => {
     const shop = new Shop({ instances: 5 });
     await shop.untilRolledOut('good:1');
     shop.change({ image: 'good:2' });
@@ -190,7 +190,7 @@ describe('an update that is aborted', () => {
     await shop.untilRolledOut('good:2');
   });
 
-  test('gives up its extra instances', async () => {
+  test('removes its surge instances', async () => {
     const steps = [
       { instances: 2, approval: true },
       { instances: 4, approval: true },
@@ -212,7 +212,7 @@ describe('an update that is aborted', () => {
   });
 });
 
-test('an update that needs a pulse pauses without one, and goes on with the next', async () => {
+test('an update that needs a pulse pauses without it, and resumes on the next pulse', async () => {
   const shop = new Shop({ update: { pulseSeconds: 5, pulse: 'a' } });
   await shop.untilRolledOut('good:1');
   shop.change({ image: 'good:2' });
@@ -238,7 +238,7 @@ describe('a webhook that decides after a step', () => {
   const says = (allowed: boolean | undefined, text?: string) => () =>
     Promise.resolve({ status: 200, body: JSON.stringify({ allowed, message: text }) });
 
-  test('lets it go on with a yes', async () => {
+  test('lets the update continue when it approves', async () => {
     const shop = await asks();
     shop.gate = says(true);
     shop.change({ image: 'good:2' });
@@ -248,7 +248,7 @@ describe('a webhook that decides after a step', () => {
     ]);
   });
 
-  test('sends it back with a no', async () => {
+  test('rolls the update back when it denies', async () => {
     const shop = await asks();
     shop.gate = says(false, 'too many errors');
     shop.change({ image: 'good:2' });
@@ -263,24 +263,27 @@ describe('a webhook that decides after a step', () => {
     ['never answers', () => new Promise<never>(() => undefined), 'none within 10 s'],
     ['fails', () => Promise.resolve({ status: 500, body: '' }), 'HTTP status 500'],
     ['has not decided', says(undefined), 'not decided yet'],
-  ])('that %s keeps it where it is, and is asked again each minute', async (_what, gate, why) => {
-    const shop = await asks();
-    shop.gate = gate;
-    shop.change({ image: 'good:2' });
-    await stops(shop);
-    await shop.clock.advance(30 * 60_000);
-    expect(has(shop, 'good:2')).toBe(1);
-    expect(message(shop)).toContain(`last answer: ${why}`);
-    expect(shop.asked.length).toBeGreaterThan(25);
-    expect(shop.asked.length).toBeLessThan(35);
-    shop.change({ update: { abort: 2 } });
-    await shop.until('aborted', shop.state('ABORTED'), 5_000);
-    const { length } = shop.asked;
-    await shop.clock.advance(300_000);
-    expect(shop.asked).toHaveLength(length);
-  });
+  ])(
+    'that %s keeps the update paused, and is called again every minute',
+    async (_what, gate, why) => {
+      const shop = await asks();
+      shop.gate = gate;
+      shop.change({ image: 'good:2' });
+      await stops(shop);
+      await shop.clock.advance(30 * 60_000);
+      expect(has(shop, 'good:2')).toBe(1);
+      expect(message(shop)).toContain(`last answer: ${why}`);
+      expect(shop.asked.length).toBeGreaterThan(25);
+      expect(shop.asked.length).toBeLessThan(35);
+      shop.change({ update: { abort: 2 } });
+      await shop.until('aborted', shop.state('ABORTED'), 5_000);
+      const { length } = shop.asked;
+      await shop.clock.advance(300_000);
+      expect(shop.asked).toHaveLength(length);
+    },
+  );
 
-  test('sends it back if it has not decided within maxWaitSeconds', async () => {
+  test('rolls the update back if it has not decided within maxWaitSeconds', async () => {
     const shop = await asks({ steps: [{ ...steps[0], maxWaitSeconds: 300 }] });
     shop.change({ image: 'good:2' });
     await stops(shop);
@@ -292,7 +295,7 @@ describe('a webhook that decides after a step', () => {
     expect(has(shop, 'good:1')).toBe(4);
   });
 
-  test('does not keep an update whose instance crashes meanwhile', async () => {
+  test('does not block the rollback when the canary crashes while it is deciding', async () => {
     const shop = await asks({ watchSeconds: 60, maxSurge: 0 });
     shop.change({ image: 'good:2' });
     await stops(shop);
@@ -303,7 +306,7 @@ describe('a webhook that decides after a step', () => {
     expect(has(shop, 'good:1')).toBe(4);
   });
 
-  test('is never called where the platform does not list it', async () => {
+  test('is never called unless operator.updateWebhooks lists it', async () => {
     const shop = await asks({ steps: [{ instances: 1, webhook: 'https://other.test/' }] });
     shop.change({ image: 'good:2' });
     await shop.until('reported', () => message(shop).includes('operator.updateWebhooks'));
@@ -311,7 +314,7 @@ describe('a webhook that decides after a step', () => {
   });
 });
 
-test('examples/jobs/canary.yaml comes back from a version that crashes, and asks before half have one that works', async () => {
+test('examples/jobs/canary.yaml rolls back a crashing version, and pauses a working version for approval', async () => {
   const { spec } = load(readFileSync('examples/jobs/canary.yaml', 'utf8')) as ServiceJobObject;
   const shop = new Shop(spec);
   await shop.untilRolledOut(spec.template?.image ?? '');

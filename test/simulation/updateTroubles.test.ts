@@ -7,7 +7,7 @@ import { nodeOf } from '../support/operatorWorld.ts';
 import { imageOf, KEY, Shop } from './shop.ts';
 
 const has = (shop: Shop, image: string): number =>
-  shop.images.filter((one) => one === image).length;
+  shop.images.filter((liveImage) => liveImage === image).length;
 const waitsFor = (shop: Shop): string => shop.job.status?.pending?.summary ?? '';
 const template = (image: string): object => ({
   image,
@@ -15,7 +15,7 @@ const template = (image: string): object => ({
 });
 
 test.each(['missing:1', 'hangs:1'])(
-  'a correction waits for no instance of %s, however long a kubelet takes to let it go',
+  'a corrected template does not wait for instances of %s to stop, however slow the kubelet is',
   async (image) => {
     const container = { name: 'web', resources: { requests: { cpu: '1' } } };
     const podTemplate = (of: string) => ({ spec: { containers: [{ ...container, image: of }] } });
@@ -32,7 +32,7 @@ test.each(['missing:1', 'hangs:1'])(
   },
 );
 
-describe('an update that is under way', () => {
+describe('an update in progress', () => {
   const half = async (): Promise<Shop> => {
     const shop = new Shop();
     await shop.untilRolledOut('good:1');
@@ -41,7 +41,7 @@ describe('an update that is under way', () => {
     return shop;
   };
 
-  test('gives way to the next at once, and says so', async () => {
+  test('is immediately superseded by the next update, and records it', async () => {
     const shop = await half();
     shop.change({ image: 'good:3' });
     await shop.until('it begins', () => shop.job.status?.update?.revision === 3, 5_000);
@@ -53,7 +53,7 @@ describe('an update that is under way', () => {
     await shop.untilRolledOut('good:3');
   });
 
-  test('goes on with more instances, or with fewer', async () => {
+  test('continues when the job is scaled up or down', async () => {
     const shop = await half();
     shop.change({ instances: 6 });
     await shop.untilRolledOut('good:2');
@@ -66,7 +66,7 @@ describe('an update that is under way', () => {
   });
 
   test.each(['hangs:2', 'crashes:2'])(
-    'is not over when the job is scaled to 0: %s is judged when it is scaled up again',
+    'stays open when the job is scaled to 0, and %s is evaluated after scaling up again',
     async (image) => {
       const shop = new Shop({ update: { progressDeadlineSeconds: 60, maxFailedInstances: 1 } });
       await shop.untilRolledOut('good:1');
@@ -81,14 +81,14 @@ describe('an update that is under way', () => {
     },
   );
 
-  test('does not keep the job from being deleted', async () => {
+  test('does not block deletion of the job', async () => {
     const shop = await half();
     shop.all.api.delete(SERVICE_JOBS, KEY);
     await shop.until('nothing runs', () => shop.live.length === 0, 40_000);
   });
 });
 
-test('a version that works replaces one that does not, and those that work stay', async () => {
+test('a working version replaces the broken instances first and keeps the working instances available', async () => {
   const shop = new Shop({ update: { rollbackOnFailure: false, batchSize: 2 } });
   await shop.untilRolledOut('good:1');
   shop.change({ image: 'missing:2', update: { progressDeadlineSeconds: 60 } });
@@ -103,7 +103,7 @@ test('a version that works replaces one that does not, and those that work stay'
   expect(shop.fewestReady).toBeGreaterThanOrEqual(2);
 });
 
-test('an image that does not exist touches one instance and is gone after the deadline', async () => {
+test('a missing image affects only one instance, and is rolled back after the deadline', async () => {
   const shop = new Shop();
   await shop.untilRolledOut('good:1');
   shop.change({ image: 'missing:2' });
@@ -114,7 +114,7 @@ test('an image that does not exist touches one instance and is gone after the de
   );
 });
 
-test('an update under a constraint that leaves no place for an extra instance stops an old one first', async () => {
+test('an update stops an old instance first if a constraint leaves no place for a surge instance', async () => {
   const constraints = [{ attribute: 'hostname', operator: 'MaxPerValue' as const, limit: 1 }];
   const shop = new Shop({ instances: 2, constraints, update: { maxSurge: 1 } });
   await shop.untilRolledOut('good:1');
@@ -123,7 +123,7 @@ test('an update under a constraint that leaves no place for an extra instance st
   await shop.until('done', shop.state('ROLLED_FORWARD'));
 });
 
-test('status.replicas is what the selector finds, extra instances among them', async () => {
+test('status.replicas counts all Pods that the selector matches, including surge instances', async () => {
   const shop = new Shop({ update: { maxSurge: 2 } });
   await shop.untilRolledOut('good:1');
   shop.change({ image: 'good:2' });
@@ -143,7 +143,7 @@ describe('the limit of a role', () => {
     shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus } });
   };
 
-  test('that leaves no room for an extra instance is named, and the update goes on without', async () => {
+  test('is reported when it blocks a surge instance, and the update continues without surge', async () => {
     const shop = new Shop({ update: { maxSurge: 1 } });
     limit(shop, 4);
     await shop.untilRolledOut('good:1');
@@ -153,7 +153,7 @@ describe('the limit of a role', () => {
     await shop.until('done', shop.state('ROLLED_FORWARD'));
   });
 
-  test('keeps room for the rollback of an update to something smaller', async () => {
+  test('keeps capacity for the rollback during an update to a smaller template', async () => {
     const shop = new Shop();
     limit(shop, 4);
     await shop.untilRolledOut('good:1');
@@ -181,7 +181,7 @@ describe('the limit of a role', () => {
   });
 });
 
-test('a quota of the namespace that has no place for an extra instance is named, and the update goes on without', async () => {
+test('a ResourceQuota that blocks a surge instance is reported, and the update continues without surge', async () => {
   const shop = new Shop({ update: { maxSurge: 1 } });
   await shop.untilRolledOut('good:1');
   const refusal = 'exceeded quota: four, requested: pods=1, used: pods=4, limited: pods=4';
@@ -196,7 +196,7 @@ test('a quota of the namespace that has no place for an extra instance is named,
   expect(shop.fewestReady).toBe(3);
 });
 
-test('a node that refuses new Pods is no failure of the new version', async () => {
+test('a node that rejects new Pods does not count as a failure of the new version', async () => {
   const shop = new Shop();
   await shop.untilRolledOut('good:1');
   shop.refusing.add('node-2');
@@ -209,7 +209,7 @@ test('a node that refuses new Pods is no failure of the new version', async () =
   expect(refused.length).toBeLessThanOrEqual(4);
 });
 
-test('failures are remembered through a pause and a new operator', async () => {
+test('failure counts survive a pause and a change of operator', async () => {
   const shop = new Shop({ instances: 6, update: { maxFailedInstances: 2, batchSize: 3 } });
   await shop.untilRolledOut('good:1');
   shop.change({ image: 'crashes:2' });
@@ -226,7 +226,7 @@ test('failures are remembered through a pause and a new operator', async () => {
   expect(has(shop, 'good:1')).toBe(6);
 });
 
-test('an update that waits for room is no failure, and goes on with a new node', async () => {
+test('an update that waits for capacity does not fail, and continues when a node is added', async () => {
   const shop = new Shop({ instances: 2, update: { progressDeadlineSeconds: 60 } });
   await shop.untilRolledOut('good:1');
   const resources = { cpus: '10', mem: '64Mi' };
@@ -242,7 +242,7 @@ test('an update that waits for room is no failure, and goes on with a new node',
   await shop.untilRolledOut('good:2');
 });
 
-describe('an update for which no room comes', () => {
+describe('an update that never gets capacity', () => {
   const MINUTE_MS = 60_000;
   const stalled = async (update: object): Promise<Shop> => {
     const shop = new Shop({ instances: 2, update });
@@ -253,7 +253,7 @@ describe('an update for which no room comes', () => {
   };
 
   test.each([0, 1])(
-    'is rolled back after an hour, whichever operator leads (maxSurge %i)',
+    'is rolled back after an hour, even across a leader change (maxSurge %i)',
     async (maxSurge) => {
       const shop = await stalled({ maxSurge });
       await shop.clock.advance(30 * MINUTE_MS);
@@ -267,13 +267,13 @@ describe('an update for which no room comes', () => {
     },
   );
 
-  test('waits without a limit with maxWaitSeconds 0', async () => {
+  test('waits indefinitely with maxWaitSeconds 0', async () => {
     const shop = await stalled({ maxWaitSeconds: 0 });
     await shop.clock.advance(65 * MINUTE_MS);
     expect(shop.job.status?.update?.state).toBe('ROLLING_FORWARD');
   });
 
-  test('has its whole time again after a pause', async () => {
+  test('restarts its wait timeout after a pause', async () => {
     const shop = await stalled({ maxWaitSeconds: 300 });
     await shop.clock.advance(4 * MINUTE_MS);
     shop.change({ update: { paused: true } });
@@ -285,7 +285,7 @@ describe('an update for which no room comes', () => {
   });
 });
 
-test('an update on a full cluster has not stalled while it moves, nor when only instances wait that waited before', async () => {
+test('an update on a full cluster is not stalled while it progresses, or while only previously pending instances wait', async () => {
   const update = { batchSize: 8, watchSeconds: 90, maxWaitSeconds: 60 };
   const shop = new Shop({ instances: 18, sla: { minAvailable: 12 }, update });
   await shop.until('the cluster is full', () => shop.ready().length === 16);
@@ -297,7 +297,7 @@ test('an update on a full cluster has not stalled while it moves, nor when only 
   expect(has(shop, 'good:2')).toBe(16);
 });
 
-test('a job that is made again has nothing to do with the revisions of the one before', async () => {
+test('a recreated job does not inherit the revisions of the deleted job', async () => {
   const shop = new Shop({ instances: 1 });
   await shop.untilRolledOut('good:1');
   shop.change({ image: 'good:2' });
@@ -309,10 +309,10 @@ test('a job that is made again has nothing to do with the revisions of the one b
   shop.change({ image: 'crashes:8' });
   await shop.until('rolled back', shop.state('ROLLED_BACK'));
   expect(shop.live.map(imageOf)).toEqual(['good:7']);
-  expect(shop.job.status?.revisions?.map((one) => one.revision)).toEqual([2, 1]);
+  expect(shop.job.status?.revisions?.map((entry) => entry.revision)).toEqual([2, 1]);
 });
 
-test('an update begins to count with its own first instance, however long the job has run', async () => {
+test("the progress deadline starts with the update's first instance, however long the job has run", async () => {
   const shop = new Shop({ update: { progressDeadlineSeconds: 60 } });
   await shop.untilRolledOut('good:1');
   await shop.clock.advance(3_600_000);
@@ -326,7 +326,7 @@ test('an update begins to count with its own first instance, however long the jo
 });
 
 test.each([3_600_000, -3_600_000])(
-  'a wall clock that jumps by %d ms neither hastens an update nor fails it',
+  'a wall-clock jump of %d ms neither speeds up nor fails an update',
   async (byMs) => {
     const shop = new Shop({ instances: 2, update: { watchSeconds: 30 } });
     await shop.untilRolledOut('good:1');

@@ -9,25 +9,28 @@ describe('a new version that does not work', () => {
   test.each([
     ['crashes', 'crashes:2', 60_000, 'exited with 3'],
     ['never gets ready', 'hangs:2', 700_000, 'not ready within 600 s'],
-  ])('%s: the job returns to the last good one by itself', async (_what, image, withinMs, why) => {
-    const shop = new Shop();
-    await shop.untilRolledOut('good:1');
-    shop.change({ image });
-    await shop.until('rolled back', shop.state('ROLLED_BACK'), withinMs);
-    expect(shop.images).toEqual(four('good:1'));
-    expect(shop.fewestReady).toBe(3);
-    expect(shop.report).toMatch(
-      /^RolledBack: 4 of 4 instances run; revision 1 runs, since revision 2 failed/,
-    );
-    expect(shop.report).toContain(why);
-    expect(shop.job.status?.revisions).toMatchObject([
-      { revision: 2, image },
-      { revision: 1, image: 'good:1', good: true },
-    ]);
-  });
+  ])(
+    '%s: the job automatically rolls back to the last good revision',
+    async (_what, image, withinMs, why) => {
+      const shop = new Shop();
+      await shop.untilRolledOut('good:1');
+      shop.change({ image });
+      await shop.until('rolled back', shop.state('ROLLED_BACK'), withinMs);
+      expect(shop.images).toEqual(four('good:1'));
+      expect(shop.fewestReady).toBe(3);
+      expect(shop.report).toMatch(
+        /^RolledBack: 4 of 4 instances run; revision 1 runs, since revision 2 failed/,
+      );
+      expect(shop.report).toContain(why);
+      expect(shop.job.status?.revisions).toMatchObject([
+        { revision: 2, image },
+        { revision: 1, image: 'good:1', good: true },
+      ]);
+    },
+  );
 
   test.each(['crashes:2', 'missing:2', 'hangs:2'])(
-    '%s: it returns too once more instances failed than spec.update.maxFailedInstances tolerates',
+    '%s: is rolled back once more instances fail than spec.update.maxFailedInstances allows',
     async (image) => {
       const shop = new Shop({ update: { maxFailedInstances: 1, progressDeadlineSeconds: 60 } });
       await shop.untilRolledOut('good:1');
@@ -38,7 +41,7 @@ describe('a new version that does not work', () => {
     },
   );
 
-  test('on a single instance, as is tolerated, is updated everywhere else, and that is the end of the update', async () => {
+  test('on one instance only, within maxFailedInstances, still completes the update', async () => {
     const shop = new Shop({ update: { maxFailedInstances: 1 } });
     await shop.untilRolledOut('good:1');
     let isBad = true;
@@ -50,13 +53,13 @@ describe('a new version that does not work', () => {
       'spec.update.maxFailedInstances tolerates instances that failed: 0',
     );
     const good = (): string | undefined =>
-      shop.job.status?.revisions?.find((one) => one.good)?.image;
+      shop.job.status?.revisions?.find((revision) => revision.good)?.image;
     expect(good()).toBe('good:1');
     isBad = false;
     await shop.until('known to be good once all run', () => good() === 'good:2', 300_000);
   });
 
-  test('stays away when it is applied again, until somebody asks for another try', async () => {
+  test('is not retried when it is reapplied, until a user requests a retry', async () => {
     const shop = new Shop();
     await shop.untilRolledOut('good:1');
     shop.change({ image: 'crashes:2' });
@@ -73,7 +76,7 @@ describe('a new version that does not work', () => {
     expect(shop.images).toEqual(four('good:1'));
   });
 
-  test('does not keep the next one from going out, nor from being returned from', async () => {
+  test('does not block the next version from rolling out or rolling back', async () => {
     const shop = new Shop();
     await shop.untilRolledOut('good:1');
     for (const image of ['crashes:2', 'crashes:3']) {
@@ -88,7 +91,7 @@ describe('a new version that does not work', () => {
     expect(shop.report).toBe('AllInstancesRunning: 4 of 4 instances run');
   });
 
-  test('costs one instance, however many follow each other before any gets ready', async () => {
+  test('costs only one instance, even if several broken versions follow each other', async () => {
     const shop = new Shop({ instances: 6 });
     await shop.untilRolledOut('good:1');
     for (const image of ['hangs:2', 'hangs:3', 'hangs:4']) {
@@ -101,7 +104,7 @@ describe('a new version that does not work', () => {
     await shop.untilRolledOut('good:5');
   });
 
-  test('that takes the place of another one while no task is there is returned from too', async () => {
+  test('is also rolled back if it supersedes another broken version while no task is running', async () => {
     const shop = new Shop({ instances: 1 });
     await shop.untilRolledOut('good:1');
     shop.change({ image: 'crashes:2' });
@@ -111,7 +114,7 @@ describe('a new version that does not work', () => {
     expect(shop.images).toEqual(['good:1']);
   });
 
-  test('is left where it is when spec.update.rollbackOnFailure is false', async () => {
+  test('is not rolled back when spec.update.rollbackOnFailure is false', async () => {
     const shop = new Shop({ update: { rollbackOnFailure: false } });
     await shop.untilRolledOut('good:1');
     shop.change({ image: 'crashes:2' });
@@ -121,7 +124,7 @@ describe('a new version that does not work', () => {
     expect(shop.report).toMatch(/^UpdateFailed: .*revision 2 failed .*exited with 3/);
   });
 
-  test('reaches no further instance after that, whatever happens to the others', async () => {
+  test('reaches no further instance after the update failed, even if other instances are lost', async () => {
     const shop = new Shop({ instances: 5, update: { rollbackOnFailure: false, batchSize: 2 } });
     await shop.untilRolledOut('good:1');
     shop.breaks = (pod) =>
@@ -138,7 +141,7 @@ describe('a new version that does not work', () => {
     expect(shop.live.map(({ metadata }) => metadata.uid)).toContain(unready?.metadata.uid);
   });
 
-  test('stays as far as it came where no earlier one was known to be good', async () => {
+  test('is not rolled back if no earlier revision is known to be good', async () => {
     const shop = new Shop({ update: { watchSeconds: 60 } });
     await shop.until('all run', () => shop.ready().length === 4);
     shop.change({ image: 'crashes:2' });
@@ -150,14 +153,14 @@ describe('a new version that does not work', () => {
     );
   });
 
-  test('of a job that never ran is replaced by its correction', async () => {
+  test('is replaced by a corrected version, even if the job never ran', async () => {
     const shop = new Shop({ image: 'crashes:1' });
     await shop.until('crashed', () => shop.report.includes('exited with 3'));
     shop.change({ image: 'good:2' });
     await shop.untilRolledOut('good:2');
   });
 
-  test('ends in FAILED when the rollback fails as well, and what works stays', async () => {
+  test('ends in FAILED when the rollback also fails, and working instances keep running', async () => {
     const shop = new Shop();
     await shop.untilRolledOut('good:1');
     shop.gone.add('good:1');
@@ -170,7 +173,7 @@ describe('a new version that does not work', () => {
     expect(shop.report).toContain('the rollback failed too');
   });
 
-  test('is returned from though the operator is killed on every step', async () => {
+  test('is rolled back even if the operator is killed at every step', async () => {
     const shop = new Shop();
     await shop.untilRolledOut('good:1');
     shop.change({ image: 'crashes:2' });
@@ -184,7 +187,7 @@ describe('a new version that does not work', () => {
   });
 });
 
-test('an update ends alike whichever write of the operator was its last', async () => {
+test('an update has the same result whichever write the operator is killed after', async () => {
   for (let last = 1, wasKilled = true; wasKilled; last++) {
     const shop = new Shop({ instances: 2, update: { maxSurge: 1 } });
     await shop.untilRolledOut('good:1');
@@ -204,14 +207,16 @@ test('an update ends alike whichever write of the operator was its last', async 
 });
 
 describe('an update', () => {
-  test('that is paused fills each gap with the version the instance had', async () => {
+  test('that is paused replaces lost instances with their previous revision', async () => {
     const shop = new Shop({ update: { watchSeconds: 20 } });
     await shop.untilRolledOut('good:1');
     shop.change({ image: 'good:2' });
     await shop.until('one is new', () => shop.images[0] === 'good:2');
     shop.change({ update: { paused: true } });
     await shop.clock.advance(5_000);
-    for (const pod of shop.live.filter((one) => /-[012]-/.test(one.metadata.name.slice(4))))
+    for (const pod of shop.live.filter((candidate) =>
+      /-[012]-/.test(candidate.metadata.name.slice(4)),
+    ))
       shop.all.api.delete(PODS, { name: pod.metadata.name, namespace: 'apps' });
     await shop.clock.advance(60_000);
     expect(shop.images).toEqual(['good:2', 'good:1', 'good:1', 'good:1']);
@@ -222,7 +227,7 @@ describe('an update', () => {
     await shop.untilRolledOut('good:2');
   });
 
-  test('that is paused does so too where the version before was new itself', async () => {
+  test('that is paused uses the previous revision for replacements, even if it was never marked good', async () => {
     const shop = new Shop({ update: { watchSeconds: 60 } });
     await shop.until('all run', () => shop.ready().length === 4);
     shop.change({ image: 'good:2', update: { paused: true } });
@@ -233,7 +238,7 @@ describe('an update', () => {
     expect(shop.images).toEqual(four('good:1'));
   });
 
-  test('keeps the number of instances, whichever way it goes', async () => {
+  test('keeps the instance count when it rolls forward or back', async () => {
     const shop = new Shop();
     await shop.untilRolledOut('good:1');
     shop.change({ instances: 6 });
@@ -244,7 +249,7 @@ describe('an update', () => {
     expect(shop.job.spec.instances).toBe(6);
   });
 
-  test('leads to any earlier revision by its number, and on again', async () => {
+  test('can go to any earlier revision by its number, and forward again', async () => {
     const shop = new Shop();
     await shop.untilRolledOut('good:1');
     shop.change({ image: 'good:2' });
@@ -272,7 +277,7 @@ describe('an update', () => {
     await shop.untilRolledOut('good:2');
   });
 
-  test('long over is not judged by what happens later', async () => {
+  test('that finished long ago is not affected by later failures', async () => {
     const shop = new Shop();
     await shop.untilRolledOut('good:1');
     shop.change({ image: 'good:2' });
@@ -288,8 +293,8 @@ describe('an update', () => {
   });
 });
 
-describe('an update with an extra instance', () => {
-  test('never has fewer ready than are asked for', async () => {
+describe('an update with a surge instance', () => {
+  test('never has fewer ready instances than requested', async () => {
     const shop = new Shop({ update: { maxSurge: 1 } });
     await shop.untilRolledOut('good:1');
     shop.change({ image: 'good:2' });
@@ -302,7 +307,7 @@ describe('an update with an extra instance', () => {
     expect(shop.fewestReady).toBe(4);
   });
 
-  test('is what spec.sla.minAvailable leads to where it allows none to stop', async () => {
+  test('happens automatically when spec.sla.minAvailable allows no instance to stop', async () => {
     const shop = new Shop({ sla: { minAvailable: 4 } });
     await shop.untilRolledOut('good:1');
     shop.change({ image: 'good:2' });
@@ -310,14 +315,14 @@ describe('an update with an extra instance', () => {
     expect(shop.fewestReady).toBe(4);
   });
 
-  test('stops old ones first where the extra one finds no room', async () => {
+  test('stops old instances first when there is no capacity for the surge instance', async () => {
     const shop = new Shop({ instances: 16, update: { maxSurge: 2, batchSize: 4 } });
     await shop.untilRolledOut('good:1');
     shop.change({ image: 'good:2' });
     await shop.until('done', shop.state('ROLLED_FORWARD'), 600_000);
   });
 
-  test('says so where neither room nor spec.sla.minAvailable lets it go on', async () => {
+  test('reports that it is blocked when there is no capacity and spec.sla.minAvailable allows no stop', async () => {
     const shop = new Shop({ instances: 16, sla: { minAvailable: 16 } });
     await shop.untilRolledOut('good:1');
     shop.change({ image: 'good:2' });
@@ -331,19 +336,19 @@ describe('an update with an extra instance', () => {
   });
 });
 
-test('a job keeps its ten newest templates and the last good one, and they go with it', async () => {
+test('a job keeps its ten newest revisions and the last good revision', async () => {
   const shop = new Shop({ instances: 1 });
   await shop.untilRolledOut('good:1');
   for (let version = 2; version <= 13; version++) {
     shop.change({ image: `crashes:${version}` });
     await shop.until('rolled back', shop.state('ROLLED_BACK'));
   }
-  const kept = shop.job.status?.revisions?.map((one) => one.revision);
+  const kept = shop.job.status?.revisions?.map((entry) => entry.revision);
   expect(kept).toEqual([13, 12, 11, 10, 9, 8, 7, 6, 5, 4, 1]);
   expect([...shop.all.api.all(CONTROLLER_REVISIONS)]).toHaveLength(11);
 });
 
-test('a revision that spec.update.revision names is kept, though it is not known to be good', async () => {
+test('the revision in spec.update.revision is kept, even if it is not known to be good', async () => {
   const shop = new Shop({ instances: 1, update: { watchSeconds: 3_600 } });
   await shop.until('it runs', () => shop.ready().length === 1);
   shop.change({ update: { revision: 1 } });
@@ -353,5 +358,5 @@ test('a revision that spec.update.revision names is kept, though it is not known
   }
   await shop.clock.advance(30_000);
   expect(shop.images).toEqual(['good:1']);
-  expect(shop.job.status?.revisions?.map((one) => one.revision)).toContain(1);
+  expect(shop.job.status?.revisions?.map((entry) => entry.revision)).toContain(1);
 });

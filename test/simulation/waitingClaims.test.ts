@@ -13,7 +13,10 @@ import {
 } from '../support/pretendScheduler.ts';
 import { Shop } from './shop.ts';
 
-/** Jobs with a claim that gets its volume with its first Pod, from kube-scheduler. */
+/**
+ * Tests jobs with a WaitForFirstConsumer claim, which kube-scheduler binds together with its first
+ * Pod.
+ */
 
 const CLAIM = { name: 'data', namespace: 'apps' };
 const MINUTE = 60_000;
@@ -26,7 +29,7 @@ const makeClaim = ({ all: { api } }: Shop, accessModes = ['ReadWriteOnce']): voi
   } as never);
 };
 
-/** A shop without instances whose template mounts the claim. */
+/** Creates a job with no instances whose template mounts the claim. */
 function shopWithClaim(scheduler: Omit<PretendSchedulerOptions, 'api'> = {}): Shop {
   const volumes = [
     { name: 'data', mountPath: '/data', persistentVolumeClaim: { claimName: 'data' } },
@@ -49,7 +52,7 @@ const agentsOf = (shop: Shop): readonly (string | undefined)[] => [
 const nominated = (shop: Shop): readonly Pod[] =>
   podsOf(shop).filter(({ status }) => status?.nominatedNodeName !== undefined);
 
-test('the first task gets the volume on the agent chosen for it, and the others follow', async () => {
+test('the volume is created on the agent chosen for the first task, and the other tasks run there too', async () => {
   const shop = shopWithClaim();
   makeClaim(shop);
   shop.change({ instances: 4 });
@@ -62,7 +65,7 @@ test('the first task gets the volume on the agent chosen for it, and the others 
   await shop.untilRolledOut('good:2');
 });
 
-test('tasks that share a volume for many agents are spread once it is there', async () => {
+test('tasks that share a ReadWriteMany volume are spread once it is bound', async () => {
   const shop = shopWithClaim();
   makeClaim(shop, ['ReadWriteMany']);
   shop.change({ instances: 12 });
@@ -71,7 +74,7 @@ test('tasks that share a volume for many agents are spread once it is there', as
   expect(agentsOf(shop)).toHaveLength(2);
 });
 
-test('a task that is not bound in time makes way for one on another agent', async () => {
+test('a task that is not bound in time is replaced by a task on another agent', async () => {
   const barren = new Set<string>();
   const shop = shopWithClaim({ barren });
   makeClaim(shop);
@@ -86,7 +89,7 @@ test('a task that is not bound in time makes way for one on another agent', asyn
   expect(barren.has(agentsOf(shop)[0] ?? '')).toBe(false);
 });
 
-test('a volume that is never made holds no room, and its job runs once it is', async () => {
+test('a job releases its capacity while its volume is not provisioned, and runs once the volume exists', async () => {
   const shop = shopWithClaim({ isProvisionerUp: () => false });
   makeClaim(shop);
   shop.change({ instances: 1 });
@@ -118,7 +121,7 @@ test.each<[string, string, (shop: Shop) => void]>([
     ({ all: { api } }) => api.delete(STORAGE_CLASSES, { name: 'local' }),
   ],
 ])(
-  'a task whose %s is deleted gives its room back, and its job says so',
+  'a task whose %s is deleted releases its capacity, and its job reports why',
   async (_what, why, act) => {
     const shop = shopWithClaim({ barren: new Set(['node-1', 'node-2']) });
     makeClaim(shop);
@@ -131,7 +134,7 @@ test.each<[string, string, (shop: Shop) => void]>([
 );
 
 test.each(['created', 'nominated'])(
-  'the next leader hands over a Pod that was only %s',
+  'the next leader passes a Pod to kube-scheduler if it was only %s',
   async (step) => {
     const shop = shopWithClaim();
     makeClaim(shop);
@@ -151,7 +154,7 @@ test.each(['created', 'nominated'])(
 );
 
 test.each([undefined, 3])(
-  'spreading holds for tasks that kube-scheduler binds, with minDomains %s',
+  'spread constraints apply to tasks that kube-scheduler binds, with minDomains %s',
   async (minDomains) => {
     const shop = shopWithClaim();
     const { api } = shop.all;

@@ -1,6 +1,6 @@
 import { type RunRequest, runOne } from './runOne.ts';
 
-/** A child process of the command line: runs what it is sent, one seed at a time. */
+/** Worker process of the simulation CLI. Runs the seeds that it receives, one at a time. */
 process.on('message', (request: RunRequest) => {
   runOne(request).then(
     (result) => process.send?.(result),

@@ -22,8 +22,8 @@ import {
   FILLER,
   keyOf,
   NAMESPACE,
-  PATIENT_UPDATE,
   serviceJob,
+  TOLERANT_UPDATE,
   task,
   waitingClaim,
   withClaim,
@@ -38,18 +38,20 @@ export interface WorkloadOptions {
   readonly api: FakeApiServer;
   readonly clock: FakeClock;
   readonly rng: Rng;
-  /** Until then users keep changing things. */
+  /** Duration of the phase in which users make changes. */
   readonly activeMs: number;
   readonly nodeNames: () => readonly string[];
-  /** Chance of a node to run a Pod of somebody else. */
+  /** Probability that a node runs a non-Mezzo Pod. */
   readonly foreignShare: number;
-  /** Without the kinds a controller under test does not know. */
+  /** `services` omits the kinds that the reference controller does not support. */
   readonly only: 'services' | 'everything';
-  /** The nodes are full of work of the lowest tier, this many instances of it. */
+  /** Number of lowest-tier instances that fill the nodes. */
   readonly fillers: number;
 }
 
-/** What the users do: roles, quotas, jobs, and changes of mind, all within what the nodes can hold. */
+/**
+ * Simulates users who create and change roles, quotas and jobs, within the capacity of the nodes.
+ */
 export class Workload {
   readonly #options: WorkloadOptions;
   #made = 0;
@@ -79,7 +81,7 @@ export class Workload {
       );
     }
     if (fillers > 0) this.#fill(fillers);
-    // In a tight run the others come when all is taken.
+    // In a tight run, the other jobs arrive after the filler has taken all capacity.
     if (fillers > 0) this.#options.clock.setTimer(6000, () => this.#addJobs());
     else this.#addJobs();
     for (const node of this.#options.nodeNames())
@@ -87,7 +89,9 @@ export class Workload {
     this.#changeMindLater();
   }
 
-  /** Takes all there is: a service for ever, or a batch that must get through in spite of being preempted. */
+  /**
+   * Fills the cluster with either a service or a batch job that must complete despite preemption.
+   */
   #fill(instances: number): void {
     const { rng } = this.#options;
     const { job, role, eachMillis } = FILLER;
@@ -132,7 +136,7 @@ export class Workload {
     this.#options.api.create(ref, this.#inTier(object), { by: USER });
   }
 
-  /** Where the nodes are full, work must be of the tier that may preempt. */
+  /** When the nodes are full, puts a job into the tier that may preempt. */
   #inTier(object: KubeObject): KubeObject {
     if (this.#options.fillers === 0 || object.metadata.name === FILLER.job) return object;
     const { spec } = object as { spec?: { jobTemplate?: { spec: object } } };
@@ -160,7 +164,10 @@ export class Workload {
     );
   }
 
-  /** Every other one has a claim that kube-scheduler binds with its first Pod. */
+  /**
+   * Creates a service. Every second service has a claim that kube-scheduler binds with its first
+   * Pod.
+   */
   #createService(job: ServiceJobObject): void {
     const { name } = job.metadata;
     const hasClaim = this.#made % 2 === 0;
@@ -211,7 +218,7 @@ export class Workload {
     this.#create(CRON_JOBS, job);
   }
 
-  /** A Pod of somebody else, bound by another scheduler, which sees the truth. */
+  /** Adds a non-Mezzo Pod, bound by another scheduler that sees the true cluster state. */
   #addForeign(nodeName: string): void {
     const pod = {
       metadata: {
@@ -280,7 +287,10 @@ export class Workload {
     this.#patchSpec(this.#service(), { instances: this.#options.rng.int(4) });
   }
 
-  /** Half of the capped job waits for room: that must not keep the change from the other half. */
+  /**
+   * Changes a job's template. The capped job's pending half must not block the update of its
+   * running half.
+   */
   #newTemplate(): void {
     const { api, rng } = this.#options;
     this.#made += 1;
@@ -288,14 +298,15 @@ export class Workload {
     const job =
       capped !== undefined && rng.next() < 0.5 ? (capped as ServiceJobObject) : this.#service();
     const template = { image: `service:${this.#made}`, env: [] };
-    this.#patchSpec(job, { template, update: { watchSeconds: 2, ...PATIENT_UPDATE } });
+    this.#patchSpec(job, { template, update: { watchSeconds: 2, ...TOLERANT_UPDATE } });
   }
 
-  /** A version that ends at once: the job must return to what ran before. */
+  /** Deploys a version that exits immediately, so that the job must roll back. */
   #badTemplate(): void {
     this.#made += 1;
     const template = task(`broken:${this.#made}`, 100, { seconds: 1, exitCode: 1 });
-    // Watched for longer than events of a Pod may be late: else one that has just ended would pass for one that works.
+    // Watch for longer than Pod events can be delayed. Otherwise a Pod that just exited could be
+    // counted as healthy.
     const update = {
       watchSeconds: 30,
       maxPerInstanceFailures: 0,
@@ -314,7 +325,7 @@ export class Workload {
     if (pod !== undefined) tolerant(() => api.delete(PODS, keyOf(pod), { by: USER }));
   }
 
-  /** Up and down, but never below what the jobs may ask for. */
+  /** Raises or lowers a quota, but never below the amount that the jobs may request. */
   #changeQuota(): void {
     const { api, rng } = this.#options;
     const isTop = rng.next() < 0.5;
@@ -325,7 +336,7 @@ export class Workload {
     tolerant(() => api.patch(QUOTAS, { name }, 'merge', { spec: { limits } }, { by: USER }));
   }
 
-  /** As after a change of the schema: what is stored cannot be read any more, for a while. */
+  /** Makes a stored job unreadable for a while, as after a schema change. */
   #corruptJob(): void {
     const job = this.#service();
     if (job !== undefined) this.#corrupt(SERVICE_JOBS, job, { instances: 'many' });
@@ -365,7 +376,7 @@ export class Workload {
   }
 }
 
-/** Written past the schema by `#corrupt`. */
+/** Whether the object was deliberately stored with an invalid spec. */
 function isCorrupt(object: KubeObject): boolean {
   const { spec } = object as { spec?: { instances?: unknown; limits?: unknown } };
   return typeof spec?.instances === 'string' || typeof spec?.limits === 'string';

@@ -4,14 +4,14 @@ import type { Rng } from '../../common/ports/rng.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { ADHOC_JOBS, CRON_JOBS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
-import { FAIR_WEATHER, type NetworkConditions } from '../support/fakeApi/conditions.ts';
+import { type NetworkConditions, NO_FAULTS } from '../support/fakeApi/conditions.ts';
 import { GarbageCollector } from '../support/fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
 import { type Commit, FakeApiServer } from '../support/fakeApiServer.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { pretendScheduler } from '../support/pretendScheduler.ts';
 import { shortfalls } from './convergence.ts';
-import { drawWeather, startFaults } from './faults.ts';
+import { drawNetworkConditions, startFaults } from './faults.ts';
 import { Fleet } from './fleet.ts';
 import { History } from './history.ts';
 import { Kubelets } from './kubelet.ts';
@@ -35,7 +35,7 @@ export interface RunResult {
   readonly history: readonly string[];
   readonly events: number;
   readonly simulatedMs: number;
-  /** From the end of the faults to convergence. */
+  /** Time from the end of the faults until convergence. */
   readonly convergedAfterMs: number | undefined;
 }
 
@@ -43,10 +43,14 @@ const REPLICAS = 2;
 const CONVERGENCE_LIMIT_MS = 15 * 60_000;
 const CHECK_EVERY_MS = 2000;
 
-/** Runs one seed: faults and users for a while, then calm until everything has converged. */
+/**
+ * Runs one seed: a phase with faults and user changes, then a quiet phase until everything has
+ * converged.
+ */
 export async function runSeed(options: RunOptions): Promise<RunResult> {
   const { stackTraceLimit } = Error;
-  // Refusals are errors here, thousands a second. Who needs a stack has the history kept.
+  // API rejections are thrown thousands of times per second here, so capture stack traces only when
+  // the history is kept.
   if (options.keepsHistory !== true) Error.stackTraceLimit = 0;
   try {
     return await simulate(options);
@@ -74,9 +78,9 @@ async function simulate(options: RunOptions): Promise<RunResult> {
   void new GarbageCollector(api, clock, () => 200 + gc.int(5000));
   pretendScheduler({ api, delayMs: 500 });
 
-  const weather = drawWeather(stream('weather'));
+  const weather = drawNetworkConditions(stream('weather'));
   const conditions = (): NetworkConditions =>
-    clock.monotonicMs() < activeMs ? weather : FAIR_WEATHER;
+    clock.monotonicMs() < activeMs ? weather : NO_FAULTS;
   for (let count = 0; count < nodes; count += 1) fleet.addNode();
   const workload = new Workload({
     api,
@@ -86,7 +90,7 @@ async function simulate(options: RunOptions): Promise<RunResult> {
     nodeNames: () => kubelets.nodeNames,
     foreignShare,
     only,
-    // Twelve of half a CPU each fill six nodes of one.
+    // For example, twelve fillers of half a CPU fill six one-CPU nodes.
     fillers: isTight && only === 'everything' ? 2 * nodes * cpus : 0,
   });
   workload.start();
@@ -134,7 +138,10 @@ interface FleetPlan {
   readonly isTight: boolean;
 }
 
-/** A few large nodes with room to spare, or small ones that fill up. All but the filler always fits. */
+/**
+ * Picks either a few large nodes with spare capacity, or small nodes that fill up. Everything
+ * except the filler always fits.
+ */
 function drawFleet(rng: Rng): FleetPlan {
   if (rng.next() >= 0.3) {
     return { nodes: 3 + rng.int(3), cpus: 4, foreignShare: 0.5, isTight: false };
@@ -142,7 +149,10 @@ function drawFleet(rng: Rng): FleetPlan {
   return { nodes: 6, cpus: 1, foreignShare: 0, isTight: rng.next() < 0.25 };
 }
 
-/** Waits until nothing is missing at two checks in a row; what is missing at the limit is a violation. */
+/**
+ * Waits until two consecutive checks find no shortfall. Any shortfall at the time limit is a
+ * violation.
+ */
 async function converge(run: {
   readonly clock: FakeClock;
   readonly oracles: Oracles;
@@ -163,7 +173,7 @@ async function converge(run: {
   return undefined;
 }
 
-/** For the reader of a failing seed: how every job and Pod of Mezzo stands in the end. */
+/** Logs the final state of every Mezzo job and Pod, for debugging a failing seed. */
 function noteFinalState(api: FakeApiServer, history: History): void {
   for (const ref of [SERVICE_JOBS, ADHOC_JOBS, CRON_JOBS, PODS]) {
     for (const object of api.all(ref)) {

@@ -15,7 +15,10 @@ import { CALM_CLUSTER, CALM_PROCESS } from './calmHealth.ts';
 import { AN_AGENT, clusterOf } from './clusterOf.ts';
 import { FrameworkHarness, silentLog } from './frameworkHarness.ts';
 
-/** Takes tokens of the form `name` or `name@node`; `away` stands for an API server that does not answer. */
+/**
+ * Accepts tokens of the form `name` or `name@node`. The token `away` simulates an unavailable API
+ * server.
+ */
 const TOKENS: CredentialCheck = {
   check(token) {
     if (token === 'away') return Promise.resolve({ kind: 'unavailable', message: 'away' });
@@ -43,7 +46,7 @@ const A_TASK = {
 
 export const AGENT_ACCOUNT = 'system:serviceaccount:mezzo-system:mezzo-agent';
 
-/** The real app on a real socket over the framework harness and the machine's clock. */
+/** The real HTTP app on a real socket, backed by the framework harness and the system clock. */
 export class ApiHarness {
   readonly world: FrameworkHarness;
   readonly reports: AgentReport[] = [];
@@ -60,7 +63,7 @@ export class ApiHarness {
   static async start(
     options: Partial<AppOptions> & {
       readonly anonymous?: string;
-      /** False: nobody can check HTTP Basic. */
+      /** If false, HTTP Basic authentication is disabled. */
       readonly basic?: boolean;
       readonly hub?: Partial<FrameworkHubConfig>;
       readonly maxConnections?: number;
@@ -268,7 +271,7 @@ export class ApiHarness {
   }
 }
 
-/** What came over a socket so far, and how it ended. */
+/** Collects the data received on a socket, and records how the connection ended. */
 export class RawStream {
   readonly socket: Socket;
   bytes = Buffer.alloc(0);
@@ -296,7 +299,7 @@ export class RawStream {
   header(name: string): string | undefined {
     const line = this.head
       .split('\r\n')
-      .find((one) => one.toLowerCase().startsWith(`${name.toLowerCase()}:`));
+      .find((candidate) => candidate.toLowerCase().startsWith(`${name.toLowerCase()}:`));
     return line?.slice(name.length + 1).trim();
   }
 

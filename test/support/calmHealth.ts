@@ -1,7 +1,7 @@
 import type { ClusterHealth } from '../../operator/src/views/gatherHealth.ts';
 import type { ProcessHealth } from '../../operator/src/views/types.ts';
 
-/** Nothing to report. */
+/** Health data of a cluster with no problems. */
 export const CALM_CLUSTER: ClusterHealth = {
   waiting: [],
   owedTasks: new Map(),

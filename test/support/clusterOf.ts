@@ -10,7 +10,9 @@ import { reservedByAgent } from '../../operator/src/reservations/reservedByAgent
 import type { World } from '../../operator/src/runtime/world.ts';
 import type { FrameworkHarness } from './frameworkHarness.ts';
 
-/** The cluster as a master over the harness reports it: read anew from the fake API server, without an allocator. */
+/**
+ * Builds the master's view of the harness's cluster from the fake API server, without an allocator.
+ */
 export function clusterOf(
   { api, hub, scheduling, clock }: FrameworkHarness,
   agentPorts?: PortRange,
@@ -19,7 +21,8 @@ export function clusterOf(
     const list = (): readonly KubeObject[] => api.list(ref, {}).items;
     return {
       list,
-      get: (key: { readonly name: string }) => list().find((one) => one.metadata.name === key.name),
+      get: (key: { readonly name: string }) =>
+        list().find((object) => object.metadata.name === key.name),
       byIndex: () => [],
       subscribe: () => () => undefined,
     } as never;
@@ -43,7 +46,7 @@ export function clusterOf(
     assumed: [],
     offers: [],
     holds: [],
-    reservations: boundWhereTheySay(world),
+    reservations: boundToNamedAgents(world),
     inMaintenance: new Set(),
     frameworks: [],
     filters: [],
@@ -64,12 +67,15 @@ export function clusterOf(
   });
 }
 
-/** Reservations that name their agent are bound there at once. */
-function boundWhereTheySay(world: World): ReturnType<typeof reservedByAgent> {
+/** Treats every reservation that names an agent as bound to that agent. */
+function boundToNamedAgents(world: World): ReturnType<typeof reservedByAgent> {
   return reservedByAgent(
-    world.reservations.list().map((one) => ({
-      ...one,
-      status: { ...one.status, agents: one.spec.agent === undefined ? [] : [one.spec.agent] },
+    world.reservations.list().map((reservation) => ({
+      ...reservation,
+      status: {
+        ...reservation.status,
+        agents: reservation.spec.agent === undefined ? [] : [reservation.spec.agent],
+      },
     })),
   );
 }

@@ -13,11 +13,11 @@ import { silentLog } from './frameworkHarness.ts';
 import { createLooseClock } from './looseClock.ts';
 import { type ServeOptions, startWholeOperator, type WholeOperator } from './wholeOperator.ts';
 
-/** The console's server on a real socket, beside a real operator, over an API server in memory. */
+/** The console server on a real socket, with a real operator and an in-memory API server. */
 export class ConsoleHarness {
   readonly operator: WholeOperator;
   readonly front: HttpFront;
-  /** With which one may log in once, as the user of the kubeconfig. */
+  /** Single-use code for logging in as the user of the kubeconfig. */
   code = '';
   #server!: RunningServer;
   #console!: Console;
@@ -85,7 +85,7 @@ export class ConsoleHarness {
     return `http://127.0.0.1:${this.#server.port}`;
   }
 
-  /** As a page does it. */
+  /** Calls the console API as the web page does. */
   async fetch(path: string, init: RequestInit = {}): Promise<Response> {
     return await fetch(`${this.url}/console/api/${path}`, {
       redirect: 'manual',
@@ -124,7 +124,7 @@ export class ConsoleHarness {
   }
 }
 
-/** Somebody who is logged in. */
+/** A logged-in user. */
 export class Person {
   readonly session: Session;
   readonly #harness: ConsoleHarness;
@@ -153,7 +153,7 @@ export class Person {
   }
 }
 
-/** Server-sent events as they come. */
+/** Collects server-sent events as they arrive. */
 export class EventReader<Events> {
   readonly #all: { readonly event: keyof Events; readonly data: unknown }[] = [];
   ended = false;
@@ -187,7 +187,9 @@ export class EventReader<Events> {
   }
 
   of<Event extends keyof Events>(event: Event): readonly Events[Event][] {
-    return this.#all.filter((one) => one.event === event).map((one) => one.data as Events[Event]);
+    return this.#all
+      .filter((entry) => entry.event === event)
+      .map((entry) => entry.data as Events[Event]);
   }
 
   async until<Event extends keyof Events>(

@@ -78,7 +78,7 @@ export class ControllersByHand {
     };
   }
 
-  /** A framework that answers no offer. Resolves once it has been offered something. */
+  /** Registers a framework that never answers offers. Resolves with its first offer. */
   async hoard(clock: FakeClock, role: string): Promise<Offer> {
     const id = frameworkId('hoarder');
     this.set.scheduling.register(
@@ -96,7 +96,7 @@ export class ControllersByHand {
     return offer;
   }
 
-  /** What a killed process does: nothing any more. */
+  /** Stops all activity, as if the process were killed. */
   kill(): void {
     this.#stopping.abort(new Error('killed'));
     this.set.loop.stop();

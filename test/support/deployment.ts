@@ -7,7 +7,7 @@ export type PodTemplate = NonNullable<ServiceJobObject['spec']['podTemplate']>;
 
 const FILE = join(import.meta.dirname, 'deployment.yaml');
 
-/** The template of the Deployment beside this file, as it is but for the images. */
+/** Returns the Pod template from deployment.yaml, with its images replaced. */
 export function templateOfDeployment(image: string): PodTemplate {
   const text = readFileSync(FILE, 'utf8').replaceAll('IMAGE', image);
   return (load(text) as { spec: { template: PodTemplate } }).spec.template;

@@ -20,7 +20,7 @@ export const EXECUTOR = {
   ],
 };
 
-/** A TaskInfo that names the executor above, or the one in `more`. */
+/** Builds a TaskInfo for `EXECUTOR`, or for the executor given in `more`. */
 export const inExecutor = (
   id: string,
   more: object = {},
@@ -43,7 +43,10 @@ export const statusOf = (task: string, state: string, count: number): object => 
 
 const OFFERED: HandOffer = { resources: { cpus: 4000, mem: 2 ** 30 } };
 
-/** A framework and its custom executor over a fake API server: the agent and the executor are the test. */
+/**
+ * A framework and its custom executor on a fake API server. The test acts as the agent and the
+ * executor.
+ */
 export class ExecutorHarness {
   readonly clock: FakeClock;
   readonly world: FrameworkHarness;
@@ -84,7 +87,10 @@ export class ExecutorHarness {
     });
   }
 
-  /** Ends the operator as a kill would; its framework subscribes again, its agent comes back. */
+  /**
+   * Simulates an operator crash and restart. The framework then resubscribes and the agent
+   * reconnects.
+   */
   async restart(): Promise<void> {
     this.world.restart();
     this.who = await this.world.subscribe({ id: { value: this.who.id }, failover_timeout: 600 });
@@ -102,14 +108,14 @@ export class ExecutorHarness {
     await this.clock.settle();
   }
 
-  /** One resource as the next offer has it; the offer is declined. */
+  /** Makes an offer, declines it, and returns the named resource from it. */
   offered(name: string): unknown {
     const { id } = this.world.scheduling.offer(frameworkId(this.who.id), OFFERED);
     const event = this.who.sink.events.at(-1);
     this.world.call(this.who, 'DECLINE', { offer_ids: [{ value: id }] });
     const listed: readonly Pick<WireResource, 'name'>[] =
       event?.type === 'OFFERS' ? (event.offers.offers[0]?.resources ?? []) : [];
-    return listed.find((one) => one.name === name);
+    return listed.find((resource) => resource.name === name);
   }
 
   pod(): Pod {

@@ -41,7 +41,10 @@ export interface Commit {
   readonly by: string;
 }
 
-/** `by`: who sends the request; shown in the history and used as the owner of fields. */
+/**
+ * `by` identifies the sender of a request. It appears in the history and is used as the field
+ * manager.
+ */
 export interface Sent {
   readonly by?: string;
   readonly dryRun?: boolean;
@@ -57,7 +60,7 @@ type MainOrStatus = { readonly subresource?: 'status' | 'resize' | undefined };
  */
 export class FakeApiServer {
   readonly clock: Clock;
-  /** False: as Kubernetes 1.33, which takes no memory from a running container. */
+  /** If false, behaves like Kubernetes 1.33, which cannot reduce a running container's memory. */
   shrinksMemory = true;
   readonly #kinds = new Map<string, KindStore>();
   readonly #owners = new Map<string, Owners>();
@@ -142,7 +145,10 @@ export class FakeApiServer {
     return from;
   }
 
-  /** Hands over everything after `options.resourceVersion`, then each commit as it happens. Returns how to stop. */
+  /**
+   * Delivers all changes after `options.resourceVersion`, then each new commit. Returns a function
+   * that stops the watch.
+   */
   watch(
     ref: ResourceRef,
     options: WatchOptions,
@@ -187,7 +193,7 @@ export class FakeApiServer {
 
   #nextUid(isDryRun: boolean): string {
     const count = isDryRun ? this.#uids + 1 : ++this.#uids;
-    // Spread over the first digits: what hashes or cuts uids should meet unlike ones.
+    // Vary the leading digits, so that code that hashes or truncates UIDs sees distinct values.
     const head = (Math.imul(count, 0x9e3779b1) >>> 0).toString(16).padStart(8, '0');
     return `${head}-0000-4000-8000-${count.toString(16).padStart(12, '0')}`;
   }
@@ -265,8 +271,8 @@ export class FakeApiServer {
   }
 
   /**
-   * Stores a spec as it is, past every rule: as an object looks that was stored under an older schema, or for a
-   * subresource that may change what plain writes may not.
+   * Stores a spec without validation. Used to simulate an object stored under an older schema, and
+   * for subresources that may change fields which normal writes may not.
    */
   forceSpec(ref: ResourceRef, key: ObjectKey, spec: unknown, options: Sent = {}): KubeObject {
     const store = this.#store(ref);
@@ -276,7 +282,7 @@ export class FakeApiServer {
     return this.#commit(store, 'modified', next, old, options);
   }
 
-  /** Takes an object over as another server had stored it, with its uid, its times and its status. */
+  /** Imports an object from another server, keeping its UID, timestamps and status. */
   restore(ref: ResourceRef, object: KubeObject): KubeObject {
     const store = this.#store(ref);
     const whole = store.options.withDefaults?.(object) ?? object;

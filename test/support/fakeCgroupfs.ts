@@ -13,7 +13,7 @@ export interface FakePod {
   readonly uid: string;
   readonly qos: PodFixture['qos'];
   readonly requestMillis: number;
-  /** What its threads would use on a machine of their own. */
+  /** CPU that the Pod would use without contention. */
   demandMillis: number;
   /** Its own CPU limit, as the Pod's author set it. */
   readonly limitMillis?: number;
@@ -21,7 +21,7 @@ export interface FakePod {
   readonly pinnedCpus?: number;
 }
 
-interface Live extends FakePod {
+interface LivePod extends FakePod {
   usageUsec: number;
   waitUsec: number;
   timesThrottled: number;
@@ -33,13 +33,16 @@ export interface FakeCgroupfsOptions {
   readonly version: 1 | 2;
   readonly driver?: Driver;
   readonly cpus?: number;
-  /** In the pressure of a cgroup, 5.4 leaves out those that wait for tasks of other cgroups. */
+  /**
+   * Kernel version. In 5.4, a cgroup's pressure excludes time spent waiting for tasks of other
+   * cgroups.
+   */
   readonly kernel?: '5.4' | '6.8';
   /** False for kernels that were started without PSI. */
   readonly psi?: boolean;
   /** False for kernels that do not count how long a thread waited. */
   readonly threadWaits?: boolean;
-  /** False for kernels that do not count it for each CPU either. */
+  /** False for kernels that do not count wait time per CPU either. */
   readonly cpuWaits?: boolean;
 }
 
@@ -48,18 +51,19 @@ const GIB = 2 ** 30;
 const CONTAINER = 'c'.repeat(64);
 
 /**
- * A node's cgroups that answer as the kernel does: CPU time goes by weight, quotas hold, who waits shows in PSI and schedstat, and bad
- * values and missing cgroups are refused with the kernel's codes. Each Pod is one thread. Time passes only in `run`.
+ * Simulates a node's cgroup file system. CPU time is divided by weight, quotas are enforced, wait
+ * time appears in PSI and schedstat, and invalid values and missing cgroups fail with the kernel's
+ * error codes. Each Pod is one thread. Time passes only in `run`.
  */
 export class FakeCgroupfs implements CgroupFiles {
   readonly writes: { readonly path: string; readonly text: string }[] = [];
   /** Pods whose cgroup disappears at the next write to it. */
   readonly vanishing = new Set<string>();
   availableBytes = 6 * GIB;
-  /** As with a mount that may only be read. */
+  /** Simulates a read-only mount. */
   isReadOnly = false;
   readonly #options: Required<FakeCgroupfsOptions>;
-  readonly #pods = new Map<string, Live>();
+  readonly #pods = new Map<string, LivePod>();
   #files = new MemoryHostFiles();
   #busyUsec = 10_000_000;
   #waitUsec = 0;
@@ -83,7 +87,7 @@ export class FakeCgroupfs implements CgroupFiles {
     const quotaUsec =
       pod.limitMillis === undefined ? undefined : (pod.limitMillis * periodUsec) / 1000;
     const counters = { usageUsec: 0, waitUsec: 0, timesThrottled: 0, quotaUsec, periodUsec };
-    const live: Live = Object.assign(pod, counters);
+    const live: LivePod = Object.assign(pod, counters);
     this.#pods.set(pod.uid, live);
     this.#render();
     return live;
@@ -94,7 +98,7 @@ export class FakeCgroupfs implements CgroupFiles {
     this.#render();
   }
 
-  /** Changes what the Pod would use. */
+  /** Sets the Pod's CPU demand. */
   demand(uid: string, millis: number): void {
     this.#live(uid).demandMillis = millis;
   }
@@ -108,7 +112,10 @@ export class FakeCgroupfs implements CgroupFiles {
     return quotaOf(this.#live(uid));
   }
 
-  /** `systemctl daemon-reload`, or a kubelet that asks systemd for a weight: quotas that systemd does not know are lost. */
+  /**
+   * Removes the quotas that systemd does not know about, as happens on `systemctl daemon-reload` or
+   * when the kubelet sets a weight through systemd.
+   */
   resetQuotas(): void {
     for (const pod of this.#pods.values()) {
       if (pod.limitMillis === undefined) pod.quotaUsec = undefined;
@@ -129,7 +136,7 @@ export class FakeCgroupfs implements CgroupFiles {
     const total = ofOthers.reduce((sum, { most }) => sum + most, 0);
     const taken = pinned.reduce((sum, { pinnedCpus = 0 }) => sum + pinnedCpus, 0);
     const capacity = (this.#options.cpus - taken) * 1000;
-    // All BestEffort Pods share one cgroup with the least weight there is.
+    // All BestEffort Pods share one cgroup with the minimum weight.
     const [forOthers = 0, ...forOwners] = shared(capacity, [
       { weight: this.#weightOf(0), most: total },
       ...owners.map((pod) => ({
@@ -162,8 +169,8 @@ export class FakeCgroupfs implements CgroupFiles {
   write(path: string, text: string): string | undefined {
     if (this.isReadOnly) return 'EROFS';
     this.writes.push({ path, text });
-    const pod = [...this.#pods.values()].find((one) =>
-      path.startsWith(`${this.#directoryOf(one)}/`),
+    const pod = [...this.#pods.values()].find((candidate) =>
+      path.startsWith(`${this.#directoryOf(candidate)}/`),
     );
     if (pod === undefined) return 'ENOENT';
     if (this.vanishing.delete(pod.uid)) {
@@ -175,7 +182,7 @@ export class FakeCgroupfs implements CgroupFiles {
     return error;
   }
 
-  #set(pod: Live, file: string, text: string): string | undefined {
+  #set(pod: LivePod, file: string, text: string): string | undefined {
     const parts = text.split(' ');
     const isV2 = this.#options.version === 2;
     if (isV2 ? file !== 'cpu.max' : !/^cpu\.cfs_(quota|period)_us$/.test(file)) return 'EACCES';
@@ -196,7 +203,7 @@ export class FakeCgroupfs implements CgroupFiles {
     return this.#options.version === 1 ? shares : 1 + Math.floor(((shares - 2) * 9999) / 262_142);
   }
 
-  #spend(pod: Live, millis: number, ms: number): void {
+  #spend(pod: LivePod, millis: number, ms: number): void {
     pod.usageUsec += millis * ms;
     this.#busyUsec += millis * ms;
     const waitUsec = Math.min(1000, Math.max(0, pod.demandMillis - millis)) * ms;
@@ -208,19 +215,19 @@ export class FakeCgroupfs implements CgroupFiles {
     }
   }
 
-  #live(uid: string): Live {
+  #live(uid: string): LivePod {
     const pod = this.#pods.get(uid);
     if (pod === undefined) throw new Error(`no Pod ${uid}`);
     return pod;
   }
 
-  #fixtureOf(pod: Live): PodFixture {
+  #fixtureOf(pod: LivePod): PodFixture {
     const { uid, qos, requestMillis } = pod;
     const usageUsec = Math.floor(pod.usageUsec);
     return { uid, qos, requestMillis, usageUsec, memoryBytes: 1, inactiveFileBytes: 0 };
   }
 
-  #directoryOf(pod: Live): string {
+  #directoryOf(pod: LivePod): string {
     const root = this.#options.version === 1 ? `${MOUNT}/cpu` : MOUNT;
     return `${root}${podPath(this.#fixtureOf(pod), this.#options.driver)}`;
   }
@@ -269,7 +276,7 @@ export class FakeCgroupfs implements CgroupFiles {
       }
       files.write({
         [`${directory}/cpu.max`]: `${pod.quotaUsec ?? 'max'} ${pod.periodUsec}\n`,
-        // Each Pod is one thread, which waits for none of its own.
+        // Each Pod is a single thread, so it never waits for another thread in its own cgroup.
         [`${directory}/cpu.pressure`]: pressureOf(kernel === '5.4' ? 0 : pod.waitUsec),
       });
       if (!psi) files.remove(`${directory}/cpu.pressure`);
@@ -277,7 +284,7 @@ export class FakeCgroupfs implements CgroupFiles {
     this.#files = files;
   }
 
-  #processOf(pod: Live, pid: number): { [path: string]: string } {
+  #processOf(pod: LivePod, pid: number): { [path: string]: string } {
     const cgroup = podPath(this.#fixtureOf(pod), this.#options.driver);
     return {
       [`/proc/${pid}/cgroup`]: `7:memory:${cgroup}/c1\n4:cpu:${cgroup}/c1\n`,
@@ -295,12 +302,12 @@ const kubepodsOf = (driver: Driver): string =>
 const numberOf = (text: string, unlimited: string): number | undefined =>
   text === unlimited ? undefined : Number(text);
 
-const quotaOf = (pod: Live): number | undefined =>
+const quotaOf = (pod: LivePod): number | undefined =>
   pod.quotaUsec === undefined ? undefined : (pod.quotaUsec * 1000) / pod.periodUsec;
 
-const mostOf = (pod: Live): number => Math.min(pod.demandMillis, quotaOf(pod) ?? Infinity);
+const mostOf = (pod: LivePod): number => Math.min(pod.demandMillis, quotaOf(pod) ?? Infinity);
 
-/** Divides by weight; what one does not need goes to the others. */
+/** Divides capacity by weight, and redistributes unused shares to the others. */
 function shared(
   capacity: number,
   clients: readonly { readonly weight: number; readonly most: number }[],

@@ -45,7 +45,7 @@ describe('FakeClock', () => {
     expect(seen).toEqual(['first settled', 'second']);
   });
 
-  test('a loop of sleeps sees its own time pass', async () => {
+  test('a loop of sleeps sees the clock advance after each sleep', async () => {
     const clock = new FakeClock({ startMs: 1000 });
     const seen: number[] = [];
     void (async () => {
@@ -72,7 +72,7 @@ describe('FakeClock', () => {
     expect(clock.monotonicMs()).toBe(1500);
   });
 
-  test('a step of the wall clock leaves durations alone', async () => {
+  test('a wall-clock step does not affect monotonic time', async () => {
     const clock = new FakeClock({ startMs: 0 });
     clock.stepWall(-3_600_000);
     await clock.advance(10);
@@ -80,7 +80,7 @@ describe('FakeClock', () => {
     expect(clock.monotonicMs()).toBe(10);
   });
 
-  test('a loop that waits for nothing is an error, not a hang', async () => {
+  test('an endless loop of zero-delay timers throws instead of hanging', async () => {
     const clock = new FakeClock();
     const again = (): void => void clock.setTimer(0, again);
     again();
@@ -106,7 +106,7 @@ describe('FakeClock', () => {
 });
 
 describe('ProcessClock', () => {
-  test('a fast clock sees its timers early in world time', async () => {
+  test('a fast clock fires its timers early in world time', async () => {
     const world = new FakeClock({ startMs: 0 });
     const fast = world.forProcess({ rate: 1.25, offsetMs: 7 });
     let firedAt = 0;
@@ -119,7 +119,7 @@ describe('ProcessClock', () => {
     expect(fast.nowMs()).toBe(257);
   });
 
-  test('a process waits whole milliseconds, so a wait for its own clock ends', async () => {
+  test('timer delays are rounded up to whole milliseconds, so a tiny wait still ends', async () => {
     const world = new FakeClock();
     await world.advance(33_310);
     const clock = world.forProcess({ rate: 0.977 });

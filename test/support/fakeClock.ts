@@ -10,7 +10,7 @@ const turn = (): Promise<void> => new Promise((resolve) => realSetImmediate(reso
 /** Where simulated time starts by default: 2026-01-01T00:00:00Z, a Thursday. */
 export const SIMULATION_START_MS = Date.UTC(2026, 0, 1);
 
-/** More timers than this in one instant are a loop that waits for nothing. */
+/** Maximum number of timers in one instant. More than this indicates an endless zero-delay loop. */
 const MAX_AT_ONCE = 100_000;
 
 export interface FakeClockOptions {
@@ -69,12 +69,12 @@ export class FakeClock implements Clock {
     };
   }
 
-  /** Moves the wall clock of every view without moving durations, as a time server's step does. */
+  /** Steps the wall clock of every process without affecting monotonic time, as NTP does. */
   stepWall(byMs: number): void {
     this.#wallStepMs += byMs;
   }
 
-  /** Lets `byMs` pass: fires everything due in order, then settles what is left. */
+  /** Advances time by `byMs`, firing due timers in order, then lets pending promises settle. */
   async advance(byMs: number): Promise<void> {
     await this.#run(this.#elapsedMs + byMs, undefined);
   }
@@ -129,8 +129,9 @@ export class FakeClock implements Clock {
 }
 
 /**
- * One process's view of the world clock. Paused (SIGSTOP, a long collection), its timers wait and all due ones
- * fire in order after `resume`; killed, none ever fires again. Its clocks run on while it is paused.
+ * One process's view of the world clock. While the process is paused (SIGSTOP, a long GC), its
+ * clocks keep running but its timers are held; due timers fire in order after `resume`. After
+ * `kill`, no timer fires.
  */
 export class ProcessClock implements Clock {
   readonly #world: FakeClock;
@@ -171,7 +172,8 @@ export class ProcessClock implements Clock {
       done = true;
       fire();
     };
-    // Whole milliseconds and at least one, as Node's timers: a delay of less than rounding would never end.
+    // Round up to whole milliseconds, at least one, as Node's timers do. A delay below the rounding
+    // error would never elapse.
     const cancel = this.#world.setTimer(Math.max(1, Math.ceil(delayMs / this.#rate)), run);
     return () => {
       done = true;
@@ -183,7 +185,10 @@ export class ProcessClock implements Clock {
     if (this.#state === 'running') this.#state = 'paused';
   }
 
-  /** Each held timer fires as an event of its own, in the order it came due. */
+  /**
+   * Resumes the process. Each held timer fires as a separate event, in the order in which it became
+   * due.
+   */
   resume(): void {
     if (this.#state !== 'paused') return;
     this.#state = 'running';

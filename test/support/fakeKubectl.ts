@@ -6,11 +6,14 @@ import { REPOSITORY } from '../../local-cluster/support/paths.ts';
 
 interface Call {
   readonly args: readonly string[];
-  /** Its standard input. */
+  /** Standard input for the command. */
   readonly input?: string;
 }
 
-/** Runs `mezzo` with a shell script in the place of kubectl, which begins in a folder of its own. */
+/**
+ * Runs `mezzo` with a shell script in place of kubectl. The script starts in its own temporary
+ * folder.
+ */
 export async function mezzoWith(kubectl: string, { args, input = '' }: Call): Promise<ExecResult> {
   const folder = await mkdtemp(join(tmpdir(), 'kubectl-'));
   try {

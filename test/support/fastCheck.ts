@@ -2,5 +2,6 @@ import { configureGlobal } from 'fast-check';
 
 export * from 'fast-check';
 
-// Every run tries the same cases, so that a change alone decides whether it passes. MEZZO_SEED=N tries others.
+// Use a fixed seed, so that test results depend only on the code. Set MEZZO_SEED=N to try other
+// cases.
 configureGlobal({ seed: Number(process.env['MEZZO_SEED'] ?? 1) });

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 
-/** A program that nobody here wrote, run as it is; what it prints is kept line by line. */
+/** Runs an unmodified third-party program and records its output line by line. */
 export class ForeignProgram {
   readonly lines: string[] = [];
   /** Exit code; null when a signal ended it. */
@@ -21,7 +21,7 @@ export class ForeignProgram {
     });
   }
 
-  /** What the first group of the pattern is in each line that has it. */
+  /** Returns the pattern's first capture group from each matching line. */
   matches(pattern: RegExp): readonly string[] {
     return this.lines.flatMap((line) => pattern.exec(line)?.[1] ?? []);
   }

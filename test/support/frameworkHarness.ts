@@ -87,7 +87,7 @@ export class RecordingSink implements EventSink {
   }
 }
 
-/** Allows everything but what `denied` lists. */
+/** Allows everything except the entries in `denied`. */
 export class ListAuthorizer implements FrameworkAuthorizer {
   readonly denied = new Set<string>();
   unavailable = false;
@@ -97,7 +97,7 @@ export class ListAuthorizer implements FrameworkAuthorizer {
   mayCreatePods(principal: Principal, namespace: string): Promise<AccessVerdict> {
     return this.#answer(`${principal.name} pods ${namespace}`);
   }
-  /** Nobody has privileges that were not given. */
+  /** The task privileges that have been granted. All others are denied. */
   readonly granted = new Set<string>();
   mayUse(principal: Principal, privilege: string, namespace: string): Promise<AccessVerdict> {
     const asked = `${principal.name} use ${privilege} ${namespace}`;
@@ -133,14 +133,17 @@ type HarnessWorld = Pick<
   'frameworks' | 'namespaces' | 'nodes' | 'pods' | 'quotas' | 'reservations' | 'roles'
 >;
 
-/** Frameworks over a fake API server with real caches: everything but HTTP and the allocator is the real thing. */
+/**
+ * Runs frameworks against a fake API server with real caches. Only HTTP and the allocator are not
+ * real.
+ */
 export class FrameworkHarness {
   readonly api: FakeApiServer;
   readonly kube: KubeApi;
   readonly authorizer = new ListAuthorizer();
   readonly ids = countingIds();
   readonly counts = new MasterCounts();
-  /** What frameworks did besides launching tasks. */
+  /** Framework actions other than task launches. */
   readonly actions: FrameworkAction[] = [];
   readonly clock: Clock;
   scheduling: HandScheduling;
@@ -159,7 +162,7 @@ export class FrameworkHarness {
     this.hub = this.#newHub(world);
   }
 
-  /** Ends the hub as a killed process would, and starts the next one from what the API server holds. */
+  /** Simulates a crash of the hub, and starts a new hub from the API server's state. */
   restart(epoch: number = this.#config.epoch): void {
     this.hub.stop();
     for (const stop of this.#stopFeeds.splice(0)) stop();
@@ -310,12 +313,14 @@ export class FrameworkHarness {
 
   /** The one Pod of the task; throws when there is none. */
   podOf(task: string): Pod {
-    const pod = this.pods().find((one) => one.metadata.annotations?.['mezzo.dev/task-id'] === task);
+    const pod = this.pods().find(
+      (candidate) => candidate.metadata.annotations?.['mezzo.dev/task-id'] === task,
+    );
     if (pod === undefined) throw new Error(`no Pod of task ${task}`);
     return pod;
   }
 
-  /** What the kubelet would report of the task's container. */
+  /** Sets the status of the task's container, as the kubelet would. */
   report(
     task: string,
     phase: NonNullable<Pod['status']>['phase'],
@@ -348,7 +353,7 @@ export class FrameworkHarness {
     });
   }
 
-  /** What the kubelet does last to a Pod that was deleted. */
+  /** Finishes the deletion of a task's Pod, as the kubelet would. */
   remove(task: string): void {
     const { name, namespace } = this.podOf(task).metadata;
     const key: ObjectKey = namespace === undefined ? { name } : { name, namespace };

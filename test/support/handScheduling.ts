@@ -47,10 +47,10 @@ import type { World } from '../../operator/src/runtime/world.ts';
 import { agentOfPod } from '../../operator/src/tasks/agentOfPod.ts';
 import type { LaunchFailure } from '../../operator/src/tasks/launcher.ts';
 
-/** What launches are judged by. */
+/** The caches used to validate launches. */
 type HandWorld = Pick<World, 'nodes' | 'namespaces' | 'pods' | 'roles' | 'quotas'>;
 /** An operation on reservations or volumes. */
-type Reserving = Exclude<OfferOperation, { readonly kind: 'launch' }>;
+type ReservationOperation = Exclude<OfferOperation, { readonly kind: 'launch' }>;
 
 export interface HandOffer {
   readonly agent?: string;
@@ -63,22 +63,26 @@ export interface HandOffer {
 }
 
 /**
- * The allocation cycle with a person for an allocator: offers are made when the test makes them, or, with `auto`,
- * one of that size whenever a framework has none. Accepted tasks become Pods through the given API.
+ * A manually driven replacement for the allocation cycle. The test makes offers explicitly, or sets
+ * `auto` so that a framework gets an offer of that size whenever it has none. Accepted tasks become
+ * Pods through the given API.
  *
- * The test also judges operations on reservations and volumes. For all the rest it keeps the contract of the real cycle
- * (`test/contract/scheduling.contract.ts`).
+ * The test also decides the outcome of operations on reservations and volumes. Otherwise it follows
+ * the contract of the real cycle (`test/contract/scheduling.contract.ts`).
  */
 export class HandScheduling implements Scheduling {
-  /** What frameworks accept, by the newest word. */
+  /** The latest tolerations of each framework. */
   readonly tolerations = new Map<FrameworkId, readonly Toleration[]>();
   readonly closedRoles = new Map<FrameworkId, readonly RolePath[]>();
   readonly log: string[] = [];
-  /** What `reservations` knows. */
+  /** The objects that `reservations` returns. */
   readonly reservationObjects = new Map<string, ReservationObject>();
   /** Operations on reservations so far, in their order. */
-  readonly reserving: { readonly framework: FrameworkId; readonly operation: Reserving }[] = [];
-  /** Set: operations on reservations are refused with it. */
+  readonly reserving: {
+    readonly framework: FrameworkId;
+    readonly operation: ReservationOperation;
+  }[] = [];
+  /** If set, operations on reservations are rejected with this message. */
   refuseReservations: string | undefined;
   auto: HandOffer | undefined;
   /** The next launch fails with this instead of making a Pod. */
@@ -89,7 +93,7 @@ export class HandScheduling implements Scheduling {
   readonly #connected = new ConnectedFrameworks();
   readonly #registrations = new Map<FrameworkId, FrameworkRegistration>();
   readonly #book = emptyOfferBook(1);
-  /** Pods on their way. */
+  /** Pods that are being created. */
   readonly #assumed = new Set<Pod>();
   #inverseOffers = 0;
 
@@ -211,7 +215,7 @@ export class HandScheduling implements Scheduling {
       return { kind: 'invalidOffers', message: refusalSentence(fault) };
     }
     const step = stepOfferBook(this.#book, { kind: 'accept', framework, ids: offers });
-    const accepted = step.ended.map((one) => one.offer);
+    const accepted = step.ended.map((entry) => entry.offer);
     const { agent, role } = accepted[0] as Offer;
     const room = new LaunchRoom({
       offers: accepted,
@@ -219,15 +223,15 @@ export class HandScheduling implements Scheduling {
       places: this.podPlaces(),
       reservations: () => this.reservationObjects,
     });
-    const verdicts = operations.map((one) =>
-      one.kind === 'launch'
-        ? this.#launch(framework, agent, room, one.launch)
-        : this.#reserve(framework, agent, room.pool, one),
+    const verdicts = operations.map((operation) =>
+      operation.kind === 'launch'
+        ? this.#launch(framework, agent, room, operation.launch)
+        : this.#reserve(framework, agent, room.pool, operation),
     );
     return { kind: 'accepted', agent, role, verdicts };
   }
 
-  /** Ends an operation on reservations as its writer would. */
+  /** Reports the result of an operation on reservations to its framework. */
   finish(framework: FrameworkId, operation: string, result: OperationResult): void {
     this.#connected.callbacks(framework)?.onOperation?.(operation, result);
   }
@@ -246,7 +250,7 @@ export class HandScheduling implements Scheduling {
   }
 
   offered(framework: FrameworkId, id: OfferId): Offer | undefined {
-    return this.outstanding(framework).find((one) => one.id === id);
+    return this.outstanding(framework).find((offer) => offer.id === id);
   }
 
   outstanding(framework: FrameworkId): readonly Offer[] {
@@ -277,12 +281,15 @@ export class HandScheduling implements Scheduling {
     });
   }
 
-  /** Volumes that the test lets a call create are there for the launches that follow, as in the real cycle. */
+  /**
+   * Applies an operation on reservations. As in the real cycle, volumes that a call creates are
+   * available to the launches that follow.
+   */
   #reserve(
     framework: FrameworkId,
     agent: AgentId,
     pool: AcceptedPool,
-    asked: Reserving,
+    asked: ReservationOperation,
   ): OperationVerdict {
     this.reserving.push({ framework, operation: asked });
     const { operation } = asked;

@@ -5,7 +5,7 @@ import type { JobFacts } from '../../operator/src/jobs/shared/types.ts';
 import { taskViewOf } from '../../operator/src/tasks/taskView.ts';
 import { type TaskShape, taskPod } from './operatorWorld.ts';
 
-/** Half an hour after the Pods of `taskPod` were made. */
+/** The current time in tests: half an hour after the Pods of `taskPod` were created. */
 export const NOW_MS = Date.UTC(2026, 0, 1, 0, 30);
 
 /** Facts of the job `shop` with these tasks, as `gatherJob` would have them. */

@@ -1,7 +1,10 @@
 import type { Clock } from '../../common/ports/clock.ts';
 import { createSystemClock } from '../../common/system/systemClock.ts';
 
-/** The machine's clock. Its timers let the process end: an operator that shares it with tests has loops without an end. */
+/**
+ * The system clock with timers that do not keep the process alive. An operator that runs inside a
+ * test process has endless loops.
+ */
 export const createLooseClock = (): Clock =>
   createSystemClock({
     set: (fire, delayMs) => setTimeout(fire, delayMs).unref(),

@@ -16,7 +16,9 @@ export interface ClientEvent {
 
 const RUNNER = fileURLToPath(new URL('../e2e/mesosFrameworkClient.cjs', import.meta.url));
 
-/** The npm client in a process of its own: it exits the process when it gives up. */
+/**
+ * Runs the npm client in a separate process, because the client exits its process when it gives up.
+ */
 export class MesosFrameworkClient {
   readonly events: ClientEvent[] = [];
   readonly exited: Promise<number | null>;
@@ -50,8 +52,8 @@ export class MesosFrameworkClient {
 
   /** States that were reported, in order: of one task or of all. */
   states(task?: string): string[] {
-    return this.events.flatMap((one) =>
-      one.state === undefined || (task !== undefined && one.task !== task) ? [] : [one.state],
+    return this.events.flatMap((entry) =>
+      entry.state === undefined || (task !== undefined && entry.task !== task) ? [] : [entry.state],
     );
   }
 
@@ -62,7 +64,7 @@ export class MesosFrameworkClient {
   }
 }
 
-/** Version of the package that is installed; the tests are about this one. */
+/** Returns the installed version of the npm package that the tests run. */
 export function clientVersion(): string {
   const require = createRequire(import.meta.url);
   const main = require.resolve('mesos-framework');

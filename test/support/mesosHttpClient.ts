@@ -33,7 +33,7 @@ interface WireEvent {
   readonly offers?: { readonly offers: readonly WireOfferView[] };
   readonly update?: { readonly status: WireStatus };
   readonly error?: { readonly message: string };
-  /** From an executor; data in base64. */
+  /** A message from an executor, with its data in base64. */
   readonly message?: { readonly executor_id: { readonly value: string }; readonly data: string };
   readonly failure?: object;
 }
@@ -45,7 +45,7 @@ export interface MesosHttpClientOptions {
   readonly authorization?: string;
 }
 
-/** A task once its offer is known. */
+/** Builds a task for a given offer. */
 export type PlannedTask = (agent: string, offer: WireOfferView) => object;
 
 interface PlannedGroup {
@@ -54,20 +54,21 @@ interface PlannedGroup {
 }
 
 /**
- * A plain v1 scheduler over fetch, for tests of what a master does. Accepts the first offer it gets for all tasks it was asked to
- * launch, declines every other, and acknowledges unless `acknowledges` is false.
+ * A minimal Mesos v1 scheduler based on fetch, for testing a master. It launches all requested
+ * tasks on the first offer it gets, declines all other offers, and acknowledges updates unless
+ * `acknowledges` is false.
  */
 export class MesosHttpClient {
   readonly statuses: WireStatus[] = [];
-  /** What executors said. */
+  /** Messages received from executors. */
   readonly messages: NonNullable<WireEvent['message']>[] = [];
   readonly failures: object[] = [];
-  /** What ERROR events said, and what went wrong while the stream was read. */
+  /** Messages of ERROR events, and errors from reading the stream. */
   readonly errors: string[] = [];
   url: string;
   id: string | undefined;
   acknowledges = true;
-  /** The master ended the stream, in order or not. */
+  /** Whether the master ended the stream, gracefully or not. */
   ended = false;
   readonly #options: MesosHttpClientOptions;
   #streamId = '';
@@ -80,7 +81,10 @@ export class MesosHttpClient {
     this.#options = options;
   }
 
-  /** Resolves with the SUBSCRIBED event; the stream is read on from there. */
+  /**
+   * Subscribes, and resolves on the SUBSCRIBED event. The stream keeps being read in the
+   * background.
+   */
   async subscribe(): Promise<void> {
     this.#abort = new AbortController();
     this.ended = false;
@@ -116,11 +120,11 @@ export class MesosHttpClient {
   }
 
   statusesOf(taskId: string): readonly WireStatus[] {
-    return this.statuses.filter((one) => one.task_id.value === taskId);
+    return this.statuses.filter((status) => status.task_id.value === taskId);
   }
 
   statesOf(taskId: string): readonly string[] {
-    return this.statusesOf(taskId).map((one) => one.state);
+    return this.statusesOf(taskId).map((status) => status.state);
   }
 
   lastOf(taskId: string): WireStatus | undefined {

@@ -1,6 +1,6 @@
 import * as fc from './fastCheck.ts';
 
-/** Bytes of one of these, changed, cut, or with bytes put in. */
+/** Generates one of the inputs with bytes changed, removed or inserted. */
 export function mutatedBytes(all: readonly Uint8Array[]): fc.Arbitrary<Uint8Array<ArrayBuffer>> {
   const change = fc.record({
     kind: fc.constantFrom('set', 'insert', 'delete', 'cut'),
@@ -42,7 +42,7 @@ const WRONG = [
   'NaN',
 ] as const;
 
-/** JSON of one of these, with values replaced, removed or doubled. */
+/** Generates the JSON of one of the inputs with values replaced, removed or duplicated. */
 export function mutatedJson(all: readonly unknown[]): fc.Arbitrary<string> {
   const change = fc.record({
     at: fc.nat(),
@@ -53,12 +53,12 @@ export function mutatedJson(all: readonly unknown[]): fc.Arbitrary<string> {
     .tuple(fc.constantFrom(...all), fc.array(change, { minLength: 1, maxLength: 3 }))
     .map(([whole, changes]) => {
       const call = structuredClone(whole);
-      for (const one of changes) mutate(call, one);
+      for (const edit of changes) mutate(call, edit);
       return JSON.stringify(call);
     });
 }
 
-/** Changes one of the places of a tree: replaces it, removes it, or puts it there twice. */
+/** Mutates one node of a JSON tree by replacing, removing or duplicating it. */
 function mutate(
   root: unknown,
   { at, wrong, kind }: { readonly at: number; readonly wrong: unknown; readonly kind: string },

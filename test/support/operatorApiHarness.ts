@@ -8,7 +8,9 @@ import { nodeOf } from './operatorWorld.ts';
 
 export type AnyObject = KubeObject & { readonly spec: { readonly [field: string]: unknown } };
 
-/** The API with an operator API that reads and writes the fake cluster behind it, which has one agent, `big`. */
+/**
+ * The API harness with an operator API backed by a fake cluster, which has one agent named `big`.
+ */
 export interface OperatorApiHarness {
   readonly api: ApiHarness;
   all(ref: ResourceRef): readonly AnyObject[];

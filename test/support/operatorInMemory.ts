@@ -50,7 +50,7 @@ export function operatorInMemory(
 
 const LEADS_WITHIN_MS = 60_000;
 
-/** The same, when it leads. */
+/** Like `operatorInMemory`, but starts the operator and resolves once it is the leader. */
 export async function startOperatorIn(
   api: FakeApiServer,
   clock: FakeClock,

@@ -14,7 +14,10 @@ import { MEZZO_KINDS } from './fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from './fakeApiServer.ts';
 import { silentLog } from './frameworkHarness.ts';
 
-/** Caches fed at once by a fake API server: what the controllers see is what the server holds. */
+/**
+ * Caches that a fake API server updates immediately, so that controllers always see the server's
+ * current state.
+ */
 export class OperatorWorld {
   readonly api: FakeApiServer;
   readonly kube: KubeApi;
@@ -49,7 +52,7 @@ export class OperatorWorld {
     return cache;
   }
 
-  /** Makes an object of Mezzo; namespaced ones in `apps`. */
+  /** Creates a Mezzo object. Namespaced objects go into `apps`. */
   make(ref: ResourceRef, name: string, spec: object): KubeObject {
     const metadata = { name, ...(ref.namespaced ? { namespace: 'apps' } : {}) };
     const object = { apiVersion: kinds.API_VERSION, kind: ref.kind, metadata, spec };
@@ -113,7 +116,7 @@ export interface TaskShape {
   readonly metadata?: Partial<Pod['metadata']>;
 }
 
-/** The Pod of a task of Mezzo's own, as the operator makes it. */
+/** Builds the Pod of a job's task, as the operator creates it. */
 export function taskPod(shape: TaskShape = {}): Pod {
   const { job = 'shop', instance = 0, generation = 0, role = 'web' } = shape;
   const requests = { cpu: shape.cpus ?? '1', memory: shape.mem ?? '64Mi' };
@@ -159,7 +162,7 @@ export const RUNNING: NonNullable<Pod['status']> = {
   ],
 };
 
-/** A task that ended by itself at this time, by default ten minutes after its start. */
+/** Returns the status of a task that exited on its own, by default ten minutes after it started. */
 export function ended(
   exitCode: number,
   finishedAt = '2026-01-01T00:10:01Z',
@@ -178,7 +181,7 @@ export function ended(
   };
 }
 
-/** Waits for its image in vain. */
+/** Status of a Pod whose image cannot be pulled. */
 export const PULL_FAILS: NonNullable<Pod['status']> = {
   phase: 'Pending',
   startTime: '2026-01-01T00:00:01Z',
@@ -200,7 +203,7 @@ export class EventList implements Recorder {
   }
 }
 
-/** Counts nothing. */
+/** A `Metrics` implementation that records nothing. */
 export const NO_METRICS: Metrics = {
   allocationCycle() {},
   offer() {},

@@ -11,7 +11,10 @@ import { createSystemClock } from '../../common/system/systemClock.ts';
 import { silentLog } from './frameworkHarness.ts';
 import type { PodProcess } from './pretendKubelet.ts';
 
-/** The node agents as far as custom executors go: the real relay for each node, on loopback. */
+/**
+ * Starts the real executor relay for each node, on loopback. This is the only part of the node
+ * agent that custom executors need.
+ */
 export async function startAgentRelays(
   operatorUrl: string,
   nodes: readonly string[],
@@ -45,11 +48,14 @@ export async function startAgentRelays(
   };
 }
 
-/** Runs the command of a custom executor as a process of this machine, in a folder of its own; of other Pods none. */
+/**
+ * Runs a custom executor's command as a local process in its own folder. Returns undefined for
+ * other Pods.
+ */
 export function executorProcess({ metadata, spec }: Pod): PodProcess | undefined {
   const [container] = spec.containers;
   if (metadata.annotations?.[ANNOTATION.executorId] === undefined) return undefined;
-  // As the kubelet does: `$$` is `$`.
+  // Expand `$$` to `$`, as the kubelet does.
   const expanded = (text: string): string => text.replaceAll('$$', () => '$');
   const [program = '', ...args] = [...(container?.command ?? []), ...(container?.args ?? [])].map(
     expanded,
@@ -57,13 +63,14 @@ export function executorProcess({ metadata, spec }: Pod): PodProcess | undefined
   const vars = (container?.env ?? []).map(({ name, value = '' }) => [name, expanded(value)]);
   const env = { PATH: process.env['PATH'], ...Object.fromEntries(vars) } as NodeJS.ProcessEnv;
   const cwd = mkdtempSync(join(tmpdir(), 'mezzo-executor-'));
-  // A group of its own: the command starts others, which end with it as they would in a container.
+  // Use a separate process group, so that child processes end with the command as they would in a
+  // container.
   const child = spawn(program, args, { cwd, env, stdio: 'ignore', detached: true });
   const killAll = (): void => {
     try {
       if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
     } catch {
-      // Nobody is left.
+      // All processes of the group have already exited.
     }
   };
   const exited = new Promise<number>((resolve) => {

@@ -4,9 +4,9 @@ import type { Pod, ResourceClaim, ResourceSlice } from '../../common/schema/kube
 import type { FakeApiServer } from './fakeApiServer.ts';
 
 /**
- * As much of device allocation as tasks need: a Pod gets a free device of its node for each claim from a template, and gives
- * it back when it ends.
- * Does not: know claims that Pods share, device classes or selectors.
+ * Minimal simulation of device allocation. A Pod gets a free device on its node for each claim from
+ * a template, and releases it when it ends.
+ * Does not: support shared claims, device classes or selectors.
  */
 export class PretendDevices {
   readonly #api: FakeApiServer;
@@ -25,7 +25,7 @@ export class PretendDevices {
     });
   }
 
-  /** False, and nothing is given, if the node has too few. */
+  /** Allocates a Pod's devices. Returns false and allocates nothing if the node has too few. */
   give({ metadata, spec }: Pod, node: string): boolean {
     const { resourceClaims = [] } = spec;
     const free = this.#freeOn(node);

@@ -4,21 +4,24 @@ import type { ContainerState, Pod } from '../../common/schema/kubeObjects.ts';
 import { timestamp } from './fakeApi/objectRules.ts';
 import type { FakeApiServer } from './fakeApiServer.ts';
 
-/** What happens to a Pod's containers a while after they started. */
+/** A scripted event in a Pod's life, some time after its containers started. */
 export type PodStep =
   | { readonly afterMs: number; readonly ready: boolean }
-  /** Its container cannot be started for this reason. */
+  /** The container cannot start, for this reason. */
   | { readonly afterMs: number; readonly waiting: string; readonly message: string }
-  /** The kubelet does not take the Pod. */
+  /** The kubelet rejects the Pod. */
   | { readonly afterMs: number; readonly refused: string }
   | {
       readonly afterMs: number;
       readonly exitCode: number;
-      /** Of the container, and of the Pod as a whole. */
+      /** The termination reason of the container. `podReason` is the reason of the whole Pod. */
       readonly reason?: string;
       readonly podReason?: string;
     }
-  /** The first init container, or else the first container, ends again and again; the Pod stays. */
+  /**
+   * The first init container, or else the first container, enters a crash loop. The Pod does not
+   * terminate.
+   */
   | {
       readonly afterMs: number;
       readonly crashLoop: { readonly exitCode: number; readonly message: string };
@@ -26,13 +29,15 @@ export type PodStep =
 
 export interface PretendKubeletOptions {
   readonly api: FakeApiServer;
-  /** From a Pod's creation until it runs, and from its deletion until it is gone. */
+  /** Delay from a Pod's creation until it runs, and from its deletion until it is removed. */
   readonly startMs?: number;
-  /** Without steps a Pod is ready at once and runs until it is stopped. */
+  /**
+   * Returns a Pod's script. Without steps, a Pod is ready immediately and runs until it is stopped.
+   */
   readonly stepsOf?: (pod: Pod) => readonly PodStep[];
   /** How long a Pod takes to stop, if not `startMs`. */
   readonly stopMsOf?: (pod: Pod) => number | undefined;
-  /** `imageID` of a container whose image is fetched now. */
+  /** Returns the `imageID` that pulling this image gives now. */
   readonly fetch?: (image: string) => string | undefined;
   /** Starts a process for a Pod that needs a real one. */
   readonly processOf?: (pod: Pod) => PodProcess | undefined;
@@ -44,8 +49,8 @@ export interface PodProcess {
 }
 
 /**
- * The kubelets of all nodes, on the server's clock: Pods that are bound run at once, and end when they are asked to. Pods that
- * ran before are left running.
+ * Simulates the kubelets of all nodes on the server's clock. Bound Pods start right away and stop
+ * when deleted. Pods that were already running are left running.
  */
 export function pretendKubelet({
   api,
@@ -163,7 +168,7 @@ class PretendRun {
     this.#report(exitCode === 0 ? 'Succeeded' : 'Failed', false, { terminated }, podReason);
   }
 
-  /** `state`: of its containers, if it has any yet. */
+  /** Writes the Pod's status. `state` is the state of its containers, if they exist yet. */
   #report(phase: string, ready: boolean, state: ContainerState | undefined, reason?: string): void {
     const { name, namespace = '', uid } = this.#pod.metadata;
     const now = this.#api.peek(PODS, { name, namespace }) as Pod | undefined;
@@ -196,7 +201,10 @@ class PretendRun {
   }
 }
 
-/** Runs a call whose object may have gone or changed in the meantime. */
+/**
+ * Runs an API call, and ignores errors caused by the object being deleted or changed in the
+ * meantime.
+ */
 function tolerant(call: () => unknown): void {
   try {
     call();

@@ -16,20 +16,22 @@ import type { PretendDevices } from './pretendDevices.ts';
 
 export interface PretendSchedulerOptions {
   readonly api: FakeApiServer;
-  /** Nodes on which no Pod can have its volume. */
+  /** Nodes on which no volume can be provisioned. */
   readonly barren?: ReadonlySet<string>;
-  /** Whether volumes are made that claims ask for; absent: at once. */
+  /**
+   * Whether the provisioner currently creates volumes. If absent, it always does so immediately.
+   */
   readonly isProvisionerUp?: () => boolean;
-  /** The time from when it may see a Pod until the Pod is bound. */
+  /** Delay from when a Pod becomes schedulable until it is bound. */
   readonly delayMs?: number;
-  /** Devices that Pods claim; absent: nobody gives them any. */
+  /** Allocator for claimed devices. If absent, no devices are allocated. */
   readonly devices?: PretendDevices;
 }
 
 /**
- * As much of kube-scheduler as tasks need: a Pod without a node and without gates goes to the node it is nominated for, or else
- * to the first one; its claims get a volume there first.
- * Does not: judge room, affinity or taints; try a Pod again that it could not bind.
+ * Minimal simulation of kube-scheduler. A Pod without a node or scheduling gates is bound to its
+ * nominated node, or else to the first node, after its claims get a volume there.
+ * Does not: check capacity, affinity or taints; retry a Pod that it could not bind.
  */
 export function pretendScheduler({ delayMs = 50, ...options }: PretendSchedulerOptions): void {
   const { api } = options;
@@ -54,7 +56,7 @@ function schedule(
   const node = pod.status?.nominatedNodeName ?? [...api.all(NODES)][0]?.metadata.name ?? '';
   if (api.peek(NODES, { name: node }) === undefined || barren.has(node)) return;
   const claims = (pod.spec.volumes ?? []).flatMap(
-    (one) => one.persistentVolumeClaim?.claimName ?? [],
+    (volume) => volume.persistentVolumeClaim?.claimName ?? [],
   );
   for (const name of claims) {
     const claim = { ...key, name };
@@ -75,7 +77,7 @@ function schedule(
   }
 }
 
-/** Gives a claim a volume: of the node, or of all nodes if many may mount it. */
+/** Binds a claim to a new volume, which is local to the node unless many nodes may mount it. */
 export function makeVolume(api: FakeApiServer, key: ObjectKey, node: string): void {
   const { spec } = api.get(PERSISTENT_VOLUME_CLAIMS, key) as PersistentVolumeClaim;
   const { accessModes = [] } = spec;

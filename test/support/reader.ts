@@ -5,8 +5,8 @@ import { type ApiAccess, adminAccess, apiCall } from '../../local-cluster/apiPro
 import type { ControlPlane } from '../../local-cluster/controlPlane.ts';
 
 /**
- * Reads what is in namespace default, and what is in none, as `kubectl get -o json` does. Who waits for something looks many
- * times, and each kubectl is a process that takes more than a hundred times as much processor time as its answer.
+ * Reads cluster-scoped objects and objects in the default namespace, like `kubectl get -o json`.
+ * Tests poll often, and starting kubectl takes over a hundred times more CPU time than the request.
  */
 export class Reader {
   readonly #access: ApiAccess;

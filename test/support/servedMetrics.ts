@@ -1,6 +1,6 @@
 import type { MetricEntry } from '../../common/ports/metricTable.ts';
 
-/** What a text of `/metrics` says of each metric: its type, its help, and the labels of its series. */
+/** Parses `/metrics` output into each metric's type, help text and label names. */
 export function servedMetrics(text: string): { readonly [name: string]: MetricEntry } {
   const served: { [name: string]: MetricEntry } = {};
   for (const [, name = '', help = ''] of text.matchAll(/^# HELP (\S+) (.*)$/gm)) {
@@ -18,7 +18,7 @@ export function servedMetrics(text: string): { readonly [name: string]: MetricEn
   return served;
 }
 
-/** The same of a table. */
+/** Converts a metric table to the same form as `servedMetrics`. */
 export const listedMetrics = (table: {
   readonly [name: string]: MetricEntry;
 }): { readonly [name: string]: MetricEntry } =>

@@ -6,7 +6,7 @@ import type { PodContext } from '../../operator/src/mesos/frameworks/pod/podCont
 import { taskToPod } from '../../operator/src/mesos/frameworks/pod/taskToPod.ts';
 import { taskInfo } from './frameworkHarness.ts';
 
-/** A framework without any privilege, as most are. */
+/** Context of a typical framework, which has no task privileges. */
 export const POD_CONTEXT: PodContext = {
   place: {
     id: frameworkId('FW_1'),
@@ -25,7 +25,7 @@ export const POD_CONTEXT: PodContext = {
 export const parsedTask = (id: string, more: object = {}): TaskInfo =>
   TaskInfo.parse(withoutNulls(taskInfo(id, more)));
 
-/** The Pod of a task; throws when it is refused. */
+/** Translates a task to a Pod. Throws if the task is rejected. */
 export function translatedPod(more: object = {}, context: PodContext = POD_CONTEXT): Pod {
   const translated = taskToPod(parsedTask('My.Task_1', more), context);
   if (!translated.ok) throw new Error(translated.refusal);
@@ -41,7 +41,7 @@ export function translatedContainer(
   return container;
 }
 
-/** Why a task is refused; `accepted` when it is not. */
+/** Returns the reason why a task is rejected, or `accepted`. */
 export function refusalOf(more: object, context: PodContext = POD_CONTEXT): string {
   const translated = taskToPod(parsedTask('t', more), context);
   return translated.ok ? 'accepted' : translated.refusal;

@@ -33,9 +33,9 @@ export interface WholeOperator {
 }
 
 export interface ServeOptions extends Pick<AppOptions, 'metricsAccess'> {
-  /** Absent: every caller may do everything. */
+  /** If absent, every caller has all permissions. */
   readonly access?: AccessReviewer | undefined;
-  /** Absent: there is no journal. */
+  /** If absent, the journal is disabled. */
   readonly journal?: Journal | undefined;
 }
 
@@ -46,8 +46,9 @@ export interface WholeOperatorOptions extends Omit<PretendKubeletOptions, 'api'>
 const NODE = { cpu: '4', memory: '8Gi', 'ephemeral-storage': '20Gi', pods: '110' };
 
 /**
- * The operator as `main.ts` composes it, on a real socket and the machine's clock, over an API server in memory whose nodes
- * pretend. It takes any bearer token but `not-a-token`, as the caller of that name, and nobody without one but its agents.
+ * Starts the operator as `main.ts` composes it, on a real socket with the system clock, against an
+ * in-memory API server with simulated nodes. Any bearer token except `not-a-token` authenticates as
+ * the user of that name. Only agents may call without a token.
  */
 export async function startWholeOperator({
   nodes = 3,
@@ -59,7 +60,7 @@ export async function startWholeOperator({
   const clock = createLooseClock();
   const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
   pretendKubelet({ processOf: executorProcess, ...kubelet, api });
-  // It works through its listener for as long as the server lives.
+  // The garbage collector runs through its commit listener for the lifetime of the server.
   void new GarbageCollector(api, clock, () => 50);
   for (let index = 1; index <= nodes; index += 1)
     api.create(NODES, readyNode(`node-${index}`, index));
@@ -131,7 +132,7 @@ export const WHOLE_CONFIG = {
   },
 };
 
-/** Its HTTP API on a port of loopback that the system chooses. */
+/** Serves the operator's HTTP API on a free loopback port. */
 export async function serveOperator(
   operator: Operator,
   clock: Clock,

@@ -24,8 +24,8 @@ const FOLDERS = [
 ];
 
 /**
- * Thousands of random cases each, or whole conversations over sockets: they take half of the time of all unit tests, so
- * `npm run check` leaves them to `npm test`.
+ * Property tests (thousands of random cases each) and socket conversations take half the time of
+ * all unit tests. `npm run check` skips them, and `npm test` runs them.
  */
 export const PROPERTIES = '.property.test.ts';
 export const TALKS = [
@@ -45,14 +45,20 @@ export const UNIT_TESTS = {
   ],
 };
 
-/** What a file sets up for all tests that run with its own. */
+/**
+ * Matches top-level hooks and jest settings, which would affect all tests that share the file's
+ * environment.
+ */
 const FRAME = /^(?:before|after)(?:All|Each)\(|^jest\./m;
 
-/** Imports with which a test starts programs, threads or servers. Such tests take half of the time of the unit tier. */
+/**
+ * Matches imports that start programs, threads or servers. Such tests take half the time of the
+ * unit tier.
+ */
 const STARTS_PROGRAMS =
   /from '(?:node:(?:child_process|https?|net|worker_threads)|[^']*\/(?:mezzoCommand|fakeKubectl|exec|apiHarness|consoleHarness|httpFront|busyConsole|threadJournal)\.ts)'/;
 
-/** They play hours of a node or a job, or thousands of messages. */
+/** Slow test files, which simulate hours of a node or a job, or thousands of messages. */
 const LONG = new Set([
   'agent-daemonset/src/actuator/actuator.test.ts',
   'operator/src/jobs/sizing/sizing.test.ts',
@@ -62,7 +68,9 @@ const LONG = new Set([
 /** `npm run check` runs the quick tests, `npm test` both groups. */
 export type Group = 'quick' | 'slow';
 
-/** The files of a group, by their path in the repository. The tests of `joint` ones may share a jest environment. */
+/**
+ * Returns a group's test files by repository path. The `joint` files may share a jest environment.
+ */
 export function filesOf(group: Group): {
   readonly joint: readonly string[];
   readonly single: readonly string[];

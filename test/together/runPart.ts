@@ -3,8 +3,9 @@ import { filesOf, type Group } from './files.ts';
 const PARTS = 2;
 
 /**
- * Takes in the tests of every other file of a group. Each test file that jest runs has the modules it needs loaded anew, which takes longer
- * than the tests of most: together they share them. One file alone: jest --selectProjects unit PATH
+ * Imports the tests of every second file in a group. Jest reloads all modules for each test file,
+ * which takes longer than most tests, so running files together saves time. To run a single file:
+ * jest --selectProjects unit PATH
  */
 export async function runPart(group: Group, part: number): Promise<void> {
   const files = filesOf(group).joint.filter((_path, index) => index % PARTS === part - 1);

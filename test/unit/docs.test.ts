@@ -7,7 +7,7 @@ import { deadLinksIn, linksIn } from '../support/markdownLinks.ts';
 const pagesIn = (folder: string): readonly string[] =>
   globSync('**/*.md', { cwd: folder, exclude: ['**/node_modules', '**/dist'] });
 
-test('every relative link in Markdown leads to a file, and to a heading that it has', () => {
+test('every relative Markdown link points to an existing file and heading', () => {
   const pages = pagesIn(REPOSITORY);
   expect(pages).toContain('README.md');
   const dead = pages.flatMap((page) =>

@@ -20,15 +20,16 @@ import {
 } from '../support/frameworkHarness.ts';
 
 /**
- * A framework's task in a real executor, and all that is between them: two operators over TLS, of which one leads, and the
- * node agent with a token. The API server is a fake one, and the kubelet is this file.
+ * Tests the whole path from a framework's task to a real executor: two operators over TLS (one is
+ * the leader), and the node agent with a token. The API server is fake, and this file acts as the
+ * kubelet.
  */
 
 const SCRIPT = join(import.meta.dirname, '../e2e/customExecutor.cjs');
 const EXECUTOR = { type: 'CUSTOM', executor_id: { value: 'Own_1.A' }, command: { value: 'node' } };
 
-/** Two processes and TLS on a busy machine. */
-const PATIENCE_MS = 20_000;
+/** Generous timeout, for two processes and TLS on a busy machine. */
+const TIMEOUT_MS = 20_000;
 
 let dir: string;
 let first: ApiHarness;
@@ -68,7 +69,7 @@ beforeEach(async () => {
         : { kind: 'other', address: `127.0.0.1:${first.server.port}` },
   });
   agent = await startAgent(0);
-  await until("the agent's stream", () => linked === 1, PATIENCE_MS);
+  await until("the agent's stream", () => linked === 1, TIMEOUT_MS);
   who = await world.subscribe({ failover_timeout: 600 });
 });
 
@@ -77,9 +78,12 @@ afterEach(async () => {
   await agent?.stop();
   await Promise.all([first.stop(), second.stop()]);
   await rm(dir, { recursive: true });
-}, 3 * PATIENCE_MS);
+}, 3 * TIMEOUT_MS);
 
-/** The agent's part for executors. It knows the operators by the address of the one that does not lead. */
+/**
+ * Starts the agent's executor relay. It is configured with the address of the operator that is not
+ * the leader.
+ */
 async function startAgent(port: number): Promise<NonNullable<typeof agent>> {
   const link = new HttpOperatorLink({
     operatorUrl: `https://localhost:${second.server.port}/agent/v1/report`,
@@ -103,7 +107,7 @@ async function startAgent(port: number): Promise<NonNullable<typeof agent>> {
   return { port: server.port, stop };
 }
 
-/** Starts what the executor's Pod says, and reports it. */
+/** Starts the command in the executor's Pod, and reports the Pod as running. */
 function runPod(): ChildProcess {
   const [pod] = world.pods();
   const [container] = pod?.spec.containers ?? [];
@@ -118,7 +122,7 @@ function runPod(): ChildProcess {
 const sent = (task: string): string[] => who.sink.updates(task).map(({ state }) => state);
 
 test(
-  'a task in an executor outlives the leader and the agent, and its end is reported',
+  'a task in an executor survives the loss of the leader and the agent, and its end is still reported',
   async () => {
     const offer = world.scheduling.offer(frameworkId(who.id), {
       resources: { cpus: 4000, mem: 2 ** 30 },
@@ -127,16 +131,16 @@ test(
     world.call(who, 'ACCEPT', launchOf([offer.id], [{ ...task, executor: EXECUTOR }]));
     await until('its Pod', () => world.pods().length === 1);
     executor = runPod();
-    await until('the task to run', () => sent('one').includes('TASK_RUNNING'), PATIENCE_MS);
+    await until('the task to run', () => sent('one').includes('TASK_RUNNING'), TIMEOUT_MS);
     for (const status of who.sink.updates('one')) world.acknowledge(who, status);
     world.call(who, 'MESSAGE', {
       agent_id: { value: 'node-1' },
       executor_id: { value: 'Own_1.A' },
       data: Buffer.from('finish one 1000').toString('base64'),
     });
-    await until('its answer', () => who.sink.types().includes('MESSAGE'), PATIENCE_MS);
+    await until('its answer', () => who.sink.types().includes('MESSAGE'), TIMEOUT_MS);
 
-    // The task ends while nobody is there to hear it.
+    // The task ends while both the agent and the leader are down.
     await agent?.stop();
     await first.server.close(0);
     await new Promise((resolve) => setTimeout(resolve, 1_500));
@@ -144,8 +148,8 @@ test(
     world.restart(2);
     agent = await startAgent(agent?.port ?? 0);
     who = await world.subscribe({ id: { value: who.id }, failover_timeout: 600 });
-    await until('its end to be reported', () => sent('one').includes('TASK_FINISHED'), PATIENCE_MS);
+    await until('its end to be reported', () => sent('one').includes('TASK_FINISHED'), TIMEOUT_MS);
     expect(executor.exitCode).toBeNull();
   },
-  3 * PATIENCE_MS,
+  3 * TIMEOUT_MS,
 );

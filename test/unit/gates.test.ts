@@ -46,7 +46,7 @@ function run(cwd: string, program: string, ...args: readonly string[]): Ran {
 }
 
 describe('the layer rule', () => {
-  /** From a file that breaks the rule to the file it must not reach. */
+  /** For each rule, an importing file and a file that it must not import. */
   const BREACHES: readonly { rule: string; from: string; to: string }[] = [
     {
       rule: 'shared-job-code-imports-no-kind',
@@ -160,11 +160,13 @@ describe('the layer rule', () => {
     const plain = breached.output
       .replaceAll(String.fromCodePoint(27), '')
       .replaceAll(/\[[0-9;]*m/g, '');
-    const line = plain.split('\n').find((one) => one.includes(rule) && one.includes(from));
+    const line = plain
+      .split('\n')
+      .find((candidate) => candidate.includes(rule) && candidate.includes(from));
     expect(line).toBeDefined();
     if (rule !== 'no-cycles') expect(line).toContain(to);
   });
-  test('a tree that keeps the rules passes, and something was checked', () => {
+  test('a tree without violations passes, and its modules were actually checked', () => {
     const root = plant('clean', {
       ...broken,
       ...Object.fromEntries(BREACHES.map(({ from }) => [from, 'export const y = 1;\n'])),
@@ -174,7 +176,7 @@ describe('the layer rule', () => {
     expect(output).toMatch(/no dependency violations found \((?!0 modules)\d+ modules/);
     expect(code).toBe(0);
   });
-  test('the real sources are checked: an unread .ts would pass every rule', () => {
+  test('the real TypeScript sources are parsed, because an unparsed file would pass every rule', () => {
     const { output } = run(
       REPOSITORY,
       'depcruise',
@@ -255,7 +257,7 @@ describe('the purity rule', () => {
       expect(lines.join('\n')).toMatch(rule);
     },
   );
-  test('an adapter may do all of it, and a pure file that is pure passes', () => {
+  test('allows impure code in adapters, and accepts a pure file', () => {
     const adapters = IMPURE.map(
       ({ line }, index) => [`common/kube/a${index}.ts`, `${line}\n`] as const,
     );
@@ -269,7 +271,7 @@ describe('the purity rule', () => {
     expect(output).not.toMatch(/error/i);
     expect(code).toBe(0);
   });
-  test('pages with JSX, which the layer rules do not read, know no server either', () => {
+  test('forbids server imports in JSX pages, which the layer rules do not parse', () => {
     const page = (path: string): string => `import { a } from '${path}';\nexport const b = a;\n`;
     const { output, code } = lint('pages', {
       'console/web/app/bad.tsx': page('../../server/x.ts'),
@@ -281,7 +283,7 @@ describe('the purity rule', () => {
     expect(output).toMatch(/worse\.tsx.*import is restricted/);
     expect(output).not.toContain('good.tsx');
   });
-  test('a decision waits for nobody: controllers have no timers and no dice either', () => {
+  test('also forbids the wall clock, timers and randomness in controllers', () => {
     const { output, code } = lint('shell', {
       'operator/src/jobs/shell.ts':
         'export const a = () => [Date.now(), Math.random(), setTimeout(() => undefined, 1)];\n',
@@ -312,7 +314,7 @@ describe('a step of npm test', () => {
     timeoutMinutes: 1,
   });
   const script = (code: string): readonly string[] => [process.execPath, '-e', code, '--'];
-  /** Behaves like jest with this result: writes it where `--outputFile` says. */
+  /** Returns a command that imitates jest by writing this result to the `--outputFile` path. */
   const jestWith = (result: object, exit = 0): readonly string[] =>
     script(
       `const at = process.argv.indexOf('--outputFile');` +
@@ -452,15 +454,15 @@ describe('a step of npm test', () => {
     expect(outcome.files).toEqual([{ path: 'test/skipping.test.ts', tookMs: 2_500 }]);
   });
 
-  test('the processor time of a step is that of all its processes', async () => {
+  test('counts the CPU time of all of its processes', async () => {
     const busy = 'while (process.cpuUsage().user < 300_000);';
     const outer = `require('child_process').execFileSync(process.execPath, ['-e', ${JSON.stringify(busy)}])`;
     const { processorMs } = await runStep(step('gate', ...script(outer)));
-    // Other systems do not report it.
+    // Only Linux reports this time.
     expect(processorMs).toBeGreaterThanOrEqual(process.platform === 'linux' ? 300 : 0);
   });
 
-  test('the real jest with no test to run fails as a step', async () => {
+  test('fails if the real jest finds no tests', async () => {
     const none = step(
       'jest',
       bin('jest'),

@@ -26,7 +26,7 @@ const outcomeOf = (of: Step): StepOutcome => ({
 });
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** Runs steps that end when the test says so; `seen` has every start (+) and end (-). */
+/** Runs steps that end when the test calls `end`. `seen` records every start (+) and end (-). */
 function stage(steps: readonly Step[]): {
   readonly seen: string[];
   readonly done: Promise<readonly StepOutcome[]>;
@@ -50,16 +50,16 @@ function stage(steps: readonly Step[]): {
 }
 
 describe('the steps of npm test', () => {
-  test('lanes run side by side, the steps of the timed lane one after the other', async () => {
+  test('lanes run in parallel, and the steps of the timed lane run sequentially', async () => {
     const { seen, done, end } = stage([step('a', 'timed'), step('b', 'timed'), step('c', 'build')]);
     await end('a');
     await end('c');
     await end('b');
-    expect((await done).map((one) => one.step.name)).toEqual(['a', 'b', 'c']);
+    expect((await done).map((outcome) => outcome.step.name)).toEqual(['a', 'b', 'c']);
     expect(seen).toEqual(['+a', '+c', '-a', '+b', '-c', '-b']);
   });
 
-  test('a step waits for what it comes after, and lets later ones of its lane pass', async () => {
+  test('a step waits for its dependencies without blocking later steps in its lane', async () => {
     const { seen, done, end } = stage([
       step('binary', 'build'),
       step('needs it', 'timed', 'binary'),
@@ -74,7 +74,7 @@ describe('the steps of npm test', () => {
     expect(seen.slice(3)).toEqual(['-binary', '+needs it', '-needs it']);
   });
 
-  test('each step runs once, also when there are more than places', async () => {
+  test('each step runs exactly once, even with more steps than slots', async () => {
     const steps = Array.from({ length: 200 }, (_, index) => step(String(index), 'compute'));
     let atOnce = 0;
     let most = 0;
@@ -89,19 +89,21 @@ describe('the steps of npm test', () => {
         return outcomeOf(of);
       },
     );
-    expect(outcomes.map((one) => one.step)).toEqual(steps);
+    expect(outcomes.map((outcome) => outcome.step)).toEqual(steps);
     expect(most).toBeGreaterThan(1);
     expect(most).toBeLessThan(200);
   });
 
-  test('steps that wait for each other are an error, not a silence', async () => {
+  test('a dependency cycle is an error instead of a hang', async () => {
     const ring = [step('a', 'build', 'b'), step('b', 'build', 'a')];
     await expect(stage(ring).done).rejects.toThrow(/wait for each other/);
   });
 
-  test('every name that a real step comes after is a step', () => {
-    const names = new Set(STEPS.map((one) => one.name));
-    expect(STEPS.flatMap((one) => one.after ?? []).filter((name) => !names.has(name))).toEqual([]);
+  test('every dependency of a real step names an existing step', () => {
+    const names = new Set(STEPS.map((entry) => entry.name));
+    expect(STEPS.flatMap((entry) => entry.after ?? []).filter((name) => !names.has(name))).toEqual(
+      [],
+    );
     expect(names.size).toBe(STEPS.length);
   });
 });

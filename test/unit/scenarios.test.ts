@@ -8,7 +8,7 @@ const FOLDER = join(import.meta.dirname, '../scenarios');
 const files = readdirSync(FOLDER).filter((file) => file.endsWith('.yaml'));
 
 describe('allocator scenarios', () => {
-  test('there are some', () => {
+  test('finds more than 120 scenario files', () => {
     expect(files.length).toBeGreaterThan(120);
   });
 
@@ -22,7 +22,7 @@ const AGENT = { addAgent: { id: 'A1', total: { cpus: 1 } } };
 const FRAMEWORK = { addFramework: { id: 'F1', roles: ['a'] } };
 const OFFERED = { framework: 'F1', role: 'a', agent: 'A1', resources: { cpus: 1 } };
 
-/** Files that are wrong in one place each: what must be said of them. */
+/** Scenarios with one wrong expectation each, and the failure that the runner must report. */
 const WRONG_EXPECTATIONS: readonly (readonly [string, object, string, string, string])[] = [
   [
     'another amount',
@@ -153,24 +153,24 @@ const WRONG_EXPECTATIONS: readonly (readonly [string, object, string, string, st
 
 describe('the scenario runner', () => {
   test.each(WRONG_EXPECTATIONS)(
-    'a file that expects %s fails',
+    'fails a scenario that wrongly expects %s',
     (_, second, step, expected, got) => {
       expect(runScenario(withSteps(AGENT, second))).toEqual([{ step, expected, got }]);
     },
   );
 
-  test('an allocation of an earlier step is not one of this step', () => {
+  test('does not count an allocation from an earlier step towards the current step', () => {
     expect(
       runScenario(withSteps(AGENT, FRAMEWORK, { advance: { seconds: 1 }, expect: [OFFERED] })),
     ).toHaveLength(1);
   });
 
-  test('all that one framework gets in one role on one agent is one allocation', () => {
+  test('merges expected allocations that have the same framework, role and agent', () => {
     const parts = [0.25, 0.75].map((cpus) => ({ ...OFFERED, resources: { cpus } }));
     expect(runScenario(withSteps(AGENT, { ...FRAMEWORK, expect: parts }))).toEqual([]);
   });
 
-  test('a framework with one role is in it where no role is named, one with two has to say', () => {
+  test('allows a step to omit the role if the framework has one role, but not if it has two', () => {
     const { role: _, ...offered } = OFFERED;
     const steps = [
       { ...FRAMEWORK, expect: [offered] },
@@ -181,7 +181,7 @@ describe('the scenario runner', () => {
     expect(runScenario(withSteps(AGENT, both))[0]?.got).toContain('expect.0.role');
   });
 
-  test('a step that names no amounts means all that is offered', () => {
+  test('uses all offered resources when a step specifies no amounts', () => {
     const holder = { framework: 'F1', role: 'a', agent: 'A1' };
     const steps = [FRAMEWORK, { recover: holder, expect: [OFFERED] }, { use: holder }];
     expect(
@@ -189,7 +189,7 @@ describe('the scenario runner', () => {
     ).toEqual([]);
   });
 
-  test('a step that fails does not hide the ones after it', () => {
+  test('continues after a failed step and reports later failures too', () => {
     const failures = runScenario(
       withSteps(
         AGENT,
@@ -197,10 +197,13 @@ describe('the scenario runner', () => {
         { advance: { seconds: 1 }, expect: [OFFERED] },
       ),
     );
-    expect(failures.map((one) => one.step)).toEqual(['step 2 (addFramework)', 'step 3 (advance)']);
+    expect(failures.map((failure) => failure.step)).toEqual([
+      'step 2 (addFramework)',
+      'step 3 (advance)',
+    ]);
   });
 
-  test('a refusal nobody expected fails, and one that says something else', () => {
+  test('fails a step that causes an unexpected error, or an error that does not match expectError', () => {
     const recover = { recover: { ...OFFERED, resources: { cpus: 5 } } };
     expect(runScenario(withSteps(AGENT, { ...recover, expect: [] }))).toMatchObject([
       { step: 'step 2 (recover)', expected: 'no refusal' },
@@ -211,7 +214,7 @@ describe('the scenario runner', () => {
     ]);
   });
 
-  test('a file that expects nothing does not pass', () => {
+  test('fails a scenario that has no expectations', () => {
     expect(runScenario(withSteps(AGENT, FRAMEWORK))).toEqual([
       { step: 'file', expected: 'at least one expectation', got: 'none' },
     ]);
@@ -259,14 +262,14 @@ describe('the scenario runner', () => {
       'field step is unknown; allowed: name, source, description, options, steps',
     ],
     [[], 'file', 'expected object'],
-  ])('an invalid scenario is reported with step and field: %j', (document, step, message) => {
+  ])('reports the step and field that make a scenario invalid: %j', (document, step, message) => {
     const failures = runScenario(document);
     expect(failures).toHaveLength(1);
     expect(failures[0]?.step).toBe(step);
     expect(failures[0]?.got).toContain(message);
   });
 
-  test('every word of the common format is understood', () => {
+  test('accepts every keyword of the scenario format', () => {
     const everything = withSteps(
       {
         addAgent: {
@@ -380,7 +383,7 @@ describe('scenario files', () => {
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  test('a file that cannot be read is a failure, not a crash', () => {
+  test('reports a missing or malformed file as a failure instead of crashing', () => {
     expect(runScenarioFile('/nowhere.yaml')).toMatchObject([
       { step: 'file', expected: 'a readable YAML file' },
     ]);
@@ -391,7 +394,7 @@ describe('scenario files', () => {
     ]);
   });
 
-  test('a broken file fails, the others still run, and the last line sums up', () => {
+  test('runs the remaining files after one fails, and prints a summary as the last line', () => {
     const write = (name: string, text: string): string => {
       const path = join(folder, name);
       writeFileSync(path, text);

@@ -12,10 +12,10 @@ interface Schema {
 
 const ROOT = join(import.meta.dirname, '../..');
 
-/** Descriptions of fields that are there to be refused. */
+/** Matches the descriptions of fields that exist only so that validation can reject them. */
 const REFUSED = /^(Must be left out|May only be default-scheduler)/;
 
-/** Names of all fields under a schema, but for those that are there to be refused. */
+/** Returns the names of all fields in a schema, except fields that exist only to be rejected. */
 function fieldsOf({ properties = {}, items }: Schema): readonly string[] {
   return [
     ...Object.entries(properties).flatMap(([name, schema]) =>
@@ -45,7 +45,7 @@ function noteReads(node: unknown, reads: Set<unknown>): void {
     if (part !== 'typeAnnotation') noteReads(inner, reads);
 }
 
-/** Of one or more programs. */
+/** Returns the names of all properties that the given programs read. */
 function readsOf(programs: readonly string[]): ReadonlySet<unknown> {
   const reads = new Set<unknown>();
   for (const program of programs)
@@ -59,7 +59,7 @@ const reads = readsOf(
     .map((path) => readFileSync(join(ROOT, path), 'utf8')),
 );
 
-test('a field is read where a program takes its value, not where it is named or set', () => {
+test('counts a field as read only where code uses its value, not in comments, strings or object literals', () => {
   const program = `
     // sees comments
     const { first, second: renamed } = spec.third;
@@ -69,7 +69,7 @@ test('a field is read where a program takes its value, not where it is named or 
 });
 
 test.each(globSync('crds/*.yaml', { cwd: ROOT }))(
-  '%s has only fields that some code reads',
+  'every spec field in %s is read by some code',
   (path) => {
     const { spec } = load(readFileSync(join(ROOT, path), 'utf8')) as {
       readonly spec: {

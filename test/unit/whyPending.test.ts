@@ -18,15 +18,18 @@ const CONTROLLERS = {
   AdhocJob: [ADHOC_JOBS, 'adhocJob'],
 } as const;
 
-interface Asked {
+interface JobRequest {
   readonly kind: keyof typeof CONTROLLERS;
   readonly role: string;
   readonly instances: number;
   readonly cpus: string;
 }
 
-/** A job whose last instance waits: two agents have 1 of 4 cpus left, and the limit of the role `small` is half a cpu. */
-async function waitingJob({ kind, role, instances, cpus }: Asked): Promise<ServiceJobObject> {
+/**
+ * Returns a job whose last instance is pending. Two agents each have 1 of 4 CPUs free, and the role
+ * `small` is limited to 0.5 CPU.
+ */
+async function waitingJob({ kind, role, instances, cpus }: JobRequest): Promise<ServiceJobObject> {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const operator = new ControllersByHand(all, clock);
@@ -49,7 +52,7 @@ async function waitingJob({ kind, role, instances, cpus }: Asked): Promise<Servi
   return all.api.get(ref, { name: 'shop', namespace: 'apps' }) as ServiceJobObject;
 }
 
-test.each<[Asked, RegExp]>([
+test.each<[JobRequest, RegExp]>([
   [
     { kind: 'ServiceJob', role: 'small', instances: 2, cpus: '400m' },
     /^role small is at its limit: cpus limit 500m, consumed 400m/,
@@ -65,16 +68,16 @@ test.each<[Asked, RegExp]>([
   [{ kind: 'ServiceJob', role: 'web', instances: 1, cpus: '16' }, /^no agent has 16 cpus/],
   [{ kind: 'AdhocJob', role: 'web', instances: 1, cpus: '2' }, /^none of 2 agents fits/],
 ])(
-  'kubectl describe, mezzo job why and the page of a job say in the same words why it waits: %j',
+  "kubectl describe, mezzo job why and the console's job page give the same reason for a pending job: %j",
   async (asked, reason) => {
     const job = await waitingJob(asked);
     const { pending = { instances: 0, summary: '' }, conditions = [] } = job.status ?? {};
     const { summary } = pending;
     expect(summary).toMatch(reason);
-    // `kubectl describe` shows the whole status, of which people read the condition first.
+    // `kubectl describe` shows the whole status, but users read the condition first.
     expect(conditions[0]?.message).toContain(summary);
     expect(explainJob(job as unknown as JobObject)).toContain(summary);
-    // The page has the first sentence as its title, and shows what is said of agents as a table.
+    // The page uses the first sentence as its title and shows the per-agent details as a table.
     const { title, text } = decideWhy(pending, 2);
     expect(`1 instance waits: ${summary}`.startsWith(title)).toBe(true);
     for (const sentence of text.split('. '))

@@ -1,5 +1,7 @@
-// npm run test:v2: real nodes on cgroup v2 under systemd, as nearly every production node is, whatever this machine has.
-// A small Debian is booted beside this machine's kernel (User-Mode Linux: Linux as a program; no KVM, one CPU, slow).
+// npm run test:v2: tests real nodes on cgroup v2 under systemd, the usual production setup,
+// regardless of what the host uses.
+// It boots a small Debian VM with User-Mode Linux (a kernel that runs as a process: no KVM, one
+// CPU, slow).
 
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -13,7 +15,7 @@ import { assetsFor } from '../../local-cluster/up/bringUp.ts';
 import { debianDisk } from './debianDisk.ts';
 import { quoted, runOnSmallMachine } from './smallMachine.ts';
 
-/** Twice what it takes beside other work. */
+/** Time limit: twice the duration of a run on a busy host. */
 const LIMIT_MS = 60 * 60_000;
 
 const startedAt = Date.now();
@@ -49,7 +51,10 @@ async function checkIn(dir: string): Promise<number> {
   return code ?? 1;
 }
 
-/** Runs `onNode.ts` from this working tree there, with the binaries and images made here: it has no network. */
+/**
+ * Returns the mounts and the command that run this working tree's `onNode.ts` in the VM. The VM has
+ * no network, so it uses binaries and images built on the host.
+ */
 function work(): { shows: Record<string, string>; command: string } {
   const made = cacheRoot();
   const provided = process.env['MEZZO_ASSETS'] ?? '';
@@ -60,7 +65,7 @@ function work(): { shows: Record<string, string>; command: string } {
     MEZZO_CACHE: cache,
     MEZZO_ASSETS: provided,
     NODE_COMPILE_CACHE: '/tmp/node-compile',
-    // It is too slow for the usual 15 s.
+    // The VM is too slow for the default lease of 15 s.
     MEZZO_LEASE_SECONDS: '600',
   };
   const words = Object.entries(env).map(([name, value]) => `${name}=${quoted(value)}`);
@@ -73,7 +78,7 @@ function work(): { shows: Record<string, string>; command: string } {
     },
     command: [
       `export ${words.join(' ')}`,
-      // In memory: etcd would wait for a disk that takes in images.
+      // Use tmpfs. Otherwise etcd would stall on a disk that is busy importing images.
       `mkdir ${cache} && mount -t tmpfs none ${cache} && mkdir ${cache}/images`,
       `ln -s /mnt/assets ${cache}/assets && ln -s /mnt/images/*.tar ${cache}/images/`,
       `cd ${quoted(REPOSITORY)}`,

@@ -15,7 +15,7 @@ import { join } from 'node:path';
 import { unpackDebian } from '../../local-cluster/assets/debian.ts';
 import { exec, tryExec } from '../../local-cluster/support/exec.ts';
 
-/** What a node of a cluster has, and no more. */
+/** The minimal set of packages for a cluster node. */
 const PACKAGES = [
   'systemd',
   'systemd-sysv',
@@ -31,7 +31,10 @@ const PACKAGES = [
 const DISK_BYTES = 6 * 1024 ** 3;
 const BUILD_TIMEOUT_MS = 30 * 60_000;
 
-/** Runs what the folder named on the kernel's command line says, then switches the machine off. */
+/**
+ * Boot script. Runs the script in the shared folder named on the kernel command line, then powers
+ * off the VM.
+ */
 const START = `#!/bin/bash
 share=$(sed -n 's/.*mezzo\\.share=\\([^ ]*\\).*/\\1/p' /proc/cmdline)
 mkdir -p /mnt/share
@@ -56,7 +59,10 @@ const recipe = (release: string): string =>
     .digest('hex')
     .slice(0, 12);
 
-/** This machine's own release: what was built here may need its libraries. */
+/**
+ * Returns the host's Debian release. The VM uses the same release because binaries built on the
+ * host may need its libraries.
+ */
 async function thisRelease(): Promise<string> {
   const name = /^VERSION_CODENAME=(.+)$/m.exec(await readFile('/etc/os-release', 'utf8'))?.[1];
   if (name !== undefined) return name;
@@ -64,13 +70,17 @@ async function thisRelease(): Promise<string> {
 }
 
 export interface DebianDisk {
-  /** A kernel that runs as a program (User-Mode Linux). */
+  /** Path of the User-Mode Linux kernel, which runs as an ordinary process. */
   readonly kernel: string;
-  /** File system of a small Debian with systemd; never written to once it is made. */
+  /**
+   * Path of a disk image with a small Debian and systemd. It is never modified after it is built.
+   */
   readonly disk: string;
 }
 
-/** Makes the kernel and the disk in `cache`, once per recipe. */
+/**
+ * Builds the kernel and the disk image in `cache`, unless they are already cached for this recipe.
+ */
 export async function debianDisk(cache: string, say: (line: string) => void): Promise<DebianDisk> {
   const release = await thisRelease();
   const dir = join(cache, `${release}-${recipe(release)}`);
@@ -113,7 +123,10 @@ async function installTools(say: (line: string) => void): Promise<void> {
   await exec('apt-get', ['install', '-qq', '-y', '--no-install-recommends', ...missing], options);
 }
 
-/** In a mount namespace: what it mounts below `root` is gone however it ends. */
+/**
+ * Runs debootstrap in its own mount namespace, so that its mounts below `root` disappear even if it
+ * fails.
+ */
 async function debootstrap(
   release: string,
   root: string,

@@ -1,4 +1,4 @@
-// The part of npm run test:v2 that runs on the machine with cgroup v2 and systemd.
+// The part of npm run test:v2 that runs inside the VM, which has cgroup v2 and systemd.
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -13,20 +13,20 @@ import { waitFor } from '../../local-cluster/support/waitFor.ts';
 import { expectQuota } from './quota.ts';
 
 const LOGS = '/mnt/share/logs';
-const PATIENCE = { timeoutMs: 15 * 60_000, pollMs: 10_000 };
+const WAIT_OPTIONS = { timeoutMs: 15 * 60_000, pollMs: 10_000 };
 
 const say = (text: string): void => void process.stdout.write(`${text}\n`);
 
 interface Expected {
   readonly what: string;
-  /** Words for kubectl. */
+  /** Arguments for `kubectl get`. */
   readonly get: string;
-  /** Key below `status` of the YAML, where only that is to be shown. */
+  /** If set, only this key under `status` in the YAML output is shown. */
   readonly part?: string;
   readonly says: RegExp;
 }
 
-/** What must come true, each with where a user sees it. */
+/** The expected conditions, each with the kubectl query that shows it to a user. */
 const EXPECTED: readonly Expected[] = [
   { what: 'the node is Ready', get: 'node mezzo-node-1', says: / Ready / },
   { what: 'a job is RUNNING', get: 'servicejob busy', says: / production +1 +1 / },
@@ -44,7 +44,10 @@ const EXPECTED: readonly Expected[] = [
   },
 ];
 
-/** The lines of `status.<part>`, as kubectl prints them; none while there is no such part. */
+/**
+ * Returns the lines of `status.<part>` as kubectl prints them, or an empty string if that key does
+ * not exist yet.
+ */
 function partOfStatus(yaml: string, part: string): string {
   const lines = yaml.slice(yaml.search(/^status:$/m)).split('\n');
   const from = lines.indexOf(`  ${part}:`);
@@ -61,12 +64,12 @@ async function expectAll(kubectl: Kubectl, driver: CgroupDriver): Promise<void> 
       if (says.test(text)) return text;
       throw new Error(`kubectl ${words.join(' ')} says ${text || `nothing of ${part}`}`);
     };
-    const text = await waitFor(`${driver}: ${what}`, seen, PATIENCE);
+    const text = await waitFor(`${driver}: ${what}`, seen, WAIT_OPTIONS);
     say(`✓ ${driver}: ${what}\n$ kubectl ${words.join(' ')}\n${text}`);
   }
 }
 
-/** The driver shows in where the Pod's cgroup is. */
+/** Checks which cgroup driver is in use, based on the path of the Pod's cgroup. */
 async function expectDriver(kubectl: Kubectl, driver: CgroupDriver): Promise<void> {
   const uid = await kubectl([
     'get',
@@ -92,7 +95,7 @@ async function expectNothingLeft(driver: CgroupDriver): Promise<void> {
     if (left.length === 0) return true;
     throw new Error(`npm run down left ${left.join(', ')}`);
   };
-  // systemd forgets a unit some time after it has stopped it.
+  // systemd unloads a unit only some time after stopping it.
   await waitFor(`${driver}: nothing left`, nothing, { timeoutMs: 30_000 });
   say(`✓ ${driver}: npm run down left no cgroup and no unit of systemd`);
 }

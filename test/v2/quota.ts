@@ -15,14 +15,20 @@ import { waitFor } from '../../local-cluster/support/waitFor.ts';
 import { readState } from '../../local-cluster/up/state.ts';
 
 const NODE = 'mezzo-node-1';
-const PATIENCE = { timeoutMs: 15 * 60_000, pollMs: 1_000 };
+const WAIT_OPTIONS = { timeoutMs: 15 * 60_000, pollMs: 1_000 };
 const HOLDS_MS = 20_000;
-/** This kernel counts by ticks of 10 ms, of which one more may fall into the time. */
-const mostOf = (quotaMillis: number): number => quotaMillis * 1.1 + 2;
+/**
+ * Maximum usage accepted for a quota. This kernel accounts CPU time in 10 ms ticks, and one extra
+ * tick may fall into the measured interval.
+ */
+const maxUsageFor = (quotaMillis: number): number => quotaMillis * 1.1 + 2;
 
 const files = createNodeHostFiles();
 
-/** That the actuator sets the CPU quota of a borrower while an owner needs the CPU, that it holds, and is lifted after it. */
+/**
+ * Checks that the actuator sets a CPU quota on a borrower while an owner needs the CPU, that the
+ * quota is enforced, and that it is removed afterwards.
+ */
 export async function expectQuota(
   kubectl: Kubectl,
   driver: CgroupDriver,
@@ -33,21 +39,30 @@ export async function expectQuota(
   const apply = (name: string): Promise<string> =>
     kubectl(['apply', '--validate=ignore', '-f', join(REPOSITORY, 'test', 'v2', `${name}.yaml`)]);
   await apply('lent');
-  const borrower = await waitFor('the borrower to run', () => find(kubectl, cgroupRoot), PATIENCE);
+  const borrower = await waitFor(
+    'the borrower to run',
+    () => find(kubectl, cgroupRoot),
+    WAIT_OPTIONS,
+  );
   const actuator = await startActuator(dir, cgroupRoot);
   try {
     await apply('rush');
-    const set = await waitFor('a quota', () => borrower.limitMillis(), PATIENCE);
+    const set = await waitFor('a quota', () => borrower.limitMillis(), WAIT_OPTIONS);
     say(`✓ ${driver}: the borrower has a quota of ${set}m while an owner needs the CPU`);
     if (driver === 'systemd') {
       await exec('systemctl', ['daemon-reload']);
-      await waitFor('the quota after a reload of systemd', () => borrower.limitMillis(), PATIENCE);
+      await waitFor(
+        'the quota after a reload of systemd',
+        () => borrower.limitMillis(),
+        WAIT_OPTIONS,
+      );
     }
     await expectToHold(borrower, driver, say);
-    // The other job would wait for the borrower too, with one CPU for all.
+    // Delete both jobs. The VM has a single CPU, so the other job would also contend with the
+    // borrower.
     await kubectl(['delete', 'servicejob', 'rush', 'busy']);
     const isFree = (): true | undefined => borrower.limitMillis() === undefined || undefined;
-    await waitFor('the quota to be lifted', isFree, PATIENCE);
+    await waitFor('the quota to be lifted', isFree, WAIT_OPTIONS);
     say(`✓ ${driver}: the quota is lifted when no owner needs the CPU`);
   } finally {
     await actuator.stop();
@@ -55,7 +70,7 @@ export async function expectQuota(
 }
 
 interface Borrower {
-  /** Undefined for none. */
+  /** Returns the CPU limit in millicores, or undefined if there is no limit. */
   limitMillis(): number | undefined;
   usedUsec(): number;
 }
@@ -74,7 +89,7 @@ async function expectToHold(
     await sleep(250);
   }
   const usedMillis = Math.round((borrower.usedUsec() - fromUsec) / (performance.now() - fromMs));
-  if (usedMillis > mostOf(highest))
+  if (usedMillis > maxUsageFor(highest))
     throw new Error(`${driver}: the borrower used ${usedMillis}m with a quota of ${highest}m`);
   say(`✓ ${driver}: it used ${usedMillis}m with a quota of at most ${highest}m`);
 }
@@ -85,7 +100,7 @@ async function find(kubectl: Kubectl, cgroupRoot: string): Promise<Borrower | un
   const [uid, phase] = (await kubectl(words)).split(' ');
   const layout = findCgroupLayout(files, '/sys', cgroupRoot);
   if (phase !== 'Running' || layout === undefined) return undefined;
-  const pod = listPodCgroups(files, layout).find((one) => one.uid === uid);
+  const pod = listPodCgroups(files, layout).find((cgroup) => cgroup.uid === uid);
   if (pod === undefined) return undefined;
   return {
     limitMillis: () => {

@@ -6,20 +6,23 @@ import { createInterface } from 'node:readline';
 import type { DebianDisk } from './debianDisk.ts';
 
 export interface MachineRun {
-  /** Folder for what only the run needs; removed afterwards. */
+  /** Folder for temporary files. It is removed after the run. */
   readonly scratch: string;
-  /** Folder that the machine can write to, there `/mnt/share`; emptied first, kept afterwards. */
+  /**
+   * Folder that the VM can write to, mounted at `/mnt/share`. It is emptied before the run and kept
+   * afterwards.
+   */
   readonly share: string;
-  /** Path there → folder of this machine, which cannot be written to from there. */
+  /** Read-only mounts: path in the VM → folder on the host. */
   readonly shows: Readonly<Record<string, string>>;
-  /** Bash, run as root. */
+  /** Bash command, run as root. */
   readonly command: string;
   readonly limitMs: number;
 }
 
 const MEMORY = '5G';
 
-/** A word for a shell. */
+/** Quotes text as a single shell argument. */
 export const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
 
 function script({ shows, command }: MachineRun): string {
@@ -30,7 +33,7 @@ function script({ shows, command }: MachineRun): string {
   return [
     // This kernel has no nftables for IPv4.
     'update-alternatives --quiet --set iptables /usr/sbin/iptables-legacy',
-    // The kubelet wants a clock speed, which this kernel does not report.
+    // The kubelet requires a CPU clock speed, which this kernel does not report.
     "{ cat /proc/cpuinfo; printf 'cpu MHz : 2000.000\\n'; } > /run/cpuinfo",
     'mount --bind /run/cpuinfo /proc/cpuinfo',
     ...mounts,
@@ -39,10 +42,12 @@ function script({ shows, command }: MachineRun): string {
 }
 
 /**
- * Boots a machine of its own beside this one's kernel, runs a command on it and switches it off. Resolves to the exit
- * code, or to undefined when it had to be ended at the limit. Its console is written to ours.
+ * Boots a VM, runs a command in it and powers it off. Resolves to the command's exit code, or to
+ * undefined if the VM was killed at the time limit. The VM's console is copied to this process's
+ * output.
  *
- * Leaves nothing running, however we end: the machine is a process tree that dies with us, and its disk a file.
+ * Leaves nothing running, however this process exits: the VM is a process tree that dies with it,
+ * and its disk is a file.
  */
 export async function runOnSmallMachine(
   { kernel, disk }: DebianDisk,
@@ -56,7 +61,7 @@ export async function runOnSmallMachine(
   await writeFile(join(share, 'command.sh'), script(run));
   try {
     await boot(run, kernel, [
-      // Only what differs from the disk is written, to a file of this run.
+      // Copy-on-write: changes to the disk go to a file that belongs to this run.
       `ubd0=${join(scratch, 'changes')},${disk}`,
       `mezzo.share=${share}`,
       `uml_dir=${scratch}`,
@@ -68,12 +73,16 @@ export async function runOnSmallMachine(
   }
 }
 
-/** Words that give a command a process tree of its own, all of which dies with us, even by kill -9. */
+/**
+ * Command prefix that runs a command in its own PID namespace, so that all its processes die with
+ * this process, even after kill -9.
+ */
 const TETHER = 'setpriv --pdeathsig KILL -- unshare --pid --fork --kill-child=KILL --'.split(' ');
 
 /**
- * Words that keep a command on one processor. Each system call on the machine goes from one of its processes to another and
- * back; between two processors every such step has to wake the other one.
+ * Returns a command prefix that pins a command to one CPU. Each system call in the VM switches
+ * between two host processes and back. If they ran on different CPUs, every switch would have to
+ * wake the other CPU.
  */
 async function onOneProcessor(): Promise<readonly string[]> {
   const status = await readFile('/proc/self/status', 'utf8');
@@ -81,20 +90,23 @@ async function onOneProcessor(): Promise<readonly string[]> {
   return ['taskset', '--cpu-list', last];
 }
 
-/** The kernel says this when all files are written; it does not always end by itself afterwards. */
-const LAST_WORDS = 'reboot: System halted';
+/**
+ * The kernel prints this after all files are flushed. Its process does not always exit afterwards.
+ */
+const HALT_MESSAGE = 'reboot: System halted';
 
-/** Resolves when the machine is off; at the limit it is ended. */
+/** Boots the VM and resolves when it has powered off. Kills the VM at the time limit. */
 async function boot(run: MachineRun, kernel: string, words: readonly string[]): Promise<void> {
   const console = ['con=null', 'con0=fd:0,fd:1', 'systemd.show_status=0', 'selinux=0', 'quiet'];
   const args = [...words, 'root=/dev/ubda', 'rw', `mem=${MEMORY}`, ...console];
   const [command = '', ...rest] = [...TETHER, ...(await onOneProcessor()), kernel, ...args];
-  // By a pipe: a terminal would be set to raw, and stay so when the machine is ended.
+  // Use a pipe. A terminal would be switched to raw mode and would stay in it if the VM were
+  // killed.
   const child = spawn(command, rest, { stdio: ['ignore', 'pipe', 'inherit'] });
   const end = () => child.kill('SIGKILL');
   createInterface({ input: child.stdout }).on('line', (line) => {
     process.stdout.write(`${line}\n`);
-    if (line.includes(LAST_WORDS)) end();
+    if (line.includes(HALT_MESSAGE)) end();
   });
   const limit = setTimeout(end, run.limitMs);
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, end);

@@ -68,7 +68,7 @@ function executorOf(task: AgentViewTask, node: string): object {
 
 const BYTES_PER_MB = 1_048_576;
 
-/** `/monitor/statistics`: the usage of each task, without unknown figures. */
+/** Builds `/monitor/statistics`: the usage of each task. Unknown values are omitted. */
 export function statisticsOf(view: AgentView, sample: UsageSample | undefined): readonly object[] {
   const pods = sample?.pods.kind === 'read' ? sample.pods.pods : [];
   const usageOf = new Map(pods.map((pod) => [pod.uid, pod]));
@@ -89,7 +89,7 @@ export function statisticsOf(view: AgentView, sample: UsageSample | undefined): 
             timestamp: sample.atMs / 1000,
             cpus_limit: cpus,
             mem_limit_bytes: Math.round(mem * BYTES_PER_MB),
-            // The working set, which is the closest known figure.
+            // Report the working set, which is the closest available value to RSS.
             ...(usage.memoryBytes === undefined ? {} : { mem_rss_bytes: usage.memoryBytes }),
           },
         },
@@ -97,7 +97,7 @@ export function statisticsOf(view: AgentView, sample: UsageSample | undefined): 
     });
 }
 
-/** `/metrics/snapshot`: the keys of a Mesos agent for which there is a figure. */
+/** Builds `/metrics/snapshot` with the Mesos agent metrics that have a known value. */
 export function agentMetrics(view: AgentView, uptimeMs: number): { [key: string]: number } {
   const metrics: { [key: string]: number } = {
     'slave/registered': view.agent === undefined ? 0 : 1,
@@ -107,12 +107,12 @@ export function agentMetrics(view: AgentView, uptimeMs: number): { [key: string]
   const used = scalarsOf(view.agent?.['used_resources']);
   for (const name of ['cpus', 'mem', 'disk', 'gpus']) {
     for (const suffix of ['', '_revocable']) {
-      const most = total[`${name}${suffix}`];
-      if (most === undefined) continue;
+      const capacity = total[`${name}${suffix}`];
+      if (capacity === undefined) continue;
       const held = used[`${name}${suffix}`] ?? 0;
-      metrics[`slave/${name}${suffix}_total`] = most;
+      metrics[`slave/${name}${suffix}_total`] = capacity;
       metrics[`slave/${name}${suffix}_used`] = held;
-      metrics[`slave/${name}${suffix}_percent`] = most === 0 ? 0 : held / most;
+      metrics[`slave/${name}${suffix}_percent`] = capacity === 0 ? 0 : held / capacity;
     }
   }
   for (const state of ['staging', 'starting', 'running', 'killing'])

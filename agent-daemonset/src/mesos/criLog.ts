@@ -1,4 +1,4 @@
-/** Streams of a container that the kubelet keeps in one file. */
+/** A container's output streams, which the kubelet stores in a single log file. */
 export type LogStream = 'stdout' | 'stderr';
 
 const SPACE = 0x20;
@@ -6,8 +6,9 @@ const LINE_FEED = 0x0a;
 const FULL = 'F'.charCodeAt(0);
 
 /**
- * Extracts one stream from a container's log. Its lines have the form `time stream tag text`; tag `P` means that the
- * line continues in the next record of the stream. Skips other lines, which rotation has cut off.
+ * Extracts one stream from a container's log. Log lines have the form `time stream tag text`; the
+ * tag `P` means that the line continues in the stream's next record. Malformed lines, such as those
+ * cut by rotation, are skipped.
  * Source: Kubernetes CRI, container log format.
  */
 export function streamOf(log: Buffer, stream: LogStream): Buffer {
@@ -41,5 +42,5 @@ export function logFilesInOrder(names: readonly string[]): readonly string[] {
   });
   return keyed
     .toSorted((a, b) => a.restart - b.restart || (a.rotated < b.rotated ? -1 : 1))
-    .map((one) => one.name);
+    .map((file) => file.name);
 }

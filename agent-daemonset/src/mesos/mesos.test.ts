@@ -34,21 +34,21 @@ describe('streams of a container log', () => {
     ]);
   });
 
-  test('whatever was written comes back, stream by stream', () => {
+  test('recovers the exact output of each stream', () => {
     const Line = fc.record({
       stream: fc.constantFrom('stdout' as const, 'stderr' as const),
-      text: fc.string({ unit: anyCodePoint }).map((one) => one.replaceAll('\n', '')),
+      text: fc.string({ unit: anyCodePoint }).map((generated) => generated.replaceAll('\n', '')),
       full: fc.boolean(),
     });
     fc.assert(
       fc.property(fc.array(Line), (lines) => {
         const log = lines.map(
-          (one) => `${TIME} ${one.stream} ${one.full ? 'F' : 'P'} ${one.text}\n`,
+          (line) => `${TIME} ${line.stream} ${line.full ? 'F' : 'P'} ${line.text}\n`,
         );
         for (const stream of ['stdout', 'stderr'] as const) {
           const expected = lines
-            .filter((one) => one.stream === stream)
-            .map((one) => one.text + (one.full ? '\n' : ''));
+            .filter((line) => line.stream === stream)
+            .map((line) => line.text + (line.full ? '\n' : ''));
           expect(streamOf(Buffer.from(log.join('')), stream).toString()).toBe(
             Buffer.from(expected.join('')).toString(),
           );
@@ -58,7 +58,7 @@ describe('streams of a container log', () => {
   });
 });
 
-test('log files from the oldest to the one being written', () => {
+test('orders log files from oldest to current', () => {
   const names = [
     '1.log',
     '0.log',
@@ -95,7 +95,7 @@ const task = (id: string, podUid: string): AgentViewTask => ({
 const TASKS = [task('a', 'uid-1'), task('a', 'uid-2'), task('a.b', 'uid-3')];
 const SANDBOX = '/var/lib/mesos/slaves/node-1/frameworks/fw/executors/a/runs';
 
-describe('paths of clients', () => {
+describe('sandbox paths requested by clients', () => {
   test.each([
     [`${SANDBOX}/uid-1`, 'uid-1', []],
     [`${SANDBOX}/uid-1/`, 'uid-1', []],
@@ -117,11 +117,11 @@ describe('paths of clients', () => {
     `${SANDBOX}/uid-1/./x`,
     `${SANDBOX}/uid-1/x\u0000`,
     `x${SANDBOX}/uid-1`,
-  ])('%j is nobody’s', (path) => {
+  ])('%j resolves to no task', (path) => {
     expect(placeOf(path, 'node-1', TASKS)).toBeUndefined();
   });
 
-  test('only single names come out, whatever is asked for', () => {
+  test('any requested path resolves to plain file names only', () => {
     const Piece = fc.oneof(
       fc.constantFrom('..', '.', '/', '//', 'uid-1', 'latest', '\u0000', 'stdout', '%2e%2e'),
       fc.string({ maxLength: 5 }),

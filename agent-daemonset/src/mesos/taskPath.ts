@@ -24,9 +24,9 @@ export function placeOf(
   node: string,
   tasks: readonly AgentViewTask[],
 ): TaskPlace | undefined {
-  const task = tasks.find((one) => isAtOrBelow(path, directoryOf(node, one)));
+  const task = tasks.find((candidate) => isAtOrBelow(path, directoryOf(node, candidate)));
   if (task !== undefined) return partsBelow(path, directoryOf(node, task), task);
-  const latest = tasks.findLast((one) => isAtOrBelow(path, latestOf(node, one)));
+  const latest = tasks.findLast((candidate) => isAtOrBelow(path, latestOf(node, candidate)));
   return latest === undefined ? undefined : partsBelow(path, latestOf(node, latest), latest);
 }
 
@@ -40,7 +40,7 @@ function partsBelow(path: string, directory: string, task: AgentViewTask): TaskP
   const parts = path
     .slice(directory.length)
     .split('/')
-    .filter((one) => one !== '');
-  const isPlain = parts.every((one) => one !== '.' && one !== '..' && !one.includes('\u0000'));
+    .filter((part) => part !== '');
+  const isPlain = parts.every((part) => part !== '.' && part !== '..' && !part.includes('\u0000'));
   return isPlain ? { task, parts } : undefined;
 }

@@ -3,17 +3,22 @@ import { type LogStream, logFilesInOrder, streamOf } from './criLog.ts';
 import type { TaskPlace } from './taskPath.ts';
 
 export interface SandboxRoots {
-  /** Where the kubelet keeps Pods: `<uid>/volumes/…`. */
+  /** The kubelet's Pod directory, which contains `<uid>/volumes/…`. */
   readonly podsDir: string;
-  /** Where the kubelet keeps logs: `<namespace>_<name>_<uid>/<container>/<restart>.log`. */
+  /**
+   * The kubelet's log directory, which contains
+   * `<namespace>_<name>_<uid>/<container>/<restart>.log`.
+   */
   readonly logsDir: string;
 }
 
-/** How much of a container's log is read, from its end; older parts count as rotated away. */
+/**
+ * Maximum bytes read from the end of a container's log. Older output is treated as rotated away.
+ */
 const MAX_LOG_BYTES = 32 * 1024 * 1024;
 /**
- * Containers of a group are `task-0`, `task-1` …, and their volumes `sandbox-0`, `sandbox-1` …; a single one has no
- * number.
+ * Returns a container's sandbox volume. A task group has the containers `task-0`, `task-1` … with
+ * the volumes `sandbox-0`, `sandbox-1` …; a single task has no number.
  */
 const volumeOf = (container: string): string => container.replace(/^task/, 'sandbox');
 const STREAMS: readonly LogStream[] = ['stdout', 'stderr'];
@@ -90,7 +95,9 @@ export class TaskSandbox {
     return facts.kind === 'directory' ? this.#files.list(root, place.parts) : [facts];
   }
 
-  /** The log that a path names. It hides a file of the task with the same name, as in Mesos. */
+  /**
+   * Returns the log that a path refers to. As in Mesos, a log hides a task's file of the same name.
+   */
   #logAt(
     place: TaskPlace,
   ):
@@ -100,12 +107,12 @@ export class TaskSandbox {
     const [first = '', second] = place.parts;
     if (!place.task.mayReadLogs || place.parts.length > 2 || first === '') return undefined;
     const { main, others } = this.#containers(place);
-    const direct = STREAMS.find((one) => one === first);
+    const direct = STREAMS.find((name) => name === first);
     if (second === undefined && direct !== undefined && main !== undefined)
       return { kind: 'stream', container: main, stream: direct };
     if (!others.includes(first)) return undefined;
     if (second === undefined) return { kind: 'container', container: first };
-    const nested = STREAMS.find((one) => one === second);
+    const nested = STREAMS.find((name) => name === second);
     return nested === undefined ? undefined : { kind: 'stream', container: first, stream: nested };
   }
 
@@ -114,10 +121,11 @@ export class TaskSandbox {
     readonly others: readonly string[];
   } {
     const names = (this.#files.list(this.#logsOf(place), []) ?? [])
-      .filter((one) => one.kind === 'directory')
-      .map((one) => one.name);
-    const main = names.length === 1 ? names[0] : names.find((one) => one === place.task.container);
-    return { main, others: names.filter((one) => one !== main) };
+      .filter((entry) => entry.kind === 'directory')
+      .map((entry) => entry.name);
+    const main =
+      names.length === 1 ? names[0] : names.find((name) => name === place.task.container);
+    return { main, others: names.filter((name) => name !== main) };
   }
 
   #logEntries(place: TaskPlace): readonly FileFacts[] {
@@ -144,7 +152,7 @@ export class TaskSandbox {
 
   #logFiles(place: TaskPlace, container: string): readonly string[] {
     const entries = this.#files.list(this.#logsOf(place), [container]) ?? [];
-    return logFilesInOrder(entries.map((one) => one.name));
+    return logFilesInOrder(entries.map((entry) => entry.name));
   }
 
   #readStream(place: TaskPlace, container: string, stream: LogStream): Buffer | undefined {

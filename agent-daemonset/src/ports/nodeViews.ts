@@ -1,6 +1,9 @@
 import type { AgentViewReply } from '../../../common/schema/http/agentView.ts';
 
-/** Asks the operator what a caller may see of this node. Never rejects; `unavailable` when there is no answer in time. */
+/**
+ * Asks the operator which parts of this node a caller may see. Never rejects; returns `unavailable`
+ * on a timeout.
+ */
 export interface NodeViews {
   viewFor(authorization: string | undefined): Promise<AgentViewReply>;
 }

@@ -9,7 +9,7 @@ export type SendOutcome =
       readonly retryAfterMs: number | undefined;
     };
 
-/** Delivers one report. Never rejects; every call ends within a deadline of the adapter. */
+/** Delivers one report. Never rejects, and every call finishes within the adapter's timeout. */
 export interface ReportSender<Report extends object = AgentReport> {
   send(report: Report): Promise<SendOutcome>;
 }

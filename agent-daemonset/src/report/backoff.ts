@@ -4,7 +4,10 @@ import type { Rng } from '../../../common/ports/rng.ts';
 
 const RETRY: BackOff = { firstMs: 5_000, longestMs: 60_000, jitter: [0.5, 1] };
 
-/** Delays attempts after failures: doubled each time, with jitter in the upper half, at most a minute. */
+/**
+ * Exponential back-off: the delay doubles after each failure, up to a minute, and jitter reduces it
+ * by up to half.
+ */
 export class Backoff {
   readonly #clock: Clock;
   readonly #rng: Rng;
@@ -24,12 +27,12 @@ export class Backoff {
     this.#failures = 0;
   }
 
-  /** Returns the delay before the next attempt; `wishMs` is the delay that the server asked for. */
-  failed(wishMs: number | undefined): number {
+  /** Returns the delay before the next attempt; `retryAfterMs` is the delay that the server asked for. */
+  failed(retryAfterMs: number | undefined): number {
     this.#failures += 1;
     const delayMs = Math.max(
       backOffMs(RETRY, this.#failures, this.#rng.next()),
-      Math.min(wishMs ?? 0, RETRY.longestMs),
+      Math.min(retryAfterMs ?? 0, RETRY.longestMs),
     );
     this.#notBeforeMs = this.#clock.monotonicMs() + delayMs;
     return delayMs;

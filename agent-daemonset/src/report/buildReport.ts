@@ -3,8 +3,9 @@ import { MAX_REPORTED_PODS } from '../../../common/schema/http/reportBounds.ts';
 import type { UsageSample } from '../usage/usageSample.ts';
 
 /**
- * The report of one sample; undefined while the node's own usage or its Pods are unknown.
- * Guarantees: valid for the `AgentReport` schema; a Pod with an unknown figure is left out.
+ * Builds the report for a sample. Returns undefined if the usage of the node or its list of Pods is
+ * unknown.
+ * Guarantees: the result matches the `AgentReport` schema; Pods with unknown usage are omitted.
  */
 export function buildReport(node: string, sample: UsageSample): AgentReport | undefined {
   const { cpuMillis, memoryBytes } = sample.node;

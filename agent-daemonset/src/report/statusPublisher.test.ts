@@ -26,7 +26,7 @@ interface Write {
   readonly status: object;
 }
 
-/** A publisher against the API server in memory; every write it sends is kept. */
+/** Test harness: a publisher with an in-memory API server. Records every write. */
 class Scene {
   readonly clock = new FakeClock();
   readonly api = new FakeApiServer({ clock: this.clock, kinds: MEZZO_KINDS });
@@ -35,7 +35,7 @@ class Scene {
   readonly outcomes: StatusWriteOutcome[] = [];
   readonly restored: (string | undefined)[] = [];
   readonly stop = new AbortController();
-  /** What the next writes end with instead of reaching the server. */
+  /** Errors that the next writes throw instead of reaching the server. */
   readonly faults: unknown[] = [];
   publisher = this.newPublisher();
 
@@ -85,7 +85,7 @@ class Scene {
 }
 
 describe('StatusPublisher', () => {
-  test('writes figures, heartbeat and inventory by server-side apply', async () => {
+  test('writes revocable capacity, heartbeat and inventory with server-side apply', async () => {
     const scene = new Scene();
     scene.makeAgent();
     await scene.offers(500);
@@ -102,7 +102,7 @@ describe('StatusPublisher', () => {
     expect(scene.outcomes).toEqual(['written', 'hardwareWritten']);
   });
 
-  test('the inventory is not sent again while the object holds it, nor after a restart', async () => {
+  test('does not resend an unchanged inventory, even after a restart', async () => {
     const scene = new Scene();
     scene.makeAgent();
     await scene.offers(500);
@@ -113,7 +113,7 @@ describe('StatusPublisher', () => {
     expect(scene.writes.filter(({ manager }) => manager === 'mezzo-agent')).toHaveLength(1);
   });
 
-  test('a changed inventory is written with the next figures', async () => {
+  test('writes a changed inventory with the next status update', async () => {
     const scene = new Scene();
     scene.makeAgent();
     await scene.offers(500);
@@ -123,7 +123,7 @@ describe('StatusPublisher', () => {
     expect(scene.agent.status?.revocable?.cpuMillis).toBe(500);
   });
 
-  test('an object that was made anew gets everything again', async () => {
+  test('rewrites the whole status when the Agent object is recreated', async () => {
     const scene = new Scene();
     scene.makeAgent();
     await scene.offers(500);
@@ -134,7 +134,7 @@ describe('StatusPublisher', () => {
     expect(scene.agent.status?.hardware?.hash).toBe(HARDWARE.hash);
   });
 
-  test('leaves what others wrote to the status', async () => {
+  test('preserves status fields written by other managers', async () => {
     const scene = new Scene();
     scene.makeAgent();
     const tasks = { status: { tasks: 7 } };
@@ -143,7 +143,7 @@ describe('StatusPublisher', () => {
     expect(scene.agent.status).toMatchObject({ tasks: 7, revocable: { cpuMillis: 500 } });
   });
 
-  test('stays quiet between heartbeats when nothing changed', async () => {
+  test('writes nothing between heartbeats when nothing changed', async () => {
     const scene = new Scene();
     scene.makeAgent();
     await scene.offers(500);
@@ -157,7 +157,7 @@ describe('StatusPublisher', () => {
     expect(scene.writes).toHaveLength(3);
   });
 
-  test('an Agent object that is not there yet is awaited without a warning', async () => {
+  test('waits for a missing Agent object without logging a warning', async () => {
     const scene = new Scene();
     for (let second = 0; second < 60; second += 5) {
       await scene.offers(500);
@@ -172,7 +172,7 @@ describe('StatusPublisher', () => {
     expect(scene.agent.status?.revocable?.cpuMillis).toBe(500);
   });
 
-  test('a failed write is tried again after a back-off, not before', async () => {
+  test('retries a failed write only after the back-off', async () => {
     const scene = new Scene();
     scene.makeAgent();
     scene.faults.push(new KubeApiError('unavailable', 'no'), new KubeApiError('unavailable', 'no'));
@@ -191,7 +191,7 @@ describe('StatusPublisher', () => {
     expect(scene.log.messages('warn')).toHaveLength(2);
   });
 
-  test('after ten minutes without an API server the newest figures are there within a minute', async () => {
+  test('writes the latest values within a minute after a ten-minute API server outage', async () => {
     const scene = new Scene();
     scene.makeAgent();
     await scene.offers(500);
@@ -223,7 +223,7 @@ describe('StatusPublisher', () => {
     expect(scene.writes).toHaveLength(3);
   });
 
-  test('an inventory that is refused does not hold up the figures, and is not tried at once', async () => {
+  test('a rejected inventory does not block usage updates, and is not retried immediately', async () => {
     const scene = new Scene();
     scene.makeAgent();
     const broken = { ...HARDWARE, hash: 'x'.repeat(200) };
@@ -236,7 +236,7 @@ describe('StatusPublisher', () => {
     expect(scene.log.messages('warn')).toEqual(['hardware inventory not written']);
   });
 
-  test('one write at a time', async () => {
+  test('skips a write while another is in progress', async () => {
     const scene = new Scene();
     scene.makeAgent();
     await Promise.all([scene.offers(500), scene.offers(500)]);
@@ -244,7 +244,7 @@ describe('StatusPublisher', () => {
     expect(scene.writes).toHaveLength(2);
   });
 
-  test('a stopped agent writes and says nothing', async () => {
+  test('neither writes nor logs after the agent has stopped', async () => {
     const scene = new Scene();
     scene.makeAgent();
     scene.stop.abort();
@@ -254,8 +254,8 @@ describe('StatusPublisher', () => {
   });
 });
 
-describe('what the estimator learned', () => {
-  test('is written every ten minutes, and comes back after a restart', async () => {
+describe("the estimator's learned state", () => {
+  test('is written every ten minutes and restored after a restart', async () => {
     const scene = new Scene();
     scene.makeAgent();
     await scene.offers(100);

@@ -12,14 +12,14 @@ export interface AgentFigures {
   readonly hardware: HardwareInventory;
   readonly cpuMillis: number;
   readonly memoryBytes: number;
-  /** What limits the CPU, or why none is lent. */
+  /** The bound that limits revocable CPU, or the reason why none is lent. */
   readonly limitedBy: LendingLimit;
   /** Time of the sample, wall clock. */
   readonly observedAtMs: number;
 }
 
 /** Learned state of an estimator, as text. */
-export interface Learned {
+export interface LearnedState {
   restore(text: string | undefined): void;
   save(): string;
 }
@@ -33,22 +33,27 @@ export interface StatusPublisherOptions {
   readonly log: Logger;
   readonly node: string;
   readonly onOutcome: (outcome: StatusWriteOutcome) => void;
-  /** By field of the status: read once from the object, and written to it now and then. */
+  /**
+   * Learned state, keyed by status field. It is restored from the object once, and saved to it
+   * periodically.
+   */
   readonly learned: {
-    readonly cpuRises: Learned;
-    /** Absent where no memory is lent. */
-    readonly memoryRises?: Learned | undefined;
+    readonly cpuRises: LearnedState;
+    /** Absent if memory lending is disabled. */
+    readonly memoryRises?: LearnedState | undefined;
   };
 }
 
-/** Owns `status.hardware`. */
+/** Field manager for `status.hardware`. */
 export const HARDWARE_FIELD_MANAGER = 'mezzo-agent';
 /**
- * Owns `status.revocable` and `status.agentHeartbeat`: a separate field manager, so that these writes omit the large
- * inventory.
+ * Field manager for `status.revocable` and `status.agentHeartbeat`. It is separate so that these
+ * writes can omit the large inventory.
  */
 export const USAGE_FIELD_MANAGER = 'mezzo-agent-usage';
-/** Owns `status.cpuRises` and `status.memoryRises`, which are written far less often. */
+/**
+ * Field manager for `status.cpuRises` and `status.memoryRises`, which are written far less often.
+ */
 export const LEARNED_FIELD_MANAGER = 'mezzo-agent-learned';
 
 const CALL_TIMEOUT_MS = 10_000;
@@ -58,12 +63,13 @@ const HARDWARE_INTERVAL_MS = 60_000;
 const LEARNED_INTERVAL_MS = 600_000;
 
 /**
- * Keeps the agent's part of the Agent object's status, by server-side apply.
+ * Maintains the node agent's part of the Agent object's status, using server-side apply.
  *
- * Guarantees: one write at a time, and only when `decideStatusWrite` says so. Writes the inventory only when the object
- * has another hash, which the response to the usage write shows: not after a mere restart, but after the object was
- * created again. Needs only the permission to `patch` `agents/status`.
- * Errors: none; the next call tries again after a back-off.
+ * Guarantees: one write at a time, and only when `decideStatusWrite` requires it. The inventory is
+ * written only if the response to the usage write shows a different hash: for example after the
+ * object was recreated, but not after a plain restart. Needs only `patch` permission on
+ * `agents/status`.
+ * Errors: none; the next call retries after a back-off.
  */
 export class StatusPublisher {
   readonly #options: StatusPublisherOptions;
@@ -86,13 +92,13 @@ export class StatusPublisher {
     }
     this.#writing = true;
     try {
-      const held = await this.#writeUsage(figures, signal);
+      const storedStatus = await this.#writeUsage(figures, signal);
       const { cpuMillis, memoryBytes } = figures;
       this.#written = { cpuMillis, memoryBytes, monotonicMs: nowMs };
       onOutcome('written');
       backoff.succeeded();
-      await this.#maybeWriteHardware(figures.hardware, held?.hardware?.hash, signal);
-      await this.#keepLearned(held, nowMs, signal);
+      await this.#maybeWriteHardware(figures.hardware, storedStatus?.hardware?.hash, signal);
+      await this.#keepLearned(storedStatus, nowMs, signal);
     } catch (error) {
       if (!signal.aborted) this.#noteFailure(error);
     } finally {
@@ -100,7 +106,7 @@ export class StatusPublisher {
     }
   }
 
-  /** Returns the status of the object. */
+  /** Writes the usage fields and returns the object's resulting status. */
   async #writeUsage(figures: AgentFigures, signal: AbortSignal): Promise<AgentObject['status']> {
     const observedAt = new Date(figures.observedAtMs).toISOString();
     const { cpuMillis, memoryBytes, limitedBy } = figures;
@@ -113,7 +119,7 @@ export class StatusPublisher {
   }
 
   async #keepLearned(
-    held: AgentObject['status'],
+    storedStatus: AgentObject['status'],
     nowMs: number,
     signal: AbortSignal,
   ): Promise<void> {
@@ -122,8 +128,8 @@ export class StatusPublisher {
     if (sinceMs !== undefined && sinceMs < LEARNED_INTERVAL_MS) return;
     this.#learnedMs = nowMs;
     if (sinceMs === undefined) {
-      cpuRises.restore(held?.cpuRises);
-      memoryRises?.restore(held?.memoryRises);
+      cpuRises.restore(storedStatus?.cpuRises);
+      memoryRises?.restore(storedStatus?.memoryRises);
       return;
     }
     const status = {
@@ -135,10 +141,10 @@ export class StatusPublisher {
 
   async #maybeWriteHardware(
     hardware: HardwareInventory,
-    holds: string | undefined,
+    storedHash: string | undefined,
     signal: AbortSignal,
   ): Promise<void> {
-    if (holds === hardware.hash) return;
+    if (storedHash === hardware.hash) return;
     const nowMs = this.#options.clock.monotonicMs();
     const sinceMs = nowMs - (this.#hardwareTriedMs ?? -Infinity);
     if (sinceMs < HARDWARE_INTERVAL_MS) return;
@@ -149,7 +155,8 @@ export class StatusPublisher {
       onOutcome('hardwareWritten');
       log.info('hardware inventory written', { node, hash: hardware.hash });
     } catch (error) {
-      // A separate back-off, since a refused inventory must not delay the more urgent figures.
+      // The inventory has its own back-off, because a rejected inventory must not delay the more
+      // urgent usage updates.
       if (signal.aborted) return;
       onOutcome('failed');
       log.warn('hardware inventory not written', { node, error });

@@ -39,7 +39,7 @@ const withPods = (...pods: readonly PodUsage[]): UsageSample =>
   sample({ pods: { kind: 'read', pods, leftOut: 0 } });
 
 describe('buildReport', () => {
-  test('says node, time, usage of node and Pods, as the schema wants it', () => {
+  test('reports the node name, time, node usage and Pod usage, matching the schema', () => {
     const report = buildReport('node-1', sample());
     expect(AgentReport.parse(report)).toEqual({
       node: 'node-1',
@@ -49,7 +49,7 @@ describe('buildReport', () => {
     });
   });
 
-  test('a new Pod counts with what it used since it began', () => {
+  test("reports a new Pod's usage since it started", () => {
     const young = pod({ cpuMillis: undefined, startMillis: 900 });
     expect(buildReport('node-1', withPods(young))?.pods).toEqual([
       { uid: UID, cpuMillis: 900, memoryBytes: 4096 },
@@ -59,7 +59,7 @@ describe('buildReport', () => {
   test.each([
     { name: 'CPU', unknown: pod({ cpuMillis: undefined }) },
     { name: 'memory', unknown: pod({ memoryBytes: undefined }) },
-  ])('a Pod whose $name is unknown is left out, never zero', ({ unknown }) => {
+  ])('omits a Pod whose $name is unknown instead of reporting zero', ({ unknown }) => {
     const other = pod({ uid: '0f1e2d3c4b5a69788796a5b4c3d2e1f0' });
     expect(buildReport('node-1', withPods(unknown, other))?.pods).toEqual([
       { uid: other.uid, cpuMillis: 250, memoryBytes: 4096 },
@@ -67,9 +67,12 @@ describe('buildReport', () => {
   });
 
   test.each([
-    { name: 'the node', of: sample({ node: { ...sample().node, cpuMillis: undefined } }) },
-    { name: 'its memory', of: sample({ node: { ...sample().node, memoryBytes: undefined } }) },
-    { name: 'its Pods', of: sample({ pods: { kind: 'absent', reason: 'no kubelet' } }) },
+    { name: 'node CPU usage', of: sample({ node: { ...sample().node, cpuMillis: undefined } }) },
+    {
+      name: 'node memory usage',
+      of: sample({ node: { ...sample().node, memoryBytes: undefined } }),
+    },
+    { name: 'the list of Pods', of: sample({ pods: { kind: 'absent', reason: 'no kubelet' } }) },
   ])('nothing to report while $name is unknown', ({ of }) => {
     expect(buildReport('node-1', of)).toBeUndefined();
   });
@@ -79,13 +82,16 @@ describe('AgentReport', () => {
   const good = buildReport('node-1', sample());
 
   test.each([
-    { name: 'more Pods than the bound', body: { ...good, pods: Array(1001).fill(good?.pods[0]) } },
+    { name: 'more Pods than the limit', body: { ...good, pods: Array(1001).fill(good?.pods[0]) } },
     { name: 'an unknown key', body: { ...good, extra: 1 } },
     { name: 'a negative figure', body: { ...good, nodeUsage: { cpuMillis: -1, memoryBytes: 0 } } },
-    { name: 'no number', body: { ...good, nodeUsage: { cpuMillis: Number.NaN, memoryBytes: 0 } } },
+    { name: 'NaN', body: { ...good, nodeUsage: { cpuMillis: Number.NaN, memoryBytes: 0 } } },
     { name: 'infinity', body: { ...good, nodeUsage: { cpuMillis: Infinity, memoryBytes: 0 } } },
     { name: 'a fraction', body: { ...good, nodeUsage: { cpuMillis: 0.5, memoryBytes: 0 } } },
-    { name: 'an absurd figure', body: { ...good, nodeUsage: { cpuMillis: 1e12, memoryBytes: 0 } } },
+    {
+      name: 'an implausibly large value',
+      body: { ...good, nodeUsage: { cpuMillis: 1e12, memoryBytes: 0 } },
+    },
     {
       name: 'a uid that is a path',
       body: { ...good, pods: [{ ...good?.pods[0], uid: '../../etc' }] },
@@ -99,7 +105,7 @@ describe('AgentReport', () => {
 class ScriptedSender implements ReportSender {
   readonly sent: AgentReport[] = [];
   readonly answers: SendOutcome[] = [];
-  /** Set: the next answer waits for it. */
+  /** If set, the next response waits for this promise. */
   gate: Promise<void> | undefined;
 
   async send(report: AgentReport): Promise<SendOutcome> {
@@ -121,7 +127,7 @@ function scene() {
 }
 
 describe('UsageReporter', () => {
-  test('sends every sample that says something', async () => {
+  test('sends every sample that has usage data', async () => {
     const { sender, reporter, outcomes } = scene();
     await reporter.offer(sample());
     await reporter.offer(sample({ pods: { kind: 'absent', reason: 'no kubelet' } }));
@@ -130,7 +136,7 @@ describe('UsageReporter', () => {
     expect(outcomes).toEqual(['accepted', 'accepted']);
   });
 
-  test('failures space out: over ten minutes of them a dozen attempts, each said once', async () => {
+  test('backs off to about a dozen attempts in ten minutes of failures, and logs each attempt once', async () => {
     const { clock, sender, reporter, log } = scene();
     for (let second = 0; second < 600; second += 5) {
       sender.answers.push({ kind: 'failed', reason: 'no leader', retryAfterMs: undefined });
@@ -147,7 +153,7 @@ describe('UsageReporter', () => {
     expect(sender.sent.length).toBe(log.messages('warn').length + 2);
   });
 
-  test('waits as long as the operator asks, though not forever', async () => {
+  test("honours the operator's Retry-After, up to a minute", async () => {
     const { clock, sender, reporter } = scene();
     sender.answers.push({ kind: 'failed', reason: 'busy', retryAfterMs: 3_600_000 });
     await reporter.offer(sample());
@@ -159,7 +165,7 @@ describe('UsageReporter', () => {
     expect(sender.sent).toHaveLength(2);
   });
 
-  test('a slow receiver gets one report at a time, the others are dropped', async () => {
+  test('sends one report at a time to a slow receiver, and drops the others', async () => {
     const { sender, reporter, outcomes } = scene();
     let open: () => void = () => undefined;
     sender.gate = new Promise((resolve) => {

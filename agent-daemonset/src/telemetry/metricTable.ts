@@ -9,21 +9,23 @@ const counter = (help: string, ...labels: string[]): MetricEntry => ({
 
 /** Every metric of the node agent, by name. Base units: seconds, bytes, cores, ratios. */
 export const AGENT_METRICS = {
-  mezzo_agent_pod_cpu_cores: gauge('CPU a Pod of this node uses.', 'uid'),
+  mezzo_agent_pod_cpu_cores: gauge('CPU used by a Pod on this node.', 'uid'),
   mezzo_agent_pod_memory_bytes: gauge('Working set of a Pod of this node.', 'uid'),
-  mezzo_agent_pods_left_out: gauge('Pods beyond the bound of one sample, which are not measured.'),
+  mezzo_agent_pods_left_out: gauge('Pods not measured because they exceed the limit per sample.'),
   mezzo_agent_node_cpu_cores: gauge('CPU in use on the node, by all processes.'),
-  mezzo_agent_node_memory_bytes: gauge('Memory in use on the node: total less available.'),
+  mezzo_agent_node_memory_bytes: gauge('Memory in use on the node: total minus available.'),
   mezzo_agent_node_cpu_pressure_ratio: gauge(
     'Share of the last 10 s in which a task waited for a CPU.',
   ),
   mezzo_agent_node_memory_pressure_ratio: gauge(
     'Share of the last 10 s in which a task waited for memory.',
   ),
-  mezzo_agent_revocable_cpu_cores: gauge('CPU that the estimator allows to lend now.'),
-  mezzo_agent_revocable_memory_bytes: gauge('Memory that the estimator allows to lend now.'),
+  mezzo_agent_revocable_cpu_cores: gauge('CPU currently estimated as safe to lend.'),
+  mezzo_agent_revocable_memory_bytes: gauge('Memory currently estimated as safe to lend.'),
   mezzo_agent_lending_requested_cpu_cores: gauge('CPU requested by the Pods that lend.'),
-  mezzo_agent_lending_peak_cpu_cores: gauge('Predicted peak of those Pods, margin included.'),
+  mezzo_agent_lending_peak_cpu_cores: gauge(
+    'Predicted peak CPU usage of the Pods that lend, including the margin.',
+  ),
   mezzo_agent_estimator_limit: gauge(
     '1 for the bound that limits revocable CPU now, by reason.',
     'reason',
@@ -37,7 +39,7 @@ export const AGENT_METRICS = {
   ),
   mezzo_agent_limited_pods: gauge('Revocable Pods whose CPU the actuator limits now.'),
   mezzo_agent_lost_limits_total: counter(
-    'Limits of the actuator that another program, such as systemd, has lifted.',
+    'CPU limits set by the actuator and then removed by another program, such as systemd.',
   ),
   mezzo_agent_actuator_gap_seconds: gauge(
     'Longest recent time between two readings of the actuator, which reads four times a second.',
@@ -45,7 +47,7 @@ export const AGENT_METRICS = {
   mezzo_agent_last_sample_timestamp_seconds: gauge('When the newest sample was taken, Unix time.'),
   mezzo_agent_sample_duration_seconds: {
     type: 'histogram',
-    help: 'Time one sample of all counters took.',
+    help: 'Time taken to sample all counters.',
   },
   mezzo_agent_read_errors_total: counter(
     'Existing host files that could not be read, by error code.',

@@ -30,7 +30,7 @@ const SAMPLE: UsageSample = {
   },
 };
 
-test('what the agent serves is what its table lists', async () => {
+test('the served metrics match the metric table', async () => {
   const metrics = new AgentMetrics();
   metrics.sampled(SAMPLE, 3);
   metrics.estimated({
@@ -47,7 +47,7 @@ test('what the agent serves is what its table lists', async () => {
   expect(servedMetrics(await metrics.registry.metrics())).toEqual(listedMetrics(AGENT_METRICS));
 });
 
-test('figures of the actuator are there where there is one', async () => {
+test('actuator metrics are served only if the node has an actuator', async () => {
   const metrics = new AgentMetrics();
   const served = async (): Promise<readonly string[]> =>
     (await metrics.registry.metrics())

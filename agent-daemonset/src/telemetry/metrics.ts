@@ -68,16 +68,19 @@ export class AgentMetrics {
     this.#memoryLimit.set({ reason: limitedBy }, 1);
   }
 
-  /** The owners needed CPU or memory that was lent. */
+  /** Counts a violation: the owners needed CPU or memory that was lent. */
   violated(): void {
     this.#violations.inc();
   }
 
-  /** Undefined if the node has no actuator, or it does not report. */
+  /**
+   * Updates the actuator metrics. `figures` is undefined if the node has no actuator or it does not
+   * report.
+   */
   actuator(figures: ActuatorFigures | undefined): void {
     setOrClear(this.#limitedPods, figures?.limitedPods, 1);
     setOrClear(this.#actuatorGap, figures?.longestGapMs, 1000);
-    // The actuator counts, and starts at zero after a restart.
+    // The actuator maintains this count, which resets to zero when it restarts.
     this.#lostLimits.reset();
     if (figures === undefined) this.#lostLimits.remove();
     else this.#lostLimits.inc(figures.lostLimits);
@@ -109,7 +112,7 @@ export class AgentMetrics {
   }
 }
 
-/** An unknown figure disappears from the exposition instead of keeping its last value. */
+/** Sets a gauge, or removes it if the value is unknown, so that no stale value is exposed. */
 function setOrClear(gauge: Gauge, value: number | undefined, divisor: number): void {
   if (value === undefined) gauge.remove();
   else gauge.set(value / divisor);

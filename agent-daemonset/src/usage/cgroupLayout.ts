@@ -5,8 +5,8 @@ import type { HostFiles } from '../ports/hostFiles.ts';
 export type QosClass = 'guaranteed' | 'burstable' | 'besteffort';
 
 /**
- * Where the kubelet keeps the cgroups of Pods. On version 1 the same relative path exists under one
- * directory per controller; on version 2 there is only one.
+ * Location of the kubelet's Pod cgroups. With cgroup v1, the same relative path exists under one
+ * directory per controller; v2 has a single hierarchy.
  */
 export type CgroupLayout =
   | {
@@ -15,7 +15,7 @@ export type CgroupLayout =
       readonly cpuSharesRoot: string;
       readonly memoryRoot: string;
       readonly cpusetRoot: string;
-      /** `/kubepods`, below each of the roots. */
+      /** Path of the Pods' parent cgroup relative to each root, such as `/kubepods`. */
       readonly kubepods: string;
     }
   | { readonly kind: 'v2'; readonly root: string; readonly kubepods: string };
@@ -23,11 +23,11 @@ export type CgroupLayout =
 export interface PodCgroup {
   readonly uid: string;
   readonly qos: QosClass;
-  /** Below the roots of the layout: `/kubepods/burstable/pod<uid>`. */
+  /** Path relative to the layout's roots, such as `/kubepods/burstable/pod<uid>`. */
   readonly path: string;
 }
 
-/** Both names of a version 1 controller that is mounted alone or together with another. */
+/** Possible mount names of each cgroup v1 controller, mounted alone or together with another. */
 const V1_CONTROLLERS = {
   cpuUsage: ['cpuacct', 'cpu,cpuacct', 'cpuacct,cpu'],
   cpuShares: ['cpu', 'cpu,cpuacct', 'cpuacct,cpu'],
@@ -35,8 +35,9 @@ const V1_CONTROLLERS = {
 } as const;
 
 /**
- * Finds the kubelet's Pods below `cgroupRoot` (the kubelet's own setting of that name, `/` by default).
- * Undefined when there is none: the kubelet has not started yet, or the root is wrong.
+ * Finds the kubelet's Pod cgroups under `cgroupRoot` (the kubelet setting, `/` by default). Returns
+ * undefined if there are none, which means that the kubelet has not started yet or the root is
+ * wrong.
  */
 export function findCgroupLayout(
   files: HostFiles,
@@ -69,9 +70,10 @@ export function findCgroupLayout(
 }
 
 /**
- * `/kubepods` with the cgroupfs driver, `/kubepods.slice` with the systemd driver; below a root of its own
- * systemd prefixes every name: `/kubelet.slice/kubelet-kubepods.slice`. Dashes separate these names, so the kubelet
- * replaces dashes of the root by underscores: `/node-1` is `/node_1.slice`.
+ * Finds the Pods' parent cgroup: `/kubepods` with the cgroupfs driver, `/kubepods.slice` with the
+ * systemd driver. Under a custom root, systemd prefixes every name with its parent's:
+ * `/kubelet.slice/kubelet-kubepods.slice`. Dashes separate these names, so the kubelet replaces
+ * dashes in the root with underscores: `/node-1` becomes `/node_1.slice`.
  */
 function findKubepods(files: HostFiles, mount: string, cgroupRoot: string): string | undefined {
   const parts = cgroupRoot.split('/').filter((part) => part !== '');
@@ -84,7 +86,8 @@ function findKubepods(files: HostFiles, mount: string, cgroupRoot: string): stri
     `${plain}/kubepods.slice`,
   ];
   const found = candidates.filter((candidate) => files.exists(`${mount}${candidate}`));
-  // After a change of the kubelet's driver the cgroups of the former one remain, without Pods.
+  // After the kubelet's cgroup driver is changed, the old driver's cgroups remain but contain no
+  // Pods.
   const used = (kubepods: string): boolean => podCgroupsBelow(files, mount, kubepods).length > 0;
   return found.length > 1 ? (found.find(used) ?? found[0]) : found[0];
 }
@@ -98,7 +101,7 @@ export function listPodCgroups(files: HostFiles, layout: CgroupLayout): readonly
 /** The cgroup of a container below its Pod's, as containerd and CRI-O name it with either driver. */
 const CONTAINER = /^(?:crio-)?[0-9a-f]{64}$|\.scope$/;
 
-/** The directories of the containers of a Pod, in its own. */
+/** Returns the container cgroup directories inside a Pod's cgroup directory. */
 export const containersIn = (files: HostFiles, directory: string): readonly string[] =>
   files
     .list(directory)
@@ -108,7 +111,9 @@ export const containersIn = (files: HostFiles, directory: string): readonly stri
 /** The directory of the BestEffort Pods below the roots of the layout; undefined if there is none. */
 export function bestEffortDirectory(files: HostFiles, layout: CgroupLayout): string | undefined {
   const root = layout.kind === 'v1' ? layout.cpuUsageRoot : layout.root;
-  const name = files.list(`${root}${layout.kubepods}`).find((one) => qosOf(one) === 'besteffort');
+  const name = files
+    .list(`${root}${layout.kubepods}`)
+    .find((entry) => qosOf(entry) === 'besteffort');
   return name === undefined ? undefined : `${layout.kubepods}/${name}`;
 }
 
@@ -135,8 +140,8 @@ function qosOf(name: string): 'burstable' | 'besteffort' | undefined {
 }
 
 /**
- * The uid in `pod<uid>` or `kubepods-burstable-pod<uid>.slice`, where systemd names carry `_` for `-`.
- * A static Pod's uid is the 32 digit hash of its manifest.
+ * Extracts the UID from `pod<uid>` or `kubepods-burstable-pod<uid>.slice`; systemd names use `_`
+ * instead of `-`. A static Pod's UID is the 32-digit hash of its manifest.
  */
 function podUidOf(name: string): string | undefined {
   const match = /^(?:.+-)?pod([0-9a-f][0-9a-f_-]{7,63})(?:\.slice)?$/.exec(name);

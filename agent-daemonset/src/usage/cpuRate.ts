@@ -4,8 +4,11 @@ export interface CpuReading {
   readonly monotonicMs: number;
 }
 
-/** The shortest span; below it the granularity of the counters (10 ms for the node) would distort the result. */
-const SHORTEST_SPAN_MS = 100;
+/**
+ * Minimum time between readings. Over a shorter time, counter granularity (10 ms for the node)
+ * would distort the result.
+ */
+const MIN_SPAN_MS = 100;
 
 /**
  * CPU usage between two readings in thousandths of a CPU. Undefined without an earlier reading, for too short a span,
@@ -20,7 +23,7 @@ export function cpuMillisBetween(
   if (earlier === undefined || later === undefined) return undefined;
   const spanMs = later.monotonicMs - earlier.monotonicMs;
   const usedUsec = later.usageUsec - earlier.usageUsec;
-  if (spanMs < SHORTEST_SPAN_MS || usedUsec < 0) return undefined;
+  if (spanMs < MIN_SPAN_MS || usedUsec < 0) return undefined;
   const millis = Math.round(usedUsec / spanMs);
   return capacityMillis > 0 ? Math.min(millis, capacityMillis) : millis;
 }

@@ -22,11 +22,11 @@ test.each([
   ['version 1', v1Files(pods, 'cgroupfs')],
   ['version 2', v2Files(pods, 'systemd')],
 ])(
-  'cgroups of %s: memory of a Pod without cached files, and its peak with them',
+  "cgroups of %s: a Pod's memory excludes the page cache, and its peak includes it",
   (_which, tree) => {
     const reading = readMemory(hostOf(tree, procFiles(4, 1000)), PATHS, '/');
     expect(reading).toMatchObject({ totalBytes: 8 * 2 ** 30, availableBytes: 6 * 2 ** 30 });
-    // 100 MiB, of which 30 + 1 are files.
+    // Usage is 100 MiB, of which 30 + 1 MiB are page cache.
     expect(reading?.pods.get(GUARANTEED_UID)).toEqual({
       heldBytes: 69 * MIB,
       peakBytes: 150 * MIB,
@@ -35,7 +35,7 @@ test.each([
   },
 );
 
-test('nothing is known without the cgroups of the kubelet, or without meminfo', () => {
+test("returns undefined when the kubelet's cgroups or /proc/meminfo are missing", () => {
   expect(readMemory(hostOf(procFiles(4, 1000)), PATHS, '/')).toBeUndefined();
   expect(readMemory(hostOf(v2Files(pods, 'systemd')), PATHS, '/')).toBeUndefined();
 });

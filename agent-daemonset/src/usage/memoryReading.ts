@@ -5,20 +5,20 @@ import { type CgroupLayout, findCgroupLayout, listPodCgroups } from './cgroupLay
 
 /** Memory of a Pod. */
 export interface PodMemory {
-  /** Without cached files, which the kernel drops when memory is needed. */
+  /** Usage excluding the page cache, which the kernel drops when memory is needed. */
   readonly heldBytes: number;
   /**
-   * The highest value so far, with cached files: a program needs these to be fast. Undefined if the kernel has no such
-   * counter: cgroup v2 before Linux 5.19.
+   * Peak usage so far, including the page cache, which programs need for good performance.
+   * Undefined if the kernel has no such counter (cgroup v2 before Linux 5.19).
    */
   readonly peakBytes: number | undefined;
 }
 
 export interface MemoryReading {
   readonly totalBytes: number;
-  /** What can still be allocated; page cache that can be dropped counts. */
+  /** Memory that can still be allocated, including reclaimable page cache. */
   readonly availableBytes: number;
-  /** By uid. */
+  /** Memory of each Pod, keyed by UID. */
   readonly pods: ReadonlyMap<string, PodMemory>;
 }
 
@@ -31,7 +31,10 @@ const FILES = {
   v2: { usage: 'memory.current', peak: 'memory.peak', cache: ['inactive_file', 'active_file'] },
 } as const;
 
-/** Undefined while the machine's memory or the kubelet's cgroups cannot be read. */
+/**
+ * Reads the memory of the machine and its Pods. Returns undefined if meminfo or the kubelet's
+ * cgroups cannot be read.
+ */
 export function readMemory(
   files: HostFiles,
   paths: HostPaths,

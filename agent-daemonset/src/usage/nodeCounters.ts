@@ -32,8 +32,9 @@ export function readNodeCounters(files: HostFiles, paths: HostPaths): NodeCounte
 }
 
 /**
- * user + nice + system + irq + softirq. Without idle and iowait; without steal, which other machines used; without
- * guest, which is part of user. Source: proc_stat(5).
+ * Returns busy CPU time: user + nice + system + irq + softirq. Excludes idle, iowait, steal (used
+ * by other virtual machines) and guest (already part of user).
+ * Source: proc_stat(5).
  */
 function busyUsec(stat: string): number | undefined {
   const match = /^cpu +([0-9 ]+)$/m.exec(stat);

@@ -2,12 +2,13 @@ import { parseIndexList } from '../inventory/hostText.ts';
 import type { HostFiles } from '../ports/hostFiles.ts';
 import { type CgroupLayout, containersIn, type PodCgroup } from './cgroupLayout.ts';
 
-/** On cgroup v2 a request is read up to this much too low. */
+/** With cgroup v2, rounding can make a CPU request appear lower by up to this amount. */
 const ROUNDING_MILLIS = 30;
 
 /**
- * The number of CPUs on which only this Pod runs, since the kubelet gave them to its containers (static CPU manager); 0 elsewhere.
- * Where there are such Pods the others have a set too: all that are left, which is more than they requested.
+ * Returns the number of CPUs that the kubelet's static CPU manager assigned exclusively to this
+ * Pod's containers, or 0. Unpinned Pods get all remaining CPUs as their cpuset, which is more than
+ * they requested; that is not pinning.
  */
 export function pinnedCpus(
   files: HostFiles,
@@ -17,10 +18,10 @@ export function pinnedCpus(
 ): number {
   if (qos !== 'guaranteed') return 0;
   const root = layout.kind === 'v1' ? layout.cpusetRoot : layout.root;
-  const most = Math.min(requestMillis + ROUNDING_MILLIS, capacityMillis - 1);
+  const maxMillis = Math.min(requestMillis + ROUNDING_MILLIS, capacityMillis - 1);
   const pinned = containersIn(files, `${root}${path}`)
     .map((directory) => parseIndexList(files.readText(`${directory}/cpuset.cpus`)))
-    .filter((cpus) => cpus.length * 1000 <= most);
+    .filter((cpus) => cpus.length * 1000 <= maxMillis);
   return new Set(pinned.flat()).size;
 }
 

@@ -27,7 +27,7 @@ export function readPodCounters(
   return layout.kind === 'v1' ? readV1(files, layout, pod.path) : readV2(files, layout, pod.path);
 }
 
-/** The CPU counters alone. */
+/** Reads only the CPU counters of a Pod. */
 export function readPodCpu(
   files: HostFiles,
   layout: CgroupLayout,
@@ -36,7 +36,7 @@ export function readPodCpu(
   return layout.kind === 'v1' ? cpuV1(files, layout, pod.path) : cpuV2(files, layout, pod.path);
 }
 
-/** The same counters of the kubelet's root cgroup, which contains all Pods. */
+/** Reads the counters of the kubelet's root cgroup, which contains all Pods. */
 export function readRootCounters(files: HostFiles, layout: CgroupLayout): PodCounters {
   const path = layout.kubepods.slice(0, layout.kubepods.lastIndexOf('/'));
   return layout.kind === 'v1' ? readV1(files, layout, path) : readV2(files, layout, path);
@@ -74,7 +74,8 @@ function readV2(
   path: string,
 ): PodCounters {
   const directory = `${layout.root}${path}`;
-  // Throttling by the Pod's own CPU limit counts as pressure too, but not as pressure of the node.
+  // Throttling by the Pod's own CPU limit also shows up as pressure, but does not mean that the
+  // node is short of CPU.
   const limited = !(files.readText(`${directory}/cpu.max`) ?? 'max').startsWith('max');
   return {
     ...cpuV2(files, layout, path),

@@ -6,11 +6,14 @@ export interface PodUsage {
   readonly qos: QosClass;
   readonly requestMillis: number | undefined;
   readonly cpuMillis: number | undefined;
-  /** For a Pod that is new since the previous sample, in place of `cpuMillis`: its mean over the time since then. */
+  /**
+   * Set instead of `cpuMillis` for a Pod that started after the previous sample: its mean CPU usage
+   * since that sample.
+   */
   readonly startMillis?: number | undefined;
   readonly memoryBytes: number | undefined;
   readonly cpuPressurePermille: number | undefined;
-  /** CPUs × 1000 on which only this Pod runs; absent for none. */
+  /** Millicores pinned exclusively to this Pod. Absent if there are none. */
   readonly pinnedMillis?: number;
 }
 
@@ -29,7 +32,7 @@ export type PodsUsage =
   | { readonly kind: 'absent'; readonly reason: string };
 
 export interface UsageSample {
-  /** Wall clock, for people and reports. */
+  /** Wall-clock time, for display and reports. */
   readonly atMs: number;
   /** Monotonic clock, for ages and rates. */
   readonly monotonicMs: number;

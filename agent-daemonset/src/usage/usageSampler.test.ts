@@ -27,7 +27,7 @@ const LAYOUTS: readonly {
   readonly name: string;
   readonly cgroupRoot: string;
   readonly tree: Tree;
-  /** Version 2 stores weights: a request comes back up to 26m too low. */
+  /** False for cgroup v2, which stores weights, so a request is read back up to 26m too low. */
   readonly exact: boolean;
 }[] = [
   ...(['cgroupfs', 'systemd'] as const satisfies readonly Driver[]).flatMap((driver) =>
@@ -70,7 +70,7 @@ function start(
 }
 
 describe.each(LAYOUTS)('layout $name', ({ cgroupRoot, tree, exact }) => {
-  test('finds every Pod, and its usage from the second sample on', async () => {
+  test('finds every Pod, and reports its CPU usage from the second sample on', async () => {
     const pods = somePods();
     const { clock, files, sampler } = start(tree(pods), cgroupRoot);
     const first = podsOf(sampler.sample());
@@ -98,16 +98,16 @@ describe.each(LAYOUTS)('layout $name', ({ cgroupRoot, tree, exact }) => {
 test.each([
   { now: 'systemd', before: '/kubepods/burstable' },
   { now: 'cgroupfs', before: '/kubepods.slice/kubepods-burstable.slice' },
-] as const)('what a kubelet left behind when it changed to $now is passed over', (row) => {
+] as const)('ignores cgroups left over after the kubelet switched to the $now driver', (row) => {
   const left = { [`/sys/fs/cgroup${row.before}/cpu.stat`]: 'usage_usec 1\n' };
   const { sampler } = start({ ...v2Files(somePods(), row.now), ...left });
   expect(podsOf(sampler.sample()).size).toBe(4);
 });
 
-describe('rates', () => {
+describe('CPU usage rates', () => {
   const tree: Tree = (pods) => v2Files(pods, 'systemd');
 
-  test('a counter that went backwards gives no rate once, then one again', async () => {
+  test('skips one sample when a counter goes backwards, then resumes', async () => {
     const pods = somePods();
     const { clock, files, sampler } = start(tree(later(pods, 9_000_000)));
     sampler.sample();
@@ -119,7 +119,7 @@ describe('rates', () => {
     expect(podsOf(sampler.sample()).get(BURSTABLE_UID)?.cpuMillis).toBe(100);
   });
 
-  test('a Pod that vanished and came back starts anew', async () => {
+  test('treats a Pod that disappeared and reappeared as new', async () => {
     const pods = somePods();
     const without = pods.filter((pod) => pod.uid !== BURSTABLE_UID);
     const { clock, files, sampler } = start(tree(pods));
@@ -133,23 +133,23 @@ describe('rates', () => {
     expect(podsOf(sampler.sample()).get(BURSTABLE_UID)?.cpuMillis).toBeUndefined();
   });
 
-  test('of a new Pod the whole use is known, unless its counters must be older', async () => {
-    const [one, ...others] = somePods();
-    if (one === undefined) throw new Error('no fixture');
+  test("reports a new Pod's usage since its start, unless the counter is too high for a new Pod", async () => {
+    const [newPod, ...others] = somePods();
+    if (newPod === undefined) throw new Error('no fixture');
     const { clock, files, sampler } = start(tree(others));
-    const startOf = () => podsOf(sampler.sample()).get(one.uid);
+    const startOf = () => podsOf(sampler.sample()).get(newPod.uid);
     sampler.sample();
     await clock.advance(5000);
-    files.write(tree([{ ...one, usageUsec: 2_000_000 }, ...others]));
+    files.write(tree([{ ...newPod, usageUsec: 2_000_000 }, ...others]));
     expect(startOf()).toMatchObject({ cpuMillis: undefined, startMillis: 400 });
     await clock.advance(5000);
     expect(startOf()).toMatchObject({ cpuMillis: 0, startMillis: undefined });
-    const old = { ...one, uid: '99999999-aaaa-4bbb-8ccc-000000000009', usageUsec: 90_000_000 };
+    const old = { ...newPod, uid: '99999999-aaaa-4bbb-8ccc-000000000009', usageUsec: 90_000_000 };
     files.write(tree([old, ...others]));
     expect(podsOf(sampler.sample()).get(old.uid)).toMatchObject({ startMillis: undefined });
   });
 
-  test('a counter that cannot be read makes its figure unknown, not zero', async () => {
+  test('reports an unreadable counter as unknown instead of zero', async () => {
     const pods = somePods();
     const { clock, files, sampler } = start(tree(pods));
     sampler.sample();
@@ -170,7 +170,7 @@ describe('rates', () => {
     });
   });
 
-  test('never more than the machine has', async () => {
+  test("caps usage at the machine's capacity", async () => {
     const pods = somePods();
     const { clock, files, sampler } = start(tree(pods));
     sampler.sample();
@@ -179,7 +179,7 @@ describe('rates', () => {
     expect(podsOf(sampler.sample()).get(BURSTABLE_UID)?.cpuMillis).toBe(4000);
   });
 
-  test('two samples at one time give no rate', async () => {
+  test('reports no rate for two samples taken at the same time', async () => {
     const { sampler } = start(tree(somePods()));
     sampler.sample();
     expect(podsOf(sampler.sample()).get(BURSTABLE_UID)?.cpuMillis).toBeUndefined();
@@ -187,8 +187,8 @@ describe('rates', () => {
   });
 });
 
-describe('pressure', () => {
-  test('of a Pod without CPU limit is read; one throttled by its own limit is ignored', () => {
+describe('CPU pressure', () => {
+  test('is read for a Pod without a CPU limit, and ignored for a Pod with a limit', () => {
     const pods = somePods().map((pod) => ({
       ...pod,
       pressurePermille: 123,
@@ -210,23 +210,27 @@ describe('CPUs that the kubelet pinned', () => {
   test.each([
     ['v1', v1Files(somePods(), 'systemd'), at('/cpuset')],
     ['v2', v2Files(somePods(), 'systemd'), at('')],
-  ])('belong to a Pod with no more than it requested: %s', (_version, tree, container) => {
-    const pinnedBy = (cpus: string): number | undefined => {
-      const { sampler } = start({ ...tree, [`${container}/cpuset.cpus`]: cpus });
-      return podsOf(sampler.sample()).get(GUARANTEED_UID)?.pinnedMillis;
-    };
-    expect(pinnedBy('2-3\n')).toBe(2000);
-    // What is left for all Pods without such CPUs; and no such Pods at all, by cgroup version 2 and 1.
-    expect([pinnedBy('0-2\n'), pinnedBy('\n'), pinnedBy('0-3\n')]).toEqual([
-      undefined,
-      undefined,
-      undefined,
-    ]);
-  });
+  ])(
+    "count as pinned only if the cpuset does not exceed the Pod's request: %s",
+    (_version, tree, container) => {
+      const pinnedBy = (cpus: string): number | undefined => {
+        const { sampler } = start({ ...tree, [`${container}/cpuset.cpus`]: cpus });
+        return podsOf(sampler.sample()).get(GUARANTEED_UID)?.pinnedMillis;
+      };
+      expect(pinnedBy('2-3\n')).toBe(2000);
+      // The cases: the shared cpuset of unpinned Pods; then a node with no pinned Pods, on cgroup v2
+      // and on v1.
+      expect([pinnedBy('0-2\n'), pinnedBy('\n'), pinnedBy('0-3\n')]).toEqual([
+        undefined,
+        undefined,
+        undefined,
+      ]);
+    },
+  );
 });
 
-describe('the node', () => {
-  test('busy time without idle, iowait and steal; memory that is not available', async () => {
+describe('node usage', () => {
+  test('CPU excludes idle, iowait and steal time, and memory is total minus available', async () => {
     const { clock, files, sampler } = start(v2Files([], 'cgroupfs'));
     expect(sampler.sample().node.cpuMillis).toBeUndefined();
     await clock.advance(10_000);
@@ -243,7 +247,7 @@ describe('the node', () => {
   test.each([
     { name: 'v1', tree: v1Files([], 'cgroupfs', { cgroupRoot: '/node-1' }), v2: false },
     { name: 'v2', tree: v2Files([], 'cgroupfs', '/node-1'), v2: true },
-  ])('that shares its machine uses what its cgroup root holds: $name', async ({ tree, v2 }) => {
+  ])('comes from the cgroup root when nodes share a machine: $name', async ({ tree, v2 }) => {
     const root = (usec: number): { [path: string]: string } =>
       v2
         ? {
@@ -269,7 +273,7 @@ describe('the node', () => {
     });
   });
 
-  test('without /proc everything about it is unknown', () => {
+  test('is unknown without /proc', () => {
     const { files, sampler } = start(v2Files([], 'cgroupfs'));
     files.remove('/proc');
     expect(sampler.sample().node).toEqual({
@@ -282,7 +286,7 @@ describe('the node', () => {
   });
 });
 
-describe('no kubelet', () => {
+describe("without the kubelet's cgroups", () => {
   test.each([
     { name: 'no cgroup at all', tree: {}, cgroupRoot: '/' },
     { name: 'no kubepods', tree: v2Files([], 'cgroupfs'), cgroupRoot: '/' },
@@ -296,7 +300,7 @@ describe('no kubelet', () => {
   });
 });
 
-test('no more Pods than one report holds are measured, the rest is counted', () => {
+test('measures only as many Pods as fit in a report, and counts the rest', () => {
   const [first] = somePods();
   if (first === undefined) throw new Error('no fixture');
   const many = Array.from({ length: 1010 }, (_, index) => ({

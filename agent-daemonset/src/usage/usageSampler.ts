@@ -10,7 +10,8 @@ import { readPodCounters, readRootCounters } from './podCounters.ts';
 import type { NodeUsage, PodsUsage, PodUsage, UsageSample } from './usageSample.ts';
 
 /**
- * What counts as the node's usage: the whole machine, or only the kubelet's root cgroup, for nodes that share a machine.
+ * Sources of node usage: the whole machine, or only the kubelet's root cgroup if several nodes
+ * share a machine.
  */
 export const NODE_USAGE_SOURCES = ['machine', 'cgroup-root'] as const;
 export type NodeUsageSource = (typeof NODE_USAGE_SOURCES)[number];
@@ -22,7 +23,7 @@ export interface UsageSamplerOptions {
   readonly nodeUsage: NodeUsageSource;
 }
 
-/** The Pods that were there at some time. */
+/** The Pods that existed at a given time. */
 interface Listing {
   readonly uids: ReadonlySet<string>;
   readonly monotonicMs: number;
@@ -118,7 +119,10 @@ export class UsageSampler {
     };
   }
 
-  /** The counters of a new cgroup begin at zero, so what a Pod used since it began is known too. */
+  /**
+   * Returns a new Pod's mean CPU usage since the previous sample. This is possible because a new
+   * cgroup's counters start at zero.
+   */
   #startMillis(
     uid: string,
     reading: CpuReading | undefined,
@@ -127,7 +131,7 @@ export class UsageSampler {
     if (this.#listed === undefined || this.#listed.uids.has(uid)) return undefined;
     const { monotonicMs } = this.#listed;
     const millis = cpuMillisBetween({ usageUsec: 0, monotonicMs }, reading, Infinity);
-    // More than there is: it is older than it seems.
+    // Usage above the machine's capacity means that the Pod is older than the previous sample.
     return millis !== undefined && millis <= capacityMillis ? millis : undefined;
   }
 

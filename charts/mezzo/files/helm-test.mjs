@@ -1,4 +1,5 @@
-// What `helm test` runs in a Pod of the release: is the operator ready, and does the API serve every Mezzo kind?
+// The script that `helm test` runs in a Pod. It checks that the operator is ready and that the API
+// server serves every Mezzo kind.
 import { readFileSync } from 'node:fs';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 

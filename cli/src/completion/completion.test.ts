@@ -7,7 +7,7 @@ import { SCRIPTS } from './scripts.ts';
 const levels = levelsOf(COMMANDS, GROUPS);
 const scriptFor = (shell: string): string => SCRIPTS[shell]?.(levels) ?? '';
 
-test('every command is found from the first word on', () => {
+test('every word of every command is offered as a completion', () => {
   const choicesAt = (path: string): readonly string[] =>
     levels.find((level) => level.path === path)?.choices.map(({ word }) => word) ?? [];
   for (const { usage } of COMMANDS) {
@@ -18,13 +18,16 @@ test('every command is found from the first word on', () => {
   }
 });
 
-test('a program that reads its own options is offered none of kubectl', () => {
+test('kubectl options are not offered for a command that parses its own options', () => {
   expect(levels.find(({ path }) => path === 'mezzo up')?.options).toEqual([]);
 });
 
 type Complete = (words: readonly string[]) => readonly string[];
 
-/** Arguments with which a shell loads its script and prints, line by line, what may stand in the place of the last word. */
+/**
+ * For each shell, the arguments that make it load the script and print the completions of the last
+ * word, one per line.
+ */
 const SHELLS: { readonly [shell: string]: Complete } = {
   bash: (words) => [
     '--norc',
@@ -34,7 +37,7 @@ COMP_WORDS=(mezzo "$@"); COMP_CWORD=$#; _mezzo; printf '%s\\n' "\${COMPREPLY[@]}
     'bash',
     ...words,
   ],
-  // Its completion works in a terminal only, so what the script passes on to it is printed.
+  // zsh completion only works in a terminal, so print the candidates that the script passes to it.
   zsh: (words) => [
     '-f',
     '-c',
@@ -60,7 +63,7 @@ describe.each(Object.entries(SHELLS))('%s', (shell, complete) => {
       ['job', 're'],
       ['restart', 'resume'],
     ],
-    // The value of an option is no command.
+    // An option's value is not treated as a command.
     [['-n', 'shop', 'job', 'sc'], ['scale']],
     [['task', 'logs', 'web', '--fo'], ['--follow']],
     [['completion', '--names'], ['--namespace']],

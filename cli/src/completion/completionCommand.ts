@@ -2,13 +2,13 @@ import { type CommandEntry, UsageError } from '../command.ts';
 import { levelsOf } from './levels.ts';
 import { SCRIPTS } from './scripts.ts';
 
-/** `table`: every command, this one among them. */
+/** Builds the `completion` command. `table` returns all commands, including this command. */
 export const completionCommand = (
   table: () => readonly CommandEntry[],
   groups: { readonly [word: string]: string },
 ): CommandEntry => ({
   usage: 'completion <shell>',
-  does: 'a script that lets bash, zsh or fish complete commands; its first line says how to load it',
+  does: 'prints a completion script for bash, zsh or fish; its first line explains how to load it',
   run: async ({ args: [shell = ''] }) => {
     const write = Object.hasOwn(SCRIPTS, shell) ? SCRIPTS[shell] : undefined;
     if (write === undefined)

@@ -1,28 +1,28 @@
 import { KUBECTL_OPTIONS } from '../cluster.ts';
 import { type CommandEntry, type OptionEntry, OUTPUT } from '../command.ts';
 
-/** A word that may come next, and what it is for. */
+/** A completion candidate and its description. */
 export interface Choice {
   readonly word: string;
   readonly does: string;
 }
 
 export interface OptionChoice {
-  /** Without dashes. */
+  /** The option's long name, without dashes. */
   readonly long: string;
   readonly short?: string;
   readonly takesValue: boolean;
   readonly does: string;
 }
 
-/** A partial command line, such as `mezzo job`, and what may follow. */
+/** A partial command line, such as `mezzo job`, and its possible completions. */
 export interface Level {
   readonly path: string;
   readonly choices: readonly Choice[];
   readonly options: readonly OptionChoice[];
 }
 
-/** `-n, --namespace <name>` in its parts. */
+/** Parses an option such as `-n, --namespace <name>`. */
 function optionOf([flags, does]: OptionEntry): OptionChoice {
   const short = /^-(\w),/.exec(flags)?.[1];
   const long = /--([\w-]+)/.exec(flags)?.[1] ?? '';
@@ -34,7 +34,10 @@ function optionOf([flags, does]: OptionEntry): OptionChoice {
   };
 }
 
-/** All levels of the table of commands. Those that parse their own options offer none of kubectl's. */
+/**
+ * Builds all completion levels from the command table. Commands that parse their own options get no
+ * kubectl options.
+ */
 export function levelsOf(
   commands: readonly CommandEntry[],
   groups: { readonly [word: string]: string },

@@ -8,11 +8,14 @@ const flagsOf = ({ short, long }: OptionChoice): readonly string[] => [
   `--${long}`,
 ];
 
-/** Alternatives of a `case` in bash and zsh. */
+/** Joins the command paths into a `case` pattern for bash and zsh. */
 const pathsOf = (levels: readonly Level[]): string =>
   levels.map(({ path }) => quoted(path)).join('|');
 
-/** Words that are no part of a command name, such as values of options, do not change the level. */
+/**
+ * Returns shell code that finds the current completion level. It ignores words that are not part of
+ * a command name, such as option values.
+ */
 const findLevel = (levels: readonly Level[], words: string): string => `  local level=mezzo word
   for word in ${words}; do
     case "$level $word" in
@@ -48,7 +51,7 @@ ${levels
   .map(({ path, choices, options }) => {
     const described = [
       ...choices.map(({ word, does }) => `${word}:${does}`),
-      ...options.flatMap((one) => flagsOf(one).map((flag) => `${flag}:${one.does}`)),
+      ...options.flatMap((option) => flagsOf(option).map((flag) => `${flag}:${option.does}`)),
     ];
     return `    ${quoted(path)}) choices=(${described.map(quoted).join(' ')}) ;;`;
   })

@@ -33,6 +33,6 @@ test.each<[AmountKind, unknown]>([
   ['number', '30s'],
   ['number', true],
   ['number', ''],
-])('%s %j is none', (kind, value) => {
+])('rejects the %s amount %j', (kind, value) => {
   expect(amountOf(value, kind)).toBeUndefined();
 });

@@ -1,13 +1,16 @@
 /** A unit of measure, and how it is written. */
 interface Kind {
-  /** The factor of each unit, by its name in lower case; '' is a number without a unit. */
+  /**
+   * Conversion factor of each unit, keyed by its lower-case name. The empty string stands for a
+   * number without a unit.
+   */
   readonly units: { readonly [unit: string]: number };
   /** An example of valid input, for messages. */
   readonly write: string;
 }
 
-/** In MiB. Mesos means MiB where it says MB, and so do most people. */
-const OF_MEMORY: Kind['units'] = Object.fromEntries(
+/** Memory units, in MiB. Mesos, like most users, means MiB when it writes MB. */
+const MEMORY_UNITS: Kind['units'] = Object.fromEntries(
   ['k', 'm', 'g', 't'].flatMap((letter, index) =>
     ['', 'b', 'i', 'ib'].map((end) => [letter + end, 2 ** (10 * (index - 1))] as const),
   ),
@@ -18,20 +21,23 @@ const KINDS = {
   number: { units: { '': 1 }, write: 'a plain number' },
   cpus: { units: { '': 1, m: 0.001 }, write: 'a number such as 0.5' },
   /** Memory and disk, in MiB. */
-  mebibytes: { units: { '': 1, ...OF_MEMORY }, write: '512 or 512MB' },
-  /** In MiB as well, from files in which a number alone counts bytes. */
-  bytes: { units: { '': BYTE, b: BYTE, ...OF_MEMORY }, write: '512MB' },
+  mebibytes: { units: { '': 1, ...MEMORY_UNITS }, write: '512 or 512MB' },
+  /** Also converted to MiB, but a number without a unit means bytes. */
+  bytes: { units: { '': BYTE, b: BYTE, ...MEMORY_UNITS }, write: '512MB' },
 } as const satisfies { readonly [kind: string]: Kind };
 
 export type AmountKind = keyof typeof KINDS;
 
 export const whatToWrite = (kind: AmountKind): string => KINDS[kind].write;
 
-/** `512MB`, `0,5 g`, `1 024`. */
+/** Matches amounts such as `512MB`, `0,5 g` and `1 024`. */
 const AMOUNT = /^(\d{1,3}(?:\s\d{3})+|\d+)(?:[.,](\d+))?\s*([a-z]*)$/;
 
-/** `1,024` may be a thousand or one. */
-const UNCLEAR = /^[1-9]\d{0,2},\d{3}(?!\d)/;
+/**
+ * Matches amounts such as `1,024`, where the comma could be a thousands separator or a decimal
+ * mark.
+ */
+const AMBIGUOUS = /^[1-9]\d{0,2},\d{3}(?!\d)/;
 
 /** Parses a number as people type it; undefined when it is invalid or ambiguous. */
 export function amountOf(value: unknown, kind: AmountKind): number | undefined {
@@ -46,7 +52,7 @@ export function amountOf(value: unknown, kind: AmountKind): number | undefined {
 function split(text: string): readonly [number: number, unit: string] {
   const plain = text.trim().toLowerCase();
   if (plain !== '' && !Number.isNaN(Number(plain))) return [Number(plain), ''];
-  const match = UNCLEAR.test(plain) ? null : AMOUNT.exec(plain);
+  const match = AMBIGUOUS.test(plain) ? null : AMOUNT.exec(plain);
   if (match === null) return [Number.NaN, ''];
   const [, whole = '', part = '0', unit = ''] = match;
   return [Number(`${whole.replaceAll(/\s/g, '')}.${part}`), unit];

@@ -9,7 +9,7 @@ const of = (job: object) =>
     now,
   );
 
-test('once is an AdhocJob, again and again a CronJob', () => {
+test('a one-time job becomes an AdhocJob, and a repeating job a CronJob', () => {
   expect(of({ schedule: 'R1//PT1M' })).toMatchObject([
     { object: { kind: 'AdhocJob', metadata: { name: 'a-job' }, spec: { maxRetries: 2 } } },
   ]);
@@ -27,11 +27,14 @@ test.each([
   ['2026-01-01T00:00:00+02:00', undefined, '0 22 * * *', 'Etc/UTC'],
   ['2026-01-01T20:30:00.000-0530', undefined, '0 2 * * *', 'Etc/UTC'],
   ['2026-01-01T00:00:00+02:00', 'PST', '0 0 * * *', 'America/Los_Angeles'],
-])('a start at %s counts in time zone %s as %s', (start, scheduleTimeZone, schedule, timeZone) => {
-  expect(of({ schedule: `R/${start}/P1D`, scheduleTimeZone })).toMatchObject([
-    { object: { spec: { schedule, timeZone } } },
-  ]);
-});
+])(
+  'a start at %s in time zone %s becomes the schedule %s',
+  (start, scheduleTimeZone, schedule, timeZone) => {
+    expect(of({ schedule: `R/${start}/P1D`, scheduleTimeZone })).toMatchObject([
+      { object: { spec: { schedule, timeZone } } },
+    ]);
+  },
+);
 
 test('a schedule that needs several lines of cron becomes several jobs', () => {
   const names = of({ schedule: 'R/2026-01-01T00:00:00Z/PT90M' }).map(
@@ -46,19 +49,19 @@ test('a schedule that cron cannot express at all is not converted', () => {
   ]);
 });
 
-test('a start to come, or runs that are used up, suspend the job', () => {
+test('suspends a job whose start is in the future or that has no runs left', () => {
   for (const schedule of ['R/2026-09-01T00:00:00Z/P1D', 'R0/2026-01-01T00:00:00Z/P1D'])
     expect(of({ schedule })).toMatchObject([{ object: { spec: { suspend: true } } }]);
 });
 
-test('a job that was not to run now says so, since it runs as soon as it is applied', () => {
+test('warns that a disabled or future one-time job runs as soon as it is applied', () => {
   const notes = (job: object) => of(job)[0]?.notes.join();
   expect(notes({ schedule: 'R1//PT1M', disabled: true })).toContain('it was disabled');
   expect(notes({ schedule: 'R1/2026-09-01T00:00:00Z/PT1M' })).toContain('due at 2026-09-01');
   expect(notes({ schedule: 'R1/2026-01-01T00:00:00Z/PT1M' })).toBe('');
 });
 
-test('constraints are kept where they name their values', () => {
+test('converts constraints that list literal values', () => {
   const constraints = [
     ['rack', 'EQUALS', 'a'],
     ['hostname', 'UNLIKE', 'one|two'],
@@ -72,11 +75,11 @@ test('constraints are kept where they name their values', () => {
   expect(converted?.notes).toContainEqual(expect.stringContaining('rack LIKE a.* is left out'));
 });
 
-test('the file of another product is no job', () => {
+test('rejects a file that is not a Chronos job', () => {
   expect(of({ schedule: '0 * * * *' })[0]?.problems).toHaveLength(1);
 });
 
-test('fields without a match are said', () => {
+test('adds notes for unsupported fields', () => {
   const job = { schedule: 'R1//PT1M', owner: 'ops@example.com', highPriority: true };
   expect(of(job)[0]?.notes).toEqual([
     expect.stringContaining('owner: '),

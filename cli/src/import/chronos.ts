@@ -1,4 +1,4 @@
-import { ALERTS, type Known, noteRest } from './advice.ts';
+import { ALERTS, noteRest, type UnsupportedFields } from './advice.ts';
 import { noteFetched } from './fetched.ts';
 import { Fields, isObject, textsIn } from './fields.ts';
 import { marathonConstraint } from './marathonConstraint.ts';
@@ -9,7 +9,7 @@ import { timeZoneOf } from './schedule.ts';
 import { type Choices, type Converted, compact, Findings, type JobManifest } from './types.ts';
 import { envOf, imageOf, jobNameOf, noteUser, resourcesOf, shell } from './values.ts';
 
-/** Java's short names of time zones; all others are those of IANA. */
+/** Maps Java's short time zone names to IANA names. Other names are already IANA names. */
 const ZONES: { readonly [short: string]: string } = {
   PST: 'America/Los_Angeles',
   PDT: 'America/Los_Angeles',
@@ -24,11 +24,12 @@ const ZONES: { readonly [short: string]: string } = {
   JST: 'Asia/Tokyo',
 };
 
-const KNOWN: Known = {
+const KNOWN: UnsupportedFields = {
   advice: {
-    parents: 'jobs do not start each other: make one job of all steps, or use a workflow engine',
+    parents:
+      'job dependencies are not supported: combine the steps into one job, or use a workflow engine',
     async: 'a run ends when its program ends',
-    softError: 'a failed run is a failed run',
+    softError: 'ignored: every failed run counts as a failure',
     owner: ALERTS,
     highPriority: 'set spec.priority',
     executor: 'programs start without an executor',
@@ -40,10 +41,10 @@ const KNOWN: Known = {
   `,
 };
 
-/** A later start means that the schedule never starts the job. */
+/** A start in this year or later means that the schedule never starts the job. */
 const NEVER_YEAR = 2500;
 
-/** Jobs of a Chronos file: one, or a list as `GET /scheduler/jobs` answers. */
+/** Converts a Chronos file: a single job, or a list as returned by `GET /scheduler/jobs`. */
 export function importChronos(file: unknown, choices: Choices, now: Date): readonly Converted[] {
   return (Array.isArray(file) ? file : [file]).flatMap((job) =>
     isObject(job) ? convert(new Fields(job), choices, now) : [],
@@ -56,7 +57,7 @@ function convert(job: Fields, choices: Choices, now: Date): readonly Converted[]
   const repeating = parseRepeating(job.text('schedule') ?? '');
   if (!job.has('command') || (repeating === undefined && !job.has('parents'))) {
     findings.problem(
-      'it is no job of Mesos Chronos, which has a command and a schedule such as R/2026-01-01T00:00:00Z/PT24H',
+      'not a Chronos job: it needs a command and a schedule such as R/2026-01-01T00:00:00Z/PT24H',
     );
     return [{ source, problems: findings.problems, notes: [] }];
   }
@@ -65,12 +66,14 @@ function convert(job: Fields, choices: Choices, now: Date): readonly Converted[]
   const spec = adhocSpecOf(job, choices, findings);
   const start = repeating?.start;
   const isNever = start !== undefined && Number(start.iso.slice(0, 4)) >= NEVER_YEAR;
-  if (isNever) findings.note('its schedule never came due: apply the job when it is to run');
+  if (isNever) findings.note('its schedule never triggers: apply the job when you want it to run');
   if (repeating === undefined || repeating.times === 1 || isNever) {
     if (job.isTrue('disabled'))
-      findings.note('it was disabled: apply the job only when it is to run');
+      findings.note('it was disabled: apply the job only when you want it to run');
     else if (!isNever && start !== undefined && Date.parse(start.iso) > now.getTime())
-      findings.note(`it was due at ${start.iso}: apply the job then, since it runs at once`);
+      findings.note(
+        `it was due at ${start.iso}: apply the job at that time, because it runs immediately`,
+      );
     noteRest([job], KNOWN, findings);
     return [
       findings.of(source, {
@@ -90,14 +93,14 @@ function adhocSpecOf(job: Fields, choices: Choices, findings: Findings): JobMani
   const hasShell = job.flag('shell') !== false;
   const variables = job
     .objects('environmentVariables')
-    .map((one) => [one.text('name') ?? '', one.text('value') ?? ''] as const);
+    .map((variable) => [variable.text('name') ?? '', variable.text('value') ?? ''] as const);
   noteHostFolders(container.objects('volumes'), findings);
   return compact({
     role: choices.role,
     maxRetries: job.number('retries') ?? 2,
     constraints: job
       .list('constraints')
-      .flatMap((one) => marathonConstraint(textsIn(one), 1, findings)),
+      .flatMap((constraint) => marathonConstraint(textsIn(constraint), 1, findings)),
     template: mesosTemplate(
       {
         image: imageOf(container.text('image'), choices.image, findings),
@@ -139,12 +142,12 @@ function cronJobs(
   const lines = start === undefined ? undefined : cronLines(repeating, start);
   if (lines === undefined)
     findings.problem(
-      `cron cannot express ${job.text('schedule')}, since its times are the same each day: choose a period that divides an hour or a day`,
+      `cron cannot express ${job.text('schedule')}, because cron repeats the same times every day: choose a period that divides an hour or a day`,
     );
   const isAhead = start !== undefined && Date.parse(start.iso) > now.getTime();
   if (isAhead) findings.note(`it starts at ${start.iso}: set spec.suspend to false then`);
-  else findings.note('the first run waits for its time; Chronos started one at once');
-  if (repeating.times === 0) findings.note('its runs are used up, so it is suspended');
+  else findings.note('the first run waits for the schedule; Chronos started a run immediately');
+  if (repeating.times === 0) findings.note('it has no runs left, so it is suspended');
   else if (repeating.times !== undefined) findings.note(`delete it after ${repeating.times} runs`);
   if ((start?.day ?? 0) > 28 && repeating.months > 0 && start?.day !== 31)
     findings.note(`months without a day ${start?.day} are left out`);

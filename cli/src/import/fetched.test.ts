@@ -24,9 +24,12 @@ test.each([
       choices,
     ),
   ],
-])('%s: logins become pull secrets, files belong into the image', (_, [converted]) => {
-  expect(converted?.notes).toEqual([
-    expect.stringMatching(/^docker.tar.gz held the login .* template.imagePullSecrets$/),
-    expect.stringContaining('put run.sh into the image'),
-  ]);
-});
+])(
+  '%s: advises pull secrets for registry logins, and adding other fetched files to the image',
+  (_, [converted]) => {
+    expect(converted?.notes).toEqual([
+      expect.stringMatching(/^docker.tar.gz held the login .* template.imagePullSecrets$/),
+      expect.stringContaining('put run.sh into the image'),
+    ]);
+  },
+);

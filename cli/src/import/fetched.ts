@@ -4,7 +4,10 @@ import type { Findings } from './types.ts';
 /** Files with which Mesos agents logged in to registries. */
 const LOGIN = /^(docker.*\.(tar|tar\.gz|tgz)|\.?dockercfg|\.?docker)$/;
 
-/** Files that were fetched before the start: addresses, or objects that have one. */
+/**
+ * Adds notes about files that Mesos fetched before the start. Each is a URL, or an object with a
+ * URL.
+ */
 export function noteFetched(files: readonly unknown[], findings: Findings): void {
   const names = files.map(nameOf);
   const logins = names.filter((name) => LOGIN.test(name));
@@ -19,7 +22,7 @@ export function noteFetched(files: readonly unknown[], findings: Findings): void
     );
 }
 
-/** The last part of the address, as the rest may hold a password. */
+/** Returns only the file name, because the rest of the URL may contain a password. */
 function nameOf(file: unknown): string {
   const object = new Fields(file);
   const address =

@@ -3,7 +3,7 @@ import { Fields } from './fields.ts';
 
 const pathsOf = (places: readonly { readonly path: string }[]) => places.map(({ path }) => path);
 
-test('what was not read is known at all levels, but for what says nothing', () => {
+test('reports unread fields at every depth, except empty values', () => {
   const app = new Fields({
     id: 'a',
     cpus: 1,
@@ -28,7 +28,7 @@ test('what was not read is known at all levels, but for what says nothing', () =
   expect(pathsOf(app.unread())).not.toContain('container.image');
 });
 
-test('peek does not count as reading, nor does asking for another type', () => {
+test('a field stays unread after peek, or after a read with the wrong type', () => {
   const job = new Fields({ a: 'x', b: 'yes', c: 'word', d: { e: 1 } });
   expect([job.has('a'), job.peek('a'), job.isTrue('b'), job.list('c'), job.text('d')]).toEqual([
     true,
@@ -40,9 +40,9 @@ test('peek does not count as reading, nor does asking for another type', () => {
   expect(pathsOf(job.unread())).toEqual(['a', 'b', 'c', 'd']);
 });
 
-test('a word in a list of objects was not read', () => {
+test('a string in a list of objects is reported as unread', () => {
   const job = new Fields({ variables: ['A=1', { name: 'B' }] });
-  for (const one of job.objects('variables')) one.text('name');
+  for (const variable of job.objects('variables')) variable.text('name');
   expect(job.unread()).toEqual([{ path: 'variables', value: ['A=1'] }]);
 });
 
@@ -51,7 +51,7 @@ test('booleans may be written as text', () => {
   expect(['on', 'off', 'none'].map((name) => job.flag(name))).toEqual([true, false, undefined]);
 });
 
-test('what is there and cannot be read as a number is a fault, what is left out is none', () => {
+test('an invalid number is an error, and a missing number is not', () => {
   const job = new Fields({ mem: '1,024', cpus: null, checks: [{ every: '5s' }], ports: [1, 'x'] });
   expect([job.amount('mem', 'mebibytes'), job.number('cpus')]).toEqual([undefined, undefined]);
   expect(job.objects('checks').map((check) => check.number('every'))).toEqual([undefined]);
@@ -63,7 +63,7 @@ test('what is there and cannot be read as a number is a fault, what is left out 
   ]);
 });
 
-test('a name without a value is no fault: whoever fills it in says so', () => {
+test('an unbound template variable is not reported as an invalid number', () => {
   const fill = (text: string) => text.replace('{{a}}', '4GB');
   const job = new Fields({ a: '{{a}}', b: '{{b}}' }, fill);
   expect([job.amount('a', 'bytes'), job.amount('b', 'bytes')]).toEqual([4096, undefined]);

@@ -2,7 +2,7 @@ import { type AmountKind, amountOf, whatToWrite } from './amounts.ts';
 
 export type Raw = { readonly [name: string]: unknown };
 
-/** A field by its path in the file: `container.docker.pullConfig`. */
+/** A field's value and its path in the file, such as `container.docker.pullConfig`. */
 interface Place {
   readonly path: string;
   readonly value: unknown;
@@ -14,8 +14,9 @@ interface Fault extends Place {
 }
 
 /**
- * An object in a file written by hand: any field may be missing or have another type. It records which fields were read, so that
- * the others can be reported. A field of another type than requested counts as not read.
+ * Wraps an object from a hand-written file, in which any field may be missing or have the wrong
+ * type. Records which fields were read, so that the others can be reported. A field whose type
+ * differs from the requested type counts as unread.
  */
 export class Fields {
   readonly #raw: Raw;
@@ -23,25 +24,31 @@ export class Fields {
   readonly #read = new Set<string>();
   readonly #parts = new Map<string, readonly Fields[]>();
   readonly #faults: Fault[] = [];
-  #isOver = false;
+  #isSkipped = false;
 
-  /** `fill` replaces names in `{{ }}` by their values, and reports itself those without one. */
+  /**
+   * `fill` substitutes `{{ }}` variables, and is responsible for reporting variables that have no
+   * value.
+   */
   constructor(value: unknown, fill?: (text: string) => string) {
     this.#raw = isObject(value) ? value : {};
     this.#fill = fill;
   }
 
-  /** False for null, false, 0, '', [] and {}, which files contain only for completeness. The field does not count as read. */
+  /**
+   * Whether the field has a non-empty value. Files list null, false, 0, '', [] and {} only for
+   * completeness. Does not mark the field as read.
+   */
   has(name: string): boolean {
     return !isEmpty(this.#raw[name]);
   }
 
-  /** The value as it is in the file. The field does not count as read. */
+  /** Returns the raw value without marking the field as read. */
   peek(name: string): unknown {
     return this.#raw[name];
   }
 
-  /** All fields as they are in the file. */
+  /** Returns all raw fields and marks them as read. */
   all(): Raw {
     this.skip();
     return this.#raw;
@@ -49,22 +56,22 @@ export class Fields {
 
   /** Marks all of its fields as read. */
   skip(): void {
-    this.#isOver = true;
+    this.#isSkipped = true;
   }
 
   isTrue(name: string): boolean {
     return this.flag(name) === true;
   }
 
-  /** A boolean, or its text, which the old systems accepted too. */
+  /** Reads a boolean, or the strings "true" and "false", which the source systems also accepted. */
   flag(name: string): boolean | undefined {
     const text = textOf(this.#raw[name])?.trim().toLowerCase();
-    return text === 'true' || text === 'false' ? this.#took(name, text === 'true') : undefined;
+    return text === 'true' || text === 'false' ? this.#markRead(name, text === 'true') : undefined;
   }
 
   text(name: string): string | undefined {
     const text = textOf(this.#raw[name]);
-    return text === undefined ? undefined : this.#took(name, this.#fill?.(text) ?? text);
+    return text === undefined ? undefined : this.#markRead(name, this.#fill?.(text) ?? text);
   }
 
   number(name: string): number | undefined {
@@ -74,14 +81,14 @@ export class Fields {
   amount(name: string, kind: AmountKind): number | undefined {
     const value = this.#raw[name];
     if (value === undefined || value === null || value === '') return undefined;
-    return this.#took(name, this.#amountIn(value, name, kind));
+    return this.#markRead(name, this.#amountIn(value, name, kind));
   }
 
   numbers(name: string): readonly number[] {
     return this.list(name).flatMap((value) => this.#amountIn(value, name, 'number') ?? []);
   }
 
-  /** The object in this field; without fields if there is none. */
+  /** Returns the nested object in a field, or an empty object if there is none. */
   at(name: string): Fields {
     const value = this.#raw[name];
     const [part] = this.#partsOf(name, isObject(value) ? [value] : []);
@@ -96,25 +103,25 @@ export class Fields {
 
   list(name: string): readonly unknown[] {
     const value = this.#raw[name];
-    return Array.isArray(value) ? this.#took(name, value as readonly unknown[]) : [];
+    return Array.isArray(value) ? this.#markRead(name, value as readonly unknown[]) : [];
   }
 
   texts(name: string): readonly string[] {
     return textsIn(this.list(name));
   }
 
-  /** Each field as text, as variables and labels are. */
+  /** Reads every field as a string, as needed for environment variables and labels. */
   asTexts(): { readonly [name: string]: string | undefined } {
     return Object.fromEntries(Object.keys(this.#raw).map((name) => [name, this.text(name)]));
   }
 
   /** Fields that have a value and were not read, at all levels. */
   unread(): readonly Place[] {
-    if (this.#isOver) return [];
+    if (this.#isSkipped) return [];
     return Object.entries(this.#raw).flatMap(([path, value]): readonly Place[] => {
       const parts = this.#parts.get(path);
-      const rest = parts === undefined ? value : noObjectsIn(value);
-      const own = this.#read.has(path) || saysNothing(rest) ? [] : [{ path, value: rest }];
+      const rest = parts === undefined ? value : nonObjectsIn(value);
+      const own = this.#read.has(path) || isDeeplyEmpty(rest) ? [] : [{ path, value: rest }];
       return [...(parts ?? []).flatMap((part) => below(path, part.unread())), ...own];
     });
   }
@@ -127,7 +134,7 @@ export class Fields {
     return [...this.#faults, ...inParts];
   }
 
-  #took<T>(name: string, value: T): T {
+  #markRead<T>(name: string, value: T): T {
     this.#read.add(name);
     return value;
   }
@@ -135,13 +142,16 @@ export class Fields {
   #amountIn(value: unknown, path: string, kind: AmountKind): number | undefined {
     const filled = typeof value === 'string' ? (this.#fill?.(value) ?? value) : value;
     const amount = amountOf(filled, kind);
-    const hasHole = this.#fill !== undefined && textOf(filled)?.includes('{{') === true;
-    if (amount === undefined && !hasHole)
+    const hasPlaceholder = this.#fill !== undefined && textOf(filled)?.includes('{{') === true;
+    if (amount === undefined && !hasPlaceholder)
       this.#faults.push({ path, value: filled, write: whatToWrite(kind) });
     return amount;
   }
 
-  /** Returns the same objects each time, so that they remember what was read. */
+  /**
+   * Returns the same `Fields` instances on every call, so that they remember which fields were
+   * read.
+   */
   #partsOf(name: string, values: readonly unknown[]): readonly Fields[] {
     const known = this.#parts.get(name);
     if (known !== undefined || values.length === 0) return known ?? [];
@@ -157,11 +167,14 @@ const below = <T extends Place>(parent: string, places: readonly T[]): readonly 
 export const isObject = (value: unknown): value is Raw =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** What stands in a list of objects and is none. */
-const noObjectsIn = (value: unknown): readonly unknown[] =>
-  Array.isArray(value) ? (value as readonly unknown[]).filter((one) => !isObject(one)) : [];
+/** Returns the elements of a list that are not objects. */
+const nonObjectsIn = (value: unknown): readonly unknown[] =>
+  Array.isArray(value) ? (value as readonly unknown[]).filter((element) => !isObject(element)) : [];
 
-/** Text, also of numbers and booleans, as JSON files often have them; undefined for anything else. */
+/**
+ * Converts a string, number or boolean to a string, because JSON files often mix these types.
+ * Returns undefined for anything else.
+ */
 export const textOf = (value: unknown): string | undefined =>
   typeof value === 'string'
     ? value
@@ -170,7 +183,7 @@ export const textOf = (value: unknown): string | undefined =>
       : undefined;
 
 export const textsIn = (value: unknown): readonly string[] =>
-  Array.isArray(value) ? value.map((one) => textOf(one) ?? '') : [];
+  Array.isArray(value) ? value.map((element) => textOf(element) ?? '') : [];
 
 const isEmpty = (value: unknown): boolean =>
   value === undefined ||
@@ -180,5 +193,5 @@ const isEmpty = (value: unknown): boolean =>
   value === '' ||
   (typeof value === 'object' && Object.keys(value).length === 0);
 
-const saysNothing = (value: unknown): boolean =>
-  isEmpty(value) || (typeof value === 'object' && Object.values(value ?? {}).every(saysNothing));
+const isDeeplyEmpty = (value: unknown): boolean =>
+  isEmpty(value) || (typeof value === 'object' && Object.values(value ?? {}).every(isDeeplyEmpty));

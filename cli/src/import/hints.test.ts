@@ -12,16 +12,18 @@ const hintsFor = (role: string, chosen?: string) =>
     chosen,
   );
 
-test('the role is a matter only where a job has none', () => {
+test('hints at --role only if a job has no role and none was chosen', () => {
   expect(hintsFor('*')).toContainEqual(expect.stringContaining('have role *'));
   expect(hintsFor('ops').join()).not.toContain('role');
   expect(hintsFor('*', '*').join()).not.toContain('role');
 });
 
-test('programs from Mesos get a hint about their user, Pods of Kubernetes keep theirs', () => {
+test('hints at the default user for Mesos imports, but not for Kubernetes imports', () => {
   expect(hintsFor('ops')).toEqual([expect.stringContaining('user 65534')]);
   const template = { spec: { containers: [{ image: 'a:1' }] } };
   const object = { kind: 'Deployment', metadata: { name: 'a' }, spec: { template } };
-  const jobs = importKubernetes([object], { role: 'ops' }).flatMap((one) => one.object ?? []);
+  const jobs = importKubernetes([object], { role: 'ops' }).flatMap(
+    (converted) => converted.object ?? [],
+  );
   expect(hintsOf(jobs, undefined)).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import { Fields } from './fields.ts';
 import type { JobManifest } from './types.ts';
 
-/** Hints that apply to many jobs of a call, so they are printed once, after all of them. */
+/** Returns the hints that apply to many imported jobs. They are printed once, after all jobs. */
 export function hintsOf(
   objects: readonly JobManifest[],
   role: string | undefined,
@@ -14,11 +14,11 @@ export function hintsOf(
     run.has('template') && !run.at('template').has('runAsUser');
   return [
     ...(role === undefined && runs.some(hasNoRole)
-      ? ['jobs whose file names no role have role *; --role names another one']
+      ? ['jobs without a role in their file have role *; use --role to choose another']
       : []),
     ...(runs.some(hasNoUser)
       ? [
-          'programs run as user 65534; template.runAsUser names another one, and what needs root takes a podTemplate',
+          'programs run as user 65534; set template.runAsUser to change this, or use a podTemplate to run as root',
         ]
       : []),
   ];

@@ -1,6 +1,6 @@
 import { type Answer, type CommandEntry, listOf, type Options, UsageError } from '../command.ts';
 import { yamlOf } from '../print.ts';
-import { apart } from './aurora/environments.ts';
+import { separateByEnvironment } from './aurora/environments.ts';
 import { importAurora } from './aurora/file.ts';
 import { importChronos } from './chronos.ts';
 import { hintsOf } from './hints.ts';
@@ -42,7 +42,7 @@ const importManifests: CommandEntry['run'] = async ({ cluster, args, options }) 
   const takesOver = options['takeOver'] === true;
   if (takesOver && options['role'] === undefined)
     throw new UsageError(
-      '--take-over needs --role, which a job cannot change later; "*" is the shared one',
+      '--take-over needs --role, which a job cannot change later; "*" is the shared role',
     );
   const choices = choicesOf(options);
   const converted = args.flatMap((file) =>
@@ -54,7 +54,7 @@ const importManifests: CommandEntry['run'] = async ({ cluster, args, options }) 
   return answerOf(takesOver && isWhole ? await takeOver(cluster, converted) : converted, options);
 };
 
-/** `NAME=VALUE`, as often as there are names. */
+/** Parses the `NAME=VALUE` arguments of --bind. */
 const bindingsOf = (texts: readonly string[] = []): { readonly [name: string]: string } =>
   Object.fromEntries(
     texts.map((text) => {
@@ -64,26 +64,29 @@ const bindingsOf = (texts: readonly string[] = []): { readonly [name: string]: s
     }),
   );
 
-const ROLE = ['--role <path>', 'role of jobs whose file names none; * when left out'] as const;
-const IMAGE = ['--image <image>', 'image of jobs that have none'] as const;
+const ROLE = ['--role <path>', 'role for jobs that specify none (default: *)'] as const;
+const IMAGE = ['--image <image>', 'image for jobs that specify none'] as const;
 
-/** They write jobs for `kubectl apply -f -`, and report on the standard error what has no match. */
+/**
+ * The import commands. They print jobs for `kubectl apply -f -`, and report unsupported fields on
+ * standard error.
+ */
 export const IMPORT_COMMANDS: readonly CommandEntry[] = [
   {
     usage: 'import deployment <file...>',
-    does: 'Deployments, Jobs and CronJobs of a Kubernetes manifest, with their whole Pod template',
+    does: 'converts Kubernetes Deployments, Jobs and CronJobs, keeping their whole Pod template',
     options: [
       ROLE,
       [
         '--take-over',
-        'moves running Deployments without a gap for callers: starts their jobs, switches Services to these, deletes the Deployments',
+        'migrates running Deployments without downtime: starts the jobs, points the Services at them, then deletes the Deployments',
       ],
     ],
     run: importManifests,
   },
   {
     usage: 'import marathon <file...>',
-    does: 'apps and groups of Marathon',
+    does: 'converts Marathon apps and groups',
     options: [ROLE, IMAGE],
     run: importing((files, choices) =>
       files.flatMap((file) => importMarathon(readJson(file), choices)),
@@ -91,23 +94,25 @@ export const IMPORT_COMMANDS: readonly CommandEntry[] = [
   },
   {
     usage: 'import aurora <file...>',
-    does: 'jobs of Aurora; their Python is read, never run',
+    does: 'converts Aurora jobs; their Python is parsed, never run',
     options: [
       ROLE,
       IMAGE,
       ['--bind <name=value>', 'value of a name used in {{ }}; may be repeated', 'repeatable'],
     ],
-    run: importing((files, choices) => apart(files.flatMap((file) => importAurora(file, choices)))),
+    run: importing((files, choices) =>
+      separateByEnvironment(files.flatMap((file) => importAurora(file, choices))),
+    ),
   },
   {
     usage: 'import singularity <file...>',
-    does: 'requests of Singularity and their deploys, which are files of their own',
+    does: 'converts Singularity requests and their deploys, which may be separate files',
     options: [ROLE, IMAGE],
     run: importing((files, choices) => importSingularity(files.map(readJson), choices)),
   },
   {
     usage: 'import chronos <file...>',
-    does: 'jobs of Chronos',
+    does: 'converts Chronos jobs',
     options: [ROLE, IMAGE],
     run: importing((files, choices, now) =>
       files.flatMap((file) => importChronos(readJson(file), choices, now)),

@@ -19,7 +19,7 @@ const deployment = (spec: object = {}, metadata: object = {}) => ({
 const specOf = (object: object): unknown =>
   importKubernetes([object], { role: '*' })[0]?.object?.spec;
 
-test('a Deployment keeps its Pod template, and nothing of the cluster it comes from', () => {
+test('a Deployment keeps its Pod template and drops cluster-specific metadata', () => {
   expect(importKubernetes([deployment()], { role: 'shop' })[0]?.object).toEqual({
     apiVersion: 'mezzo.dev/v1alpha1',
     kind: 'ServiceJob',
@@ -35,7 +35,7 @@ test('a Deployment keeps its Pod template, and nothing of the cluster it comes f
   });
 });
 
-test('claims for devices and ephemeral volumes come along, with what these need', () => {
+test('keeps resource claims and ephemeral volumes, with a note about their requirements', () => {
   const volumes = [{ name: 'scratch', ephemeral: { volumeClaimTemplate: { spec: {} } } }];
   const resourceClaims = [{ name: 'gpu', resourceClaimTemplateName: 'one-gpu' }];
   const withClaims = { ...template, spec: { ...template.spec, volumes, resourceClaims } };
@@ -50,11 +50,11 @@ test.each([
   [{ type: 'Recreate' }, { batchSize: 4, maxSurge: 0 }],
   [{ rollingUpdate: { maxSurge: '30%', maxUnavailable: '50%' } }, { batchSize: 2, maxSurge: 2 }],
   [{ rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } }, { maxSurge: 1 }],
-])('strategy %j', (strategy, update) => {
+])('converts the Deployment strategy %j', (strategy, update) => {
   expect(specOf(deployment({ replicas: 4, strategy }))).toMatchObject({ update });
 });
 
-test('a CronJob says its policy, whose default differs', () => {
+test("a CronJob gets an explicit collision policy, because Mezzo's default differs", () => {
   const spec = { schedule: 'TZ=Europe/Rome  0 5 * * *', jobTemplate: { spec: { template } } };
   expect(specOf({ kind: 'CronJob', metadata: { name: 'a' }, spec })).toMatchObject({
     schedule: '0 5 * * *',
@@ -75,15 +75,15 @@ test.each([
   expect(converted?.problems).toHaveLength(written === undefined ? 1 : 0);
 });
 
-test('a deadline that no job may have is cut to the longest, and said', () => {
+test('clamps an out-of-range deadline to the maximum, with a note', () => {
   const old = deployment({ progressDeadlineSeconds: 2_147_483_647 });
   expect(importKubernetes([old], { role: '*' })[0]).toMatchObject({
     object: { spec: { update: { progressDeadlineSeconds: 86_400 } } },
-    notes: ['progressDeadlineSeconds is 86400, since 2147483647 is not possible'],
+    notes: ['progressDeadlineSeconds is set to 86400, because 2147483647 is not allowed'],
   });
 });
 
-test('what a job loses is said, what only the cluster wrote is not', () => {
+test('adds notes for dropped fields, but not for fields that the cluster generated', () => {
   const annotations = { 'deployment.kubernetes.io/revision': '3', 'keel.sh/policy': 'minor' };
   const podFailurePolicy = { rules: [{ action: 'Ignore' }] };
   const spec = { template, podFailurePolicy, selector: { matchLabels: { a: 'b' } } };
@@ -94,7 +94,7 @@ test('what a job loses is said, what only the cluster wrote is not', () => {
   ]);
 });
 
-test('an indexed Job says where its Pods find their number', () => {
+test('an indexed Job gets a note about MEZZO_INSTANCE', () => {
   const spec = { template, completionMode: 'Indexed' };
   const job = { kind: 'Job', metadata: { name: 'a' }, spec };
   const [converted] = importKubernetes([job], { role: '*' });
@@ -104,7 +104,7 @@ test('an indexed Job says where its Pods find their number', () => {
 describe('a file with several objects', () => {
   const service = { kind: 'Service', metadata: { name: 'web' } };
 
-  test('leaves other kinds alone and says so', () => {
+  test('skips other kinds and lists them', () => {
     const items = [service, deployment()];
     const { objects, said, failed } = report(importKubernetes([{ kind: 'List', items }], {}));
     expect(objects).toHaveLength(1);
@@ -112,12 +112,12 @@ describe('a file with several objects', () => {
     expect(failed).toBe(false);
   });
 
-  test('without any job is an error', () => {
+  test('is rejected if it contains no workload', () => {
     expect(() => importKubernetes([service], {})).toThrow('no Deployment, Job or CronJob');
     expect(() => importKubernetes([null], {})).toThrow('no Kubernetes object');
   });
 
-  test('two of one name would replace each other', () => {
+  test('fails if two workloads would get the same name', () => {
     const { objects, said, failed } = report(importKubernetes([deployment(), deployment()], {}));
     expect(objects).toHaveLength(1);
     expect(said).toContain('it would have the name of Deployment web');
@@ -125,7 +125,7 @@ describe('a file with several objects', () => {
   });
 });
 
-describe('a Pod that the cluster refuses by default', () => {
+describe('privileges that the cluster denies by default', () => {
   const notesOf = (pod: object) => {
     const asking = { ...template, spec: { ...template.spec, ...pod } };
     return importKubernetes([deployment({ template: asking })], { role: '*' })[0]?.notes;
@@ -143,19 +143,19 @@ describe('a Pod that the cluster refuses by default', () => {
     [container({ privileged: true }), 'privileged'],
     [container({ capabilities: { add: ['NET_ADMIN'] } }), 'capabilities'],
     [{ priorityClassName: 'system-node-critical' }, 'system-priority'],
-  ])('says what its namespace needs: %j', (pod, privileges) => {
+  ])('a note lists the privileges that the namespace needs: %j', (pod, privileges) => {
     expect(notesOf(pod)).toEqual([
       expect.stringMatching(new RegExp(`rbac.taskPrivileges gives their namespace ${privileges}$`)),
     ]);
   });
 
-  test('is none that asks for what any Pod may have', () => {
+  test('baseline capabilities need no note', () => {
     expect(notesOf(container({ capabilities: { add: ['CHOWN', 'NET_BIND_SERVICE'] } }))).toEqual(
       [],
     );
   });
 
-  test('is not written for a kube-* namespace, where no task runs', () => {
+  test('a workload in a kube-* namespace is not converted', () => {
     const [converted] = importKubernetes([deployment({}, { namespace: 'kube-system' })], {});
     expect(converted).toMatchObject({
       object: undefined,
@@ -164,7 +164,7 @@ describe('a Pod that the cluster refuses by default', () => {
   });
 });
 
-test('an image that a tool may have to fill in is said', () => {
+test('adds a note for an image name without registry or tag', () => {
   const notesOf = (image: string) => {
     const spec = { containers: [{ ...template.spec.containers[0], image }] };
     return importKubernetes([deployment({ template: { spec } })], { role: '*' })[0]?.notes;

@@ -1,4 +1,4 @@
-import { type Known, noteRest } from './advice.ts';
+import { noteRest, type UnsupportedFields } from './advice.ts';
 import { Fields, isObject } from './fields.ts';
 import { podTemplateOf } from './podTemplate.ts';
 import { cronLineOf, timeZoneOf } from './schedule.ts';
@@ -17,7 +17,7 @@ const CONVERT = {
   readonly [kind: string]: { readonly kind: JobManifest['kind']; readonly specOf: Convert };
 };
 
-const KNOWN: Known = {
+const KNOWN: UnsupportedFields = {
   advice: {
     ownerReferences: 'its owner may create it again: change it there',
     podFailurePolicy: 'every failure counts, up to spec.maxRetries',
@@ -30,12 +30,12 @@ const KNOWN: Known = {
   `,
 };
 
-/** Annotations of the cluster and of Helm, which mean nothing elsewhere. */
-const OF_CLUSTER = /^([a-z]+\.)?kubernetes\.io\/|helm\.sh\//;
+/** Matches annotations written by Kubernetes or Helm, which are meaningless on the new job. */
+const SYSTEM_ANNOTATION = /^([a-z]+\.)?kubernetes\.io\/|helm\.sh\//;
 
 const isConverted = (kind: string): kind is keyof typeof CONVERT => Object.hasOwn(CONVERT, kind);
 
-/** Deployments, Jobs and CronJobs of a manifest, each with its whole Pod template. */
+/** Converts the Deployments, Jobs and CronJobs of a manifest, keeping each whole Pod template. */
 export function importKubernetes(
   documents: readonly unknown[],
   choices: Choices,
@@ -79,7 +79,7 @@ function convert(object: Fields, choices: Choices): Converted {
       `Mezzo runs nothing in kube-* namespaces: leave it with Kubernetes, or name another namespace than ${namespace} in the file`,
     );
   const annotations = Object.keys(metadata.at('annotations').all());
-  const others = annotations.filter((annotation) => !OF_CLUSTER.test(annotation));
+  const others = annotations.filter((annotation) => !SYSTEM_ANNOTATION.test(annotation));
   if (others.length > 0) findings.note(`annotations are left out: ${others.join(', ')}`);
   const spec = compact(specOf(object.at('spec'), choices, findings));
   const labels = ownLabels(metadata);
@@ -92,7 +92,7 @@ function convert(object: Fields, choices: Choices): Converted {
   return { ...converted, replaces: `${old.toLowerCase()}/${name}` };
 }
 
-/** Without the labels by which Helm recognizes its own objects. */
+/** Returns the labels, without those that Helm uses to recognize its objects. */
 const ownLabels = (metadata: Fields): { readonly [name: string]: string } =>
   Object.fromEntries(
     Object.entries(metadata.at('labels').asTexts()).filter(
@@ -127,9 +127,9 @@ function strategyOf(strategy: Fields, instances: number): object {
       ? round((Number.parseFloat(text) * instances) / 100)
       : rolling.number(name);
   };
-  const away = part('maxUnavailable', Math.floor);
+  const unavailable = part('maxUnavailable', Math.floor);
   return {
-    batchSize: away === undefined || away < 2 ? undefined : away,
+    batchSize: unavailable === undefined || unavailable < 2 ? undefined : unavailable,
     maxSurge: part('maxSurge', Math.ceil),
   };
 }
@@ -139,12 +139,15 @@ function adhocSpec(spec: Fields, { role }: Choices, findings: Findings): Spec {
     findings.note('it was suspended; the new job starts when it is applied');
   if (spec.text('completionMode') === 'Indexed')
     findings.note('its Pods read their number from MEZZO_INSTANCE, not JOB_COMPLETION_INDEX');
-  const [ofEach, ofAll] = [spec.number('backoffLimitPerIndex'), spec.number('backoffLimit')];
+  const [perIndexLimit, totalLimit] = [
+    spec.number('backoffLimitPerIndex'),
+    spec.number('backoffLimit'),
+  ];
   return {
     role,
     instances: spec.number('completions') ?? spec.number('parallelism'),
     parallelism: spec.number('parallelism'),
-    maxRetries: ofEach ?? ofAll ?? 6,
+    maxRetries: perIndexLimit ?? totalLimit ?? 6,
     maxRunSeconds: spec.number('activeDeadlineSeconds'),
     ttlSecondsAfterFinished: spec.number('ttlSecondsAfterFinished'),
     podTemplate: podTemplateOf(spec.at('template'), findings),
@@ -162,7 +165,7 @@ function cronSpec(spec: Fields, choices: Choices, findings: Findings): Spec {
     /^\s*(?:(?:CRON_)?TZ=(\S+)\s+)?(.*)$/.exec(spec.text('schedule') ?? '') ?? [];
   const timeZone = timeZoneOf(spec.text('timeZone') ?? zone, findings);
   if (timeZone === undefined)
-    findings.note('it has no time zone: its times now are UTC; set spec.timeZone to change that');
+    findings.note('it has no time zone: the schedule uses UTC; set spec.timeZone to change that');
   const template = spec.at('jobTemplate');
   return {
     schedule: cronLineOf(schedule, findings),

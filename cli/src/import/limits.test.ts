@@ -13,18 +13,18 @@ function boundsIn({ properties = {} }: StructuralSchema): readonly (readonly [st
   ]);
 }
 
-test('the limits are those of the API server', () => {
+test('LIMITS matches the bounds in the CRD schemas', () => {
   const kinds: readonly KindEntry[] = KIND_TABLE;
   const bounds = kinds
     .filter(({ ref }) => JOBS.includes(ref.plural))
     .flatMap((kind) => boundsIn(rootSchemaOf(kind).properties?.['spec'] ?? {}));
   expect(new Set(bounds.map(([name]) => name))).toEqual(new Set(Object.keys(LIMITS)));
-  // Those of a ServiceJob may be none.
+  // Skip `instances`, because only a ServiceJob may have zero.
   for (const [name, found] of bounds.filter(([field]) => field !== 'instances'))
     expect([name, found]).toEqual([name, LIMITS[name]]);
 });
 
-test('a number that would be refused becomes the nearest one that is not, and is said', () => {
+test('clamps an out-of-range number to the nearest valid value, and reports it', () => {
   const said: string[] = [];
   const spec = {
     instances: 2,
@@ -37,8 +37,8 @@ test('a number that would be refused becomes the nearest one that is not, and is
     update: { progressDeadlineSeconds: 86_400 },
   });
   expect(said).toEqual([
-    'intervalSeconds is 1, since 0.5 is not possible',
-    'progressDeadlineSeconds is 86400, since 2147483647 is not possible',
+    'intervalSeconds is set to 1, because 0.5 is not allowed',
+    'progressDeadlineSeconds is set to 86400, because 2147483647 is not allowed',
   ]);
 });
 

@@ -25,7 +25,7 @@ export const LIMITS: { readonly [field: string]: readonly [least: number, most: 
   progressDeadlineSeconds: [1, 86_400],
 };
 
-/** Parts of a job that have such numbers. */
+/** Nested fields of a job that contain limited numbers. */
 export const PARTS: ReadonlySet<string> = new Set([
   'jobTemplate',
   'spec',
@@ -35,17 +35,20 @@ export const PARTS: ReadonlySet<string> = new Set([
   'historyLimits',
 ]);
 
-/** Replaces each number that the API server would refuse by the nearest valid one, and reports it to `say`. */
-export function withinLimits(kind: string, spec: Raw, say: (text: string) => void): Raw {
+/**
+ * Clamps each number that the API server would reject to the nearest valid value, and reports the
+ * change.
+ */
+export function withinLimits(kind: string, spec: Raw, report: (text: string) => void): Raw {
   const fitted = (name: string, value: unknown): unknown => {
-    if (isObject(value)) return PARTS.has(name) ? withinLimits(kind, value, say) : value;
+    if (isObject(value)) return PARTS.has(name) ? withinLimits(kind, value, report) : value;
     const limits = LIMITS[name];
     if (limits === undefined || typeof value !== 'number') return value;
-    const [lowest, most] = limits;
+    const [lowest, max] = limits;
     // Only a ServiceJob may have no instances.
-    const least = name === 'instances' && kind !== 'ServiceJob' ? 1 : lowest;
-    const fit = Math.min(most, Math.max(least, Math.ceil(value)));
-    if (fit !== value) say(`${name} is ${fit}, since ${value} is not possible`);
+    const min = name === 'instances' && kind !== 'ServiceJob' ? 1 : lowest;
+    const fit = Math.min(max, Math.max(min, Math.ceil(value)));
+    if (fit !== value) report(`${name} is set to ${fit}, because ${value} is not allowed`);
     return fit;
   };
   return Object.fromEntries(

@@ -16,7 +16,7 @@ function only(app: object): Converted {
 const specOf = (app: object): unknown => only({ ...docker(), ...app }).object?.spec;
 const templateOf = (app: object): unknown => (specOf(app) as { template: unknown }).template;
 
-test('an app that says next to nothing has the defaults of Marathon', () => {
+test("a minimal app gets Marathon's defaults", () => {
   expect(only(docker())).toEqual({
     source: '/shop/web',
     problems: [],
@@ -35,10 +35,10 @@ test('an app that says next to nothing has the defaults of Marathon', () => {
   });
 });
 
-describe('which apps are in a file', () => {
+describe('finding the apps in a file', () => {
   const sources = (file: unknown) => importMarathon(file, choices).map(({ source }) => source);
 
-  test('relative ids of a group continue that of the group', () => {
+  test("resolves relative IDs against the group's ID", () => {
     const groups = [{ id: 'cache', apps: [{ id: 'redis' }, { id: '/own' }] }];
     expect(sources({ id: '/shop', apps: [{ id: 'web' }], groups })).toEqual([
       '/shop/web',
@@ -47,20 +47,20 @@ describe('which apps are in a file', () => {
     ]);
   });
 
-  test('lists, and what the API answers', () => {
+  test('accepts lists and Marathon API responses', () => {
     expect(sources([{ id: 'a' }, { id: 'b' }])).toEqual(['/a', '/b']);
     expect(sources({ apps: [{ id: '/a' }] })).toEqual(['/a']);
     expect(sources({ app: { id: '/a' } })).toEqual(['/a']);
   });
 
-  test('anything else is an error', () => {
+  test('rejects any other content', () => {
     expect(() => sources({ name: 'web' })).toThrow('it has no id');
-    expect(() => sources('web')).toThrow('no Marathon app');
+    expect(() => sources('web')).toThrow('not a Marathon app');
   });
 });
 
-describe('what cannot be written', () => {
-  test('an app without an image, unless one is chosen', () => {
+describe('conversion fails for', () => {
+  test('an app without an image, unless --image is given', () => {
     expect(only({ cmd: 'sleep 60' })).toMatchObject({
       object: undefined,
       problems: [expect.stringContaining('--image')],
@@ -69,12 +69,12 @@ describe('what cannot be written', () => {
     expect(chosen?.object?.spec).toMatchObject({ template: { image: 'busybox:1' } });
   });
 
-  test('an image that no registry can have', () => {
+  test('an invalid image name', () => {
     expect(only(docker({ image: 'web:prod/latest' })).problems).toHaveLength(1);
     expect(only(docker({ image: 'localhost:5000/web:1' })).problems).toEqual([]);
   });
 
-  test('a pod', () => {
+  test('a Marathon pod', () => {
     expect(only({ containers: [{}, {}] }).problems).toEqual([
       expect.stringContaining('podTemplate'),
     ]);
@@ -117,7 +117,7 @@ describe('health checks', () => {
   const check = (fields: object) =>
     templateOf({ ports: [9000], healthChecks: [{ protocol: 'HTTP', ...fields }] });
 
-  test('forgive one failure less, since Marathon killed at the last one', () => {
+  test('tolerate one failure fewer, because Marathon kills on the last failure', () => {
     expect(check({ maxConsecutiveFailures: 3, path: '/up' })).toMatchObject({
       health: {
         http: { path: '/up', port: 'port-9000' },
@@ -129,7 +129,7 @@ describe('health checks', () => {
     });
   });
 
-  test('that never killed forgive as much as they can', () => {
+  test('tolerate the maximum number of failures if Marathon never killed the task', () => {
     expect(check({ maxConsecutiveFailures: 0 })).toMatchObject({
       health: { maxConsecutiveFailures: 100 },
     });
@@ -138,7 +138,7 @@ describe('health checks', () => {
     });
   });
 
-  test('of a port that the app does not have are left out, and said', () => {
+  test('are dropped with a note if the app does not have their port', () => {
     const app = { ...docker(), healthChecks: [{ protocol: 'TCP', portIndex: 3 }] };
     expect(only(app).notes).toEqual([expect.stringContaining('health check is left out')]);
   });
@@ -152,14 +152,14 @@ test.each([
   ],
   [['rack', 'CLUSTER', 'r1'], { attribute: 'rack', operator: 'In', values: ['r1'] }],
   [['rack', 'UNLIKE', 'r1|r2'], { attribute: 'rack', operator: 'NotIn', values: ['r1', 'r2'] }],
-])('constraint %j', (constraint, expected) => {
+])('converts the constraint %j', (constraint, expected) => {
   expect(specOf({ instances: 5, constraints: [constraint] })).toMatchObject({
     constraints: [expected],
   });
 });
 
 test.each([[['hostname', 'LIKE', 'web.*']], [['rack', 'CLUSTER']]])(
-  'constraint %j has no match, which is said',
+  'drops the unsupported constraint %j with a note',
   (constraint) => {
     const { notes, object } = only({ ...docker(), constraints: [constraint] });
     expect(notes).toEqual([expect.stringContaining('is left out')]);
@@ -167,7 +167,7 @@ test.each([[['hostname', 'LIKE', 'web.*']], [['rack', 'CLUSTER']]])(
   },
 );
 
-test('fields that nobody knows are said together, not swallowed', () => {
+test('lists all unknown fields in one note', () => {
   const { container } = docker({ pullPolicy: 'x' });
   const app = { container, instnces: 3, backoffSeconds: 1, upgradeStrategy: { after: 2 } };
   expect(only(app).notes).toEqual([
@@ -175,7 +175,7 @@ test('fields that nobody knows are said together, not swallowed', () => {
   ]);
 });
 
-test('what the API answers about an app with defaults says nothing', () => {
+test('an API export of an app with default values produces no notes', () => {
   const portMappings = [{ containerPort: 80, hostPort: 0, labels: {}, protocol: 'tcp' }];
   const exported = {
     ...docker({ portMappings, forcePullImage: false, privileged: false, parameters: [] }),
@@ -191,7 +191,7 @@ test('what the API answers about an app with defaults says nothing', () => {
   expect(only(exported).notes).toEqual([]);
 });
 
-test('what a group says of its apps is said of each, and its pods are not lost', () => {
+test("applies a group's notes to each of its apps, and reports its pods", () => {
   const apps = [{ id: 'web', ...docker() }];
   const pods = [{ id: 'two', containers: [{}, {}] }];
   const [web, two] = importMarathon({ id: '/shop', dependencies: ['/db'], apps, pods }, choices);
@@ -202,7 +202,7 @@ test('what a group says of its apps is said of each, and its pods are not lost',
   });
 });
 
-test('amounts are read as people type them, and never replaced by a default', () => {
+test('parses amounts with units, and never replaces an invalid amount with a default', () => {
   expect(templateOf({ cpus: '0,5', mem: '512MB', disk: '1 GB' })).toMatchObject({
     resources: { cpus: '500m', mem: '512Mi', disk: '1024Mi' },
   });
@@ -223,7 +223,7 @@ test.each([
   [4, 0, { batchSize: 4 }],
   [3, 0.9, { maxSurge: 1 }],
 ])(
-  'of %d instances %d stay healthy during an update',
+  'with %d instances, converts a minimumHealthCapacity of %d to update settings',
   (instances, minimumHealthCapacity, update) => {
     const app = { instances, upgradeStrategy: { minimumHealthCapacity } };
     expect((specOf(app) as { update: unknown }).update).toEqual(update);
@@ -232,36 +232,39 @@ test.each([
 
 test.each([
   [{ residency: { taskLostBehavior: 'WAIT_FOREVER' } }, 'residency: a PersistentVolumeClaim'],
-  [{ backoffSeconds: 10, backoffFactor: 2 }, 'backoffSeconds, backoffFactor: Mezzo has'],
+  [{ backoffSeconds: 10, backoffFactor: 2 }, 'backoffSeconds, backoffFactor: ignored: Mezzo uses'],
   [{ killSelection: 'OLDEST_FIRST' }, 'killSelection: '],
-  [{ unreachableStrategy: { inactiveAfterSeconds: 60 } }, 'unreachableStrategy: tasks of an agent'],
+  [
+    { unreachableStrategy: { inactiveAfterSeconds: 60 } },
+    'unreachableStrategy: ignored: tasks on a lost agent',
+  ],
   [docker({ pullConfig: { secret: 'x' } }), 'container.docker.pullConfig: make a pull secret'],
   [
     { portDefinitions: [{ port: 80, labels: { VIP_0: '/web:80' } }] },
     'portDefinitions.labels: callers find the job by its name',
   ],
-  [{ cmd: 'run', args: ['a'] }, 'args: it has a cmd as well'],
+  [{ cmd: 'run', args: ['a'] }, 'args: ignored, because the app also has a cmd'],
   [{ ...docker(), ports: [0, 0] }, 'now fixed: 8080, 8081'],
   [{ user: 'root' }, 'it ran as root: '],
   [{ user: 'web' }, 'it ran as user web: set template.runAsUser'],
-])('%j is said', (app, said) => {
+])('adds a note for %j', (app, said) => {
   expect(only({ ...docker(), ...app }).notes).toEqual([expect.stringContaining(said)]);
 });
 
-test('the size of a volume is said, whose data stay behind', () => {
+test('the note about a persistent volume includes its size', () => {
   const volumes = [{ containerPath: 'data', persistent: { size: 81920 } }];
   const { notes } = only({ container: { ...docker().container, volumes } });
   expect(notes).toEqual([expect.stringContaining('volume data (81920Mi)')]);
 });
 
-test('an image that is none is named when another takes its place', () => {
+test('adds a note when --image replaces an invalid image', () => {
   const app = { id: 'a', ...docker({ image: 'web:prod/latest' }) };
   expect(importMarathon(app, { role: '*', image: 'web:1' })[0]?.notes).toEqual([
     'web:prod/latest is not a valid image: web:1 is used instead',
   ]);
 });
 
-test('a port that only the health check reads is set as well', () => {
+test('sets a PORT variable that only the health check uses', () => {
   const command = { value: 'curl localhost:$PORT0' };
   const healthChecks = [{ protocol: 'COMMAND', command }];
   expect(templateOf({ ports: [9000], healthChecks })).toMatchObject({

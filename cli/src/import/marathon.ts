@@ -1,4 +1,4 @@
-import { forAll, type Known, LOST_AGENT, noteRest, WAITS } from './advice.ts';
+import { forAll, LOST_AGENT, noteRest, RESTART_BACKOFF, type UnsupportedFields } from './advice.ts';
 import { noteFetched } from './fetched.ts';
 import { Fields, isObject, textOf, textsIn } from './fields.ts';
 import { marathonConstraint } from './marathonConstraint.ts';
@@ -18,23 +18,23 @@ import {
   shell,
 } from './values.ts';
 
-const KNOWN: Known = {
+const KNOWN: UnsupportedFields = {
   advice: {
     dependencies: 'jobs start in any order: the program must tolerate a missing dependency',
     readinessChecks: 'the health check also decides when an instance is ready',
     check: 'the health check is the only check',
-    args: 'it has a cmd as well, which is what runs',
+    args: 'ignored, because the app also has a cmd',
     ipAddress: 'each task has an address of its own',
     acceptedResourceRoles: 'the role of the job decides what it may use',
     tty: 'there is no terminal',
     residency:
       'a PersistentVolumeClaim keeps instances near their data; as all instances of a job share it, make a job for each',
-    killSelection: 'Mezzo chooses which instances stop when there are to be fewer',
+    killSelection: 'Mezzo chooses which instances to stop when scaling down',
     unreachableStrategy: LOST_AGENT,
     pullConfig: 'make a pull secret and name it in template.imagePullSecrets',
-    resourceLimits: 'template.resources is also the most that a task gets',
+    resourceLimits: 'template.resources sets both requests and limits',
     executor: 'programs start without an executor',
-    ...forAll('backoffSeconds backoffFactor maxLaunchDelaySeconds', WAITS),
+    ...forAll('backoffSeconds backoffFactor maxLaunchDelaySeconds', RESTART_BACKOFF),
     ...forAll(
       'portMappings.labels portDefinitions.labels',
       'callers find the job by its name, with spec.discovery',
@@ -56,39 +56,45 @@ const KNOWN: Known = {
   },
 };
 
-/** Apps of a Marathon file: one app, a list, a group with groups, or what `GET /v2/apps` answers. */
+/**
+ * Converts the apps in a Marathon file: one app, a list, nested groups, or the response of
+ * `GET /v2/apps`.
+ */
 export function importMarathon(file: unknown, choices: Choices): readonly Converted[] {
   return appsOf(file, '').map((found) => convertApp(found, choices));
 }
 
-interface Found {
+interface LocatedApp {
   readonly path: string;
   readonly app: Fields;
-  /** The groups that contain it. */
+  /** The groups that contain the app. */
   readonly groups: readonly Fields[];
 }
 
 const MEMBERS = ['apps', 'pods', 'groups'];
 
-function appsOf(value: unknown, parent: string, groups: readonly Fields[] = []): readonly Found[] {
-  if (Array.isArray(value)) return value.flatMap((one) => appsOf(one, parent, groups));
-  if (!isObject(value))
-    throw new Error('this is no Marathon app: an object with an id is expected');
+function appsOf(
+  value: unknown,
+  parent: string,
+  groups: readonly Fields[] = [],
+): readonly LocatedApp[] {
+  if (Array.isArray(value)) return value.flatMap((element) => appsOf(element, parent, groups));
+  if (!isObject(value)) throw new Error('not a Marathon app: an object with an id is expected');
   if (isObject(value['app'])) return appsOf(value['app'], parent, groups);
   const fields = new Fields(value);
   const id = fields.text('id') ?? '';
   const path = id.startsWith('/') ? id : `${parent}/${id}`;
   if (MEMBERS.every((name) => value[name] === undefined)) {
-    if (id === '') throw new Error('this is no Marathon app: it has no id');
+    if (id === '') throw new Error('not a Marathon app: it has no id');
     return [{ path, app: fields, groups }];
   }
   const within = [...groups, fields];
-  return MEMBERS.flatMap((name) => fields.list(name)).flatMap((one) =>
-    appsOf(one, path.replace(/\/$/, ''), within),
+  return MEMBERS.flatMap((name) => fields.list(name)).flatMap((member) =>
+    appsOf(member, path.replace(/\/$/, ''), within),
   );
 }
 
-function convertApp({ path, app, groups }: Found, choices: Choices): Converted {
+function convertApp({ path, app, groups }: LocatedApp, choices: Choices): Converted {
   const findings = new Findings();
   if (app.has('containers')) {
     findings.problem(
@@ -145,7 +151,7 @@ function specOf(app: Fields, choices: Choices, findings: Findings): JobManifest[
     ),
     constraints: app
       .list('constraints')
-      .flatMap((one) => marathonConstraint(textsIn(one), instances, findings)),
+      .flatMap((constraint) => marathonConstraint(textsIn(constraint), instances, findings)),
     update: updateOf(app, instances, health?.initialDelaySeconds ?? 0),
   });
 }
@@ -159,7 +165,7 @@ function commandOf(app: Fields): { command?: readonly string[]; args?: readonly 
 
 interface WantedPort {
   readonly name?: string | undefined;
-  /** 0: Marathon chose one. */
+  /** The port number; 0 means that Marathon assigned it dynamically. */
   readonly number: number;
 }
 
@@ -172,18 +178,23 @@ function readPorts(
   const mappings = [...container.objects('portMappings'), ...docker.objects('portMappings')];
   const key = mappings.length > 0 ? 'containerPort' : 'port';
   const wanted = mappings.length > 0 ? mappings : app.objects('portDefinitions');
-  for (const one of wanted) {
-    if (one.has('hostPort'))
-      findings.note(`host port ${one.text('hostPort')}: each task has an address of its own`);
-    if (one.has('servicePort'))
+  for (const definition of wanted) {
+    if (definition.has('hostPort'))
       findings.note(
-        `service port ${one.text('servicePort')}: with spec.discovery callers use the name of the job and the port of the container`,
+        `host port ${definition.text('hostPort')}: each task has an address of its own`,
       );
-    if (one.text('protocol')?.includes('udp') === true)
-      findings.note('UDP: health checks and discovery know TCP only');
+    if (definition.has('servicePort'))
+      findings.note(
+        `service port ${definition.text('servicePort')}: with spec.discovery callers use the name of the job and the port of the container`,
+      );
+    if (definition.text('protocol')?.includes('udp') === true)
+      findings.note('UDP: health checks and discovery support only TCP');
   }
   return wanted.length > 0
-    ? wanted.map((one) => ({ name: one.text('name'), number: one.number(key) ?? 0 }))
+    ? wanted.map((definition) => ({
+        name: definition.text('name'),
+        number: definition.number(key) ?? 0,
+      }))
     : app.numbers('ports').map((number) => ({ number }));
 }
 
@@ -214,13 +225,13 @@ function updateOf(app: Fields, instances: number, delaySeconds: number): object 
   });
 }
 
-/** Files, network, user and volumes that the old task had. */
+/** Adds notes about the app's fetched files, network, user and volumes. */
 function noteSurroundings(app: Fields, container: Fields, findings: Findings): void {
   noteFetched(
     ['uris', 'fetch', 'storeUrls'].flatMap((field) => app.list(field)),
     findings,
   );
-  const networks = app.objects('networks').map((one) => one.text('mode'));
+  const networks = app.objects('networks').map((network) => network.text('mode'));
   if (networks.includes('host')) findings.note(HOST_NETWORK);
   noteUser(app.text('user'), findings);
   const volumes = container.objects('volumes');
@@ -231,7 +242,7 @@ function noteSurroundings(app: Fields, container: Fields, findings: Findings): v
   );
   for (const volume of volumes.filter(isKept)) {
     findings.note(
-      `volume ${volume.text('containerPath')}${sizeOf(volume)}: its data stay behind; copy them to a PersistentVolumeClaim and name it in template.volumes`,
+      `volume ${volume.text('containerPath')}${sizeOf(volume)}: its data is not migrated; copy it to a PersistentVolumeClaim and name it in template.volumes`,
     );
     volume.skip();
   }

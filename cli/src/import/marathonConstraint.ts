@@ -1,47 +1,50 @@
 import type { Findings } from './types.ts';
 
-/** Attributes that Marathon knows by names of its own. */
-const KNOWN: { readonly [attribute: string]: string } = {
+/** Maps Marathon's built-in attribute names to Mezzo's. */
+const BUILT_IN_ATTRIBUTES: { readonly [attribute: string]: string } = {
   hostname: 'hostname',
   '@hostname': 'hostname',
   '@zone': 'topology.kubernetes.io/zone',
   '@region': 'topology.kubernetes.io/region',
 };
 
-/** Plain words, joined by `|` or not; everything else is a pattern. */
+/** Matches literal values, optionally separated by `|`. Anything else is a regular expression. */
 const PLAIN = /^\(?[\w./:@-]+(\|[\w./:@-]+)*\)?$/;
 
-/** Constraints of a job from one of Marathon or Chronos: `["rack", "MAX_PER", "2"]`. Notes what has no match. */
+/**
+ * Converts a Marathon or Chronos constraint, such as `["rack", "MAX_PER", "2"]`. Adds a note if it
+ * is not supported.
+ */
 export function marathonConstraint(
   words: readonly string[],
   instances: number,
   findings: Findings,
 ): readonly object[] {
   const [field = '', operator = '', value = ''] = words;
-  const attribute = KNOWN[field] ?? field;
+  const attribute = BUILT_IN_ATTRIBUTES[field] ?? field;
   const lost = (why: string): readonly object[] => {
     findings.note(`constraint ${words.join(' ')} is left out: ${why}`);
     return [];
   };
   const rule = ruleOf(operator.toUpperCase(), value, instances);
   if (typeof rule === 'string') return lost(rule);
-  if (KNOWN[field] === undefined)
+  if (BUILT_IN_ATTRIBUTES[field] === undefined)
     findings.note(`nodes need a label ${field}, or agents an attribute of this name`);
   return [{ attribute, ...rule }];
 }
 
 function ruleOf(operator: string, value: string, instances: number): object | string {
   const values = value.replace(/^\(|\)$/g, '').split('|');
-  const most = (limit: number): object => ({ operator: 'MaxPerValue', limit });
+  const maxPerValue = (limit: number): object => ({ operator: 'MaxPerValue', limit });
   switch (operator) {
     case 'UNIQUE':
-      return most(1);
+      return maxPerValue(1);
     case 'MAX_PER':
-      return Number(value) >= 1 ? most(Number(value)) : 'it has no number';
+      return Number(value) >= 1 ? maxPerValue(Number(value)) : 'it has no number';
     case 'GROUP_BY':
       return Number(value) >= 1
-        ? most(Math.max(1, Math.ceil(instances / Number(value))))
-        : 'instances spread by themselves; spec.spread insists on it';
+        ? maxPerValue(Math.max(1, Math.ceil(instances / Number(value))))
+        : 'instances are spread by default; set spec.spread to require it';
     case 'CLUSTER':
     case 'IS':
     case 'EQUALS':

@@ -12,10 +12,13 @@ export interface Health {
   readonly maxConsecutiveFailures: number;
 }
 
-/** The most failures that can be forgiven: the nearest to a check that never kills. */
+/**
+ * Maximum number of tolerated failures. It is the closest equivalent of a check that never kills
+ * the task.
+ */
 const MAX_FORGIVEN = 100;
 
-/** One health check from those of an app, with Marathon's defaults. */
+/** Converts an app's first health check, applying Marathon's defaults. */
 export function marathonHealth(
   [check, ...others]: readonly Fields[],
   ports: readonly Port[],
@@ -34,12 +37,15 @@ export function marathonHealth(
     initialDelaySeconds: check.number('gracePeriodSeconds') ?? 300,
     intervalSeconds: check.number('intervalSeconds') ?? 60,
     timeoutSeconds: check.number('timeoutSeconds') ?? 20,
-    maxConsecutiveFailures: forgivenOf(check, findings),
+    maxConsecutiveFailures: toleratedFailures(check, findings),
   };
 }
 
-/** Marathon kills at failure n, Mezzo after n forgiven ones. Zero meant never, but not to checks by Mesos. */
-function forgivenOf(check: Fields, findings: Findings): number {
+/**
+ * Marathon kills a task on the nth failure, whereas Mezzo tolerates n failures. In Marathon zero
+ * means never kill, except for `MESOS_` checks.
+ */
+function toleratedFailures(check: Fields, findings: Findings): number {
   const failures = check.number('maxConsecutiveFailures') ?? 3;
   if (failures > 0) return failures - 1;
   if (check.text('protocol')?.startsWith('MESOS_') === true) return 0;
@@ -60,8 +66,8 @@ function probeOf(
   if (port === undefined || (protocol !== 'HTTP' && protocol !== 'TCP')) {
     findings.note(
       port === undefined
-        ? 'the health check is left out: its port is none of the ports of the app'
-        : `the health check is left out: ${protocol} has no match except in podTemplate`,
+        ? 'the health check is left out: the app does not define its port'
+        : `the health check is left out: ${protocol} checks need a podTemplate`,
     );
     return undefined;
   }

@@ -18,16 +18,23 @@ export function dockerOptions(
     if (key === 'env' || key === 'e') variables[name] = rest.join('=');
     else others.push(`${key}=${value}`);
   }
-  if (others.length > 0) findings.note(`no match for Docker parameters: ${others.join(', ')}`);
+  if (others.length > 0) findings.note(`unsupported Docker parameters: ${others.join(', ')}`);
   return variables;
 }
 
-/** Singularity also has them as fields of an object, and Aurora calls their key a name. */
+/**
+ * Returns the Docker parameters as pairs. Singularity may also give them as an object, and Aurora
+ * uses `name` instead of `key`.
+ */
 function parametersOf(docker: Fields): readonly (readonly [key: string, value: string])[] {
   const listed = [...docker.objects('parameters'), ...docker.objects('dockerParameters')];
   return [
     ...listed.map(
-      (one) => [one.text('key') ?? one.text('name') ?? '', one.text('value') ?? ''] as const,
+      (parameter) =>
+        [
+          parameter.text('key') ?? parameter.text('name') ?? '',
+          parameter.text('value') ?? '',
+        ] as const,
     ),
     ...(listed.length > 0 ? [] : Object.entries(docker.at('parameters').asTexts())).map(
       ([key, value = '']) => [key, value] as const,
@@ -35,12 +42,14 @@ function parametersOf(docker: Fields): readonly (readonly [key: string, value: s
   ];
 }
 
-/** Volumes that were folders of the host. */
+/** Adds a note about volumes that were host directories. */
 export function noteHostFolders(volumes: readonly Fields[], findings: Findings): void {
-  const paths = volumes.map((one) => one.text('containerPath') ?? one.text('container_path'));
+  const paths = volumes.map(
+    (volume) => volume.text('containerPath') ?? volume.text('container_path'),
+  );
   for (const volume of volumes) volume.skip();
   if (paths.length > 0)
     findings.note(
-      `${paths.length === 1 ? 'volume' : 'volumes'} ${paths.join(', ')}: folders of hosts are not mounted; copy the data to a PersistentVolumeClaim`,
+      `${paths.length === 1 ? 'volume' : 'volumes'} ${paths.join(', ')}: host directories are not mounted; copy the data to a PersistentVolumeClaim`,
     );
 }

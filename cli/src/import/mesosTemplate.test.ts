@@ -11,7 +11,7 @@ interface Program {
 const choices = { role: '*', image: 'app:1' };
 const now = new Date('2026-06-01T00:00:00Z');
 
-/** The same program as each of the old systems has it. */
+/** Imports the same program from each source system. */
 const SYSTEMS: { readonly [system: string]: (program: Program) => readonly string[] | undefined } =
   {
     marathon: ({ command, env }) =>
@@ -51,11 +51,14 @@ const NOT_SAID: readonly Program[] = [
   { env: { URL: 'http://$NAME/', NAME: 'web', MAX_TOKENS: '5', PASSWORD: '', PATTERN: 'a$b' } },
 ];
 
-test.each(Object.keys(SYSTEMS))('what becomes of the variables of %s is said once', (system) => {
-  for (const [program, said] of SAID)
-    expect(SYSTEMS[system]?.({ command: 'run', ...program })).toEqual([
-      expect.stringContaining(said),
-    ]);
-  for (const program of NOT_SAID)
-    expect(SYSTEMS[system]?.({ command: 'run', ...program })).toEqual([]);
-});
+test.each(Object.keys(SYSTEMS))(
+  'each problem with the variables of a job from %s gets one note',
+  (system) => {
+    for (const [program, said] of SAID)
+      expect(SYSTEMS[system]?.({ command: 'run', ...program })).toEqual([
+        expect.stringContaining(said),
+      ]);
+    for (const program of NOT_SAID)
+      expect(SYSTEMS[system]?.({ command: 'run', ...program })).toEqual([]);
+  },
+);

@@ -21,8 +21,8 @@ interface Template {
   readonly killGraceSeconds?: number | undefined;
 }
 
-/** Set by the agents of Mesos and by the frameworks for each task. */
-const OF_AGENT =
+/** Matches the variables that Mesos agents and frameworks set for each task. */
+const MESOS_VARIABLE =
   /^(HOST|MESOS_\w+|mesos_task_id|MARATHON_\w+|CHRONOS_\w+|TASK_(HOST|ID|REQUEST_ID|DEPLOY_ID)|INSTANCE_NO)$/;
 
 const SECRET =
@@ -33,7 +33,7 @@ const ADDRESS_WITH_PASSWORD = /:\/\/[^/\s:@]*:[^/\s@]+@/;
 export function mesosTemplate(template: Template, findings: Findings): object {
   noteLostVariables(template, findings);
   noteSecrets(template, findings);
-  noteHoles(template, findings);
+  notePlaceholders(template, findings);
   return compact(template);
 }
 
@@ -43,8 +43,8 @@ function noteLostVariables(
 ): void {
   const program = [...command, ...args, ...new Fields(health).texts('command')].join('\n');
   const isSet = (name: string): boolean =>
-    env.some((one) => one.name === name) || new RegExp(`\\b${name}=`).test(program);
-  const lost = namesIn(program).filter((name) => OF_AGENT.test(name) && !isSet(name));
+    env.some((variable) => variable.name === name) || new RegExp(`\\b${name}=`).test(program);
+  const lost = namesIn(program).filter((name) => MESOS_VARIABLE.test(name) && !isSet(name));
   if (lost.length > 0)
     findings.note(
       `its command reads ${dollars(lost)}, which nothing sets now: write what it needs into template.env, or use $MEZZO_JOB and $MEZZO_INSTANCE`,
@@ -59,14 +59,17 @@ function noteSecrets({ env = [] }: Template, findings: Findings): void {
     );
 }
 
-/** Notes placeholders that a tool filled in before Mesos got the file. Programs may fill in names of other variables. */
-function noteHoles({ env = [] }: Template, findings: Findings): void {
-  const isHole = (name: string, hole: string): boolean =>
-    /^[A-Z]/.test(hole) && (hole === name || !env.some((one) => one.name === hole));
+/**
+ * Adds a note about placeholders that a tool used to fill in before the file reached Mesos.
+ * References to other defined variables are skipped, because the program may expand them.
+ */
+function notePlaceholders({ env = [] }: Template, findings: Findings): void {
+  const isPlaceholder = (name: string, hole: string): boolean =>
+    /^[A-Z]/.test(hole) && (hole === name || !env.some((variable) => variable.name === hole));
   const holes = env
-    .filter((one) => !isSecret(one))
+    .filter((variable) => !isSecret(variable))
     .flatMap(({ name, value }) =>
-      namesIn(value).flatMap((hole) => (isHole(name, hole) ? [{ name, hole }] : [])),
+      namesIn(value).flatMap((hole) => (isPlaceholder(name, hole) ? [{ name, hole }] : [])),
     );
   const names = [...new Set(holes.map(({ name }) => name))];
   if (holes.length > 0)
@@ -78,7 +81,7 @@ function noteHoles({ env = [] }: Template, findings: Findings): void {
 const isSecret = ({ name, value }: Variable): boolean =>
   (SECRET.test(name) && !/^(\$\{?\w+\}?)?$/.test(value)) || ADDRESS_WITH_PASSWORD.test(value);
 
-/** Names that stand as `$NAME` or `${NAME}` in a text. */
+/** Returns the variables referenced as `$NAME` or `${NAME}` in a string. */
 const namesIn = (text: string): readonly string[] =>
   [...text.matchAll(/\$(?:(\w+)|\{(\w+)\})/g)].map(([, plain, braced]) => plain ?? braced ?? '');
 

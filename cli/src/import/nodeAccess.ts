@@ -20,18 +20,21 @@ const COMMON_CAPABILITIES: ReadonlySet<string> = new Set([
 
 const SELINUX_TYPE = /^(|container(_init|_kvm|_engine)?_t)$/;
 
-/** Notes what the chart must allow before the Pod may run: its policy `task-pods` refuses all of it by default. */
+/**
+ * Adds a note about the privileges that the Pod needs. The chart's `task-pods` policy denies them
+ * by default.
+ */
 export function noteNodeAccess(pod: Fields, findings: Findings): void {
   const asked = privilegesOf(pod);
   if (asked.length > 0)
     findings.note(
-      `its Pods reach their node, which is refused until the chart value rbac.taskPrivileges gives their namespace ${asked.join(', ')}`,
+      `its Pods need node privileges, and are rejected until the chart value rbac.taskPrivileges gives their namespace ${asked.join(', ')}`,
     );
 }
 
 function privilegesOf(pod: Fields): readonly string[] {
   const containers = [...pod.objects('containers'), ...pod.objects('initContainers')];
-  const contexts = [pod, ...containers].map((one) => one.at('securityContext'));
+  const contexts = [pod, ...containers].map((holder) => holder.at('securityContext'));
   if (pod.isTrue('hostPID') || pod.isTrue('hostIPC') || contexts.some(isPrivileged))
     return ['privileged'];
   const added = contexts.flatMap((context) => context.at('capabilities').texts('add'));

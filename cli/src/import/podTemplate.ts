@@ -5,7 +5,10 @@ import type { Findings } from './types.ts';
 /** Fields of a PodSpec that a job may not have: Mezzo chooses the agent. */
 const PLACED_BY_OTHERS = ['nodeName', 'schedulerName', 'schedulingGates', 'ephemeralContainers'];
 
-/** The Pod template unchanged, except for what belongs to the cluster it was exported from or to another scheduler. */
+/**
+ * Returns the Pod template without the fields that belong to its source cluster or to another
+ * scheduler.
+ */
 export function podTemplateOf(template: Fields, findings: Findings): object {
   const { creationTimestamp: _exported, ...metadata } = template.at('metadata').all();
   const pod = template.at('spec');
@@ -20,7 +23,7 @@ export function podTemplateOf(template: Fields, findings: Findings): object {
     const resources = container.at('resources');
     if (!resources.has('requests') && !resources.has('limits'))
       findings.note(
-        `container ${container.text('name')} asks for no cpu and memory: set its resources, or it counts as nothing`,
+        `container ${container.text('name')} requests no CPU or memory: set its resources, or it is scheduled as if it used none`,
       );
   }
   if (containers.length === 0) findings.problem('its template has no containers');
@@ -31,7 +34,10 @@ export function podTemplateOf(template: Fields, findings: Findings): object {
   return Object.keys(metadata).length === 0 ? { spec } : { metadata, spec };
 }
 
-/** A bare word is an image of Docker Hub, or the name that a tool replaces by the image it has built. */
+/**
+ * Adds a note for a bare image name. It is either a Docker Hub image or a placeholder that a build
+ * tool replaces.
+ */
 function noteImage(image: string, findings: Findings): void {
   if (/^[^/:@]+$/.test(image))
     findings.note(

@@ -10,29 +10,29 @@ test.each([
   expect(decode(new Uint8Array(bytes))).toBe('{}');
 });
 
-test('umlauts of Latin-1', () => {
+test('decodes Latin-1 umlauts', () => {
   expect(decode(new Uint8Array([0x4d, 0xfc, 0x6c, 0x6c]))).toBe('Müll');
 });
 
 test.each([
   ['missing.json', 'missing.json: there is no such file'],
   [import.meta.dirname, 'it is a folder; name the files in it'],
-])('a file that cannot be read is named: %s', (file, said) => {
+])('the error for an unreadable file includes its name: %s', (file, said) => {
   expect(() => readText(file)).toThrow(said);
 });
 
-test('a comma too many is found where it stands, not where the parser stumbles', () => {
+test("reports a trailing comma at the comma's own position", () => {
   expect(() => parseJson('{\n  "a": "x,}",\n  "b": [1,\n  ]\n}', 'app.json')).toThrow(
     'app.json:3:10: a comma before a closing bracket',
   );
 });
 
 test('other mistakes are reported with line and column', () => {
-  expect(() => parseJson('{\n  "a" 1}', 'app.json')).toThrow(/^app\.json:2:7: this is no JSON/);
+  expect(() => parseJson('{\n  "a" 1}', 'app.json')).toThrow(/^app\.json:2:7: invalid JSON/);
   expect(() => parseYaml('a: 1\n\tb: 2', 'a.yaml')).toThrow(/^a\.yaml:2:1: /);
 });
 
-test('YAML means what it means to kubectl', () => {
+test('parses YAML the way kubectl does', () => {
   const text = 'base: &b {mode: 0644}\nall: {<<: *b, flag: yes, port: "22:22", time: 22:22}';
   expect(parseYaml(text, 'a.yaml')).toEqual([
     {

@@ -5,8 +5,8 @@ import { boolYaml11Tag, CORE_SCHEMA, intCoreTag, loadAll, mergeTag, YAMLExceptio
 const LATIN_1 = 'windows-1252';
 
 /**
- * Text of a file as people save them: UTF-8 with or without a byte-order mark, UTF-16 as PowerShell writes it, Latin-1 of old
- * editors, which is reported; lines ending in CRLF. `-` is the standard input.
+ * Reads a text file; `-` is standard input. Accepts UTF-8 with or without a byte-order mark, UTF-16
+ * (as PowerShell writes it) and Latin-1 (with a warning), and normalizes CRLF line endings.
  */
 export function readText(file: string): string {
   const bytes = bytesOf(file);
@@ -15,9 +15,9 @@ export function readText(file: string): string {
   return decode(bytes).replace(/\r\n?/g, '\n');
 }
 
-/** What to do about a file that cannot be read, by the code of the error. */
+/** Error messages for unreadable files, by error code. */
 const UNREADABLE: { readonly [code: string]: string } = {
-  ENOENT: 'there is no such file; its path counts from the folder you are in',
+  ENOENT: 'there is no such file; paths are relative to the current directory',
   EISDIR: 'it is a folder; name the files in it',
   EACCES: 'you may not read this file',
 };
@@ -39,27 +39,27 @@ function encodingOf(bytes: Uint8Array): string {
 }
 
 export const decode = (bytes: Uint8Array): string =>
-  new TextDecoder(encodingOf(bytes)).decode(bytes); // drops the mark
+  new TextDecoder(encodingOf(bytes)).decode(bytes); // drops the byte-order mark
 
-/** Errors: what is wrong in which line and column of `file`. */
+/** Parses JSON. Errors include the file name, line and column. */
 export function parseJson(text: string, file: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    const comma = needlessComma(text);
+    const comma = trailingComma(text);
     const { message } = error as Error;
     const position = comma ?? /at position (\d+)/.exec(message)?.[1];
     const where = position === undefined ? '' : placeOf(text, Number(position));
     const what = message.replace(/ in JSON at position.*| \(line \d+ column \d+\)$/, '');
     throw new Error(
-      `${file}${where}: ${comma === undefined ? `this is no JSON: ${what}` : 'a comma before a closing bracket is no JSON; remove it'}`,
+      `${file}${where}: ${comma === undefined ? `invalid JSON: ${what}` : 'a comma before a closing bracket is not valid JSON; remove it'}`,
       { cause: error },
     );
   }
 }
 
-/** The position of the most frequent mistake: a comma after the last entry. */
-function needlessComma(text: string): number | undefined {
+/** Returns the position of a trailing comma, which is the most common mistake. */
+function trailingComma(text: string): number | undefined {
   for (const match of text.matchAll(/"(?:[^"\\]|\\.)*"|,(?=\s*[}\]])/g))
     if (match[0] === ',') return match.index;
   return undefined;

@@ -24,15 +24,15 @@ test.each([
   ['2026-01-01T00:00:00+02:00', ['0 22 L * *']],
   ['2026-01-01T00:00:00Z', ['0 0 1 * *']],
   ['2026-01-01', ['0 0 1 * *']],
-])('monthly from %s by the clock of UTC', (text, lines) => {
+])('converts a monthly schedule that starts at %s to UTC', (text, lines) => {
   const repeating = parseRepeating(`R/${text}/P1M`);
   expect(repeating?.start && cronLines(repeating, inUtc(repeating.start))).toEqual(lines);
 });
 
-test('a day that no calendar has is no start', () => {
+test('rejects a start date that does not exist', () => {
   expect(parseRepeating('R/2026-13-01T00:00:00+02:00/P1D')).toBeUndefined();
 });
 
-test('a schedule of cron is no interval', () => {
+test('rejects a cron expression as a repeating interval', () => {
   expect(parseRepeating('0 * * * *')).toBeUndefined();
 });

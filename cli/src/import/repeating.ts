@@ -1,8 +1,11 @@
-/** Repeating intervals of ISO 8601, as Chronos has them, and the lines of cron that mean the same. */
+/**
+ * An ISO 8601 repeating interval, as Chronos uses for schedules. This module converts it to cron
+ * expressions.
+ */
 export interface Repeating {
-  /** Undefined: without an end. */
+  /** Number of repetitions; undefined means unlimited. */
   readonly times?: number | undefined;
-  /** Digits of the start, as they are written; undefined: at once. */
+  /** The start time as written, without applying its offset. Undefined means immediately. */
   readonly start?: WallTime | undefined;
   readonly months: number;
   readonly minutes: number;
@@ -15,7 +18,7 @@ export interface WallTime {
   readonly day: number;
   readonly hour: number;
   readonly minute: number;
-  /** 0: Sunday. */
+  /** Day of the week; 0 is Sunday. */
   readonly weekday: number;
 }
 
@@ -24,7 +27,9 @@ const PERIOD =
 const START = /^(\d{4}-(\d\d)-(\d\d))(?:T(\d\d):?(\d\d)\S*)?$/;
 const OFFSET = /T.*([+-])(\d\d):?(\d\d)?$/;
 
-/** `R5/2026-01-01T00:00:00Z/PT2H`; undefined for anything else. */
+/**
+ * Parses an interval such as `R5/2026-01-01T00:00:00Z/PT2H`. Returns undefined for anything else.
+ */
 export function parseRepeating(text: string): Repeating | undefined {
   const match = /^R(\d*)\/([^/]*)\/(P[^/]*)$/.exec(text.trim());
   const period = PERIOD.exec(match?.[3] ?? '');
@@ -59,7 +64,7 @@ function wallTimeOf(text: string): WallTime | undefined {
   };
 }
 
-/** The same moment by the clock of UTC, where a start has the offset of another one. */
+/** Converts a start time that has a UTC offset to UTC. */
 export function inUtc(start: WallTime): WallTime {
   const [, sign, hours, minutes = 0] = OFFSET.exec(start.iso) ?? [];
   if (sign === undefined) return start;
@@ -71,7 +76,10 @@ export function inUtc(start: WallTime): WallTime {
 
 const DAY = 1440;
 
-/** Lines of cron that together start at the same times; undefined when they differ from day to day. */
+/**
+ * Returns cron expressions that together match the interval, or undefined if its times differ from
+ * day to day.
+ */
 export function cronLines(
   { months, minutes, seconds }: Repeating,
   { month, day, hour, minute, weekday }: WallTime,
@@ -105,7 +113,7 @@ const monthsFrom = (month: number, step: number): string =>
     .toSorted((a, b) => a - b)
     .join(',');
 
-/** `7-59/15`, or shorter where it means the same. */
+/** Formats a stepped cron field such as `7-59/15`, in its shortest form. */
 function stepped(first: number, step: number, last: number): string {
   if (step === last + 1) return String(first);
   const from = first === 0 ? '*' : `${first}-${last}`;

@@ -3,13 +3,16 @@ import type { Converted, JobManifest } from './types.ts';
 /** The result of an import: objects to apply, and a report about them. */
 export interface Report {
   readonly objects: readonly JobManifest[];
-  /** For people; each line names the job it is about. */
+  /** Human-readable report, with a heading for each job. */
   readonly said: string;
-  /** A job could not be written. */
+  /** Whether any job could not be converted. */
   readonly failed: boolean;
 }
 
-/** Two jobs of one kind, namespace and name are an error: the second would replace the first. */
+/**
+ * Builds the import report. Two jobs with the same kind, namespace and name are an error, because
+ * the second would overwrite the first.
+ */
 export function report(converted: readonly Converted[]): Report {
   const seen = new Map<string, string>();
   const objects: JobManifest[] = [];

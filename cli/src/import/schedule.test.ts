@@ -21,7 +21,7 @@ test.each([
   ['0 25 * * *', 'hour (second field) must be'],
   ['50-10 * * * *', 'a range must begin with the smaller value'],
   ['H * * * *', 'minute (first field) must be'],
-])('%s is a problem', (text, said) => {
+])('rejects the schedule %s', (text, said) => {
   const findings = new Findings();
   cronLineOf(text, findings);
   expect(findings.problems).toEqual([expect.stringContaining(`schedule ${text}: ${said}`)]);

@@ -6,7 +6,10 @@ import {
 } from '../../../common/schema/crd/cronFields.ts';
 import type { Findings } from './types.ts';
 
-/** A line of cron in the form that the API server accepts. One that it would refuse is a problem. */
+/**
+ * Normalizes a cron expression to the form that the API server accepts. Records a problem if it
+ * would be rejected.
+ */
 export function cronLineOf(text: string | undefined, findings: Findings): string {
   const line = (text ?? '')
     .trim()
@@ -30,19 +33,24 @@ function faultOf(line: string): string | undefined {
   return wrong?.must;
 }
 
-/** Older versions of Node lack RE2's syntax for a part that ignores case. */
+/**
+ * Compiles an RE2 pattern. Older Node versions lack RE2's `(?i:` syntax, so the whole pattern is
+ * made case-insensitive.
+ */
 const regExpOf = (pattern: string): RegExp => new RegExp(pattern.replaceAll('(?i:', '(?:'), 'i');
 
-/** The name of a time zone; undefined where none is given. An invalid one is a problem. */
+/**
+ * Returns the time zone name, or undefined if none is given. Records a problem if it is invalid.
+ */
 export function timeZoneOf(zone: string | undefined, findings: Findings): string | undefined {
   if (zone === undefined || zone === '') return undefined;
   if (!isZone(zone))
-    findings.problem(`time zone ${zone}: write the name of one, such as Europe/Rome`);
+    findings.problem(`time zone ${zone}: use an IANA time zone name, such as Europe/Rome`);
   return zone;
 }
 
 function isZone(zone: string): boolean {
-  // An offset such as +02:00 is none to the API server.
+  // The API server does not accept an offset such as +02:00 as a time zone.
   if (!/^[A-Z]/i.test(zone)) return false;
   try {
     new Date(0).toLocaleString('en', { timeZone: zone });

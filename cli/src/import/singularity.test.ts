@@ -37,7 +37,7 @@ test.each(['deploy', 'activeDeploy'])('one file may have a request and its %s', 
   ]);
 });
 
-test('a request alone does not say what to run', () => {
+test('rejects a request without a deploy', () => {
   expect(importSingularity([request], { role: '*' })).toMatchObject([
     { object: undefined, problems: [expect.stringContaining('deploy')] },
   ]);
@@ -65,7 +65,7 @@ test.each([
 const notesOf = (more: object) =>
   importSingularity([request, { deploy: { ...deploy.deploy, ...more } }], { role: '*' })[0]?.notes;
 
-test('a program that may take long to start gets that time, or a note to ask for it', () => {
+test('uses the startup delay as the initial delay, and adds a note about the startup timeout', () => {
   const resources = { numPorts: 1 };
   const healthcheck = { uri: '/', startupDelaySeconds: 40, startupTimeoutSeconds: 600 };
   const service = { deploy: { ...deploy.deploy, resources, healthcheck } };
@@ -79,7 +79,7 @@ test('a program that may take long to start gets that time, or a note to ask for
   ).toContain('checked after 15');
 });
 
-test('ports of hosts are said', () => {
+test('adds a note about host ports', () => {
   const portMappings = [{ containerPort: 8080, hostPortType: 'FROM_OFFER', hostPort: 0 }];
   const containerInfo = { docker: { image: 'job:1', portMappings } };
   expect(notesOf({ containerInfo })).toEqual([expect.stringContaining('host ports')]);
@@ -89,14 +89,14 @@ test.each([
   [{ containerInfo: { docker: { image: 'job:1', privileged: true } } }, 'privileged: '],
   [
     { containerInfo: { docker: { image: 'job:1', parameters: { cap: 'x', net: 'y' } } } },
-    'no match for Docker parameters: cap=x, net=y',
+    'unsupported Docker parameters: cap=x, net=y',
   ],
   [
     { loadBalancerDomains: ['a'], loadBalancerGroups: ['b'] },
     'loadBalancerDomains, loadBalancerGroups: use spec.discovery',
   ],
   [{ healthcheckMaxRetry: 3 }, 'healthcheckMaxRetry: unknown, so without effect'],
-])('%j is said', (more, said) => {
+])('adds a note for %j', (more, said) => {
   expect(notesOf(more)).toEqual([expect.stringContaining(said)]);
 });
 
@@ -105,7 +105,7 @@ const templateOf = (more: object): unknown => {
   return importSingularity([service], { role: '*' })[0]?.object?.spec['template'];
 };
 
-test('labels and Docker variables come along', () => {
+test('keeps labels and Docker environment variables', () => {
   const dockerParameters = [{ key: 'env', value: 'A=1' }];
   const containerInfo = { docker: { image: 'job:1', dockerParameters } };
   expect(templateOf({ containerInfo, labels: { team: 'a' } })).toMatchObject({
@@ -114,15 +114,15 @@ test('labels and Docker variables come along', () => {
   });
 });
 
-test('a health check by HTTPS is left out, as no task would pass it', () => {
+test('drops an HTTPS health check, which no task would pass', () => {
   const healthcheck = { uri: '/', protocol: 'HTTPS', intervalSeconds: 3 };
   expect(templateOf({ healthcheck })).not.toHaveProperty('health');
   expect(notesOf({ resources: { numPorts: 1 }, healthcheck })).toContainEqual(
-    expect.stringContaining('HTTPS has no match'),
+    expect.stringContaining('HTTPS checks need a podTemplate'),
   );
 });
 
-test('older deploys have the fields of their health check beside the others', () => {
+test('reads the top-level health check fields of older deploys', () => {
   const old = { healthcheckUri: '/up', healthcheckIntervalSeconds: 7, healthcheck: null };
   expect(templateOf(old)).toMatchObject({
     health: { http: { path: '/up' }, intervalSeconds: 7, timeoutSeconds: 5 },

@@ -1,4 +1,4 @@
-import { ALERTS, forAll, type Known, noteRest } from './advice.ts';
+import { ALERTS, forAll, noteRest, type UnsupportedFields } from './advice.ts';
 import { noteFetched } from './fetched.ts';
 import { Fields } from './fields.ts';
 import { dockerOptions, noteHostFolders } from './mesosContainer.ts';
@@ -20,24 +20,27 @@ import {
   shell,
 } from './values.ts';
 
-/** A request says how often something runs, its deploy what runs. */
+/**
+ * A Singularity request, which defines when and how many tasks run, and its deploy, which defines
+ * the program to run.
+ */
 interface Pair {
   readonly id: string;
   readonly request: Fields;
   readonly deploy: Fields;
 }
 
-/** A file that is not there. */
+/** Placeholder for a missing request or deploy. */
 const NONE = new Fields({});
 
-const KNOWN: Known = {
+const KNOWN: UnsupportedFields = {
   advice: {
     ...forAll(
       'loadBalanced loadBalancerGroups loadBalancerPortIndex loadBalancerOptions ' +
         'loadBalancerDomains loadBalancerAdditionalRoutes loadBalancerTemplate',
       'use spec.discovery and an Ingress',
     ),
-    serviceBasePath: 'it is the path of an Ingress',
+    serviceBasePath: 'set it as the path of an Ingress',
     ...forAll(
       'considerHealthyAfterRunningForSeconds deployStepWaitTimeMs',
       'use spec.update.watchSeconds',
@@ -45,18 +48,18 @@ const KNOWN: Known = {
     ...forAll('owners emailConfigurationOverrides scheduledExpectedRuntimeMillis', ALERTS),
     ...forAll(
       'group groups readOnlyGroups readWriteGroups actionPermissions',
-      'who may change a job is a matter of its namespace',
+      'use RBAC in the namespace of the job to control who may change it',
     ),
-    rackSensitive: 'instances spread over zones by themselves',
+    rackSensitive: 'instances are spread over zones by default',
     rackAffinity: 'name the zones in spec.constraints',
     requiredRole: 'name the role with --role',
     taskPriorityLevel: 'set spec.priority',
     ...forAll(
       'skipHealthchecks skipHealthchecksOnDeploy',
-      'a health check always counts: leave out template.health where it must not',
+      'health checks cannot be skipped: remove template.health to disable them',
     ),
     failureStatusCodes: 'a status from 200 to 399 is healthy, any other is not',
-    successfulExitCodes: 'only 0 is a success',
+    successfulExitCodes: 'only exit code 0 counts as success',
     taskEnv: 'an instance finds its number in MEZZO_INSTANCE',
     customExecutorCmd: 'programs start without an executor',
   },
@@ -82,20 +85,24 @@ const KIND: { readonly [type: string]: JobManifest['kind'] } = {
   ON_DEMAND: 'AdhocJob',
 };
 
-/** Requests and deploys of Singularity, from one file or several: those with the same id make one job. */
+/**
+ * Converts Singularity requests and deploys from one or more files. A request and the deploy with
+ * its ID become one job.
+ */
 export function importSingularity(
   files: readonly unknown[],
   choices: Choices,
 ): readonly Converted[] {
   const requests = new Map<string, Fields>();
   const deploys = new Map<string, Fields>();
-  for (const one of files.flat().map((value) => new Fields(value))) {
-    const deploy = partOf(one, ['deploy', 'activeDeploy']);
+  for (const file of files.flat().map((value) => new Fields(value))) {
+    const deploy = partOf(file, ['deploy', 'activeDeploy']);
     const deployed = deploy.text('requestId');
     if (deployed !== undefined) deploys.set(deployed, withHealthcheck(deploy));
-    // A deploy has an id of its own. One file may have both, as what Singularity answers.
-    const isRequest = deployed === undefined || one.has('request');
-    const request = partOf(one, ['request']);
+    // A deploy has its own ID, which is not a request ID. One file may contain both, as in
+    // Singularity's API responses.
+    const isRequest = deployed === undefined || file.has('request');
+    const request = partOf(file, ['request']);
     const requested = isRequest ? request.text('id') : undefined;
     if (requested !== undefined) requests.set(requested, request);
     if (deployed === undefined && requested === undefined)
@@ -109,13 +116,15 @@ export function importSingularity(
   );
 }
 
-/** The first of these parts that a file has; without one it is the part itself. */
+/**
+ * Returns the first of these nested objects that the file has, or else the file's top-level object.
+ */
 function partOf(file: Fields, names: readonly string[]): Fields {
-  const name = names.find((one) => file.has(one));
+  const name = names.find((candidate) => file.has(candidate));
   return name === undefined ? file : file.at(name);
 }
 
-/** Fields of a health check by those of older deploys, which have them beside all others. */
+/** Maps each health check field to its top-level name in older deploys. */
 const OLD_CHECK: { readonly [field: string]: string } = {
   uri: 'healthcheckUri',
   protocol: 'healthcheckProtocol',
@@ -145,11 +154,9 @@ function kindOf(request: Fields): JobManifest['kind'] {
 function convert(pair: Pair, choices: Choices): Converted {
   const { id, request, deploy } = pair;
   const findings = new Findings();
-  if (deploy === NONE) findings.problem('its deploy says what to run: name that file as well');
+  if (deploy === NONE) findings.problem('its deploy is missing: pass the deploy file as well');
   if (request === NONE)
-    findings.note(
-      'its request says how many run, and when: without that file it is one service instance',
-    );
+    findings.note('its request file is missing, so it is imported as a service with one instance');
   const kind = kindOf(request);
   const template = deploy === NONE ? {} : templateOf(deploy, choices, findings);
   const run = compact({
@@ -184,7 +191,7 @@ const secondsOf = (millis: number | undefined): number | undefined =>
 function updateOf(deploy: Fields, findings: Findings): object {
   const startup = deploy.at('healthcheck').number('startupTimeoutSeconds');
   if (deploy.flag('autoAdvanceDeploySteps') === false)
-    findings.note('each step of its updates waited for a person: use spec.update.steps');
+    findings.note('each step of its updates needed manual approval: use spec.update.steps');
   return compact({
     batchSize: deploy.number('deployInstanceCountPerStep'),
     progressDeadlineSeconds: deploy.number('deployHealthTimeoutSeconds') ?? startup,
@@ -209,7 +216,10 @@ function constraintsOf(request: Fields): readonly object[] {
   ];
 }
 
-/** Quartz has seconds first, `?` for any day, and counts days of the week from 1 for Sunday. */
+/**
+ * Converts a request's schedule to cron. Quartz schedules start with seconds, use `?` for any day,
+ * and number weekdays from 1 for Sunday.
+ */
 export function scheduleOf(request: Fields, findings: Findings): string {
   const text = (request.text('quartzSchedule') ?? request.text('schedule') ?? '').trim();
   if (request.text('scheduleType') === 'RFC5545' || /FREQ=/i.test(text)) {
@@ -219,7 +229,8 @@ export function scheduleOf(request: Fields, findings: Findings): string {
   const fields = text.split(/\s+/);
   if (fields.length < 6) return cronLineOf(text, findings);
   if (fields[0] !== '0') findings.note(`runs start at the full minute, not at second ${fields[0]}`);
-  if (fields.length > 6 && fields[6] !== '*') findings.note(`the year ${fields[6]} has no match`);
+  if (fields.length > 6 && fields[6] !== '*')
+    findings.note(`the year ${fields[6]} is ignored: cron has no year field`);
   const [minute, hour, day, month, weekday = '*'] = fields.slice(1, 6);
   if (/[LW#]/.test(`${day === 'L' ? '' : day}${weekday}`.replace(/[A-Z]{3}/g, ''))) {
     findings.problem(`cron cannot express the days of ${text}`);
@@ -275,21 +286,26 @@ function commandOf(deploy: Fields, executor: Fields, findings: Findings): object
   if (command === undefined) return { args: words };
   if (/ -c\s*$/.test(command))
     findings.note(
-      `the command ends in -c: it waited for arguments that each run was given; complete it`,
+      `the command ends in -c: it expected arguments from each run; add them to the command`,
     );
   return { command: words.length > 0 ? [command, ...words] : shell(command) };
 }
 
-/** Numbers that came from an offer are indexes of its ports, so the importer chooses one. */
+/**
+ * Reads the container's ports. A FROM_OFFER number is an index into the offer's ports, so the
+ * importer assigns a port instead.
+ */
 function readPorts(docker: Fields, count: number, findings: Findings): readonly Port[] {
   const mappings = docker.objects('portMappings');
-  if (mappings.some((one) => one.peek('hostPort') !== undefined))
+  if (mappings.some((mapping) => mapping.peek('hostPort') !== undefined))
     findings.note('host ports: each task has an address of its own');
   return portsOf(
     mappings.length > 0
-      ? mappings.map((one) => ({
+      ? mappings.map((mapping) => ({
           number:
-            one.text('containerPortType') === 'FROM_OFFER' ? 0 : (one.number('containerPort') ?? 0),
+            mapping.text('containerPortType') === 'FROM_OFFER'
+              ? 0
+              : (mapping.number('containerPort') ?? 0),
         }))
       : Array.from({ length: count }, () => ({ number: 0 })),
     findings,
@@ -308,7 +324,7 @@ function healthOf(check: Fields, ports: readonly Port[], findings: Findings): ob
     findings.note(
       port === undefined
         ? 'the health check is left out: it has no port'
-        : 'the health check is left out: HTTPS has no match except in podTemplate',
+        : 'the health check is left out: HTTPS checks need a podTemplate',
     );
     check.skip();
     return undefined;

@@ -59,14 +59,14 @@ const agents: fc.Arbitrary<readonly AllocatorAgent[]> = fc
   .map((list) =>
     list.map((agent) => ({
       ...agent,
-      reservations: agent.reservations.map((one, index) => ({
-        ...one,
+      reservations: agent.reservations.map((reservation, index) => ({
+        ...reservation,
         reservationId: `${agent.id}-${index}`,
       })),
     })),
   );
 
-/** Some names limited, some not; zero is a real limit. */
+/** Generates a quota that limits only some resources; zero is a valid limit. */
 const quotaOf = (path: (typeof ROLES)[number]): fc.Arbitrary<RoleSpec> =>
   fc
     .record({
@@ -93,7 +93,7 @@ const frameworks: fc.Arbitrary<readonly AllocatorFramework[]> = fc.uniqueArray(
     active: fc.nat(9).map((tenth) => tenth > 0),
     capabilities: fc.record({ revocable: fc.boolean(), gpu: fc.constant(true) }),
   }),
-  { selector: (one) => one.id, minLength: 1, maxLength: 3 },
+  { selector: (entry) => entry.id, minLength: 1, maxLength: 3 },
 );
 
 const allocation: fc.Arbitrary<Allocation> = fc
@@ -106,13 +106,13 @@ const allocation: fc.Arbitrary<Allocation> = fc
     kind: fc.constantFrom('task' as const, 'offer' as const, 'hold' as const),
     reservedPart: fc.boolean(),
   })
-  .map(({ reservedPart, ...one }) => ({
-    ...one,
-    revocable: one.kind === 'hold' ? {} : one.revocable,
-    ...(reservedPart ? { reserved: one.resources } : {}),
+  .map(({ reservedPart, ...rest }) => ({
+    ...rest,
+    revocable: rest.kind === 'hold' ? {} : rest.revocable,
+    ...(reservedPart ? { reserved: rest.resources } : {}),
   }))
-  // Nothing at all is no allocation: it names no role.
-  .filter((one) => !isEmpty(one.resources) || !isEmpty(one.revocable));
+  // Drop empty allocations, which would not count for any role.
+  .filter((entry) => !isEmpty(entry.resources) || !isEmpty(entry.revocable));
 
 const snapshots: fc.Arbitrary<AllocatorSnapshot> = fc.record({
   agents,
@@ -138,12 +138,12 @@ const seeds = fc.integer();
 const modes = fc.constantFrom('mezzo' as const, 'mesos' as const);
 
 /** The snapshot after its plan was carried out: planned offers are outstanding. */
-function carriedOut(snapshot: AllocatorSnapshot, plan: AllocationPlan): AllocatorSnapshot {
+function applyPlan(snapshot: AllocatorSnapshot, plan: AllocationPlan): AllocatorSnapshot {
   const offers = plan.offers.map((offer): Allocation => ({ ...offer, kind: 'offer' }));
   return { ...snapshot, allocations: [...snapshot.allocations, ...offers] };
 }
 
-/** The same names with amounts no cluster has: picks names in `min`. */
+/** Returns the same resource names with huge amounts, so that `min` selects these names. */
 function scaled(of: Resources): Resources {
   return Object.fromEntries(Object.keys(of).map((name) => [name, Number.MAX_SAFE_INTEGER]));
 }
@@ -168,21 +168,21 @@ function inOrder(offer: PlannedOffer): PlannedOffer {
 
 function usedOn(snapshot: AllocatorSnapshot, agent: AllocatorAgent, kind: 'all' | 'physical') {
   return snapshot.allocations.filter(
-    (one) => one.agent === agent.id && (kind === 'all' || one.kind !== 'hold'),
+    (entry) => entry.agent === agent.id && (kind === 'all' || entry.kind !== 'hold'),
   );
 }
 
 describe('allocate', () => {
-  test('never offers more than an agent has, whatever is already over-used', () => {
+  test('never offers more than an agent has, even if it is already overcommitted', () => {
     fc.assert(
       fc.property(snapshots, seeds, modes, (snapshot, seed, mode) => {
         const plan = allocate(snapshot, { ...OPTIONS, seed, mode });
         for (const agent of snapshot.agents) {
           const used = usedOn(snapshot, agent, 'physical');
           const offers = plan.offers.filter((offer) => offer.agent === agent.id);
-          const before = sumOf(used.map((one) => one.resources));
+          const before = sumOf(used.map((entry) => entry.resources));
           const offered = sumOf(offers.map((offer) => offer.resources));
-          // Per name: either nothing is offered, or use and offers together fit.
+          // For each resource, either nothing is offered, or usage plus offers fits the agent.
           const touched = resources(
             Object.fromEntries(
               Object.keys(offered).map((name) => [
@@ -193,7 +193,7 @@ describe('allocate', () => {
           );
           expect(fits(touched, agent.total)).toBe(true);
           const revocable = sumOf(offers.map((offer) => offer.revocable));
-          const allRevocable = add(revocable, sumOf(used.map((one) => one.revocable)));
+          const allRevocable = add(revocable, sumOf(used.map((entry) => entry.revocable)));
           for (const name in revocable)
             expect(allRevocable[name] ?? 0).toBeLessThanOrEqual(agent.revocable[name] ?? 0);
         }
@@ -202,12 +202,12 @@ describe('allocate', () => {
     );
   });
 
-  test('never takes a role above its limit or any limit above it (mezzo), beyond what already was', () => {
+  test("in mezzo mode, never raises a role's consumption above its own limit or an ancestor's", () => {
     fc.assert(
       fc.property(snapshots, seeds, (snapshot, seed) => {
         const plan = allocate(snapshot, { ...OPTIONS, seed, mode: 'mezzo' });
         const before = consumptionOf(snapshot);
-        const after = consumptionOf(carriedOut(snapshot, plan));
+        const after = consumptionOf(applyPlan(snapshot, plan));
         for (const spec of snapshot.roles)
           for (const name in spec.limits) {
             const was = before.consumed.get(spec.path)?.[name] ?? 0;
@@ -235,7 +235,7 @@ describe('allocate', () => {
     );
   });
 
-  test('offers held capacity to nobody but the one it is held for', () => {
+  test('offers held capacity only to the owner of the hold', () => {
     fc.assert(
       fc.property(snapshots, seeds, modes, (drawn, seed, mode) => {
         // Without reservations, so that every hold is a claim on the same pool.
@@ -244,7 +244,7 @@ describe('allocate', () => {
         const plan = allocate(snapshot, { ...OPTIONS, seed, mode });
         for (const agent of snapshot.agents) {
           const here = plan.offers.filter((offer) => offer.agent === agent.id);
-          const holds = usedOn(snapshot, agent, 'all').filter((one) => one.kind === 'hold');
+          const holds = usedOn(snapshot, agent, 'all').filter((entry) => entry.kind === 'hold');
           const isHolder = (offer: { framework: string; role: string }): boolean =>
             holds.some((hold) => hold.framework === offer.framework && hold.role === offer.role);
           const stillHeld = subtract(
@@ -252,11 +252,11 @@ describe('allocate', () => {
             sumOf(here.map((offer) => offer.fromHold)),
           );
           const taken = sumOf([
-            ...usedOn(snapshot, agent, 'physical').map((one) => one.resources),
+            ...usedOn(snapshot, agent, 'physical').map((entry) => entry.resources),
             ...here.map((offer) => offer.resources),
             stillHeld,
           ]);
-          for (const offer of here.filter((one) => !isHolder(one)))
+          for (const offer of here.filter((planned) => !isHolder(planned)))
             expect(fits(min(taken, scaled(offer.resources)), agent.total)).toBe(true);
         }
       }),
@@ -264,7 +264,7 @@ describe('allocate', () => {
     );
   });
 
-  test('decides exactly what the plain allocator decides', () => {
+  test('makes the same decisions as the slow reference allocator', () => {
     fc.assert(
       fc.property(snapshots, seeds, modes, (snapshot, seed, mode) => {
         const plan = allocate(snapshot, { ...OPTIONS, seed, mode });
@@ -296,14 +296,14 @@ describe('allocate', () => {
     );
   });
 
-  test('every agent is accounted for: offered, or held back for exactly one reason', () => {
+  test('counts every agent as either offered or withheld for exactly one reason', () => {
     fc.assert(
       fc.property(snapshots, seeds, modes, (snapshot, seed, mode) => {
         const plan = allocate(snapshot, { ...OPTIONS, seed, mode });
-        for (const one of snapshot.frameworks)
-          for (const path of one.roles) {
+        for (const subscriber of snapshot.frameworks)
+          for (const path of subscriber.roles) {
             const mine = (entry: { framework: string; role: string }) =>
-              entry.framework === one.id && entry.role === path;
+              entry.framework === subscriber.id && entry.role === path;
             const offered = plan.offers.filter(mine).length;
             const held = plan.reasons.filter(mine).reduce((sum, reason) => sum + reason.agents, 0);
             expect(offered + held).toBe(snapshot.agents.length);
@@ -313,11 +313,11 @@ describe('allocate', () => {
     );
   });
 
-  test('shares report what consumption after the plan is', () => {
+  test('reports shares that match the consumption after the plan is applied', () => {
     fc.assert(
       fc.property(snapshots, seeds, (snapshot, seed) => {
         const plan = allocate(snapshot, { ...OPTIONS, seed, mode: 'mezzo' });
-        const after = consumptionOf(carriedOut(snapshot, plan));
+        const after = consumptionOf(applyPlan(snapshot, plan));
         for (const share of plan.shares)
           expect(resources(share.consumed)).toEqual(
             resources(after.consumed.get(share.role) ?? {}),

@@ -76,13 +76,13 @@ function plan(snapshot: Partial<AllocatorSnapshot>, options: Partial<AllocateOpt
 }
 const offersOf = (given: Parameters<typeof plan>[0], options: Partial<AllocateOptions> = {}) =>
   plan(given, options).offers.map(
-    (one) => `${one.framework} ${one.agent} ${one.resources['cpus'] ?? 0}`,
+    (offer) => `${offer.framework} ${offer.agent} ${offer.resources['cpus'] ?? 0}`,
   );
 
 const A = framework('A', 'a');
 const B = framework('B', 'b');
 
-test('an agent with a taint is offered to those who tolerate it, and is no room for others', () => {
+test('offers a tainted agent only to frameworks that tolerate the taint', () => {
   const taints = [{ key: 'team', value: 'gpu', effect: 'NoSchedule' as const }];
   const agents = [agent('A1', 4000, { schedulable: false, taints })];
   const tolerant = { ...B, tolerations: [{ key: 'team', operator: 'Exists' as const }] };
@@ -95,7 +95,7 @@ test('an agent with a taint is offered to those who tolerate it, and is no room 
 describe('holds', () => {
   const held = [taken('task', 'B', 'A1', 2000), taken('hold', 'A', 'A1', 3000)];
 
-  test('held capacity is offered to the one it is held for, and to nobody else', () => {
+  test('held capacity is offered only to the owner of the hold', () => {
     const [first, second] = plan({
       agents: [agent('A1', 6000)],
       frameworks: [A, B],
@@ -112,7 +112,7 @@ describe('holds', () => {
     ).toEqual(['A A1 2000']);
   });
 
-  test('what an offer took out of a hold is counted once', () => {
+  test('held capacity that has been offered is counted only once', () => {
     const offer = taken('offer', 'A', 'A1', 3000, { fromHold: { cpus: 3000 } });
     const allocations = [...held, offer];
     expect(offersOf({ agents: [agent('A1', 6000)], frameworks: [B], allocations })).toEqual([
@@ -128,7 +128,7 @@ describe('holds', () => {
     expect(consumed.consumed.get('a')).toEqual({ cpus: 3000 });
   });
 
-  test('a former refusal does not keep a framework from what was freed for it', () => {
+  test('an earlier decline filter does not block the capacity held for the framework', () => {
     const filter = {
       framework: A.id,
       role: rolePath('a'),
@@ -144,7 +144,7 @@ describe('holds', () => {
     expect(offersOf({ ...given, allocations: notFreeYet })).toEqual([]);
   });
 
-  test('offering a hold charges neither share nor limit a second time', () => {
+  test('offering held capacity does not count twice towards the share or the limit', () => {
     const given = {
       agents: [agent('A1', 10_000)],
       frameworks: [A],
@@ -157,7 +157,7 @@ describe('holds', () => {
     ]);
   });
 
-  test('a hold inside a reservation gives the reservation to its holder only', () => {
+  test('a hold on reserved capacity is offered only to the owner of the hold', () => {
     const reservations = [{ role: rolePath('a'), resources: { cpus: 2000 }, reservationId: 'r' }];
     const other = framework('A2', 'a');
     const hold = taken('hold', 'A', 'A1', 2000, { reserved: { cpus: 2000 } });
@@ -179,14 +179,14 @@ describe('guarantees', () => {
     frameworks: [B],
   };
 
-  test('capacity of a frozen agent is no headroom for them; Mesos counts it', () => {
+  test('an unschedulable agent does not count as headroom for guarantees, except in mesos mode', () => {
     expect(offersOf(frozen)).toEqual([]);
     expect(offersOf(frozen, { mode: 'mesos' })).toEqual(['B A1 2000']);
   });
 });
 
 describe('reasons', () => {
-  test('each agent is counted under the first check that held it back, with the nearest miss', () => {
+  test('each withheld agent is counted under the first check it failed, with the nearest miss', () => {
     const { reasons } = plan(
       {
         agents: [
@@ -232,7 +232,7 @@ describe('reasons', () => {
     ]);
   });
 
-  test('capacity held for a guarantee is named', () => {
+  test('capacity withheld for a guarantee is reported as HeldForGuarantees', () => {
     const given = {
       agents: [agent('A1', 1000)],
       roles: [role('q', { guarantees: { cpus: 1000 } })],
@@ -248,7 +248,7 @@ describe('wouldExceed', () => {
     consumed: new Map([['a', { cpus: 9 }]]),
   };
 
-  test('names the nearest limit that would break, ancestors included', () => {
+  test('returns the nearest limit that would be exceeded, including those of ancestors', () => {
     expect(wouldExceed(tree, rolePath('a/b'), { cpus: 2 })).toEqual({
       role: 'a',
       resource: 'cpus',
@@ -259,7 +259,7 @@ describe('wouldExceed', () => {
     expect(wouldExceed(tree, rolePath('a/b'), { cpus: 21 })?.role).toBe('a/b');
   });
 
-  test('a limit of zero forbids, an absent one allows anything, nothing asked always fits', () => {
+  test('a zero limit rejects any amount, a missing limit allows any amount, and an empty request always fits', () => {
     expect(wouldExceed(tree, rolePath('a'), { mem: 1 })?.resource).toBe('mem');
     expect(wouldExceed(tree, rolePath('a'), { disk: 1e15 })).toBeNull();
     expect(wouldExceed(tree, rolePath('a'), { cpus: 1 })).toBeNull();

@@ -4,7 +4,10 @@ import type { Core } from './engine/core.ts';
 import { NONE } from './engine/roleTree.ts';
 import type { AgentFacts, Allocation } from './types.ts';
 
-/** Compares the ledger's sums of one agent with the facts it was given; undefined when they agree. */
+/**
+ * Compares the ledger's sums for an agent with the input facts. Describes the first mismatch, or
+ * returns undefined if they agree.
+ */
 export function faultOnAgent(core: Core, { agent, allocations }: AgentFacts): string | undefined {
   if (agent === undefined) return undefined;
   const { agents, pools, space } = core.ledger;
@@ -22,9 +25,9 @@ export function faultOnAgent(core: Core, { agent, allocations }: AgentFacts): st
     }
     pool = pools.next[pool] as number;
   }
-  const isTaken = (one: Allocation): boolean => one.kind !== 'hold';
-  const taken = sumOf(allocations.filter(isTaken).map((one) => one.resources));
-  const lent = sumOf(allocations.map((one) => one.revocable));
+  const isTaken = (allocation: Allocation): boolean => allocation.kind !== 'hold';
+  const taken = sumOf(allocations.filter(isTaken).map((allocation) => allocation.resources));
+  const lent = sumOf(allocations.map((allocation) => allocation.revocable));
   return (
     difference(`agent ${agent.id}: its total`, sums.total, agent.total) ??
     difference(`agent ${agent.id}: what is taken`, sums.taken, taken) ??
@@ -32,27 +35,27 @@ export function faultOnAgent(core: Core, { agent, allocations }: AgentFacts): st
   );
 }
 
-/** Frameworks whose amounts in the sorters differ from the sum of their allocations. */
+/** Describes each framework whose amounts in the sorters differ from the sum of its allocations. */
 export function faultsOfClients(core: Core, all: Iterable<AgentFacts>): readonly string[] {
   const { ledger } = core;
   const expected = new Map<number, Resources>();
   // Holds and shared volumes cannot be checked by sums.
-  const unclear = new Set<number>();
+  const uncheckable = new Set<number>();
   for (const { allocations } of all)
-    for (const one of allocations) {
-      const client = core.findClient(one.framework, one.role);
+    for (const allocation of allocations) {
+      const client = core.findClient(allocation.framework, allocation.role);
       if (client === undefined) continue;
-      if (one.kind === 'hold' || one.volumes !== undefined) unclear.add(client);
-      const sum = add(one.resources, one.revocable);
+      if (allocation.kind === 'hold' || allocation.volumes !== undefined) uncheckable.add(client);
+      const sum = add(allocation.resources, allocation.revocable);
       expected.set(client, add(expected.get(client) ?? {}, sum));
     }
   const faults: string[] = [];
   for (const framework of ledger.frameworks.values())
     for (const [path, client] of framework.clients) {
-      if (unclear.has(client)) continue;
+      if (uncheckable.has(client)) continue;
       const at = client * ledger.space.stride;
-      const is = ledger.space.write(ledger.clients.shares.allocated.data, at);
-      const fault = difference(`${framework.id} in ${path}`, is, expected.get(client) ?? {});
+      const actual = ledger.space.write(ledger.clients.shares.allocated.data, at);
+      const fault = difference(`${framework.id} in ${path}`, actual, expected.get(client) ?? {});
       if (fault !== undefined) faults.push(fault);
     }
   return faults;
@@ -64,9 +67,9 @@ function credit(sum: Sum, name: string, amount: number): void {
   sum[name] = (sum[name] ?? 0) + amount;
 }
 
-function difference(what: string, is: Resources, be: Resources): string | undefined {
-  for (const name of new Set([...Object.keys(is), ...Object.keys(be)]))
-    if (amountOf(is, name) !== amountOf(be, name))
-      return `${what}, ${name}: ${amountOf(is, name)}, not ${amountOf(be, name)}`;
+function difference(what: string, actual: Resources, wanted: Resources): string | undefined {
+  for (const name of new Set([...Object.keys(actual), ...Object.keys(wanted)]))
+    if (amountOf(actual, name) !== amountOf(wanted, name))
+      return `${what}, ${name}: ${amountOf(actual, name)}, not ${amountOf(wanted, name)}`;
   return undefined;
 }

@@ -10,7 +10,8 @@ import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
 import type { AgentReservation, Allocation, AllocatorAgent } from './types.ts';
 
 /**
- * One allocation as it is charged: a hold without the offers made of it, reserved parts no larger than the reservations.
+ * An allocation as the ledger charges it. A hold excludes the offers made from it, and reserved
+ * parts are capped at the size of their reservations.
  */
 export interface ChargedAllocation extends Allocation {
   readonly unreserved: Resources;
@@ -26,10 +27,11 @@ interface ReservationState {
 }
 
 /**
- * Charges the allocations of one agent to its reservations: volumes to themselves, the rest nearest role first. The
- * remainder is unreserved.
+ * Charges an agent's allocations to its reservations. A volume is charged to its own reservation,
+ * and other reserved amounts to the reservation of the nearest role first. The remainder counts as
+ * unreserved.
  *
- * Output: tasks and offers in their order, then one hold per framework and role.
+ * Output: tasks and offers in input order, then one hold per framework and role.
  */
 export function chargeReservations(
   agent: AllocatorAgent,
@@ -79,32 +81,35 @@ function chargeTo(states: readonly ReservationState[], allocation: Allocation): 
   return { ...allocation, reserved, unreserved, reservedParts: [...parts, ...shared] };
 }
 
-/** Subtracts outstanding offers from the holds they were made of, and joins holds for the same framework and role. */
+/**
+ * Merges holds with the same framework and role, and subtracts the outstanding offers that were
+ * made from them.
+ */
 function joinHolds(allocations: readonly Allocation[]): readonly Allocation[] {
-  if (!allocations.some((one) => one.kind === 'hold')) return allocations;
+  if (!allocations.some((allocation) => allocation.kind === 'hold')) return allocations;
   const holds = new Map<string, Allocation>();
   const rest: Allocation[] = [];
-  const keyOf = (one: Allocation): string => `${one.framework}\n${one.role}`;
-  for (const one of allocations) {
-    if (one.kind !== 'hold') {
-      rest.push(one);
+  const keyOf = (allocation: Allocation): string => `${allocation.framework}\n${allocation.role}`;
+  for (const allocation of allocations) {
+    if (allocation.kind !== 'hold') {
+      rest.push(allocation);
       continue;
     }
-    const same = holds.get(keyOf(one));
-    holds.set(keyOf(one), {
-      ...one,
-      resources: add(same?.resources ?? {}, one.resources),
-      revocable: add(same?.revocable ?? {}, one.revocable),
-      reserved: add(same?.reserved ?? {}, one.reserved ?? {}),
+    const same = holds.get(keyOf(allocation));
+    holds.set(keyOf(allocation), {
+      ...allocation,
+      resources: add(same?.resources ?? {}, allocation.resources),
+      revocable: add(same?.revocable ?? {}, allocation.revocable),
+      reserved: add(same?.reserved ?? {}, allocation.reserved ?? {}),
     });
   }
-  for (const one of rest) {
-    const hold = one.fromHold === undefined ? undefined : holds.get(keyOf(one));
-    if (hold === undefined || one.fromHold === undefined) continue;
-    const reservedPart = min(one.fromHold, one.reserved ?? {});
-    holds.set(keyOf(one), {
+  for (const allocation of rest) {
+    const hold = allocation.fromHold === undefined ? undefined : holds.get(keyOf(allocation));
+    if (hold === undefined || allocation.fromHold === undefined) continue;
+    const reservedPart = min(allocation.fromHold, allocation.reserved ?? {});
+    holds.set(keyOf(allocation), {
       ...hold,
-      resources: subtract(hold.resources, one.fromHold),
+      resources: subtract(hold.resources, allocation.fromHold),
       reserved: subtract(hold.reserved ?? {}, reservedPart),
     });
   }

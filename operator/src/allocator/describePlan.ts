@@ -15,7 +15,9 @@ import {
 
 /** Converts the engine's columns to the parts of an `AllocationPlan`. */
 
-/** By framework, role and order of the checks. */
+/**
+ * Lists the reasons why agents were withheld, sorted by framework, role and order of the checks.
+ */
 export function reasonsOf(
   core: Core,
   frameworks: readonly AllocatorFramework[],
@@ -31,19 +33,20 @@ export function reasonsOf(
   );
 }
 
-/** `elsewhere`: allocations on agents that no longer exist. */
+/** Returns the share of each role. `elsewhere` lists allocations on agents that no longer exist. */
 export function sharesOf(core: Core, elsewhere: readonly Allocation[]): readonly RoleShare[] {
   const moreBy = new Map<
     string,
     { allocated: Resources; offered: Resources; revocable: Resources }
   >();
-  for (const one of elsewhere) {
-    for (const path of pathAndAncestors(one.role)) {
+  for (const allocation of elsewhere) {
+    for (const path of pathAndAncestors(allocation.role)) {
       const before = moreBy.get(path) ?? { allocated: {}, offered: {}, revocable: {} };
       moreBy.set(path, {
-        allocated: add(before.allocated, one.resources),
-        offered: one.kind === 'offer' ? add(before.offered, one.resources) : before.offered,
-        revocable: add(before.revocable, one.revocable),
+        allocated: add(before.allocated, allocation.resources),
+        offered:
+          allocation.kind === 'offer' ? add(before.offered, allocation.resources) : before.offered,
+        revocable: add(before.revocable, allocation.revocable),
       });
     }
   }

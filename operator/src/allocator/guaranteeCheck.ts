@@ -16,7 +16,10 @@ import {
 import { consumptionOf, type RoleConsumption } from './quotaCheck.ts';
 import type { Allocation, AllocatorSnapshot, RoleSpec } from './types.ts';
 
-/** What roles consume, and the free resources of the cluster that are neither reserved nor held. */
+/**
+ * The consumption of each role, and the cluster's free resources that are neither reserved nor
+ * held.
+ */
 export interface ClusterRoom {
   readonly consumption: RoleConsumption;
   readonly free: Resources;
@@ -26,20 +29,23 @@ export interface ClusterRoom {
 export interface GuaranteeHold {
   readonly role: RolePath;
   readonly resource: string;
-  /** What the role still lacks of it. */
+  /** The amount still needed to meet the role's guarantee. */
   readonly lacking: number;
 }
 
-/** Input: everything that counts as taken, offers among it or not. */
+/**
+ * Computes consumption and free resources. Every allocation in the snapshot counts as taken,
+ * including any offers.
+ */
 export function clusterRoomOf(snapshot: AllocatorSnapshot): ClusterRoom {
-  const taken = Map.groupBy(snapshot.allocations, (one) => one.agent);
+  const taken = Map.groupBy(snapshot.allocations, (allocation) => allocation.agent);
   const free = snapshot.agents
     .filter((agent) => agent.schedulable)
     .map((agent) =>
       subtract(
         agent.total,
         sumOf([
-          ...agent.reservations.map((one) => one.resources),
+          ...agent.reservations.map((reservation) => reservation.resources),
           ...(taken.get(agent.id) ?? []).map(openPart),
         ]),
       ),
@@ -47,22 +53,25 @@ export function clusterRoomOf(snapshot: AllocatorSnapshot): ClusterRoom {
   return { consumption: consumptionOf(snapshot), free: sumOf(free) };
 }
 
-/** The unreserved part of an allocation, without the part from a hold, which is counted already. */
+/**
+ * Returns the unreserved part of an allocation, minus the part taken from a hold, which is already
+ * counted.
+ */
 const openPart = ({ resources, reserved = {}, fromHold = {} }: Allocation): Resources =>
   subtract(subtract(resources, reserved), fromHold);
 
 /**
- * The guarantee of another role that forbids `extra` to a role, though an agent has that much free; null when none does.
- * Amounts under a guarantee of the role, or of one above it, are always allowed. The same rule as for offers
- * (`QuotaColumns.heldFrom`).
+ * Returns another role's guarantee that prevents `role` from taking `extra`, even if an agent has
+ * that much free; null if there is none. Amounts covered by a guarantee of the role or of an
+ * ancestor are always allowed. Offers follow the same rule (`QuotaColumns.heldFrom`).
  */
-export function guaranteeInTheWay(
+export function blockingGuarantee(
   { consumption: { roles, consumed }, free }: ClusterRoom,
   role: RolePath,
   extra: Resources,
 ): GuaranteeHold | null {
   const names = Object.keys(extra).filter((name) =>
-    roles.some((one) => amountOf(one.guarantees, name) > 0),
+    roles.some((spec) => amountOf(spec.guarantees, name) > 0),
   );
   if (names.length === 0) return null;
   const charged = new Map(consumed);
@@ -74,12 +83,12 @@ export function guaranteeInTheWay(
     const own = amountOf(before, name) - amountOf(after, name);
     const left = amountOf(free, name) - amountOf(extra, name);
     if (amountOf(extra, name) > own && amountOf(after, name) > left)
-      return largestLack(roles, charged, role, name);
+      return largestUnmetGuarantee(roles, charged, role, name);
   }
   return null;
 }
 
-function largestLack(
+function largestUnmetGuarantee(
   roles: readonly RoleSpec[],
   consumed: ReadonlyMap<string, Resources>,
   asking: RolePath,
@@ -87,13 +96,16 @@ function largestLack(
 ): GuaranteeHold | null {
   const lackOf = ({ path, guarantees }: RoleSpec): number =>
     amountOf(guarantees, resource) - amountOf(consumed.get(path) ?? {}, resource);
-  const [most] = roles
-    .filter((one) => lackOf(one) > 0 && !isAllocatableTo(one.path, asking))
+  const [largest] = roles
+    .filter((spec) => lackOf(spec) > 0 && !isAllocatableTo(spec.path, asking))
     .toSorted((left, right) => lackOf(right) - lackOf(left) || comparePaths(left.path, right.path));
-  return most === undefined ? null : { role: most.path, resource, lacking: lackOf(most) };
+  return largest === undefined ? null : { role: largest.path, resource, lacking: lackOf(largest) };
 }
 
-/** The sum of unmet guarantees; a role's own and those below it overlap. */
+/**
+ * Returns the sum of unmet guarantees. A role's guarantee overlaps with its sub-roles' guarantees,
+ * so the larger amount counts.
+ */
 export function unmetGuarantees(
   roles: readonly RoleSpec[],
   consumed: ReadonlyMap<string, Resources>,

@@ -27,7 +27,7 @@ const OPTIONS: MasterOptions = {
   offerTimeoutMs: 20_000,
 };
 
-/** A step of a history: an event, time that passes, or an answer to an outstanding offer. */
+/** One step of a history: an event, the passing of time, or a response to an outstanding offer. */
 type Step =
   | { readonly kind: 'event'; readonly event: ClusterEvent }
   | { readonly kind: 'advance'; readonly ms: number }
@@ -47,17 +47,20 @@ const framework = fc.constantFrom(...FRAMEWORKS);
 const role = fc.constantFrom(...ROLES);
 const owner = fc.constantFrom('a', 'a/b', 'e').map(rolePath);
 const ports = fc.constantFrom([], [[1, 9]] as const, [[3, 5]] as const);
-const reserved = fc.array(fc.record({ stack: owner.map((one) => [one]), resources: amounts(5) }), {
-  maxLength: 2,
-});
+const reserved = fc.array(
+  fc.record({ stack: owner.map((path) => [path]), resources: amounts(5) }),
+  {
+    maxLength: 2,
+  },
+);
 
-/** Also of reservations that are not there: then the agent must not be either. */
+/** Generates usage, sometimes of reservations that do not exist; such an agent must be rejected. */
 const someUse = fc.array(
   fc.record({
     framework,
     role: owner,
     resources: amounts(3),
-    reserved: fc.array(fc.record({ stack: owner.map((one) => [one]), resources: amounts(2) }), {
+    reserved: fc.array(fc.record({ stack: owner.map((path) => [path]), resources: amounts(2) }), {
       maxLength: 1,
     }),
     tier: fc.constantFrom('production', 'preemptible', 'revocable'),
@@ -148,7 +151,7 @@ const event: fc.Arbitrary<ClusterEvent> = fc.oneof(
     arbitrary: fc.record({
       kind: fc.constantFrom('reserve' as const, 'unreserve' as const),
       agent,
-      stack: owner.map((one) => [one]),
+      stack: owner.map((path) => [path]),
       resources: amounts(4),
     }),
   },
@@ -157,7 +160,7 @@ const event: fc.Arbitrary<ClusterEvent> = fc.oneof(
     agent,
     framework,
     role: owner,
-    stack: owner.map((one) => [one]),
+    stack: owner.map((path) => [path]),
     resources: amounts(4),
   }),
   fc.record({
@@ -168,7 +171,7 @@ const event: fc.Arbitrary<ClusterEvent> = fc.oneof(
     shared: fc.boolean(),
     stack: fc.oneof(
       fc.constant([]),
-      owner.map((one) => [one]),
+      owner.map((path) => [path]),
     ),
   }),
   fc.record({
@@ -181,7 +184,7 @@ const event: fc.Arbitrary<ClusterEvent> = fc.oneof(
     framework,
     role,
     agent,
-    parts: amounts(4).map((one) => ({ resources: one })),
+    parts: amounts(4).map((generated) => ({ resources: generated })),
   }),
   fc.record({ kind: fc.constant('unhold' as const), framework, role, agent }),
   fc.record({
@@ -191,7 +194,10 @@ const event: fc.Arbitrary<ClusterEvent> = fc.oneof(
 );
 
 const step: fc.Arbitrary<Step> = fc.oneof(
-  { weight: 5, arbitrary: event.map((one) => ({ kind: 'event' as const, event: one })) },
+  {
+    weight: 5,
+    arbitrary: event.map((generated) => ({ kind: 'event' as const, event: generated })),
+  },
   {
     weight: 1,
     arbitrary: fc.constantFrom(10, 1000, 5000).map((ms) => ({ kind: 'advance' as const, ms })),
@@ -242,13 +248,13 @@ class Replay {
   }
 
   /** Carries out one step; returns its event, if any. */
-  perform(one: Step): ClusterEvent | undefined {
-    if (one.kind === 'advance') {
-      this.nowMs += one.ms;
+  perform(current: Step): ClusterEvent | undefined {
+    if (current.kind === 'advance') {
+      this.nowMs += current.ms;
       this.master.tick();
       return undefined;
     }
-    const chosen = one.kind === 'event' ? one.event : this.#chosen(one);
+    const chosen = current.kind === 'event' ? current.event : this.#chosen(current);
     if (chosen !== undefined) this.said.push(this.master.apply(chosen, this.nowMs));
     return chosen;
   }
@@ -259,17 +265,21 @@ class Replay {
     return offers;
   }
 
-  #chosen(one: Extract<Step, { kind: 'answer' | 'finish' | 'hold' }>): ClusterEvent | undefined {
-    const what = one.kind === 'finish' ? 'used' : 'offered';
+  #chosen(
+    current: Extract<Step, { kind: 'answer' | 'finish' | 'hold' }>,
+  ): ClusterEvent | undefined {
+    const what = current.kind === 'finish' ? 'used' : 'offered';
     const out = HOLDERS.filter((holder) => !isNothing(this.master.view.held(holder)[what]));
-    const holder = out[one.pick % Math.max(1, out.length)];
+    const holder = out[current.pick % Math.max(1, out.length)];
     if (holder === undefined) return undefined;
     const parts = this.master.view.held(holder)[what];
-    if (one.kind === 'finish') return { kind: 'recover', ...holder, parts };
-    // On an agent it was offered: so holds are offered, answered and ended.
-    if (one.kind === 'hold') return { kind: 'hold', ...holder, parts: { resources: { cpus: 2 } } };
-    if (one.how === 'use') return { kind: 'use', ...holder, tier: one.tier };
-    if (one.how === 'decline') return { kind: 'recover', ...holder, refuseMs: 3000 };
+    if (current.kind === 'finish') return { kind: 'recover', ...holder, parts };
+    // Put the hold on an agent that the framework was offered, so that holds get offered, answered
+    // and ended.
+    if (current.kind === 'hold')
+      return { kind: 'hold', ...holder, parts: { resources: { cpus: 2 } } };
+    if (current.how === 'use') return { kind: 'use', ...holder, tier: current.tier };
+    if (current.how === 'decline') return { kind: 'recover', ...holder, refuseMs: 3000 };
     return { kind: 'recover', ...holder, parts: { resources: halved(parts.resources ?? {}) } };
   }
 }
@@ -280,13 +290,17 @@ function halved(of: Resources): Resources {
   );
 }
 
-/** By how much agents and limits are exceeded, as one flat map. */
+/** Returns the amounts by which agents and limits are exceeded, as a flat map. */
 function excess(master: MesosMaster): ReadonlyMap<string, number> {
   const all = new Map<string, number>();
-  for (const one of master.view.conditions()) {
-    if (one.kind === 'GuaranteesOverCapacity') continue;
-    const of = one.kind === 'LimitExceeded' ? `${one.role} ${one.tier ?? ''}` : one.agent;
-    for (const name in one.over) all.set(`${one.kind} ${of} ${name}`, one.over[name] ?? 0);
+  for (const condition of master.view.conditions()) {
+    if (condition.kind === 'GuaranteesOverCapacity') continue;
+    const of =
+      condition.kind === 'LimitExceeded'
+        ? `${condition.role} ${condition.tier ?? ''}`
+        : condition.agent;
+    for (const name in condition.over)
+      all.set(`${condition.kind} ${of} ${name}`, condition.over[name] ?? 0);
   }
   return all;
 }
@@ -299,12 +313,12 @@ const figures = (master: MesosMaster): string =>
   ]);
 
 describe('the allocator over random histories', () => {
-  test('stays exact: every derived figure equals what is counted anew', () => {
+  test('keeps every incrementally derived value equal to a full recount', () => {
     fc.assert(
       fc.property(histories, variants, (history, variant) => {
         const replay = new Replay({ ...OPTIONS, ...variant });
-        for (const one of history) {
-          replay.perform(one);
+        for (const current of history) {
+          replay.perform(current);
           expect(replay.master.view.audit()).toEqual([]);
           if (replay.master.isDue()) replay.run();
           expect(replay.master.view.audit()).toEqual([]);
@@ -314,12 +328,12 @@ describe('the allocator over random histories', () => {
     );
   });
 
-  test('a run never takes an agent above its total, nor (mezzo) a role above a limit at any level', () => {
+  test('never overcommits an agent in a run, and in mezzo mode never exceeds a role limit at any level', () => {
     fc.assert(
       fc.property(histories, variants, (history, variant) => {
         const replay = new Replay({ ...OPTIONS, ...variant });
-        for (const one of history) {
-          replay.perform(one);
+        for (const current of history) {
+          replay.perform(current);
           const before = excess(replay.master);
           replay.run();
           for (const [what, over] of excess(replay.master)) {
@@ -332,13 +346,13 @@ describe('the allocator over random histories', () => {
     );
   });
 
-  test('no launch takes the tasks of a tier above a limit, at any level', () => {
+  test('never lets a launch exceed a tier limit at any level', () => {
     fc.assert(
       fc.property(histories, (history) => {
         const replay = new Replay(OPTIONS);
-        for (const one of history) {
+        for (const current of history) {
           const before = excess(replay.master);
-          const happened = replay.perform(one);
+          const happened = replay.perform(current);
           for (const [what, over] of excess(replay.master))
             if (happened?.kind === 'use')
               expect([what, over]).toEqual([what, Math.min(over, before.get(what) ?? 0)]);
@@ -349,14 +363,14 @@ describe('the allocator over random histories', () => {
     );
   });
 
-  test('a refused event changes nothing', () => {
+  test('leaves the state unchanged when an event is rejected', () => {
     fc.assert(
       fc.property(histories, variants, (history, variant) => {
         const replay = new Replay({ ...OPTIONS, ...variant });
-        for (const one of history) {
+        for (const current of history) {
           const before = figures(replay.master);
           const isRefused =
-            replay.perform(one) !== undefined &&
+            replay.perform(current) !== undefined &&
             (replay.said.at(-1) as { kind: string }).kind === 'refused';
           if (isRefused) expect(figures(replay.master)).toBe(before);
           if (replay.master.isDue()) replay.run();
@@ -366,15 +380,15 @@ describe('the allocator over random histories', () => {
     );
   });
 
-  test('the same history and seeds give the same answers, also in slices', () => {
+  test('gives the same results for the same history and seeds, even when a run is split into steps', () => {
     fc.assert(
       fc.property(histories, variants, (history, variant) => {
         const whole = new Replay({ ...OPTIONS, ...variant });
         const sliced = new Replay({ ...OPTIONS, ...variant });
         let seed = 0;
-        for (const one of history) {
-          whole.perform(one);
-          sliced.perform(one);
+        for (const current of history) {
+          whole.perform(current);
+          sliced.perform(current);
           const offers = whole.run();
           seed++;
           const progress = sliced.master.begin({ nowMs: sliced.nowMs, seed });
@@ -388,22 +402,25 @@ describe('the allocator over random histories', () => {
     );
   });
 
-  test('what was never offered is never lost: all agents and frameworks gone, nothing is left', () => {
+  test('leaks no resources after all agents and frameworks are removed', () => {
     fc.assert(
       fc.property(histories, variants, (history, variant) => {
         const replay = new Replay({ ...OPTIONS, ...variant });
-        for (const one of history) {
-          replay.perform(one);
+        for (const current of history) {
+          replay.perform(current);
           if (replay.master.isDue()) replay.run();
         }
         for (const id of FRAMEWORKS) replay.master.apply({ kind: 'removeFramework', id }, 0);
         for (const id of AGENTS) replay.master.apply({ kind: 'removeAgent', id }, 0);
         for (const path of ROLES) replay.master.apply({ kind: 'removeQuota', role: path }, 0);
         expect(replay.master.view.audit()).toEqual([]);
-        for (const one of replay.master.view.roles())
-          expect({ ...one.consumed, ...one.allocated, ...one.reserved, ...one.revocable }).toEqual(
-            {},
-          );
+        for (const share of replay.master.view.roles())
+          expect({
+            ...share.consumed,
+            ...share.allocated,
+            ...share.reserved,
+            ...share.revocable,
+          }).toEqual({});
         expect(replay.master.view.metrics()['allocator/mesos/resources/cpus/total']).toBe(0);
       }),
       { numRuns: 100 },
@@ -418,31 +435,32 @@ function outstanding(master: MesosMaster): readonly Outstanding[] {
 }
 
 /**
- * Without tier limits, whole disks and ports, which the plain allocator does not know (an offer with ports that were not
- * refused passes a filter), and without use, which it does not count as allocated before; with refusals also without
- * reservations, since it remembers refusals as sums and the master by reservation.
+ * Strips the features that the reference allocator cannot model from a step: tier limits, whole
+ * disks, ports (an offer with ports that were not declined passes a filter), and existing usage,
+ * which it does not count as an earlier allocation. With filters, also strips reservations, because
+ * the reference stores declined amounts as sums and the master stores them per reservation.
  */
-function plainStep(one: Step, hasFilters: boolean): Step {
-  if (one.kind !== 'event') return one;
-  if (one.event.kind === 'setQuota') {
-    const { tierLimits: _, ...quota } = one.event;
+function plainStep(current: Step, hasFilters: boolean): Step {
+  if (current.kind !== 'event') return current;
+  if (current.event.kind === 'setQuota') {
+    const { tierLimits: _, ...quota } = current.event;
     return { kind: 'event', event: quota };
   }
-  if (one.event.kind !== 'addAgent') return one;
-  const kept = hasFilters ? [] : (one.event.reserved ?? []);
+  if (current.event.kind !== 'addAgent') return current;
+  const kept = hasFilters ? [] : (current.event.reserved ?? []);
   return {
     kind: 'event',
-    event: { ...one.event, used: [], volumes: [], ports: [], reserved: kept },
+    event: { ...current.event, used: [], volumes: [], ports: [], reserved: kept },
   };
 }
 
-/** Parts as the snapshot knows them. */
+/** Converts `Parts` to an allocation for a snapshot. */
 function allocation(
   holder: (typeof HOLDERS)[number],
   parts: Parts,
   kind: Allocation['kind'],
 ): Allocation {
-  const inReservations = sumOf((parts.reserved ?? []).map((one) => one.resources));
+  const inReservations = sumOf((parts.reserved ?? []).map((part) => part.resources));
   return {
     ...holder,
     kind,
@@ -452,7 +470,7 @@ function allocation(
   };
 }
 
-describe('the allocator and the plain allocator', () => {
+describe('the incremental allocator and the reference allocator', () => {
   const plainEvents = new Set<ClusterEvent['kind']>([
     'addAgent',
     'removeAgent',
@@ -467,21 +485,23 @@ describe('the allocator and the plain allocator', () => {
     'setWeight',
   ]);
 
-  test('decide the same at every tick of a long history', () => {
+  test('make the same decisions at every tick of a long history', () => {
     fc.assert(
       fc.property(histories, fc.boolean(), (drawn, hasFilters) => {
-        // Either refusals or reservations.
+        // A history has either decline filters or reservations, but not both.
         const history = drawn
-          .filter((one) => hasFilters || one.kind !== 'answer' || one.how !== 'decline')
-          .map((one) => plainStep(one, hasFilters));
+          .filter(
+            (candidate) => hasFilters || candidate.kind !== 'answer' || candidate.how !== 'decline',
+          )
+          .map((candidate) => plainStep(candidate, hasFilters));
         const replay = new Replay({ ...OPTIONS, mode: 'mesos', offerTimeoutMs: 1e12 });
         const world = new World();
         let seed = 0;
-        for (const one of history) {
-          if (one.kind === 'event' && !plainEvents.has(one.event.kind)) continue;
-          if (one.kind === 'hold') continue;
+        for (const current of history) {
+          if (current.kind === 'event' && !plainEvents.has(current.event.kind)) continue;
+          if (current.kind === 'hold') continue;
           const before = outstanding(replay.master);
-          const happened = replay.perform(one);
+          const happened = replay.perform(current);
           const said = replay.said.at(-1) as { kind?: string } | undefined;
           if (happened !== undefined && said?.kind === 'ok')
             world.note(happened, before, replay.nowMs);
@@ -519,7 +539,7 @@ describe('the allocator and the plain allocator', () => {
   });
 });
 
-/** The state of a history as a snapshot, kept by the test and not by the master. */
+/** The test's own model of the cluster state, independent of the master. It produces snapshots. */
 class World {
   readonly #agents = new Map<string, Extract<ClusterEvent, { kind: 'addAgent' }>>();
   readonly #frameworks = new Map<string, AllocatorSnapshot['frameworks'][number]>();
@@ -557,7 +577,7 @@ class World {
         break;
       case 'removeFramework':
         this.#frameworks.delete(happened.id);
-        this.#counts = this.#counts?.filter((one) => one.framework !== happened.id);
+        this.#counts = this.#counts?.filter((entry) => entry.framework !== happened.id);
         break;
       case 'activate':
       case 'deactivate':
@@ -590,11 +610,11 @@ class World {
       return [allocation(holder, offered, 'offer'), allocation(holder, used, 'task')];
     });
     return {
-      agents: [...this.#agents.values()].map((one) => ({
-        id: one.id,
-        total: sumOf([one.total ?? {}, ...(one.reserved ?? []).map((part) => part.resources)]),
-        revocable: one.revocable ?? {},
-        reservations: joined(one.reserved ?? []),
+      agents: [...this.#agents.values()].map((added) => ({
+        id: added.id,
+        total: sumOf([added.total ?? {}, ...(added.reserved ?? []).map((part) => part.resources)]),
+        revocable: added.revocable ?? {},
+        reservations: joined(added.reserved ?? []),
         attributes: {},
         schedulable: true,
         hasGpus: false,
@@ -602,19 +622,20 @@ class World {
       roles: [...this.#roles.values()],
       frameworks: [...this.#frameworks.values()],
       allocations: held.filter(
-        (one) => Object.keys(one.resources).length + Object.keys(one.revocable).length > 0,
+        (entry) => Object.keys(entry.resources).length + Object.keys(entry.revocable).length > 0,
       ),
       filters: this.#filters,
       counts: this.#counts ?? [],
     };
   }
 
-  /** Refusals of what was offered; activation, revival and removal end them. */
+  /** Tracks the filters of declined offers. Activation, revival and removal clear them. */
   #noteFilters(happened: ClusterEvent, before: readonly Outstanding[], nowMs: number): void {
     if (happened.kind === 'recover' && (happened.refuseMs ?? 0) > 0) {
       const { framework: by, role: path, agent: on } = happened;
       const offer = before.find(
-        (one) => one.framework === by && one.role === path && one.agent === on,
+        (candidate) =>
+          candidate.framework === by && candidate.role === path && candidate.agent === on,
       );
       if (offer !== undefined)
         this.#filters.push({
@@ -626,12 +647,12 @@ class World {
           untilMs: nowMs + (happened.refuseMs ?? 0),
         });
     }
-    const ended = (one: { framework: string; agent: string }): boolean =>
+    const ended = (filter: { framework: string; agent: string }): boolean =>
       ((happened.kind === 'deactivate' || happened.kind === 'removeFramework') &&
-        happened.id === one.framework) ||
-      (happened.kind === 'revive' && happened.framework === one.framework) ||
-      (happened.kind === 'removeAgent' && happened.id === one.agent);
-    this.#filters = this.#filters.filter((one) => !ended(one));
+        happened.id === filter.framework) ||
+      (happened.kind === 'revive' && happened.framework === filter.framework) ||
+      (happened.kind === 'removeAgent' && happened.id === filter.agent);
+    this.#filters = this.#filters.filter((filter) => !ended(filter));
   }
 
   #patch(id: string, patch: Partial<AllocatorSnapshot['frameworks'][number]>): void {
@@ -645,7 +666,7 @@ class World {
   }
 }
 
-/** Reservations of one role on one agent are one in the master. */
+/** Merges a role's reservations on an agent, as the master does. */
 function joined(
   parts: readonly ReservedPart[],
 ): AllocatorSnapshot['agents'][number]['reservations'] {

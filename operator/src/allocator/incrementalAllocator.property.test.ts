@@ -32,7 +32,7 @@ type Step =
   | { readonly kind: 'refuse'; readonly filter: OfferFilter }
   | { readonly kind: 'clear'; readonly id: (typeof FRAMEWORKS)[number] }
   | { readonly kind: 'wait'; readonly ms: number }
-  /** The answers to some offers: accepted, or declined with or without a refusal. */
+  /** A response to some offers: accept, or decline with or without a filter. */
   | { readonly kind: 'answer'; readonly how: 'use' | 'return' | 'refuse'; readonly pick: number }
   | { readonly kind: 'run'; readonly seed: number };
 
@@ -53,11 +53,11 @@ const allocationOn = (agent: (typeof AGENTS)[number]): fc.Arbitrary<Allocation> 
       tier: fc.constantFrom('production' as const, 'preemptible' as const, 'revocable' as const),
       isReserved: fc.boolean(),
     })
-    .map(({ isReserved, ...one }) => ({
-      ...one,
+    .map(({ isReserved, ...rest }) => ({
+      ...rest,
       agent,
-      revocable: one.kind === 'hold' ? {} : one.revocable,
-      ...(isReserved ? { reserved: one.resources } : {}),
+      revocable: rest.kind === 'hold' ? {} : rest.revocable,
+      ...(isReserved ? { reserved: rest.resources } : {}),
     }));
 
 const factsOf = (id: (typeof AGENTS)[number]): fc.Arbitrary<AgentFacts> =>
@@ -71,8 +71,8 @@ const factsOf = (id: (typeof AGENTS)[number]): fc.Arbitrary<AgentFacts> =>
           schedulable: fc.nat(9).map((tenth) => tenth > 0),
           hasGpus: fc.nat(9).map((tenth) => tenth === 0),
         })
-        .map(({ owners, ...one }) => ({
-          ...one,
+        .map(({ owners, ...rest }) => ({
+          ...rest,
           id,
           attributes: {},
           reservations: owners.map((owner, at) => ({ ...owner, reservationId: `${id}-${at}` })),
@@ -97,8 +97,8 @@ const spec = (path: (typeof ROLES)[number], isLimited: boolean): fc.Arbitrary<Ro
       ),
       isRandom: fc.boolean(),
     })
-    .map(({ tierLimits, isRandom, ...one }) => ({
-      ...one,
+    .map(({ tierLimits, isRandom, ...rest }) => ({
+      ...rest,
       ...(isLimited ? { tierLimits } : {}),
       ...(isRandom ? { sorter: 'random' as const } : {}),
     }));
@@ -122,7 +122,7 @@ const steps = (isLimited: boolean): fc.Arbitrary<readonly Step[]> =>
             active: fc.nat(9).map((tenth) => tenth > 0),
             capabilities: fc.record({ revocable: fc.boolean(), gpu: fc.boolean() }),
           })
-          .map((one): Step => ({ kind: 'framework', framework: one })),
+          .map((generated): Step => ({ kind: 'framework', framework: generated })),
       },
       framework.map((id): Step => ({ kind: 'leave', id })),
       {
@@ -151,15 +151,15 @@ const steps = (isLimited: boolean): fc.Arbitrary<readonly Step[]> =>
             how: fc.constantFrom('use' as const, 'return' as const, 'refuse' as const),
             pick: fc.nat(7),
           })
-          .map((one): Step => ({ kind: 'answer', ...one })),
+          .map((answer): Step => ({ kind: 'answer', ...answer })),
       },
       { weight: 8, arbitrary: fc.nat(99).map((seed): Step => ({ kind: 'run', seed })) },
     ),
     { minLength: 1, maxLength: 60 },
   );
 
-/** The given facts, and the checks after each run. */
-class Played {
+/** Replays steps, tracks the facts given to the allocator, and checks the result after each run. */
+class Replay {
   readonly allocator = new IncrementalAllocator(OPTIONS);
   readonly #facts = new Map<(typeof AGENTS)[number], AgentFacts>();
   readonly #frameworks = new Map<string, AllocatorFramework>();
@@ -208,13 +208,17 @@ class Played {
     }
   }
 
-  /** Counts are of the frameworks and roles that take part. */
+  /** Drops the allocation counts of roles that the framework has left. */
   #forgetCounts(id: string, kept: readonly string[]): void {
-    this.#counts = this.#counts.filter((one) => one.framework !== id || kept.includes(one.role));
+    this.#counts = this.#counts.filter(
+      (entry) => entry.framework !== id || kept.includes(entry.role),
+    );
   }
 
   #offersOn(id: (typeof AGENTS)[number]): readonly Allocation[] {
-    return (this.#facts.get(id)?.allocations ?? []).filter((one) => one.kind === 'offer');
+    return (this.#facts.get(id)?.allocations ?? []).filter(
+      (allocation) => allocation.kind === 'offer',
+    );
   }
 
   #set(id: (typeof AGENTS)[number], facts: AgentFacts): void {
@@ -223,13 +227,13 @@ class Played {
   }
 
   #answer(how: 'use' | 'return' | 'refuse', pick: number): void {
-    const offers = [...this.#facts.values()].flatMap((one) =>
-      one.allocations.filter((allocation) => allocation.kind === 'offer'),
+    const offers = [...this.#facts.values()].flatMap((entry) =>
+      entry.allocations.filter((allocation) => allocation.kind === 'offer'),
     );
     const offer = offers[pick % Math.max(1, offers.length)];
     if (offer === undefined) return;
     const facts = this.#facts.get(offer.agent) as AgentFacts;
-    const rest = facts.allocations.filter((one) => one !== offer);
+    const rest = facts.allocations.filter((allocation) => allocation !== offer);
     const task = { ...offer, fromHold: {}, kind: 'task' as const };
     const allocations = how === 'use' ? [...rest, task] : rest;
     this.#set(offer.agent, { ...facts, allocations });
@@ -249,12 +253,12 @@ class Played {
 
   #snapshot(): AllocatorSnapshot {
     return {
-      agents: [...this.#facts.values()].flatMap((one) => one.agent ?? []),
+      agents: [...this.#facts.values()].flatMap((entry) => entry.agent ?? []),
       roles: this.#roles,
       frameworks: [...this.#frameworks.values()],
-      allocations: [...this.#facts.values()].flatMap((one) => one.allocations),
-      // Those whose time is over are ended by the run itself, if one has seen them.
-      filters: this.allocator.refusals().map((one) => ({ ...one, untilMs: Infinity })),
+      allocations: [...this.#facts.values()].flatMap((entry) => entry.allocations),
+      // The run itself removes expired filters, once an earlier run has applied them.
+      filters: this.allocator.refusals().map((filter) => ({ ...filter, untilMs: Infinity })),
       counts: this.#counts,
     };
   }
@@ -288,13 +292,13 @@ class Played {
   }
 
   #enter(offers: readonly PlannedOffer[]): void {
-    for (const [id, made] of Map.groupBy(offers, (one) => one.agent)) {
+    for (const [id, made] of Map.groupBy(offers, (offer) => offer.agent)) {
       const facts = this.#facts.get(id) as AgentFacts;
-      const more = made.map((one) => ({ ...one, kind: 'offer' as const }));
+      const more = made.map((offer) => ({ ...offer, kind: 'offer' as const }));
       const now = { ...facts, allocations: [...facts.allocations, ...more] };
       const isPlain =
-        made.every((one) => isEmpty(one.reserved)) &&
-        facts.allocations.every((one) => one.kind !== 'hold');
+        made.every((offer) => isEmpty(offer.reserved)) &&
+        facts.allocations.every((allocation) => allocation.kind !== 'hold');
       this.#facts.set(id, now);
       if (isPlain) this.allocator.noteOffers(id, now);
       else this.allocator.setAgent(id, now);
@@ -306,23 +310,26 @@ const hasQuota = ({ guarantees, limits }: RoleSpec): boolean =>
   Object.keys(guarantees).length + Object.keys(limits).length > 0;
 
 const sorted = (offers: readonly PlannedOffer[]): readonly PlannedOffer[] => {
-  const key = (one: PlannedOffer): string => `${one.framework} ${one.role} ${one.agent}`;
+  const key = (offer: PlannedOffer): string => `${offer.framework} ${offer.role} ${offer.agent}`;
   return offers.toSorted((left, right) => (key(left) < key(right) ? -1 : 1));
 };
 
-describe('the allocator kept between cycles', () => {
+describe('the incremental allocator', () => {
   test.each([
     ['without quotas', false],
     ['with quotas', true],
-  ])('plans over any history as over a snapshot of the same facts, %s', (_, isLimited) => {
-    fc.assert(
-      fc.property(steps(isLimited), (history) => {
-        const played = new Played();
-        for (const step of history) played.play(step);
-      }),
-      { numRuns: 400 },
-    );
-  });
+  ])(
+    'plans the same after any history as from a snapshot of the same facts, %s',
+    (_, isLimited) => {
+      fc.assert(
+        fc.property(steps(isLimited), (history) => {
+          const played = new Replay();
+          for (const step of history) played.play(step);
+        }),
+        { numRuns: 400 },
+      );
+    },
+  );
 
   test('reports where the ledger differs from the given facts', () => {
     const allocator = new IncrementalAllocator(OPTIONS);

@@ -27,7 +27,7 @@ import type {
   RoleSpec,
 } from './types.ts';
 
-/** How far a role is above one of its limits. */
+/** The amount by which a role exceeds its limits. */
 export interface OverLimit {
   readonly path: RolePath;
   readonly over: Resources;
@@ -36,28 +36,29 @@ export interface OverLimit {
 export interface AllocationRun {
   /** Works on about `steps` agents or offers; true when the run is complete. */
   step(steps: number): boolean;
-  /** The offers decided since this was called last. */
+  /** Returns the offers decided since the last call. */
   take(): readonly PlannedOffer[];
 }
 
-/** New agents are sorted in once there are this many. */
+/** New agents are merged into the sorted order once more than this many are waiting. */
 const MAX_UNPLACED = 2_000;
 const NOTHING: AgentFacts = { agent: undefined, allocations: [] };
 
 /**
- * The interface of the allocator: it decides offers by roles, weights, quotas and reservations. It keeps its state
- * between cycles, receives each change of agents, roles, frameworks and refusals, and plans as `allocate` does for a
- * whole snapshot.
+ * The allocator's public interface. It decides offers based on roles, weights, quotas and
+ * reservations. It keeps state between cycles, receives each change to agents, roles, frameworks
+ * and decline filters, and produces the same plan as `allocate` does for a full snapshot.
  *
- * It is built on `engine/`: `enter*.ts` write changes into the columns of `Ledger`, `Run` visits the agents that are
- * due, and `Cycle` decides which clients get their free resources. Besides this folder only `test/support` may import
- * the engine.
+ * It is built on `engine/`: `enter*.ts` write changes into the columns of `Ledger`, `Run` visits
+ * the agents that are due, and `Cycle` decides which clients get their free resources. Outside this
+ * folder, only `test/support` may import the engine.
  *
- * A run visits the agents that changed. It visits all agents after a change of a framework, a role or a refusal, and
- * always while there are quotas, since every agent counts against them.
- * Guarantees: after a run, `allocate` over a snapshot of the same facts would offer nothing more; the same facts in the
- * same order and the same seeds give the same plans.
- * Assumes: offers of a run are outstanding until `setAgent` replaces them; nothing is changed during a run.
+ * A run visits the agents that changed. It visits all agents after a change to a framework, role or
+ * filter, and always while any quota is set, because every agent counts against quotas.
+ * Guarantees: after a run, `allocate` over a snapshot of the same facts would offer nothing more;
+ * the same facts in the same order with the same seeds give the same plans.
+ * Assumes: a run's offers stay outstanding until `setAgent` replaces them; nothing is changed
+ * during a run.
  */
 export class IncrementalAllocator {
   readonly #core: Core;
@@ -69,7 +70,7 @@ export class IncrementalAllocator {
   #plan: AllocationPlan | undefined;
   #revision = 0;
 
-  /** `core`: for tests that read the engine's state. */
+  /** Tests pass `core` in order to inspect the engine's state. */
   constructor(
     options: Omit<AllocateOptions, 'nowMs' | 'seed'>,
     core = new Core(engineOptionsOf(options)),
@@ -79,7 +80,7 @@ export class IncrementalAllocator {
 
   /** Replaces the facts of an agent. */
   setAgent(id: AgentId, facts: AgentFacts): void {
-    this.#mustRest();
+    this.#assertNotRunning();
     this.#revision += 1;
     const core = this.#core;
     const { agent, allocations } = facts;
@@ -88,18 +89,23 @@ export class IncrementalAllocator {
     else {
       admitAgent(core, agent, allocations);
       if (before.agent === undefined)
-        for (const one of before.allocations) chargeElsewhere(core, one, -1);
+        for (const allocation of before.allocations) chargeElsewhere(core, allocation, -1);
       if (agent !== undefined) core.due(putAgent(core, agent, allocations, before.agent));
       else if (before.agent !== undefined) dropAgent(core, id);
-      if (agent === undefined) for (const one of allocations) chargeElsewhere(core, one, 1);
+      if (agent === undefined)
+        for (const allocation of allocations) chargeElsewhere(core, allocation, 1);
     }
     if (agent === undefined && allocations.length === 0) this.#agents.delete(id);
     else if (facts !== before) this.#agents.set(id, facts);
-    // Spreads the sort of a new cluster, which would otherwise happen at the start of a run.
+    // Sort a new cluster's agents in batches as they arrive, instead of all together at the start
+    // of a run.
     if (core.ledger.agents.unplaced > MAX_UNPLACED) core.ledger.agents.inOrder();
   }
 
-  /** Notes facts that include the offers of the last run; the ledger has those already. */
+  /**
+   * Stores an agent's facts including the last run's offers. The ledger is not updated, because it
+   * already has these offers.
+   */
   noteOffers(id: AgentId, facts: AgentFacts): void {
     this.#agents.set(id, facts);
   }
@@ -112,7 +118,7 @@ export class IncrementalAllocator {
     return this.#agents.keys();
   }
 
-  /** True between the begin of a run and its end. */
+  /** Whether a run is in progress. */
   get isRunning(): boolean {
     return this.#running !== undefined;
   }
@@ -122,12 +128,15 @@ export class IncrementalAllocator {
     return this.#revision;
   }
 
-  /** An error of the ledger about one agent; undefined when it agrees with the given facts. */
+  /**
+   * Describes a mismatch between the ledger and the facts given for an agent; undefined if they
+   * agree.
+   */
   faultOn(id: AgentId): string | undefined {
     return faultOnAgent(this.#core, this.#agents.get(id) ?? NOTHING);
   }
 
-  /** Errors of the ledger about frameworks; checks all given facts. */
+  /** Describes mismatches between the ledger's per-framework sums and all given facts. */
   faultsOfFrameworks(): readonly string[] {
     return faultsOfClients(this.#core, this.#agents.values());
   }
@@ -135,20 +144,20 @@ export class IncrementalAllocator {
   /** Replaces the policies of all roles; true when any of them changed. */
   setRoles(specs: readonly RoleSpec[]): boolean {
     if (specs === this.#specs) return false;
-    this.#mustRest();
+    this.#assertNotRunning();
     this.#specs = specs;
     const core = this.#core;
     let isChanged = false;
     const named = new Set<RolePath>();
     for (const spec of specs) {
       named.add(spec.path);
-      const words = JSON.stringify(spec);
+      const serialized = JSON.stringify(spec);
       const known = this.#roles.get(spec.path);
-      if (known === words) continue;
+      if (known === serialized) continue;
       isChanged = true;
       admitRole(core, spec);
       putRole(core, spec, known === undefined);
-      this.#roles.set(spec.path, words);
+      this.#roles.set(spec.path, serialized);
     }
     for (const path of this.#roles.keys()) {
       if (named.has(path)) continue;
@@ -161,7 +170,7 @@ export class IncrementalAllocator {
   }
 
   setFramework(framework: AllocatorFramework): void {
-    this.#mustRest();
+    this.#assertNotRunning();
     const before = this.#frameworks.get(framework.id);
     this.#frameworks.set(framework.id, framework);
     putFramework(this.#core, framework);
@@ -169,20 +178,23 @@ export class IncrementalAllocator {
   }
 
   removeFramework(id: FrameworkId): void {
-    this.#mustRest();
+    this.#assertNotRunning();
     this.#frameworks.delete(id);
     dropFramework(this.#core, id);
   }
 
-  /** Adds a refusal, which holds until it expires, and at least for one run that visits the agent. */
+  /**
+   * Adds a decline filter. It applies until it expires, and to at least one run that visits the
+   * agent.
+   */
   refuse(filter: OfferFilter): void {
-    this.#mustRest();
+    this.#assertNotRunning();
     enterFilter(this.#core, filter);
   }
 
-  /** Removes the refusals of a framework, in some roles or in all. */
+  /** Removes a framework's decline filters in the given roles, or in all roles. */
   clearRefusals(id: FrameworkId, roles?: ReadonlySet<RolePath>): void {
-    this.#mustRest();
+    this.#assertNotRunning();
     const { filters, frameworks, clients } = this.#core.ledger;
     for (const [role, client] of frameworks.get(id)?.clients ?? []) {
       if (roles !== undefined && !(roles as ReadonlySet<string>).has(role)) continue;
@@ -192,7 +204,7 @@ export class IncrementalAllocator {
     }
   }
 
-  /** All current refusals. */
+  /** Returns all current decline filters. */
   refusals(): readonly OfferFilter[] {
     const { agents, clients, roles, filters } = this.#core.ledger;
     return [...filters.entries()].map(({ client, agent, untilMs, ...amounts }) => ({
@@ -204,13 +216,16 @@ export class IncrementalAllocator {
     }));
   }
 
-  /** When the last refusal of a framework in a role expires, wall clock; undefined without any. */
+  /**
+   * Returns the wall-clock time at which a framework's last filter in a role expires; undefined if
+   * it has none.
+   */
   lastExpiryMs(id: FrameworkId, role: RolePath): number | undefined {
     const client = this.#core.findClient(id, role);
     return client === undefined ? undefined : this.#core.ledger.filters.lastEndMs(client);
   }
 
-  /** When the next refusal expires, wall clock; undefined without any. */
+  /** Returns the wall-clock time at which the next filter expires; undefined if there are none. */
   nextExpiryMs(): number | undefined {
     return this.#core.ledger.filters.nextEndMs();
   }
@@ -220,7 +235,7 @@ export class IncrementalAllocator {
     this.#core.dueAll();
   }
 
-  /** Roles that exceed their limits, with offers. */
+  /** Returns the roles that exceed their limits, counting outstanding offers as consumption. */
   overLimits(): readonly OverLimit[] {
     const { quota, roles, space } = this.#core.ledger;
     const found: OverLimit[] = [];
@@ -238,7 +253,7 @@ export class IncrementalAllocator {
 
   /** Starts a run over the agents that are due; nothing may be changed until it is complete. */
   begin(options: Pick<AllocateOptions, 'nowMs' | 'seed'>): AllocationRun {
-    this.#mustRest();
+    this.#assertNotRunning();
     this.#revision += 1;
     const core = this.#core;
     if (core.isBoundByQuotas) core.dueAll();
@@ -279,9 +294,11 @@ export class IncrementalAllocator {
     const core = this.#core;
     const frameworks = () => [...this.#frameworks.values()];
     const elsewhere = () =>
-      [...this.#agents.values()].flatMap((one) => (one.agent === undefined ? one.allocations : []));
-    const shares = onceRead(() => sharesOf(core, elsewhere()));
-    const reasons = onceRead(() => reasonsOf(core, frameworks()));
+      [...this.#agents.values()].flatMap((facts) =>
+        facts.agent === undefined ? facts.allocations : [],
+      );
+    const shares = lazy(() => sharesOf(core, elsewhere()));
+    const reasons = lazy(() => reasonsOf(core, frameworks()));
     return {
       offers,
       get reasons() {
@@ -296,12 +313,12 @@ export class IncrementalAllocator {
     };
   }
 
-  #mustRest(): void {
+  #assertNotRunning(): void {
     invariant(this.#running === undefined, 'nothing changes while a run is in progress');
   }
 }
 
-function onceRead<T>(make: () => T): () => T {
+function lazy<T>(make: () => T): () => T {
   let made: { readonly value: T } | undefined;
   return () => (made ??= { value: make() }).value;
 }
@@ -310,11 +327,11 @@ function onceRead<T>(make: () => T): () => T {
 function maySeeMore(before: AllocatorFramework | undefined, now: AllocatorFramework): boolean {
   if (!now.active) return false;
   if (before === undefined || !before.active) return true;
-  const wanted = (one: AllocatorFramework): readonly RolePath[] =>
-    one.roles.filter((role) => !one.suppressedRoles.includes(role));
+  const wanted = (framework: AllocatorFramework): readonly RolePath[] =>
+    framework.roles.filter((role) => !framework.suppressedRoles.includes(role));
   const known = new Set(wanted(before));
   if (wanted(now).some((role) => !known.has(role))) return true;
-  const rest = (one: AllocatorFramework): string =>
-    JSON.stringify({ ...one, roles: [], suppressedRoles: [] });
+  const rest = (framework: AllocatorFramework): string =>
+    JSON.stringify({ ...framework, roles: [], suppressedRoles: [] });
   return rest(before) !== rest(now);
 }

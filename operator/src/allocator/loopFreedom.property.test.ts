@@ -16,12 +16,14 @@ import { decidePreemption } from './preemption/decidePreemption.ts';
 import type { PreemptionPlan, RunningTask } from './preemption/types.ts';
 
 /**
- * The argument of docs/adr/0005, run: fixed demand in a tree of roles, fair shares, quotas and preemption together.
+ * Executable version of the termination argument in docs/adr/0005. It combines fixed demand in a
+ * role tree with fair shares, quotas and preemption.
  *
- * A1  Every preemption replaces tasks by one that is strictly higher in (tier, priority), so the multiset of ranks that
- *     run only ever grows in lexicographic order.
- * A2  A launch out of an offer adds to that multiset and takes nothing from it.
- * A3  So no state comes back, and with fixed demand there are finitely many: everything comes to rest.
+ * - A1: Every preemption replaces tasks with a task of strictly higher (tier, priority), so the
+ *   multiset of running ranks only grows in lexicographic order.
+ * - A2: A launch from an offer adds to that multiset and removes nothing.
+ * - A3: So no state repeats. With fixed demand the number of states is finite, so the system
+ *   converges.
  */
 const ROLES = ['a', 'a/b', 'a/c', 'a/b/d', 'e'].map(rolePath);
 const AGENTS = ['A1', 'A2'].map(agentId);
@@ -66,16 +68,16 @@ const settings: fc.Arbitrary<Setting> = fc.record({
       }),
       { minLength: 5, maxLength: 14 },
     )
-    // The lowest come first: then the later ones have somebody to take from.
+    // The lowest ranks arrive first, so that later tasks have victims to preempt.
     .map((all) => all.toSorted((left, right) => rankOf(left) - rankOf(right)))
-    .map((all) => all.map((one, at) => ({ ...one, key: `t${at}` }))),
+    .map((all) => all.map((want, at) => ({ ...want, key: `t${at}` }))),
   quotas: fc.uniqueArray(
     fc.record({
       role: fc.constantFrom(...ROLES),
       guarantee: fc.nat(3),
       limit: fc.integer({ min: 3, max: 12 }),
     }),
-    { selector: (one) => one.role, maxLength: 3 },
+    { selector: (entry) => entry.role, maxLength: 3 },
   ),
   offers: fc.constantFrom('coarse' as const, 'fairShare' as const),
 });
@@ -83,10 +85,13 @@ const settings: fc.Arbitrary<Setting> = fc.record({
 class Cluster {
   readonly master: MesosMaster;
   readonly #setting: Setting;
-  /** What runs, and where. */
+  /** The running tasks and their agents. */
   readonly running = new Map<string, { readonly want: Want; readonly agent: AgentId }>();
   #seed = 0;
-  /** How many of the wants are there yet: they come one after the other, so that late ones find it full. */
+  /**
+   * Number of wanted tasks submitted so far. They arrive one at a time, so that later tasks find
+   * the cluster full.
+   */
   arrived = 0;
 
   constructor(setting: Setting) {
@@ -114,13 +119,16 @@ class Cluster {
       this.#apply({ kind: 'addFramework', id: frameworkId(role), roles: [role] });
   }
 
-  /** One run; every framework launches what fits, highest rank first, and gives the rest back. */
+  /**
+   * Performs one run. Each framework launches the tasks that fit, highest rank first, and declines
+   * the rest.
+   */
   launchFromOffers(): number {
     let launched = 0;
     this.master.tick();
     for (const offer of this.master.allocate({ nowMs: 0, seed: ++this.#seed }).offers) {
       let left = offer.resources;
-      for (const want of this.pending().filter((one) => one.role === offer.role)) {
+      for (const want of this.pending().filter((candidate) => candidate.role === offer.role)) {
         if (!fits(want.resources, left)) continue;
         left = subtract(left, want.resources);
         const holder = { framework: offer.framework, role: offer.role, agent: offer.agent };
@@ -135,7 +143,7 @@ class Cluster {
     return launched;
   }
 
-  /** Pending wants, highest rank first. */
+  /** Returns the pending tasks, highest rank first. */
   pending(): readonly Want[] {
     return this.#setting.wants
       .slice(0, this.arrived)
@@ -143,7 +151,7 @@ class Cluster {
       .toSorted((left, right) => rankOf(right) - rankOf(left) || (left.key < right.key ? -1 : 1));
   }
 
-  /** The first preemption that anybody pending is entitled to, carried out at once. */
+  /** Finds the first preemption allowed for any pending task, and applies it immediately. */
   preemptOnce(): PreemptionPlan | undefined {
     for (const want of this.pending()) {
       const plan = this.#decide(want);
@@ -160,16 +168,16 @@ class Cluster {
   }
 
   ranks(): readonly number[] {
-    return [...this.running.values()].map((one) => rankOf(one.want)).sort((a, b) => b - a);
+    return [...this.running.values()].map((placed) => rankOf(placed.want)).sort((a, b) => b - a);
   }
 
   #decide(want: Want): PreemptionPlan | undefined {
-    const tasks = [...this.running.values()].map((one) => this.#task(one));
+    const tasks = [...this.running.values()].map((placed) => this.#task(placed));
     const plan = decidePreemption({
       candidate: { ...want, jobKey: want.key, instance: 0 },
       agents: this.#setting.agents.map((total, at) => {
         const id = AGENTS[at] as AgentId;
-        const used = sumOf(tasks.filter((one) => one.agent === id).map((one) => one.resources));
+        const used = sumOf(tasks.filter((task) => task.agent === id).map((task) => task.resources));
         return { id, total, free: subtract(total, used), heldForOthers: {}, rescindable: [] };
       }),
       tasks,
@@ -180,7 +188,7 @@ class Cluster {
           guarantees: { cpus: guarantee },
           limits: { cpus: limit },
         })),
-        consumed: new Map(this.master.view.roles().map((one) => [one.role, one.consumed])),
+        consumed: new Map(this.master.view.roles().map((share) => [share.role, share.consumed])),
       },
     });
     return plan.kind === 'preempt' && plan.victims.length > 0 ? plan : undefined;
@@ -235,8 +243,8 @@ function compareRanks(left: readonly number[], right: readonly number[]): number
 /** More steps than any setting of this size can take. */
 const MAX_STEPS = 400;
 
-describe('fair shares and preemption in a tree', () => {
-  test('come to rest: every step is a gain in rank, and no state comes back', () => {
+describe('fair shares and preemption in a role tree', () => {
+  test('converge: every step raises the ranks of the running tasks, so no state repeats', () => {
     let preemptions = 0;
     fc.assert(
       fc.property(settings, (setting) => {
@@ -244,7 +252,8 @@ describe('fair shares and preemption in a tree', () => {
         let ranks = cluster.ranks();
         let idleRounds = 0;
         let steps = 0;
-        // Offers take turns among frameworks, so it takes a few empty rounds to know that nobody wants anything.
+        // Offers rotate among frameworks, so it takes several idle rounds to be sure that no task
+        // can launch.
         while (idleRounds < 8 || cluster.arrived < setting.wants.length) {
           if (++steps > MAX_STEPS) throw new Error('it does not come to rest');
           cluster.arrived++;
@@ -273,9 +282,9 @@ describe('guarantees', () => {
       slack: fc.array(fc.nat(3), { minLength: ROLES.length, maxLength: ROLES.length }),
       seed: fc.nat(),
     })
-    .map((one) => ({ ...one, quotas: consistentQuotas(one.guarantees, one.slack) }));
+    .map((tree) => ({ ...tree, quotas: consistentQuotas(tree.guarantees, tree.slack) }));
 
-  test('are all met by one run whenever the cluster and the limits above have room for them', () => {
+  test("are all met in one run if the cluster capacity and the ancestors' limits allow it", () => {
     let met = 0;
     fc.assert(
       fc.property(trees, ({ agents, quotas, seed }) => {
@@ -302,7 +311,7 @@ describe('guarantees', () => {
             },
             0,
           );
-        // One greedy framework without any guarantee comes first.
+        // A greedy framework without a guarantee sorts first.
         master.apply({ kind: 'addFramework', id: frameworkId('0'), roles: [rolePath('0')] }, 0);
         for (const role of ROLES)
           master.apply({ kind: 'addFramework', id: frameworkId(role), roles: [role] }, 0);
@@ -310,10 +319,10 @@ describe('guarantees', () => {
           master.apply({ kind: 'addAgent', id: agentId(`A${at}`), total: { cpus } }, 0);
         });
         master.allocate({ nowMs: 0, seed });
-        for (const one of master.view.roles()) {
-          const { guarantee = 0 } = quotas.get(one.role) ?? {};
+        for (const share of master.view.roles()) {
+          const { guarantee = 0 } = quotas.get(share.role) ?? {};
           if (guarantee > 0) met++;
-          expect(one.consumed['cpus'] ?? 0).toBeGreaterThanOrEqual(guarantee);
+          expect(share.consumed['cpus'] ?? 0).toBeGreaterThanOrEqual(guarantee);
         }
       }),
       { numRuns: 300 },
@@ -321,7 +330,10 @@ describe('guarantees', () => {
     expect(met).toBeGreaterThan(100);
   });
 
-  /** Guarantees that fit below each other's limits: a parent's is at least the sum of its children's. */
+  /**
+   * Builds quotas whose guarantees fit within the limits. A parent's guarantee is at least the sum
+   * of its children's.
+   */
   function consistentQuotas(
     guarantees: readonly number[],
     slack: readonly number[],

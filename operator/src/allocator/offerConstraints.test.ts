@@ -16,17 +16,25 @@ const rack = (predicate: ConstraintPredicate, attribute = 'rack'): RoleConstrain
   groups: [[{ selector: { attribute }, predicate }]],
 });
 
-describe('one constraint', () => {
+describe('a single offer constraint', () => {
   test.each<[string, RoleConstraints, boolean]>([
-    ['an attribute that is there', rack({ kind: 'exists' }), true],
-    ['an attribute that is not', rack({ kind: 'exists' }, 'ssd'), false],
-    ['one that should not be there', rack({ kind: 'notExists' }), false],
-    ['one that is not there, as wished', rack({ kind: 'notExists' }, 'ssd'), true],
-    ['the same text', rack({ kind: 'textEquals', value: 'r1' }), true],
-    ['another text', rack({ kind: 'textEquals', value: 'r' }), false],
-    ['no text at all', rack({ kind: 'textEquals', value: '' }, 'ssd'), false],
-    ['not this text', rack({ kind: 'textNotEquals', value: 'r1' }), false],
-    ['absent is not this text', rack({ kind: 'textNotEquals', value: 'r1' }, 'ssd'), true],
+    ['exists matches a present attribute', rack({ kind: 'exists' }), true],
+    ['exists rejects an absent attribute', rack({ kind: 'exists' }, 'ssd'), false],
+    ['notExists rejects a present attribute', rack({ kind: 'notExists' }), false],
+    ['notExists matches an absent attribute', rack({ kind: 'notExists' }, 'ssd'), true],
+    ['textEquals matches an equal value', rack({ kind: 'textEquals', value: 'r1' }), true],
+    ['textEquals rejects a different value', rack({ kind: 'textEquals', value: 'r' }), false],
+    [
+      'textEquals rejects an absent attribute',
+      rack({ kind: 'textEquals', value: '' }, 'ssd'),
+      false,
+    ],
+    ['textNotEquals rejects an equal value', rack({ kind: 'textNotEquals', value: 'r1' }), false],
+    [
+      'textNotEquals matches an absent attribute',
+      rack({ kind: 'textNotEquals', value: 'r1' }, 'ssd'),
+      true,
+    ],
     ['a pattern of all of it', rack({ kind: 'textMatches', pattern: 'r[0-9]' }), true],
     ['a pattern of a part of it', rack({ kind: 'textMatches', pattern: 'r' }), false],
     ['absent matches nothing', rack({ kind: 'textMatches', pattern: '.*' }, 'ssd'), false],
@@ -38,7 +46,7 @@ describe('one constraint', () => {
   });
 });
 
-test('groups are alternatives, a group needs all', () => {
+test('an agent must meet all constraints of at least one group', () => {
   const zone = {
     selector: { pseudo: 'ZONE' },
     predicate: { kind: 'textEquals', value: 'z1' },
@@ -58,20 +66,20 @@ test.each<[RoleConstraints, string]>([
     rack({ kind: 'textMatches', pattern: '(?=x)' }),
     'groups[0].attribute_constraints[0]: not a pattern',
   ],
-])('%j is refused', (constraints, why) => {
+])('rejects the constraints %j', (constraints, why) => {
   expect(constraintsFault(constraints)).toContain(why);
 });
 
-describe('in an allocation cycle', () => {
+describe('offer constraints in an allocation cycle', () => {
   const cycle = (more: Partial<AllocatorFramework>) =>
     allocate(
       {
-        agents: ['r1', 'r2'].map((one) => ({
-          id: agentId(`on-${one}`),
+        agents: ['r1', 'r2'].map((rackName) => ({
+          id: agentId(`on-${rackName}`),
           total: { cpus: 500, mem: 2 ** 30 },
           revocable: {},
           reservations: [],
-          attributes: { rack: one },
+          attributes: { rack: rackName },
           schedulable: true,
           hasGpus: false,
         })),
@@ -92,18 +100,18 @@ describe('in an allocation cycle', () => {
       { nowMs: 0, seed: 1, minAllocatable: [], mode: 'mezzo', fairnessExclude: [] },
     );
 
-  test('only agents that meet them are offered, and the reason for the others is known', () => {
+  test('only matching agents are offered, and the others are reported as ConstraintNotMet', () => {
     const plan = cycle({ constraints: { eng: rack({ kind: 'textEquals', value: 'r2' }) } });
-    expect(plan.offers.map((one) => one.agent)).toEqual(['on-r2']);
+    expect(plan.offers.map((offer) => offer.agent)).toEqual(['on-r2']);
     expect(plan.reasons).toMatchObject([{ check: 'ConstraintNotMet', agents: 1 }]);
   });
 
-  test('constraints of another role bind nobody', () => {
+  test('constraints for another role have no effect', () => {
     const plan = cycle({ constraints: { ops: rack({ kind: 'notExists' }) } });
     expect(plan.offers).toHaveLength(2);
   });
 
-  test('the smallest offer of the role counts before the others', () => {
+  test("the role's minimum offer size overrides the framework's", () => {
     expect(cycle({ minAllocatableByRole: { eng: [{ cpus: 501 }] } }).offers).toEqual([]);
     expect(
       cycle({ minAllocatable: [{ cpus: 501 }], minAllocatableByRole: { eng: [{ cpus: 1 }] } })

@@ -5,7 +5,7 @@ export type ConstraintSelector =
   | { readonly attribute: string }
   | { readonly pseudo: 'HOSTNAME' | 'REGION' | 'ZONE' };
 
-/** `matches` compares the whole text. */
+/** `textMatches` and `textNotMatches` match the pattern against the whole value. */
 export type ConstraintPredicate =
   | { readonly kind: 'exists' }
   | { readonly kind: 'notExists' }
@@ -19,17 +19,20 @@ export interface AttributeConstraint {
   readonly predicate: ConstraintPredicate;
 }
 
-/** Groups are alternatives; within a group every constraint must hold. Neither may be empty. */
+/**
+ * An agent must meet all constraints of at least one group. Neither the list nor any group may be
+ * empty.
+ */
 export interface RoleConstraints {
   readonly groups: readonly (readonly AttributeConstraint[])[];
 }
 
 /** The parts of an agent that constraints check. */
-interface Attributed {
+interface AgentAttributes {
   readonly attributes: Readonly<Record<string, string>>;
 }
 
-type Test = (agent: Attributed) => boolean;
+type Test = (agent: AgentAttributes) => boolean;
 
 /** Attributes for the location of a node. */
 const PSEUDO_ATTRIBUTES = {
@@ -42,22 +45,23 @@ const PSEUDO_ATTRIBUTES = {
 const compiled = new WeakMap<RoleConstraints, Test>();
 
 /**
- * Whether an agent may be offered under the constraints of a role.
- * Assumes `constraintsFault` found nothing. Takes time linear in the attributes.
- * Source: Mesos `src/master/allocator/mesos/offer_constraints_filter.cpp`: an absent attribute meets the negated
- * predicates only.
+ * Whether an agent may be offered under a role's constraints. Takes time linear in the size of the
+ * attributes.
+ * Assumes: `constraintsFault` found no error.
+ * Source: Mesos `src/master/allocator/mesos/offer_constraints_filter.cpp`: an absent attribute
+ * satisfies only the negated predicates.
  */
-export function meetsConstraints(agent: Attributed, constraints: RoleConstraints): boolean {
+export function meetsConstraints(agent: AgentAttributes, constraints: RoleConstraints): boolean {
   let test = compiled.get(constraints);
   if (test === undefined) {
     const groups = constraints.groups.map((group) => group.map(testOf));
-    test = (one) => groups.some((group) => group.every((holds) => holds(one)));
+    test = (candidate) => groups.some((group) => group.every((holds) => holds(candidate)));
     compiled.set(constraints, test);
   }
   return test(agent);
 }
 
-/** Why constraints are invalid, with the place; undefined when they are valid. */
+/** Returns a validation error with its location, or undefined if the constraints are valid. */
 export function constraintsFault({ groups }: RoleConstraints): string | undefined {
   if (groups.length === 0) return 'it has no groups; leave the role out to have no constraints';
   for (const [index, group] of groups.entries()) {

@@ -6,17 +6,17 @@ import { RoleSums } from './roleSums.ts';
 import { hasTierLimits, type TierUse, tierUseOf } from './tierCheck.ts';
 import type { AllocatorSnapshot, RoleSpec } from './types.ts';
 
-/** The policies of roles and what each role consumes, sub-roles included. */
+/** The role policies, and each role's consumption including its sub-roles. */
 export interface RoleConsumption {
   readonly roles: readonly RoleSpec[];
-  /** By role path; an absent role consumes nothing. */
+  /** Consumption keyed by role path. A missing role consumes nothing. */
   readonly consumed: ReadonlyMap<string, Resources>;
-  /** Absent while no tier is limited. */
+  /** Usage per tier. Absent if no role has tier limits. */
   readonly tierUse?: TierUse;
 }
 
 export interface QuotaExcess {
-  /** The role whose limit is hit: the asking role or one above it, nearest first. */
+  /** The role whose limit would be exceeded: the requesting role or its nearest such ancestor. */
   readonly role: RolePath;
   readonly resource: string;
   readonly limit: number;
@@ -24,39 +24,44 @@ export interface QuotaExcess {
   readonly requested: number;
 }
 
-/** Consumption by the allocator's own rules: reservations, used or not, and unreserved non-revocable allocations. */
+/**
+ * Computes consumption as the allocator does: reservations (used or not) plus unreserved
+ * non-revocable allocations.
+ */
 export function consumptionOf(snapshot: AllocatorSnapshot): RoleConsumption {
   const sums = new RoleSums();
-  const onAgent = Map.groupBy(snapshot.allocations, (one) => one.agent);
+  const onAgent = Map.groupBy(snapshot.allocations, (allocation) => allocation.agent);
   for (const agent of snapshot.agents) {
-    for (const one of agent.reservations) sums.add(one.role, one.resources);
-    for (const one of chargeReservations(agent, onAgent.get(agent.id) ?? []))
-      sums.add(one.role, one.unreserved);
+    for (const reservation of agent.reservations) sums.add(reservation.role, reservation.resources);
+    for (const charged of chargeReservations(agent, onAgent.get(agent.id) ?? []))
+      sums.add(charged.role, charged.unreserved);
     onAgent.delete(agent.id);
   }
-  // The rest is on agents that are gone: it counts as unreserved until its Pods are gone.
+  // The remaining allocations are on removed agents. They count as unreserved until their Pods are
+  // deleted.
   for (const allocations of onAgent.values())
-    for (const one of allocations) sums.add(one.role, one.resources);
+    for (const allocation of allocations) sums.add(allocation.role, allocation.resources);
   const consumed = sums.withSubRoles();
   if (!hasTierLimits(snapshot.roles)) return { roles: snapshot.roles, consumed };
-  const tasks = snapshot.allocations.filter((one) => one.kind === 'task');
+  const tasks = snapshot.allocations.filter((allocation) => allocation.kind === 'task');
   const tierUse = tierUseOf(
-    tasks.map((one) => ({ ...one, tier: one.tier ?? ('production' as const) })),
+    tasks.map((task) => ({ ...task, tier: task.tier ?? ('production' as const) })),
   );
   return { roles: snapshot.roles, consumed, tierUse };
 }
 
-/** The same without outstanding offers: they can be rescinded, so they do not count here. */
+/** Like `consumptionOf`, but ignores outstanding offers, because they can be rescinded. */
 export function consumptionWithoutOffers(snapshot: AllocatorSnapshot): RoleConsumption {
-  const allocations = snapshot.allocations.filter((one) => one.kind !== 'offer');
+  const allocations = snapshot.allocations.filter((allocation) => allocation.kind !== 'offer');
   return consumptionOf({ ...snapshot, allocations });
 }
 
 /**
- * The first limit that `extra` more for a role would exceed; null when it fits.
+ * Returns the first limit that a role would exceed by consuming `extra`, or null if it fits.
  *
- * `extra`: unreserved, non-revocable amounts that are not consumed yet (outstanding offers are).
- * Does not: consider guarantees of other roles; those limit offers, never a launch.
+ * `extra` is unreserved, non-revocable and not yet counted as consumed (outstanding offers are
+ * already counted).
+ * Does not: consider other roles' guarantees, which restrict offers but never a launch.
  */
 export function wouldExceed(
   tree: RoleConsumption,

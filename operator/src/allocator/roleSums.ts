@@ -3,7 +3,7 @@ import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 
 type Sum = { [name: string]: number };
 
-/** Sums amounts by role, with those of its sub-roles, as limits count them. */
+/** Sums amounts per role, including sub-roles, in the way that limits count them. */
 export class RoleSums {
   readonly #own = new Map<string, Sum>();
 
@@ -11,7 +11,7 @@ export class RoleSums {
     addTo(this.#own, role, amounts);
   }
 
-  /** The sums of all named roles and of those above them, sub-roles included. */
+  /** Returns the sum for each added role and each of its ancestors, including sub-roles. */
   withSubRoles(): ReadonlyMap<string, Resources> {
     const all = new Map<string, Sum>();
     for (const [role, amounts] of this.#own)

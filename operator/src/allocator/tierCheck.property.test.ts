@@ -24,7 +24,7 @@ const task = fc.record({
   tier: fc.constantFrom(...TIERS),
   resources: amounts(4),
   revocable: amounts(2),
-  // One of the two is gone.
+  // One of these two agents does not exist.
   agent: fc.constantFrom('A1', 'A2').map(agentId),
 });
 const limits = fc.record({ cpus: fc.nat(12), mem: fc.nat(12) }, { requiredKeys: [] });
@@ -47,8 +47,8 @@ const specs: fc.Arbitrary<readonly RoleSpec[]> = fc.subarray(ROLES).chain((paths
   ),
 );
 
-const allocationOf = (one: TierTask & Pick<Allocation, 'agent'>): Allocation =>
-  ({ ...one, framework: frameworkId('F'), kind: 'task' }) as Allocation;
+const allocationOf = (placed: TierTask & Pick<Allocation, 'agent'>): Allocation =>
+  ({ ...placed, framework: frameworkId('F'), kind: 'task' }) as Allocation;
 
 const load = (
   roles: readonly RoleSpec[],
@@ -75,8 +75,8 @@ const load = (
     OPTIONS,
   );
 
-describe('tier limits, counted from tasks and in the ledger', () => {
-  test('every tier of every role holds the same', () => {
+describe('tier limits in tierCheck and in the ledger', () => {
+  test('both report the same usage for every tier of every role', () => {
     fc.assert(
       fc.property(specs, fc.array(task), (roles, tasks) => {
         const use = tierUseOf(tasks);
@@ -93,7 +93,7 @@ describe('tier limits, counted from tasks and in the ledger', () => {
     );
   });
 
-  test('one more task is refused by both or by neither, for the same role and resource', () => {
+  test('both accept a new task, or both reject it for the same role and resource', () => {
     fc.assert(
       fc.property(specs, fc.array(task), task, (roles, tasks, more) => {
         fc.pre(!isEmpty(add(more.resources, more.revocable)));
@@ -116,11 +116,11 @@ describe('tier limits, counted from tasks and in the ledger', () => {
     );
   });
 
-  test('a meter takes tasks one by one as if all had been counted at once', () => {
+  test('TierMeter gives the same result for tasks added one at a time as for a full count', () => {
     fc.assert(
       fc.property(specs, fc.array(task), task, (roles, tasks, more) => {
         const meter = new TierMeter(roles, []);
-        for (const one of tasks) meter.take(one);
+        for (const entry of tasks) meter.take(entry);
         expect(meter.excess(more)).toEqual(tierExcess(roles, tierUseOf(tasks), more));
       }),
     );

@@ -3,7 +3,9 @@ import { add, amountOf, type Resources } from '../../../common/model/resources.t
 import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { RoleSpec, TierAmounts } from './types.ts';
 
-/** What counts against tier limits: all resources of a task, reserved and revocable ones too. */
+/**
+ * A task as tier limits count it: all of its resources, including reserved and revocable resources.
+ */
 export interface TierTask {
   readonly role: string;
   readonly tier: Tier;
@@ -15,7 +17,7 @@ export interface TierTask {
 export type TierUse = ReadonlyMap<string, TierAmounts>;
 
 export interface TierExcess {
-  /** The role whose limit is hit: the task's own or one above it, nearest first. */
+  /** The role whose limit would be exceeded: the task's role or its nearest such ancestor. */
   readonly role: string;
   readonly tier: Tier;
   readonly resource: string;
@@ -65,7 +67,10 @@ export function tierExcess(
   return null;
 }
 
-/** Checks tasks that are about to start in order, and counts each beside the live ones. */
+/**
+ * Checks a sequence of new tasks against tier limits, counting the live tasks and the tasks
+ * accepted so far.
+ */
 export class TierMeter {
   readonly roles: readonly RoleSpec[];
   readonly use = new Map<string, { [One in Tier]?: Resources }>();

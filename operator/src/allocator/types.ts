@@ -9,14 +9,20 @@ export interface AgentReservation {
   readonly role: RolePath;
   readonly resources: Resources;
   readonly reservationId: string;
-  /** Set for a persistent volume: only a task that names it uses it. Several tasks may use a shared one. */
+  /**
+   * Set for a persistent volume, which only tasks that name it can use. Several tasks may use a
+   * shared volume.
+   */
   readonly volume?: { readonly shared: boolean };
 }
 
 /** One node as the allocator sees it. */
 export interface AllocatorAgent {
   readonly id: AgentId;
-  /** Non-revocable capacity, unreserved and reserved together, already net of foreign Pods and headroom. */
+  /**
+   * Non-revocable capacity, both reserved and unreserved, after subtracting non-Mezzo Pods and
+   * headroom.
+   */
   readonly total: Resources;
   /** Revocable capacity, which may be reclaimed at any time; not part of `total`. */
   readonly revocable: Resources;
@@ -25,7 +31,10 @@ export interface AllocatorAgent {
   /** False: the agent is not offered (frozen, not ready, dedicated to others). Its tasks still count. */
   readonly schedulable: boolean;
   readonly unschedulableReason?: string;
-  /** Set when only these make it unschedulable: a framework that tolerates them is still offered it. */
+  /**
+   * Set if taints are the only reason the agent is unschedulable. Frameworks that tolerate them
+   * still get offers for it.
+   */
   readonly taints?: readonly Taint[];
   /** Agents with GPUs are hidden from frameworks without the `gpu` capability. */
   readonly hasGpus: boolean;
@@ -34,16 +43,23 @@ export interface AllocatorAgent {
 /** Policy of one role. Roles without a spec have weight 1.0, no guarantees and no limits. */
 export interface RoleSpec {
   readonly path: RolePath;
-  /** Thousandths: 1000 is weight 1.0. */
+  /** Weight in thousandths: 1000 means 1.0. */
   readonly weightMilli: number;
   readonly guarantees: Resources;
   /**
-   * An absent name is unlimited; an explicit 0 forbids the resource. Create it without `resources()`, which drops zeros.
+   * Maximum consumption. A missing resource is unlimited; an explicit 0 forbids it. Do not build
+   * this with `resources()`, which drops zeros.
    */
   readonly limits: Resources;
-  /** The most that tasks of a tier may hold; an absent tier or name is unlimited, an explicit 0 forbids. */
+  /**
+   * Maximum resources for the tasks of each tier. A missing tier or resource is unlimited; an
+   * explicit 0 forbids the resource.
+   */
   readonly tierLimits?: TierAmounts;
-  /** The order of its sub-roles and its own frameworks: at random by weight, or (absent) by share. */
+  /**
+   * How the role's sub-roles and frameworks are ordered: by dominant share (the default), or by
+   * weighted random draw.
+   */
   readonly sorter?: 'drf' | 'random';
 }
 
@@ -54,29 +70,35 @@ export interface AllocatorFramework {
   readonly id: FrameworkId;
   readonly roles: readonly RolePath[];
   readonly suppressedRoles: readonly RolePath[];
-  /** False while disconnected or deactivated: offered nothing, its tasks still count. */
+  /**
+   * False while the framework is disconnected or deactivated. It then gets no offers, but its tasks
+   * still count.
+   */
   readonly active: boolean;
   readonly capabilities: {
     readonly revocable: boolean;
     readonly gpu: boolean;
-    /** May see shared volumes; absent: no. */
+    /** Whether the framework may be offered shared volumes. Default: false. */
     readonly shared?: boolean;
   };
-  /** Tiers its tasks may have; absent: all. `revocable` takes the capability, too. */
+  /**
+   * Tiers that the framework's tasks may use. Default: all. The `revocable` tier also requires the
+   * `revocable` capability.
+   */
   readonly tiers?: readonly Tier[];
   /** Replaces `AllocateOptions.minAllocatable` for this framework; an empty list accepts any offer. */
   readonly minAllocatable?: readonly Resources[];
   /** Replaces `minAllocatable` in one role. */
   readonly minAllocatableByRole?: Readonly<Record<string, readonly Resources[]>>;
-  /** Per role, which agents may be offered at all. */
+  /** Offer constraints per role. They restrict which agents may be offered. */
   readonly constraints?: Readonly<Record<string, RoleConstraints>>;
-  /** Taints of nodes that its tasks accept. */
+  /** Tolerations of the framework's tasks for node taints. */
   readonly tolerations?: readonly Toleration[];
 }
 
 /**
- * Allocated resources on an agent: a live task, an outstanding offer, or capacity held for a preemptor.
- * A hold names its framework and role: only these are still offered the held part.
+ * Resources allocated on an agent: a live task, an outstanding offer, or capacity held for a
+ * preempting task. Held capacity is offered only to the hold's framework and role.
  */
 export interface Allocation {
   readonly agent: AgentId;
@@ -86,12 +108,15 @@ export interface Allocation {
   readonly revocable: Resources;
   /** The part of `resources` that is charged to reservations of `role` or of its ancestors (nearest role first). */
   readonly reserved?: Resources;
-  /** Ids of its volumes. They are part of `reserved`, except shared ones, which are in no sum. */
+  /**
+   * IDs of the allocation's volumes. They are included in `reserved`, except shared volumes, which
+   * count towards no total.
+   */
   readonly volumes?: readonly string[];
   /** The part of an offer that came from a hold. The hold is listed too, so this part must not be counted twice. */
   readonly fromHold?: Resources;
   readonly kind: 'task' | 'offer' | 'hold';
-  /** Of a task; absent: production. */
+  /** The tier of a task. Default: production. */
   readonly tier?: Tier;
 }
 
@@ -102,7 +127,10 @@ export interface AgentFacts {
   readonly allocations: readonly Allocation[];
 }
 
-/** A refusal: until `untilMs` the framework wants no offer on this agent that is contained in these resources. */
+/**
+ * A decline filter. Until `untilMs`, the framework gets no offer on this agent that fits within the
+ * declined resources.
+ */
 export interface OfferFilter {
   readonly framework: FrameworkId;
   readonly role: RolePath;
@@ -136,11 +164,17 @@ export interface AllocateOptions {
   readonly nowMs: number;
   /** Any integer; the same snapshot and seed give the same plan. */
   readonly seed: number;
-  /** An offer must contain at least one of these; an empty list accepts any non-empty offer. */
+  /**
+   * Minimum offer sizes. An offer must contain at least one of these sets; an empty list accepts
+   * any non-empty offer.
+   */
   readonly minAllocatable: readonly Resources[];
-  /** `mesos`: limits and guarantees bind top-level roles only, as in Mesos. `mezzo`: at every level. */
+  /**
+   * In `mesos` mode, limits and guarantees apply only to top-level roles, as in Mesos. In `mezzo`
+   * mode they apply at every level.
+   */
   readonly mode: 'mezzo' | 'mesos';
-  /** Names that do not count towards the dominant share. */
+  /** Resource names that do not count towards the dominant share. */
   readonly fairnessExclude: readonly string[];
 }
 
@@ -149,18 +183,18 @@ export interface PlannedOffer {
   readonly framework: FrameworkId;
   readonly role: RolePath;
   readonly agent: AgentId;
-  /** Non-revocable: unreserved, reserved and held parts together. */
+  /** Non-revocable resources, including the unreserved, reserved and held parts. */
   readonly resources: Resources;
   readonly revocable: Resources;
   /** The reserved part of `resources`. */
   readonly reserved: Resources;
-  /** The same by reservation, and shared volumes. */
+  /** The reserved part broken down by reservation, plus any shared volumes. */
   readonly reservedBy: readonly AgentReservation[];
   /** The part of `resources` that was held for this framework and role. */
   readonly fromHold: Resources;
 }
 
-/** Named faults, in the order in which they are checked. */
+/** Reasons for withholding an agent from a framework, in the order in which they are checked. */
 export const HOLD_BACK_CHECKS = [
   'FrameworkInactive',
   'RoleSuppressed',
@@ -176,7 +210,10 @@ export const HOLD_BACK_CHECKS = [
 ] as const;
 export type HoldBackCheck = (typeof HOLD_BACK_CHECKS)[number];
 
-/** How many agents one check excluded for one framework in one role, and how near the nearest was. */
+/**
+ * The number of agents that one check excluded for a framework and role, and the agent that came
+ * closest to passing.
+ */
 export interface HeldBack {
   readonly framework: FrameworkId;
   readonly role: RolePath;
@@ -185,19 +222,22 @@ export interface HeldBack {
   readonly nearest?: { readonly agent: AgentId; readonly shortfall: Resources };
 }
 
-/** The figures of a role after the cycle; sub-roles included. */
+/** A role's share and resource totals after the cycle, including sub-roles. */
 export interface RoleShare {
   readonly role: RolePath;
   /** Parts per million of the cluster, before division by the weight. */
   readonly dominantSharePpm: number;
   readonly weightMilli: number;
-  /** Tasks, offers and holds, non-revocable. */
+  /** Non-revocable resources in tasks, offers and holds. */
   readonly allocated: Resources;
   /** The part of `allocated` that is in outstanding or newly planned offers. */
   readonly offered: Resources;
   readonly revocable: Resources;
   readonly reserved: Resources;
-  /** What counts against the limits: reservations, used or not, and unreserved non-revocable allocations. */
+  /**
+   * The amount that counts against limits: reservations (used or not) plus unreserved non-revocable
+   * allocations.
+   */
   readonly consumed: Resources;
 }
 

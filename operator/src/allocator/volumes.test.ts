@@ -59,7 +59,7 @@ function offersOf(
   return allocate(snapshot, { ...options, mode: 'mezzo' }).offers;
 }
 
-/** What an offer holds: disk in all sums, and disk per reservation. */
+/** Summarizes each offer as its framework, its total disk, and its disk per reservation. */
 const shown = (offers: readonly PlannedOffer[]): readonly unknown[] =>
   offers.map((offer) => [
     offer.framework,
@@ -72,16 +72,16 @@ const shown = (offers: readonly PlannedOffer[]): readonly unknown[] =>
 describe('a persistent volume', () => {
   const volume = reserved('v', 16, { shared: false });
 
-  test('is offered as a part of its own beside the rest of its reservation', () => {
+  test('is offered as a separate part next to the rest of its reservation', () => {
     expect(shown(offersOf([reserved('r', 24), volume]))).toEqual([['F', 100, { r: 24, v: 16 }]]);
   });
 
-  test('is not offered while a task holds it, and nothing else is charged for it', () => {
+  test('is not offered while a task uses it, and its use is not charged to other resources', () => {
     const held = task({ resources: { disk: 16 }, reserved: { disk: 16 }, volumes: ['v'] });
     expect(shown(offersOf([reserved('r', 24), volume], [held]))).toEqual([['F', 84, { r: 24 }]]);
   });
 
-  test('pays for nobody who does not name it', () => {
+  test('is not charged for tasks that do not name it', () => {
     const held = task({ resources: { disk: 10 }, reserved: { disk: 10 } });
     expect(shown(offersOf([volume, reserved('r', 24)], [held]))).toEqual([
       ['F', 90, { r: 14, v: 16 }],
@@ -92,18 +92,18 @@ describe('a persistent volume', () => {
 describe('a shared volume', () => {
   const parts = [reserved('r', 24), reserved('v', 16, { shared: true })];
 
-  test('is hidden from frameworks that know no shared resources', () => {
+  test('is hidden from frameworks without the shared resources capability', () => {
     expect(shown(offersOf(parts))).toEqual([['F', 84, { r: 24 }]]);
   });
 
-  test('is in no sum, and offered again while tasks hold it', () => {
+  test('counts towards no total, and is offered again while tasks use it', () => {
     const held = task({ resources: { cpus: 1000 }, volumes: ['v'] });
     const offers = offersOf(parts, [held, held], [{ id: 'F', shared: true }]);
     expect(shown(offers)).toEqual([['F', 84, { r: 24, v: 16 }]]);
     expect(offers[0]?.resources['cpus']).toBe(2000);
   });
 
-  test('goes to one framework of a cycle', () => {
+  test('is offered to only one framework per cycle', () => {
     const both = [
       { id: 'F', shared: true },
       { id: 'G', shared: true },

@@ -22,15 +22,15 @@ test.each([
   ['/master/frameworks/', '/master/frameworks'],
   ['/tasks/?task_id=a/', '/tasks?task_id=a/'],
   ['/metrics/', '/metrics'],
-])('a slash at the end changes nothing: %s is %s', async (path, same) => {
+])('a trailing slash is ignored: %s is the same as %s', async (path, same) => {
   const alice = { authorization: 'Bearer alice' };
-  const [one, other] = [await api.get(path, alice), await api.get(same, alice)];
-  expect([one.status, other.status]).toEqual([200, 200]);
-  expect(await one.text()).toBe(await other.text());
+  const [first, other] = [await api.get(path, alice), await api.get(same, alice)];
+  expect([first.status, other.status]).toEqual([200, 200]);
+  expect(await first.text()).toBe(await other.text());
 });
 
-describe('POST /api/v1/scheduler, the checks in their order', () => {
-  test('another leader: 307 to the same path there, before anything else is checked', async () => {
+describe('POST /api/v1/scheduler, request validation', () => {
+  test('redirects to the leader with 307 before any other check', async () => {
     api.leadership = { kind: 'other', address: '10.0.0.2:5050' };
     const response = await api.post('garbage', { authorization: 'Bearer bad' });
     expect(response.status).toBe(307);
@@ -62,7 +62,7 @@ describe('POST /api/v1/scheduler, the checks in their order', () => {
     await faultOf(response);
   });
 
-  test('GET: 405 with Allow', async () => {
+  test('returns 405 with an Allow header for GET', async () => {
     const response = await api.get(SCHEDULER, { authorization: 'Bearer alice' });
     expect(response.status).toBe(405);
     expect(response.headers.get('allow')).toBe('POST');
@@ -77,7 +77,7 @@ describe('POST /api/v1/scheduler, the checks in their order', () => {
     expect((await api.post(SUBSCRIBE, { 'content-type': type })).status).toBe(status);
   });
 
-  test('no content type: 400', async () => {
+  test('returns 400 without a content type', async () => {
     const stream = await api.rawRequest(
       `POST ${SCHEDULER} HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer alice\r\nContent-Length: 2\r\nConnection: close\r\n\r\n{}`,
     );
@@ -96,13 +96,13 @@ describe('POST /api/v1/scheduler, the checks in their order', () => {
       { ...SUBSCRIBE, subscribe: { framework_info: { user: 1, name: 'n' } } },
       /framework_info\.user/,
     ],
-  ])('%s: 400 that names the fault', async (_name, body, message) => {
+  ])('%s: returns 400 with the reason', async (_name, body, message) => {
     const response = await api.post(body);
     expect(response.status).toBe(400);
     expect(await faultOf(response)).toMatch(message);
   });
 
-  test('a body that is too large: 413, with or without a Content-Length', async () => {
+  test('returns 413 for an oversized body, with or without Content-Length', async () => {
     const huge = `"${'x'.repeat(4 * 1024 * 1024)}"`;
     expect((await api.post(huge)).status).toBe(413);
     const stream = await api.rawRequest(
@@ -114,7 +114,7 @@ describe('POST /api/v1/scheduler, the checks in their order', () => {
     expect(stream.head).toContain('HTTP/1.1 413');
   });
 
-  test('a compressed body: 415', async () => {
+  test('returns 415 for a compressed body', async () => {
     expect((await api.post(SUBSCRIBE, { 'content-encoding': 'gzip' })).status).toBe(415);
   });
 
@@ -131,7 +131,7 @@ describe('POST /api/v1/scheduler, the checks in their order', () => {
     await response.body?.cancel();
   });
 
-  test('Accept does not matter to other calls', async () => {
+  test('ignores the Accept header for calls other than SUBSCRIBE', async () => {
     const response = await api.post(
       { type: 'REVIVE', framework_id: { value: 'x' } },
       { accept: 'text/html' },
@@ -139,11 +139,11 @@ describe('POST /api/v1/scheduler, the checks in their order', () => {
     expect(await faultOf(response)).toBe('Framework cannot be found');
   });
 
-  test('SUBSCRIBE with a stream id: 400', async () => {
+  test('returns 400 for SUBSCRIBE with a stream ID', async () => {
     expect((await api.post(SUBSCRIBE, STREAM)).status).toBe(400);
   });
 
-  test('a refused subscription is 200 with one ERROR, then the end', async () => {
+  test('a rejected subscription returns 200 with one ERROR event, then closes the stream', async () => {
     const info = { user: 'u', name: 'n', role: 'nope' };
     const response = await api.post({ type: 'SUBSCRIBE', subscribe: { framework_info: info } });
     expect(response.status).toBe(200);
@@ -156,7 +156,7 @@ describe('POST /api/v1/scheduler, the checks in their order', () => {
     });
   });
 
-  test('every other call: 202 without a body; 400, 403 and 501 as they come', async () => {
+  test('other calls return 202 with no body on success, and 400, 403 or 501 on failure', async () => {
     for (const path of [SCHEDULER, `/master${SCHEDULER}`]) {
       const subscribed = await api.post(SUBSCRIBE, {}, path);
       const streamId = subscribed.headers.get('mesos-stream-id') ?? '';
@@ -181,7 +181,7 @@ describe('POST /api/v1/scheduler, the checks in their order', () => {
     }
   });
 
-  test('UPDATE_FRAMEWORK is answered when it is done: 200, 400, 403', async () => {
+  test('UPDATE_FRAMEWORK responds with 200, 400 or 403 after the update completes', async () => {
     const subscribed = await api.post(SUBSCRIBE);
     const streamId = subscribed.headers.get('mesos-stream-id') ?? '';
     const id = { value: 'mezzo-1-0000' };
@@ -214,7 +214,7 @@ describe('POST /api/v1/scheduler, the checks in their order', () => {
   });
 });
 
-test("a principal in FrameworkInfo that is not the caller's: 400 that names both", async () => {
+test('returns 400 with both names when the FrameworkInfo principal differs from the caller', async () => {
   const info = { user: 'root', name: 'x', principal: 'mallory' };
   const call = { type: 'SUBSCRIBE', subscribe: { framework_info: info } };
   const response = await api.post(call);
@@ -222,7 +222,7 @@ test("a principal in FrameworkInfo that is not the caller's: 400 that names both
   expect(await response.text()).toMatch(/'alice' does not match principal .*mallory/);
 });
 
-test('a principal that an anonymous caller sends is neither refused nor used', async () => {
+test('ignores the principal that an anonymous caller sends in FrameworkInfo', async () => {
   await api.stop();
   api = await ApiHarness.start({ anonymous: 'nobody' });
   const info = { ...SUBSCRIBE.subscribe.framework_info, principal: 'mallory' };
@@ -252,11 +252,13 @@ test('a principal that an anonymous caller sends is neither refused nor used', a
     error: { status: 400, message: "Changing framework's principal is not allowed" },
   });
   await subscribed.body?.cancel();
-  expect(api.world.frameworkObjects().map((one) => one.spec.principal)).toEqual(['nobody']);
+  expect(api.world.frameworkObjects().map((framework) => framework.spec.principal)).toEqual([
+    'nobody',
+  ]);
 });
 
 describe('limits', () => {
-  test('calls beyond the rate: 429 with Retry-After, per principal', async () => {
+  test('returns 429 with Retry-After when a principal exceeds its call rate', async () => {
     await api.stop();
     api = await ApiHarness.start({ limits: { callsPerSecond: 1, burst: 3 } });
     const statuses: number[] = [];
@@ -266,7 +268,7 @@ describe('limits', () => {
     expect((await api.post({}, { authorization: 'Bearer bob' })).status).toBe(400);
   });
 
-  test('calls beyond the rate: 429 per framework too, for all callers', async () => {
+  test('returns 429 when a framework exceeds its call rate across all callers', async () => {
     await api.stop();
     api = await ApiHarness.start({ limits: { callsPerSecond: 1, burst: 2 } });
     const revive = { type: 'REVIVE', framework_id: { value: 'of-alice' } };
@@ -276,7 +278,7 @@ describe('limits', () => {
     expect(statuses).toEqual([400, 400, 429]);
   });
 
-  test('an address that keeps failing is not asked about any more', async () => {
+  test('returns 429 without checking credentials after repeated authentication failures from an address', async () => {
     await api.stop();
     api = await ApiHarness.start({ limits: { failuresPerSecond: 1 } });
     const statuses: number[] = [];
@@ -285,7 +287,7 @@ describe('limits', () => {
     expect(statuses).toEqual([401, 401, 429, 429]);
   });
 
-  test('one principal does not take all the streams, and closing one makes room', async () => {
+  test('limits the streams per principal, and frees a slot when a stream closes', async () => {
     await api.stop();
     api = await ApiHarness.start({ limits: { maxStreams: 3, maxStreamsPerPrincipal: 1 } });
     const first = await api.post(SUBSCRIBE);
@@ -304,7 +306,7 @@ describe('limits', () => {
     await other.body?.cancel();
   });
 
-  test('streams are counted by who reads them, until they close', async () => {
+  test('counts open streams by type of reader', async () => {
     await api.stop();
     const open = new Map<string, number>();
     api = await ApiHarness.start({
@@ -317,11 +319,11 @@ describe('limits', () => {
     expect(streams.map(({ status }) => status)).toEqual([200, 200]);
     const isCounted = (): boolean => open.get('framework') === 1 && open.get('operatorApi') === 1;
     await until('both to count', isCounted);
-    for (const one of streams) await one.body?.cancel();
+    for (const stream of streams) await stream.body?.cancel();
     await until('none to be left', () => [...open.values()].every((count) => count === 0));
   });
 
-  test('subscriptions beyond the rate: 429, and no object is made', async () => {
+  test('returns 429 and creates no Framework when the subscription rate is exceeded', async () => {
     await api.stop();
     api = await ApiHarness.start({ limits: { subscriptionsPerSecond: 1, subscriptionBurst: 2 } });
     const statuses: number[] = [];
@@ -334,7 +336,7 @@ describe('limits', () => {
     expect(api.world.frameworkObjects()).toHaveLength(2);
   });
 
-  test('streams beyond the limit: 503', async () => {
+  test('returns 503 when the stream limit is reached', async () => {
     await api.stop();
     api = await ApiHarness.start({ limits: { maxStreams: 1 } });
     const first = await api.post(SUBSCRIBE);
@@ -345,7 +347,7 @@ describe('limits', () => {
 });
 
 describe('callers without credentials', () => {
-  test('are the anonymous principal where one is configured; wrong credentials are still wrong', async () => {
+  test('become the anonymous principal if it is configured, while wrong credentials are still rejected', async () => {
     await api.stop();
     api = await ApiHarness.start({ anonymous: 'local' });
     const send = async (headers: object): Promise<Response> =>
@@ -361,7 +363,7 @@ describe('callers without credentials', () => {
     expect((await send({ authorization: 'Bearer bad' })).status).toBe(401);
   });
 
-  test('may send unsupported credentials', async () => {
+  test('stay anonymous when they send credentials with an unsupported scheme', async () => {
     await api.stop();
     api = await ApiHarness.start({ anonymous: 'local', basic: false });
     const authorization = `Basic ${btoa('some:one')}`;
@@ -418,7 +420,7 @@ describe('read endpoints', () => {
     });
   });
 
-  test('/metrics/snapshot counts', async () => {
+  test('/metrics/snapshot reports framework counts and resource totals', async () => {
     await api.world.subscribe();
     const snapshot = await (
       await api.get('/metrics/snapshot', { authorization: 'Bearer alice' })
@@ -441,7 +443,7 @@ describe('read endpoints', () => {
     expect(rows[0]).toMatchObject(row);
   });
 
-  test('probes and metrics', async () => {
+  test('serves the liveness probe, readiness probe and metrics', async () => {
     expect((await api.get('/livez')).status).toBe(200);
     api.live = false;
     expect((await api.get('/livez')).status).toBe(503);
@@ -451,7 +453,7 @@ describe('read endpoints', () => {
     expect(await metrics.text()).toBe('up 1\n');
   });
 
-  test('an unknown path: 404 as JSON, without details of the server', async () => {
+  test('returns a JSON 404 without server details for an unknown path', async () => {
     for (const path of ['/', '/nope', '/api/v1/scheduler//', '/API/V1/SCHEDULER', '/%ff']) {
       const response = await api.get(path);
       expect([path, response.status === 404 || response.status === 400]).toEqual([path, true]);
@@ -461,7 +463,7 @@ describe('read endpoints', () => {
   });
 });
 
-test('a bug is 500 as JSON, without internal details', async () => {
+test('returns a JSON 500 without internal details for an unexpected error', async () => {
   await api.stop();
   api = await ApiHarness.start({ metrics: () => Promise.reject(new Error('the secret')) });
   const response = await api.get('/metrics');
@@ -488,9 +490,9 @@ describe('POST /agent/v1/report', () => {
   });
 
   test.each([
-    ['another node than its own', {}, agentOf('node-2'), 403],
+    ['a report for another node', {}, agentOf('node-2'), 403],
     ['a token bound to no node', {}, { authorization: `Bearer ${AGENT_ACCOUNT}` }, 403],
-    ['somebody who is no agent', {}, { authorization: 'Bearer alice@node-1' }, 403],
+    ['a caller that is not a node agent', {}, { authorization: 'Bearer alice@node-1' }, 403],
     ['a bad token', {}, { authorization: 'Bearer bad' }, 401],
     ['a field of the wrong kind', { node: 7 }, agentOf('node-1'), 400],
     ['an unknown field', { more: 7 }, agentOf('node-1'), 400],
@@ -503,7 +505,7 @@ describe('POST /agent/v1/report', () => {
     expect(api.reports).toEqual([]);
   });
 
-  test('an actuator learns who borrows on its own node, and says what owners lack', async () => {
+  test('an actuator reports a CPU shortage and receives the borrowers, only for its own node', async () => {
     const lending = { node: 'node-1', need: { kind: 'cpu', wantedMillis: 500 } };
     const response = await api.post(lending, agentOf('node-1'), '/agent/v1/lending');
     expect(await response.json()).toEqual({ borrowers: [{ uid: 'aaaaaaaa', terminating: false }] });
@@ -513,7 +515,7 @@ describe('POST /agent/v1/report', () => {
     expect(api.lending).toHaveLength(1);
   });
 
-  test('an agent whose node lends memory hears whose that is', async () => {
+  test("an agent whose node lends memory receives the memory's owners and borrowers", async () => {
     const memory = { freeBytes: 1, owners: [], borrowers: [] };
     await api.stop();
     api = await ApiHarness.start({
@@ -531,13 +533,13 @@ describe('POST /agent/v1/report', () => {
     expect(await answerTo('node-2')).toBe('');
   });
 
-  test('reports go to the leader', async () => {
+  test('redirects reports to the leader', async () => {
     api.leadership = { kind: 'other', address: '10.0.0.2:8080' };
     const response = await api.post(report(), agentOf('node-1'), PATH);
     expect(response.headers.get('location')).toBe('//10.0.0.2:8080/agent/v1/report');
   });
 
-  test('without a token only where the listener allows it', async () => {
+  test('accepts reports without a token only if the listener allows anonymous access', async () => {
     const send = async (): Promise<number> =>
       (
         await fetch(api.url + PATH, {

@@ -20,7 +20,10 @@ import { viewRoutes } from './routes/views.ts';
 import { whatIfRoutes } from './routes/whatIf.ts';
 import { whyNoOffersRoutes } from './routes/whyNoOffers.ts';
 
-/** The HTTP application of the operator. One per listener, since listeners differ in the callers they trust. */
+/**
+ * Creates the operator's HTTP application. Each listener gets its own, because listeners trust
+ * different callers.
+ */
 export function createApp(options: AppOptions): RequestListener & Pick<Express, 'router'> {
   const context: RouteContext = { ...options, limits: { ...DEFAULT_LIMITS, ...options.limits } };
   const scheduler = schedulerEndpoint(context);
@@ -63,7 +66,10 @@ export function createApp(options: AppOptions): RequestListener & Pick<Express, 
 /** Serves `/path/` as `/path`, which the Mesos command line requires. Source: Mesos `3rdparty/libprocess/src/process.cpp`. */
 const withoutLastSlash = (url = '/'): string => url.replace(/^([^?]*[^/?])\/(?=\?|$)/, '$1');
 
-/** Only probes and metrics, for the port that kubelets and scrapers use. */
+/**
+ * Creates an application that serves only probes and metrics, for the port that kubelets and
+ * scrapers use.
+ */
 export function createProbeApp(options: ProbeOptions & Pick<AppOptions, 'log'>): Express {
   const app = express();
   app.disable('x-powered-by');

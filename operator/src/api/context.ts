@@ -14,32 +14,38 @@ import type { OperatorApiOptions } from './mesos/operatorApi/options.ts';
 
 /** The current leader, as far as this process knows. */
 export type Leadership =
-  /** This process; `hub` is undefined until its caches are synced. */
+  /** This process is the leader. `hub` is undefined until its caches are synced. */
   | { readonly kind: 'self'; readonly hub: FrameworkHub | undefined }
   | { readonly kind: 'other'; readonly address: string }
   | { readonly kind: 'unknown' };
 
 export interface ProbeResult {
   readonly ok: boolean;
-  /** Result of each check; public, so without secrets. */
+  /** Result of each check. This is public, so it must not contain secrets. */
   readonly detail: { readonly [check: string]: string };
 }
 
 export interface ApiLimits {
   readonly bodyBytes: number;
   readonly streamBufferBytes: number;
-  /** Most records that wait for the reader of one stream; each offer of an event counts. */
+  /**
+   * Maximum number of records queued for the reader of a stream. Each offer in an event counts as a
+   * record.
+   */
   readonly streamRecords: number;
   readonly maxStreams: number;
-  /** Most streams of one principal, so that it cannot use all of them. */
+  /** Maximum number of streams per principal, so that one principal cannot use them all. */
   readonly maxStreamsPerPrincipal: number;
-  /** Subscriptions per second of one principal; limited, since each may create an object. */
+  /**
+   * Maximum subscriptions per second per principal. Each subscription may create a Kubernetes
+   * object.
+   */
   readonly subscriptionsPerSecond: number;
   readonly subscriptionBurst: number;
-  /** Calls per second of one principal, and of one framework. */
+  /** Maximum calls per second, per principal and per framework. */
   readonly callsPerSecond: number;
   readonly burst: number;
-  /** Failed authentications per second of one address. */
+  /** Maximum failed authentications per second per client address. */
   readonly failuresPerSecond: number;
 }
 
@@ -56,7 +62,10 @@ export const DEFAULT_LIMITS: ApiLimits = {
   failuresPerSecond: 20,
 };
 
-/** The reader of a stream; `operatorApi`: subscribers of that API. */
+/**
+ * The type of client that reads a stream. `operatorApi` means a subscriber of the Mesos operator
+ * API.
+ */
 export type StreamedTo = 'framework' | 'operatorApi' | 'console' | 'agent';
 
 export interface AppOptions {
@@ -64,24 +73,24 @@ export interface AppOptions {
   readonly log: Logger;
   readonly leadership: () => Leadership;
   readonly authenticator: Authenticator;
-  /** Version of the program; absent: not stated. */
+  /** Version of the program. If absent, no version is reported. */
   readonly version?: string;
-  /** Address of this process, `host:port`; the target of `/redirect` while it leads. */
+  /** This process's `host:port`. `/redirect` points to it while this process is the leader. */
   readonly advertisedAddress: string;
   readonly probes: { readonly live: () => ProbeResult; readonly ready: () => ProbeResult };
   readonly metrics: () => Promise<{ readonly contentType: string; readonly body: string }>;
-  /** Reviews the permission `get /metrics`; absent: metrics need no credentials. */
+  /** Checks the `get /metrics` permission. If absent, metrics need no credentials. */
   readonly metricsAccess?: AccessReviewer | undefined;
-  /** Called when a stream opens or closes; absent: streams are not counted. */
+  /** Called when a stream opens or closes. If absent, streams are not counted. */
   readonly onStream?: (reader: StreamedTo, change: 1 | -1) => void;
   readonly views: Views;
-  /** Absent: there is no journal. */
+  /** Absent if the journal is disabled. */
   readonly journal?: Pick<Journal, 'read'>;
-  /** Evaluates a job that does not exist yet; absent: not supported. */
+  /** Evaluates a hypothetical job. If absent, what-if requests are not supported. */
   readonly whatIf?: (imagined: ImaginedJob) => Promise<WhatIf>;
-  /** Absent: usage is not available. */
+  /** Absent if usage data is not available. */
   readonly usage?: Pick<UsageBoard, 'usedBy'>;
-  /** Absent: there is no feed for the console. */
+  /** Absent if there is no feed for the console. */
   readonly feed?: Feed;
   readonly operatorApi: OperatorApiOptions;
   readonly agents: {
@@ -91,7 +100,10 @@ export interface AppOptions {
     readonly allowAnonymous: boolean;
     readonly onReport: (report: AgentReport) => void;
     readonly onLending: (report: LendingReport) => LendingAnswer;
-    /** Returns how the memory of a node is divided, for its agent; absent, or undefined: none is lent there. */
+    /**
+     * Returns how a node's memory is divided, for its agent. If this is absent or returns
+     * undefined, the node lends no memory.
+     */
     readonly memoryOn?: (node: string) => MemoryShares | undefined;
   };
   readonly limits?: Partial<ApiLimits>;

@@ -43,11 +43,12 @@ interface HttpFault {
 
 /** The final error handler of express. */
 export function errorHandler(log: Logger): ErrorRequestHandler {
-  return (error: unknown, request, response, _next) => answerFault(log, error, request, response);
+  return (error: unknown, request, response, _next) =>
+    sendThrownError(log, error, request, response);
 }
 
-/** Sends a thrown error as JSON; unexpected ones are logged and sent as an internal error. */
-export function answerFault(
+/** Sends a thrown error as JSON. Unexpected errors are logged and reported as an internal error. */
+export function sendThrownError(
   log: Logger,
   error: unknown,
   request: IncomingMessage,
@@ -59,7 +60,11 @@ export function answerFault(
     sendError(response, status, 'The request is malformed');
     return;
   }
-  log.error('request failed by a bug', { method: request.method, path: pathOf(request), error });
+  log.error('request failed with an internal error', {
+    method: request.method,
+    path: pathOf(request),
+    error,
+  });
   sendError(response, 500, 'Internal error');
 }
 

@@ -13,7 +13,7 @@ import { createSqlJournal } from '../journal/store/sqlJournal.ts';
 import { createAuthenticator } from './auth/authenticator.ts';
 import { createJournalStoreApp } from './journalStore.ts';
 
-/** A token is the name of its principal. */
+/** Starts a journal store that treats each token as the name of its principal. */
 const serve = (journal: Journal): Promise<RunningServer> => {
   const clock = createSystemClock();
   const authenticator = createAuthenticator({
@@ -36,7 +36,7 @@ const serve = (journal: Journal): Promise<RunningServer> => {
   return startServer({ app, host: '127.0.0.1', port: 0, clock, log: silentLog });
 };
 
-describe('a journal that another process keeps', () => {
+describe('a journal served by another process', () => {
   describeJournal(async () => {
     const folder = mkdtempSync(join(tmpdir(), 'journal-'));
     const path = join(folder, 'journal.db');
@@ -57,7 +57,7 @@ describe('a journal that another process keeps', () => {
   });
 });
 
-describe('whoever calls it', () => {
+describe("the journal store's HTTP API", () => {
   let journal: Journal;
   let server: RunningServer;
   beforeEach(async () => {
@@ -81,25 +81,25 @@ describe('whoever calls it', () => {
     ['bad', 401],
     ['agent', 403],
     ['operator', 200],
-  ])('as "%s" is answered %i', async (token, status) => {
+  ])('answers the caller "%s" with status %i', async (token, status) => {
     expect((await post(everything, token)).status).toBe(status);
   });
 
   test.each([{}, { method: 'close' }, { method: 'read', query: { limit: 0 } }])(
-    'with %j is answered 400',
+    'returns 400 for the call %j',
     async (call) => {
       expect((await post(call)).status).toBe(400);
     },
   );
 
-  test('with one bad entry among good ones learns which one', async () => {
+  test('stores the valid entries of a batch and reports the invalid entry', async () => {
     const bad = { ...entry('b', 2), timestampMs: 'today' };
     const reply = await post({ method: 'append', entries: [entry('a', 1), bad] });
     expect(await reply.json()).toMatchObject({ value: [{ id: 'b' }] });
     expect((await journal.read({ limit: 10 })).entries).toEqual([entry('a', 1)]);
   });
 
-  test('gets the message of the database', async () => {
+  test('returns 503 when the database fails', async () => {
     expect((await post(everything)).status).toBe(200);
     await journal.close();
     expect((await post(everything)).status).toBe(503);

@@ -8,7 +8,7 @@ import { JOURNAL_CALL_PATH, SentCall, SentEntry } from '../../../common/schema/h
 import { faultOf } from '../../../common/schema/mesos/lenient.ts';
 import type { Authenticator } from './auth/types.ts';
 import { DEFAULT_LIMITS } from './context.ts';
-import { answerFault, pathOf, refuseMethod, sendError } from './errors.ts';
+import { pathOf, refuseMethod, sendError, sendThrownError } from './errors.ts';
 import { createGuard } from './routes/guard.ts';
 
 export interface JournalStoreOptions {
@@ -20,7 +20,7 @@ export interface JournalStoreOptions {
   readonly log: Logger;
 }
 
-/** Larger than a batch in which every entry has the maximum length. */
+/** Maximum request size. It exceeds a batch in which every entry has the maximum length. */
 const MAX_BYTES = 32 * 1024 * 1024;
 
 /** Serves one journal to all operators of a cluster. Calls correspond to the methods of `Journal`. */
@@ -46,11 +46,16 @@ export function createJournalStoreApp(options: JournalStoreOptions): RequestList
   }
 
   return (request, response) => {
-    answer(request, response).catch((error: unknown) => answerFault(log, error, request, response));
+    answer(request, response).catch((error: unknown) =>
+      sendThrownError(log, error, request, response),
+    );
   };
 }
 
-/** Returns the message of the database, since the caller logs it. */
+/**
+ * Executes a call. On failure, responds with the database's error message, so that the caller can
+ * log it.
+ */
 async function perform(
   { journal, log }: JournalStoreOptions,
   call: SentCall,
@@ -81,10 +86,10 @@ async function append(
 ): Promise<readonly RefusedEntry[]> {
   const entries: JournalEntry[] = [];
   const refused: RefusedEntry[] = [];
-  for (const one of sent) {
-    const entry = SentEntry.safeParse(one);
+  for (const raw of sent) {
+    const entry = SentEntry.safeParse(raw);
     if (entry.success) entries.push(entry.data);
-    else refused.push({ id: idOf(one), reason: faultOf(entry.error) });
+    else refused.push({ id: idOf(raw), reason: faultOf(entry.error) });
   }
   return [...refused, ...(await journal.append(entries))];
 }

@@ -13,7 +13,7 @@ afterEach(async () => {
   await api.stop();
 });
 
-test('npm mesos-framework, as published, runs a task to TASK_FINISHED and tears down', async () => {
+test('the unmodified npm package mesos-framework runs a task to TASK_FINISHED and tears down', async () => {
   expect(clientVersion()).toBe('0.5.3');
   const npm = new MesosFrameworkClient(api.url, 'echo "it works: $((6*7)) é"');
   client = npm;
@@ -31,20 +31,23 @@ test('npm mesos-framework, as published, runs a task to TASK_FINISHED and tears 
   api.world.exit(task, 0);
   expect(await npm.exited).toBe(0);
   expect(npm.states()).toEqual(['TASK_STARTING', 'TASK_RUNNING', 'TASK_FINISHED']);
-  // TEARDOWN closes the stream, and the client says so.
-  const errors = npm.events.filter((one) => one.event === 'error').map((one) => one.message);
-  expect(errors.filter((one) => one !== 'Long-running connection was closed!')).toEqual([]);
+  // TEARDOWN closes the stream, which the client reports as an error.
+  const errors = npm.events
+    .filter((entry) => entry.event === 'error')
+    .map((entry) => entry.message);
+  expect(errors.filter((message) => message !== 'Long-running connection was closed!')).toEqual([]);
   expect(npm.events.at(-1)?.event).toBe('torn down');
   await until('Pod released', () => api.world.pods().length === 0);
   await until('completed', () => api.world.frameworkObjects()[0]?.status?.completed === true);
 });
 
-test('the npm client outlives silence longer than its time-out, thanks to heartbeats', async () => {
+test('heartbeats keep an idle npm client connected beyond its timeout', async () => {
   await api.stop();
   api = await ApiHarness.start({ anonymous: 'local', hub: { heartbeatMs: 400 } });
   const npm = new MesosFrameworkClient(api.url, 'true', 1, 5);
   client = npm;
-  const count = (event: string): number => npm.events.filter((one) => one.event === event).length;
+  const count = (event: string): number =>
+    npm.events.filter((entry) => entry.event === event).length;
   await until('heartbeats for six seconds', () => count('heartbeat') >= 15, 50_000);
   expect([count('subscribed'), count('error')]).toEqual([1, 0]);
 });

@@ -8,7 +8,7 @@ import {
 } from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
-import { guaranteeInTheWay } from '../allocator/guaranteeCheck.ts';
+import { blockingGuarantee } from '../allocator/guaranteeCheck.ts';
 import { type RoleConsumption, wouldExceed } from '../allocator/quotaCheck.ts';
 import { type TierTask, tierExcess } from '../allocator/tierCheck.ts';
 import { type KeptRoom, withKeptRoom } from '../capacity/keptRoom.ts';
@@ -63,7 +63,7 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
     isAppliedToOffers: true,
     veto: (use, { jobUid, role, resources }) => {
       const consumption = withKeptRoom(use, use.kept, jobUid);
-      const hold = guaranteeInTheWay({ consumption, free: use.free ?? {} }, role, resources);
+      const hold = blockingGuarantee({ consumption, free: use.free ?? {} }, role, resources);
       return hold ? { code: `HeldForGuarantee:${hold.role}`, sentence: HELD } : undefined;
     },
   },

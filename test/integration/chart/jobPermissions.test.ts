@@ -18,17 +18,20 @@ import { createCrds } from '../crds/createCrds.ts';
 import { clientFor } from '../kube/harness.ts';
 import { eventually } from '../operator/operatorCluster.ts';
 
-/** Who may write jobs and create no Pods gets at no secret by way of a job, and at nothing else that takes a Pod. */
+/**
+ * A user who may write jobs but not create Pods must not be able to use a job to read Secrets, or
+ * to get anything else that requires creating a Pod.
+ */
 
 const namespace = 'web';
-/** Writes jobs and everything that belongs to them. */
+/** A user who may write jobs and all related objects. */
 const ANN = { impersonate: { user: 'ann' } };
-/** As ann, and may create Pods. */
+/** A user with ann's permissions who may also create Pods. */
 const BOB = { impersonate: { user: 'bob' } };
 const OPERATOR = { impersonate: { user: 'system:serviceaccount:mezzo-system:mezzo-operator' } };
 const REFUSED = /permission to create pods: ann does not have it in namespace web/;
 
-const RIGHTS = `
+const PERMISSIONS = `
 apiVersion: v1
 kind: Namespace
 metadata: {name: ${namespace}}
@@ -81,7 +84,7 @@ beforeAll(async () => {
     '--namespace=mezzo-system',
     ...parts,
   ]);
-  await cluster.apply(`${RIGHTS}---\n${rendered}`);
+  await cluster.apply(`${PERMISSIONS}---\n${rendered}`);
   await eventually('the policies to be in force', async () => {
     const jobs = await create(SERVICE_JOBS, 'probe', READS_A_SECRET, ANN).then(
       () => kube.delete(SERVICE_JOBS, { namespace, name: 'probe' }),
@@ -148,19 +151,19 @@ describe.each([SERVICE_JOBS, ADHOC_JOBS, CRON_JOBS])('$kind:', (ref) => {
     ['a pull secret', { ...PLAIN, imagePullSecrets: [{ name: 'registry' }] }],
     ['a claim', MOUNTS({ persistentVolumeClaim: { claimName: 'data' } })],
     ['a mounted secret', MOUNTS({ secret: { secretName: 'db' } })],
-  ])('a template that reads %s takes the permission to create Pods', async (_what, template) => {
+  ])('a template that reads %s requires permission to create Pods', async (_what, template) => {
     await expect(create(ref, 'reader', template, ANN)).rejects.toThrow(REFUSED);
     await create(ref, 'reader', template, { ...BOB, dryRun: true });
   });
 
-  test('a template that reads nothing takes none', async () => {
+  test('a template that reads nothing needs no permission to create Pods', async () => {
     for (const template of [PLAIN, MOUNTS({ emptyDir: {} })])
       await create(ref, 'plain', template, { ...ANN, dryRun: true });
   });
 });
 
-describe('afterwards', () => {
-  test('no patch nor update makes a plain job read a secret', async () => {
+describe('changes to existing jobs', () => {
+  test('a user without Pod permission cannot patch or update a job to read a Secret', async () => {
     const plain = await create(SERVICE_JOBS, 'later', PLAIN, ANN);
     const spec = { role: '*', template: READS_A_SECRET };
     await expect(patch(SERVICE_JOBS, 'later', spec, ANN)).rejects.toThrow(REFUSED);
@@ -186,7 +189,7 @@ describe('afterwards', () => {
     await expect(patch(CRON_JOBS, 'later', { jobTemplate }, ANN)).rejects.toThrow(REFUSED);
   });
 
-  test("a colleague's job that reads one is scaled, and its program stays", async () => {
+  test("a user may scale another user's job that reads a Secret, but not change its command or parameters", async () => {
     await create(SERVICE_JOBS, 'theirs', READS_A_SECRET, BOB);
     await patch(SERVICE_JOBS, 'theirs', { instances: 3 }, ANN);
     const template = { command: ['sh', '-c', 'echo $PASSWORD'] };
@@ -196,33 +199,33 @@ describe('afterwards', () => {
     await expect(patch(ADHOC_JOBS, 'theirs', { parameters }, ANN)).rejects.toThrow(REFUSED);
   });
 
-  test('no template is slipped among those a job goes back to', async () => {
+  test('a user cannot forge a revision for a job to roll back to', async () => {
     await expect(revision('forged')).rejects.toThrow(REFUSED);
-    // The operator takes one of the right name for its own.
+    // The operator would adopt a revision that has the expected name.
     await expect(revision('early', 'mezzo.dev/template-hash')).rejects.toThrow(REFUSED);
   });
 
-  test('the operator starts the runs of a CronJob that reads one', async () => {
+  test('the operator can start runs of a CronJob that reads a Secret', async () => {
     await create(CRON_JOBS, 'nightly', READS_A_SECRET, BOB);
     await create(ADHOC_JOBS, 'nightly-1', READS_A_SECRET, OPERATOR);
   });
 });
 
-/** Anything a Deployment may have. */
+/** An unrestricted Pod template, as in a Deployment. */
 const anyPod = (): object => ({
   spec: { containers: [{ name: 'main', image: 'busybox', command: ['date'] }] },
 });
 
 describe('a podTemplate', () => {
   test.each([SERVICE_JOBS, ADHOC_JOBS, CRON_JOBS])(
-    'of a $kind takes the permission to create Pods, even if it reads nothing',
+    'of a $kind requires permission to create Pods, even if it reads nothing',
     async (ref) => {
       await expect(create(ref, 'any', anyPod(), ANN)).rejects.toThrow(REFUSED);
       await create(ref, 'any', anyPod(), { ...BOB, dryRun: true });
     },
   );
 
-  test('is not put in the place of a plain template', async () => {
+  test('cannot replace a plain template without permission to create Pods', async () => {
     const spec = { template: null, podTemplate: anyPod() };
     await create(SERVICE_JOBS, 'turned', PLAIN, ANN);
     await expect(patch(SERVICE_JOBS, 'turned', spec, ANN)).rejects.toThrow(REFUSED);
@@ -231,7 +234,7 @@ describe('a podTemplate', () => {
     await expect(patch(CRON_JOBS, 'turned', { jobTemplate }, ANN)).rejects.toThrow(REFUSED);
   });
 
-  test('of a colleague keeps its program: by the job, its scale, its status and its parameters', async () => {
+  test('of another user cannot be changed through the job, its scale, its status or its parameters', async () => {
     const key = { namespace, name: 'pods' };
     await create(SERVICE_JOBS, 'pods', anyPod(), BOB);
     await patch(SERVICE_JOBS, 'pods', { instances: 2 }, ANN);
@@ -251,12 +254,12 @@ describe('a podTemplate', () => {
     await expect(patch(ADHOC_JOBS, 'pods', { parameters }, ANN)).rejects.toThrow(REFUSED);
   });
 
-  test('of a CronJob becomes that of its runs', async () => {
+  test('of a CronJob may be copied to its runs by the operator', async () => {
     await create(CRON_JOBS, 'pods', anyPod(), BOB);
     await create(ADHOC_JOBS, 'pods-1', anyPod(), OPERATOR);
   });
 
-  test('of a framework takes it as well: its tasks run that image', async () => {
+  test('of a Framework also requires permission to create Pods, because its tasks run that image', async () => {
     const framework = {
       apiVersion: API_VERSION,
       kind: 'Framework',

@@ -21,8 +21,8 @@ export const SCHEMA_LOCATION = '{{.Group}}/{{.ResourceKind}}_{{.ResourceAPIVersi
 const QUANTITY = 'io.k8s.apimachinery.pkg.api.resource.Quantity';
 
 /**
- * Writes what the API server publishes at `/openapi/v2` as strict JSON schemas, one file per kind, CRDs included.
- * kubeconform's own schemas come from the network and know nothing of Mezzo's kinds.
+ * Converts the API server's `/openapi/v2` to strict JSON schemas, one file per kind, including
+ * CRDs. kubeconform's own schemas need the network and do not include Mezzo's kinds.
  */
 export async function writeJsonSchemas(openApi: OpenApi, folder: string): Promise<number> {
   const definitions = Object.fromEntries(
@@ -34,10 +34,11 @@ export async function writeJsonSchemas(openApi: OpenApi, folder: string): Promis
   let written = 0;
   for (const [name, schema] of Object.entries(openApi.definitions)) {
     const kinds = (schema['x-kubernetes-group-version-kind'] ?? []) as readonly GroupVersionKind[];
-    // Lists and options bear many kinds and are no manifests.
+    // List and option types belong to many kinds and are not manifests.
     const [only] = kinds;
     if (only === undefined || kinds.length > 1) continue;
-    // kubeconform takes what stands before the slash of apiVersion, so the core group is `v1`.
+    // kubeconform uses the part of apiVersion before the slash as the group, so the core group is
+    // `v1`.
     const group = join(folder, only.group === '' ? only.version : only.group);
     const path = join(group, `${only.kind.toLowerCase()}_${only.version}.json`);
     await mkdir(group, { recursive: true });
@@ -58,7 +59,7 @@ function strict(name: string, schema: Schema): Schema {
     schema['properties'] !== undefined &&
     schema['additionalProperties'] === undefined &&
     schema['x-kubernetes-preserve-unknown-fields'] !== true &&
-    // Raw JSON-schema fields of a CRD; the API server judges those.
+    // Leave a CRD's raw JSON schema fields open; the API server validates them.
     !name.includes('JSONSchemaProps');
   return closed ? { ...inner, additionalProperties: false } : inner;
 }

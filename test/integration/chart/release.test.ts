@@ -5,7 +5,10 @@ import { type ExecResult, tryExec } from '../../../local-cluster/support/exec.ts
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
 
-/** Releases on a cluster without nodes: no Pod ever starts, as none does whose image cannot be pulled. */
+/**
+ * Tests Helm releases on a cluster without nodes. No Pod ever starts, just as when an image cannot
+ * be pulled.
+ */
 
 const CHART = join(REPOSITORY, 'charts', 'mezzo');
 
@@ -44,7 +47,7 @@ const install = (version: 'helm' | 'helm3', name: string, ...flags: readonly str
 const deployments = () => cluster.kubectl(['get', 'deployments', '-A', '-o', 'name']);
 
 test.each(['helm', 'helm3'] as const)(
-  'one whose image cannot be pulled goes, and %s installs the next under another name',
+  'a release whose Pods never start can be uninstalled, and %s can then install another under a new name',
   async (version) => {
     const first = await install(version, 'first', '--take-ownership');
     expect(first).toMatchObject({ code: 0 });
@@ -61,7 +64,7 @@ test.each(['helm', 'helm3'] as const)(
   120_000,
 );
 
-test('the commands in its notes work', async () => {
+test('the kubectl commands in the release notes work', async () => {
   const { stdout } = await install('helm', 'noted', '--take-ownership');
   const commands = [...stdout.matchAll(/^ +kubectl (get .+?)(?: +#.*)?$/gm)];
   expect(commands.length).toBeGreaterThan(1);

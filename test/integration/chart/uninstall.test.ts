@@ -46,9 +46,9 @@ interface Container {
 }
 
 let cluster: TestCluster;
-/** The hook's Job, and what it hands to the program. */
+/** The Job of the uninstall hook, with its arguments. */
 let hook: Manifest;
-/** Acts with the rights that the chart gives to the hook, no more. */
+/** A client with exactly the permissions that the chart gives the hook. */
 let api: KubeApiClient;
 
 const toYaml = (objects: readonly object[]): string =>
@@ -113,7 +113,7 @@ const task = (name: string) => ({
     labels: { [LABEL.framework]: 'mezzo' },
     finalizers: [TASK_FINALIZER, 'example.org/theirs'],
   },
-  // No such scheduler: the Pod is never placed, so its deletion needs no kubelet.
+  // This scheduler does not exist, so the Pod is never placed and can be deleted without a kubelet.
   spec: { schedulerName: 'nobody', containers: [{ name: 'task', image: 'busybox' }] },
 });
 
@@ -147,7 +147,7 @@ async function installSomething(): Promise<void> {
   await eventually(async () => expect(await names('pods', NAMESPACE)).not.toEqual([]));
 }
 
-/** What other owners' finalizers hold goes, so that the next test starts clean. */
+/** Removes the objects held by third-party finalizers, so that the next test starts clean. */
 async function clear(): Promise<void> {
   for (const kind of ['pods', 'servicejobs.mezzo.dev'])
     for (const name of await names(kind, 'default')) {
@@ -170,13 +170,13 @@ async function field(kind: string, name: string, path: string, namespace = 'defa
 }
 
 describe('uninstall', () => {
-  test('stop: jobs and tasks go, and nothing waits for the operator', async () => {
+  test('with `stop`, deletes jobs and tasks, and leaves no Mezzo finalizers', async () => {
     await installSomething();
     const report = await uninstall({ api, clock, log: silent }, { ...OPTIONS, tasks: 'stop' });
     expect(report).toMatchObject({ jobsDeleted: 1, tasksLeftAfterStop: 2, nodesCleaned: 1 });
     await eventually(async () => expect(await names('pods', NAMESPACE)).toEqual([]));
     expect(await names('leases', NAMESPACE)).toEqual([]);
-    // What is left is held by somebody else's finalizer only.
+    // The remaining Pods are held only by a third-party finalizer.
     for (const name of ['task-ended', 'task-alive']) {
       expect(await field('pod', name, '{.metadata.finalizers}')).toEqual(['example.org/theirs']);
       expect(await field('pod', name, '["{.metadata.deletionTimestamp}"]')).not.toEqual(['']);
@@ -189,7 +189,7 @@ describe('uninstall', () => {
     await clear();
   }, 120_000);
 
-  test('keep: jobs and tasks live on without our finalizers', async () => {
+  test("with `keep`, leaves jobs and tasks running and removes Mezzo's finalizers", async () => {
     await installSomething();
     const report = await uninstall({ api, clock, log: silent }, { ...OPTIONS, tasks: 'keep' });
     expect(report).toEqual({
@@ -211,7 +211,7 @@ describe('uninstall', () => {
     ['default', []],
     [NAMESPACE, ['mezzo-operator']],
   ])(
-    'leaves everything to another Mezzo that works in %s',
+    'changes nothing while another Mezzo installation is active in %s',
     async (namespace, leases) => {
       await installSomething();
       const renewTime = new Date(clock.nowMs()).toISOString().replace('Z', '000Z');
@@ -233,7 +233,7 @@ describe('uninstall', () => {
     120_000,
   );
 
-  test('releases nothing while an operator may still run', async () => {
+  test('removes no finalizers while an operator may still be running', async () => {
     await installSomething();
     await holdOperatorPods();
     const early = {
@@ -250,7 +250,7 @@ describe('uninstall', () => {
     await clear();
   }, 120_000);
 
-  test('runs as the chart calls it: after the Deployment has gone, with time once it has started', async () => {
+  test("works with the hook's arguments after the Deployment is deleted, and waits for the operator's Pods", async () => {
     await installSomething();
     await cluster.apply(toYaml([hook]));
     await holdOperatorPods();
@@ -274,7 +274,7 @@ describe('uninstall', () => {
     expect(await field('pod', 'task-alive', '{.metadata.finalizers}')).toEqual([
       'example.org/theirs',
     ]);
-    // And again, when there is nothing left to do.
+    // A second run succeeds when there is nothing left to do.
     expect(await uninstallCommand(args, { api, clock, log: silent }, environment)).toBe(0);
     await clear();
   }, 120_000);
@@ -284,13 +284,13 @@ describe('uninstall', () => {
     [['--namespace', 'a', '--deployment', 'b', '--tasks', 'drop'], /one of stop, keep, not "drop"/],
     [['--namespace', 'a', '--deployment', 'b', '--stop-timeout-seconds', 'x'], /whole number/],
     [['--nmaespace', 'a'], /--nmaespace/],
-  ])('refuses the flags %j', (args, message) => {
+  ])('rejects the flags %j', (args, message) => {
     const parsed = parseUninstallFlags(args);
     expect(parsed.ok ? '' : parsed.refusal).toMatch(message);
   });
 });
 
-/** A finalizer keeps the operator's Pods from going, as an unreachable node would. */
+/** Adds a finalizer that blocks deletion of the operator's Pods, as an unreachable node would. */
 const holdOperatorPods = () => setOperatorPodFinalizers('["example.org/theirs"]');
 const releaseOperatorPods = () => setOperatorPodFinalizers('null');
 
@@ -301,7 +301,7 @@ async function setOperatorPodFinalizers(finalizers: string): Promise<void> {
   }
 }
 
-/** Repeats an attempt that throws until it does not, for 30 s. */
+/** Retries `attempt` for up to 30 s, until it does not throw. */
 async function eventually(attempt: () => Promise<unknown>): Promise<void> {
   const deadlineMs = Date.now() + 30_000;
   for (;;) {

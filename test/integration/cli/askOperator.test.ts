@@ -15,13 +15,13 @@ import {
 } from '../operator/operatorCluster.ts';
 import { makeOperatorPod } from './operatorPod.ts';
 
-/** What the command learns from an operator, on a real API server whose nodes pretend to run Pods. */
+/** Tests the CLI commands that query the operator, on a real API server with simulated nodes. */
 
 const MEZZO = join(REPOSITORY, 'cli/mezzo.mjs');
 const CHART = join(REPOSITORY, 'charts/mezzo');
 let all: OperatorCluster;
 let operator: OperatorProcess;
-/** Leads ports of the operator's Pod to it. */
+/** Process that forwards the ports of the operator's Pod to the local operator. */
 let front: ManagedProcess | undefined;
 let path: string;
 
@@ -72,7 +72,7 @@ async function twoManifests(): Promise<string> {
   return file;
 }
 
-test('what-if answers before the job is there', async () => {
+test('what-if predicts the placement of a job without creating it', async () => {
   const small = await run('what-if', '-f', await manifest());
   expect(small).toMatchObject({ code: 0, stderr: '' });
   expect(small.stdout).toMatch(/^web: 2 of 2 instances would start now\n {2}on mezzo-fake-/);
@@ -81,7 +81,7 @@ test('what-if answers before the job is there', async () => {
   expect((await all.kube.list(SERVICE_JOBS, { namespace: NAMESPACE })).items).toEqual([]);
 }, 120_000);
 
-test('update waits until all instances have the new template, and diff says which those are', async () => {
+test('update waits until all instances have the new template, and diff lists the instances that will restart', async () => {
   const first = await run('job', 'update', '-f', await manifest());
   expect(first).toMatchObject({ code: 0, stdout: 'web is done: 2 of 2 instances run\n' });
   const changed = await manifest({ env: [{ name: 'V', value: '2' }] });
@@ -103,7 +103,7 @@ test('update waits until all instances have the new template, and diff says whic
   await all.remove(SERVICE_JOBS, 'web');
 }, 180_000);
 
-test('history outlives the Pod, its job and the operator', async () => {
+test('task history survives deletion of the Pod and the job, and an operator restart', async () => {
   await all.make(SERVICE_JOBS, 'gone', { role: 'web', template: template('100m') });
   const [pod] = await all.running('gone', 1);
   const { name = '' } = pod?.metadata ?? {};
@@ -146,10 +146,10 @@ test('history outlives the Pod, its job and the operator', async () => {
   expect(stdout).toContain('\n    connecting\n    no such table: users');
 }, 180_000);
 
-test('an operator in a Pod is asked through a port forward, by those who may', async () => {
+test('authorized users reach an operator in a Pod through a port forward', async () => {
   await operator.process.stop();
   await all.cluster.pki.issueTo('tls', { commonName: 'operator', hosts: ['mezzo.mezzo-system'] });
-  // At an address of its own it counts as one in a Pod.
+  // With a non-local advertised address, the CLI treats the operator as running in a Pod.
   const flags = ['--advertise-ip', '192.0.2.1', '--tls-dir', all.cluster.pki.dir];
   operator = await all.startOperator('third', flags, { checksCallers: true });
   await eventually('the next operator to lead', async () =>
@@ -175,8 +175,8 @@ test('an operator in a Pod is asked through a port forward, by those who may', a
   expect(stdout.match(/^web: 2 of 2 instances would start now$/gm)).toHaveLength(2);
 }, 180_000);
 
-test('through the port forward an administrator sees everything, and a user a part', async () => {
-  // The permissions of the account that the operator's Pod has here.
+test('through the port forward, an administrator sees all objects and a user only permitted ones', async () => {
+  // Grant permissions to the service account that the operator's Pod uses here.
   const account = ['--serviceaccount=mezzo-system:default', '--clusterrole=cluster-admin'];
   await all.cluster.kubectl(['create', 'clusterrolebinding', 'operator', ...account]);
   expect(await run('top', 'agents')).toMatchObject({

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { type ExecResult, tryExec } from '../../../local-cluster/support/exec.ts';
 import { type CrdCluster, startCrdCluster } from '../crds/crdCluster.ts';
 
-/** The command against a real API server that serves the committed CRDs; nobody acts on the objects. */
+/** Tests the CLI against a real API server with the committed CRDs. No operator is running. */
 
 const MEZZO = join(import.meta.dirname, '../../../cli/mezzo.mjs');
 let cluster: CrdCluster;
@@ -30,7 +30,7 @@ function run(...args: readonly string[]): Promise<ExecResult> {
   });
 }
 
-/** What a command that succeeds prints. */
+/** Runs a command that must succeed, and returns its output. */
 async function mezzo(...args: readonly string[]): Promise<string> {
   const { code, stdout, stderr } = await run(...args);
   if (code !== 0) throw new Error(`mezzo ${args.join(' ')}: ${stderr}`);
@@ -90,7 +90,7 @@ describe('jobs', () => {
     expect(await mezzo('job', 'status', 'sj/web', '-o', 'yaml')).toMatch(/^kind: ServiceJob$/m);
   });
 
-  test('say why they wait in the words of kubectl describe', async () => {
+  test('`job why` prints the same reason as kubectl describe', async () => {
     const said = (await mezzo('job', 'why', 'web')).trimEnd();
     expect(said).toBe(WHY);
     const { stdout } = await cluster.kubectl(['describe', 'sj', 'web']);
@@ -108,7 +108,7 @@ describe('jobs', () => {
     expect(await specOf(`${JOBS}/servicejobs/web`)).toMatchObject(expected);
   });
 
-  test('keep why they were changed until the next change', async () => {
+  test('keep their change cause until the next change', async () => {
     const causeOf = async (name: string): Promise<unknown> => {
       const { body } = await cluster.api.call('GET', `${JOBS}/servicejobs/${name}`);
       const { annotations = {} } = body['metadata'] as { readonly annotations?: object };
@@ -127,7 +127,7 @@ describe('jobs', () => {
       spec: { role: '*', template },
     }));
     await writeFile(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
-    // Nobody starts them.
+    // No operator starts the instances, so the update times out.
     const update = ['job', 'update', '-f', file, '--timeout', '1s'];
     expect((await run(...update, '--message', 'a=b, and -n')).code).toBe(1);
     expect([await causeOf('one'), await causeOf('two')]).toEqual(['a=b, and -n', 'a=b, and -n']);
@@ -136,7 +136,7 @@ describe('jobs', () => {
     for (const name of ['one', 'two']) await mezzo('job', 'kill', name);
   });
 
-  test('follow their template again', async () => {
+  test('return to their own template after `rollback --undo`', async () => {
     await mezzo('job', 'rollback', 'web', '--undo');
     expect(await specOf(`${JOBS}/servicejobs/web`)).not.toHaveProperty('update.revision');
   });
@@ -149,13 +149,13 @@ describe('jobs', () => {
     [['job', 'scale', 'web'], 2, "missing required argument 'instances'"],
     [['job', 'list', '-o', 'xml'], 2, 'json and yaml'],
     [['job', 'list', '--context', 'nosuch'], 1, 'kubectl config get-contexts'],
-  ])('%j ends with %i and says what is wrong', async (args, code, said) => {
+  ])('%j exits with code %i and explains the error', async (args, code, said) => {
     const result = await run(...args);
     expect(result.stderr).toContain(said);
     expect(result.code).toBe(code);
   });
 
-  test('have logs, and it is a failure if one cannot be read', async () => {
+  test('`task logs` fails if a log cannot be read', async () => {
     await cluster.kubectl(['create', 'serviceaccount', 'default']);
     const labels = { 'mezzo.dev/job': 'load', 'mezzo.dev/job-kind': 'AdhocJob' };
     const { status } = await cluster.api.call('POST', '/api/v1/namespaces/default/pods', {
@@ -170,13 +170,13 @@ describe('jobs', () => {
     });
   });
 
-  test('go when they are killed', async () => {
+  test('are deleted by `job kill`', async () => {
     await mezzo('job', 'kill', 'load');
     expect((await cluster.api.call('GET', `${JOBS}/adhocjobs/load`)).status).toBe(404);
   });
 });
 
-test('a cron job runs now, is suspended and goes on', async () => {
+test('a cron job can be run immediately, suspended and resumed', async () => {
   const spec = { schedule: '0 5 * * *', jobTemplate: { spec: { role: '*', template } } };
   await make(`${JOBS}/cronjobs`, 'CronJob', 'tick', spec);
   const name = /^started (tick-\d{10})$/m.exec(await mezzo('cron', 'run', 'tick'))?.[1];
@@ -192,15 +192,15 @@ test('a cron job runs now, is suspended and goes on', async () => {
   expect(await specOf(`${JOBS}/cronjobs/tick`)).toMatchObject({ suspend: false });
 });
 
-describe('a cluster on this machine', () => {
-  test('has programs that read their own options, and set the exit code', async () => {
+describe('local cluster commands', () => {
+  test('parse their own options and set the exit code', async () => {
     expect((await run('up', '--help')).stdout).toContain('--nodes real:N | fake:N');
     const { code, stdout } = await run('status', '--name', 'never-made');
     expect(stdout).toContain('nothing runs under the name "never-made"');
     expect(code).toBe(3);
   });
 
-  test('is no other cluster', async () => {
+  test('reject --context', async () => {
     const { code, stderr } = await run('up', '--context', 'prod');
     expect(stderr).toContain('mezzo up takes no --context');
     expect(code).toBe(2);
@@ -219,7 +219,7 @@ test('an agent is drained and activated', async () => {
   expect((await cluster.api.call('GET', window)).status).toBe(404);
 });
 
-/** All rights that a take-over needs but one: to delete the Deployment. */
+/** Grants a user every permission that a take-over needs, except deleting the Deployment. */
 async function letMove(user: string): Promise<void> {
   const kinds = ['services', 'pods', 'deployments.apps', 'horizontalpodautoscalers.autoscaling'];
   const resources = [...kinds, 'servicejobs.mezzo.dev'].join(',');
@@ -285,7 +285,7 @@ test('a running Deployment is taken over once its job is ready', async () => {
   while ('app' in (await selected())) await sleep(100);
   expect(await selected()).toEqual({ 'mezzo.dev/job': 'shop' });
 
-  // An instance ends while the last calls to the Deployment do.
+  // An instance fails while the Deployment is finishing its last requests.
   await setReady('False');
   await sleep(12_000);
   expect((await api.call('GET', `${apps}/shop`)).status).toBe(200);
@@ -300,7 +300,7 @@ test('a running Deployment is taken over once its job is ready', async () => {
   expect(await takeOver()).toMatchObject({ code: 0, stdout });
 }, 120_000);
 
-test('what an import writes is accepted', async () => {
+test('the API server accepts the output of an import', async () => {
   const [from, to] = [join(folder, 'app.json'), join(folder, 'job.yaml')];
   const app = {
     id: '/shop/web',

@@ -24,14 +24,14 @@ spec:
 `;
 
 /**
- * Makes a Pod that stands for an operator process of this machine: its node lets the API server forward ports of the Pod,
- * and all lead to `port`. Returns the process that does so.
+ * Creates a Pod that represents a local operator process. Its simulated node forwards every port of
+ * the Pod to `port`. Returns the forwarding process.
  */
 export async function makeOperatorPod(
   cluster: TestCluster,
   { port, args }: { readonly port: number; readonly args: readonly string[] },
 ): Promise<ManagedProcess> {
-  // An operator calls itself by the name of its machine, which in a Pod is that of the Pod.
+  // An operator identifies itself by its host name, which in a Pod is the Pod's name.
   const name = hostname();
   const { kwok } = await ensureAssets(['kwok']);
   const [nodePort] = await freePorts(1);
@@ -46,7 +46,7 @@ export async function makeOperatorPod(
       `--config=${config}`,
       `--config=${STAGES}`,
       `--manage-single-node=${NODE}`,
-      // Without a lease the node is taken for dead, and set up anew without its address.
+      // Without a lease the node is considered dead, and is recreated without its address.
       '--node-lease-duration-seconds=40',
       '--node-ip=127.0.0.1',
       `--node-port=${nodePort}`,

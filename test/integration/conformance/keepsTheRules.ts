@@ -8,22 +8,25 @@ import { eventually, OperatorCluster, type OperatorProcess } from '../operator/o
 
 const ROLES = join(import.meta.dirname, '../../conformance/roles.yaml');
 
-/** About time only, which the encoding does not change. */
+/** Matches the rules that only test timing, which does not depend on the encoding. */
 const TIMED =
   /^1\.8\/(resent|not-resent|in-order)|^1\.9\/(suppress|revive|subscribed)|^1\.11\/(default|zero|negative|seconds|accept|min)/;
 
-/** Calls of Mesos that have no counterpart here: docs/concepts/operator-api.md. */
+/** Mesos calls that Mezzo does not implement; see docs/concepts/operator-api.md. */
 const NOT_SERVED: ReadonlySet<string> = new Set(['2.13/set-logging-level']);
 
-/** What a rule is asked in here. In memory (test/conformance) every rule is asked in both encodings. */
+/**
+ * Returns the encodings in which a rule is tested here. The in-memory suite (test/conformance)
+ * tests every rule in both.
+ */
 const wiresOf = ({ id, offers, wires }: Rule): Pick<Rule, 'wires'> => {
   if (TIMED.test(id)) return { wires: ['json'] };
-  // Between offers and the API server no encoding is left.
+  // The encoding does not affect anything between the offers and the API server.
   if (offers === true) return { wires: wires ?? ['json'] };
   return wires === undefined ? {} : { wires };
 };
 
-/** Puts these rules to one operator on a real API server with fake nodes. */
+/** Runs these conformance rules against one operator on a real API server with fake nodes. */
 export function keepsTheRules(name: string, rules: readonly Rule[]): void {
   let all: OperatorCluster;
   let operator: OperatorProcess;
@@ -41,7 +44,7 @@ export function keepsTheRules(name: string, rules: readonly Rule[]): void {
       target: { url: new URL(operator.url), authorization: undefined },
       roles: ['*', 'conformance/a', 'conformance/b'] as const,
     };
-    // A leader that has just been elected answers 503 until it has seen everything.
+    // A newly elected leader returns 503 until its caches are synced.
     await eventually('room for tasks', async () => {
       const missing = await missingRoom(settings);
       if (missing !== undefined) throw new Error(missing);
@@ -49,13 +52,14 @@ export function keepsTheRules(name: string, rules: readonly Rule[]): void {
     });
     const wired = rules.map((rule) => ({ ...rule, ...wiresOf(rule) }));
     const outcomes = await runSuite({ ...settings, rules: wired, agentsPretend: true });
-    const failed = outcomes.filter((one) => one.kind === 'failed').map(lineOf);
+    const failed = outcomes.filter((outcome) => outcome.kind === 'failed').map(lineOf);
     expect(failed).toEqual([]);
-    // No command runs on fake nodes, and this listener knows no credentials: see access.test.ts and the e2e tier.
+    // Fake nodes run no commands, and this listener has no authentication; access.test.ts and the
+    // e2e tier cover those rules.
     const isOutOfReach = ({ id, needs }: Rule): boolean =>
       needs !== undefined || NOT_SERVED.has(id);
     const idsOf = (kind: Outcome['kind']): ReadonlySet<string> =>
-      new Set(outcomes.filter((one) => one.kind === kind).map((one) => one.rule));
+      new Set(outcomes.filter((outcome) => outcome.kind === kind).map((outcome) => outcome.rule));
     const [out, within] = [true, false].map((is) =>
       rules.filter((rule) => isOutOfReach(rule) === is).map(({ id }) => id),
     );
@@ -64,13 +68,13 @@ export function keepsTheRules(name: string, rules: readonly Rule[]): void {
   }, 900_000);
 }
 
-/** The suite in parts of about the same length, for as many workers: sections by number. */
+/** The suite's section numbers, split into parts of similar duration for parallel workers. */
 const PARTS = {
-  /** How calls come and are answered, and who may subscribe. */
+  /** Request handling and subscription. */
   connection: ['1.1', '1.2', '1.3', '1.4', '1.5', '1.6', '1.7'],
-  /** What becomes of tasks, and who watches from outside. */
+  /** Task lifecycle and the operator API. */
   tasks: ['1.8', '1.9', '1.10', '2.13'],
-  /** What is offered, and what is done with offers. */
+  /** Offers and operations on them. */
   offers: ['1.11', '1.12', '1.14'],
 } as const;
 
@@ -82,5 +86,5 @@ export function rulesOf(part: keyof typeof PARTS): readonly Rule[] {
   return ALL_RULES.filter((rule) => sections.includes(sectionOf(rule)));
 }
 
-const lineOf = (one: Outcome): string =>
-  `${one.rule} [${one.wire}] ${one.section}: expected ${one.expected}; got ${one.got}`;
+const lineOf = (outcome: Outcome): string =>
+  `${outcome.rule} [${outcome.wire}] ${outcome.section}: expected ${outcome.expected}; got ${outcome.got}`;

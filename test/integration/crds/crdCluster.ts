@@ -15,7 +15,7 @@ export interface CrdCluster {
   readonly kubectlPath: string;
   /** True if the policy that converts `cpus: 0.5` is installed; servers before 1.34 lack its kind. */
   readonly convertsFractions: boolean;
-  /** Runs kubectl to its end, whatever its exit code; warnings are on its standard error. */
+  /** Runs kubectl and returns its result for any exit code. Warnings are on standard error. */
   kubectl(args: readonly string[]): Promise<ExecResult>;
   stop(): Promise<void>;
 }
@@ -23,7 +23,8 @@ export interface CrdCluster {
 export async function startCrdCluster(): Promise<CrdCluster> {
   const cluster = await startTestCluster({ controllerManager: false });
   const { kubectl } = await ensureAssets(['kubectl']);
-  // kubectl remembers what a server at an address serves; ports are used again by other clusters.
+  // Use a private cache: kubectl caches discovery by server address, and other clusters reuse the
+  // ports.
   const cache = join(cluster.dir, 'kubectl-cache');
   const flags = ['--kubeconfig', cluster.kubeconfigPath, '--cache-dir', cache];
   await cluster.kubectl(['create', '-f', CRDS]);

@@ -8,7 +8,7 @@ import { rootSchemaOf } from '../../../tools/generate/customResourceDefinition.t
 import { type CrdCluster, startCrdCluster } from './crdCluster.ts';
 import { collectionPath, type Example, judge, loadExamples } from './examples.ts';
 
-/** The committed CRDs as a real API server and a real kubectl see them. */
+/** Tests the committed CRDs with a real API server and kubectl. */
 
 const KINDS: readonly KindEntry[] = KIND_TABLE;
 const EXAMPLES = loadExamples();
@@ -30,7 +30,7 @@ afterAll(async () => {
   await cluster?.stop();
 }, 60_000);
 
-/** Runs kubectl and returns what it printed; a failure is an error that quotes it. */
+/** Runs kubectl and returns its output. Throws an error with the output if it fails. */
 async function kubectl(...args: readonly string[]): Promise<string> {
   const { code, stdout, stderr } = await cluster.kubectl(args);
   if (code !== 0) throw new Error(`kubectl ${args.join(' ')}: ${stderr}`);
@@ -39,7 +39,7 @@ async function kubectl(...args: readonly string[]): Promise<string> {
 
 /** Stores the first accepted example of a kind under `name`, with `status` where given, and returns its path. */
 async function store(kind: string, name: string, status?: object): Promise<string> {
-  const example = accepted.find((one) => one.ref.kind === kind);
+  const example = accepted.find((candidate) => candidate.ref.kind === kind);
   const object = example?.objects[0];
   if (!example || !object) throw new Error(`no accepted example of ${kind}`);
   const collection = collectionPath(example.ref);
@@ -58,20 +58,25 @@ async function store(kind: string, name: string, status?: object): Promise<strin
 }
 
 describe('definitions', () => {
-  test.each(KINDS)('$ref.plural is served, its rules within the cost budget', async ({ ref }) => {
-    const { body } = await cluster.api.call(
-      'GET',
-      `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${ref.plural}.${ref.group}`,
-    );
-    const { conditions } = body['status'] as {
-      conditions: { type: string; status: string; message: string }[];
-    };
-    const summary = conditions.map(({ type, status }) => `${type}=${status}`).toSorted();
-    expect(summary).toEqual(['Established=True', 'NamesAccepted=True']);
-  });
+  test.each(KINDS)(
+    '$ref.plural is served, and its CEL rules fit the cost budget',
+    async ({ ref }) => {
+      const { body } = await cluster.api.call(
+        'GET',
+        `/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${ref.plural}.${ref.group}`,
+      );
+      const { conditions } = body['status'] as {
+        conditions: { type: string; status: string; message: string }[];
+      };
+      const summary = conditions.map(({ type, status }) => `${type}=${status}`).toSorted();
+      expect(summary).toEqual(['Established=True', 'NamesAccepted=True']);
+    },
+  );
 
-  test.each(KINDS)('every kind has examples of both verdicts: $ref.kind', ({ ref }) => {
-    const verdicts = EXAMPLES.filter((example) => example.ref === ref).map((one) => one.verdict);
+  test.each(KINDS)('$ref.kind has both accepted and rejected examples', ({ ref }) => {
+    const verdicts = EXAMPLES.filter((example) => example.ref === ref).map(
+      (entry) => entry.verdict,
+    );
     expect(new Set(verdicts)).toEqual(new Set(['accepted', 'rejected']));
   });
 });
@@ -90,7 +95,7 @@ describe('accepted examples', () => {
     });
   });
 
-  test.each(accepted)('the operator reads $name as well', (example: Example) => {
+  test.each(accepted)("the operator's schema also accepts $name", (example: Example) => {
     for (const object of example.objects) {
       expect(entryOf(example.ref.kind).schema.safeParse(object).error).toBeUndefined();
     }
@@ -107,10 +112,11 @@ describe('rejected examples', () => {
   });
 });
 
-describe('fractions', () => {
+describe('fractional amounts', () => {
   /**
-   * The spec as it would be stored. The policy that converts fractions begins to work some time
-   * after it was made; a server without it refuses `spec`, and gets `quoted` next.
+   * Returns the spec as it would be stored. The policy that converts fractions takes effect some
+   * time after it is created. A server without the policy rejects `spec`, and is then sent
+   * `quoted`.
    */
   async function created(kind: string, spec: object, quoted: object): Promise<unknown> {
     const object = { apiVersion: 'mezzo.dev/v1alpha1', kind, metadata: { name: 'half' } };
@@ -147,16 +153,18 @@ describe('fractions', () => {
         ],
       },
     ],
-  ])('a %s may have them, without quotes where the server converts them', async (kind, spec) => {
+  ])('are accepted in a %s, unquoted if the server converts them', async (kind, spec) => {
     const quoted = JSON.parse(JSON.stringify(spec).replaceAll('0.5', '"0.5"'));
     expect(await created(kind, spec, quoted)).toMatchObject(quoted);
   });
 });
 
-describe('an image that was stored before such names were refused', () => {
+describe('an invalid image name stored before the validation rule existed', () => {
   const CRD = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/servicejobs.mezzo.dev';
 
-  /** Puts the CRD in force and waits until the API server answers to `image` with `status`. */
+  /**
+   * Replaces the CRD, and waits until the API server responds with `status` to a job with `image`.
+   */
   async function replaceCrd(crd: object, image: string, status: number): Promise<void> {
     const { body } = await cluster.api.call('GET', CRD);
     const { resourceVersion } = body['metadata'] as { resourceVersion: string };
@@ -173,7 +181,7 @@ describe('an image that was stored before such names were refused', () => {
     spec: { role: 'eng', template: { image, resources: { cpus: 1 } } },
   });
 
-  test('stays, and its job can be written', async () => {
+  test('is kept, and its job can still be updated', async () => {
     const { body: today } = await cluster.api.call('GET', CRD);
     const before = JSON.parse(JSON.stringify(today), (field, value) =>
       field === 'image' ? { ...value, 'x-kubernetes-validations': [] } : value,
@@ -187,8 +195,8 @@ describe('an image that was stored before such names were refused', () => {
       ...job,
       status: { replicas: 1 },
     });
-    // Before 1.33 a status write checks the unchanged spec too. No such job is stored there: the
-    // CRDs that took these names could not be installed before 1.34.
+    // Before Kubernetes 1.33, a status write also validates the unchanged spec. No such job can
+    // exist on those versions, because the CRDs that accepted these names required 1.34.
     const { body: version } = await cluster.api.call('GET', '/version');
     expect(stored.status).toBe(Number.parseInt(String(version['minor']), 10) < 33 ? 422 : 200);
     await kubectl('scale', 'sj/stored', '--replicas=2');
@@ -198,19 +206,26 @@ describe('an image that was stored before such names were refused', () => {
 });
 
 describe('status', () => {
-  test.each(KINDS)('$ref.kind is born unobserved, whatever its creator says', async ({ ref }) => {
-    const example = accepted.find((one) => one.ref === ref);
-    const name = 'born';
-    const collection = collectionPath(ref);
-    const body = { ...example?.objects[0], metadata: { name }, status: { observedGeneration: 7 } };
-    const created = await cluster.api.call('POST', collection, body);
-    const read = await cluster.api.call('GET', `${collection}/${name}`);
-    await cluster.api.call('DELETE', `${collection}/${name}`);
-    expect(created.body['status']).toEqual({ observedGeneration: -1 });
-    expect(read.body['status']).toEqual({ observedGeneration: -1 });
-  });
+  test.each(KINDS)(
+    'a new $ref.kind has observedGeneration -1, regardless of the submitted status',
+    async ({ ref }) => {
+      const example = accepted.find((candidate) => candidate.ref === ref);
+      const name = 'born';
+      const collection = collectionPath(ref);
+      const body = {
+        ...example?.objects[0],
+        metadata: { name },
+        status: { observedGeneration: 7 },
+      };
+      const created = await cluster.api.call('POST', collection, body);
+      const read = await cluster.api.call('GET', `${collection}/${name}`);
+      await cluster.api.call('DELETE', `${collection}/${name}`);
+      expect(created.body['status']).toEqual({ observedGeneration: -1 });
+      expect(read.body['status']).toEqual({ observedGeneration: -1 });
+    },
+  );
 
-  test('kubectl wait does not take a new object for a ready one', async () => {
+  test('kubectl wait does not treat a new object as ready', async () => {
     await store('ServiceJob', 'waited', {
       observedGeneration: 1,
       conditions: [
@@ -234,7 +249,7 @@ describe('status', () => {
   });
 });
 
-describe('what the tasks of an AdhocJob are made with', () => {
+describe('the task settings of an AdhocJob', () => {
   const changed = async (counts: object, spec: object) => {
     const path = await store('AdhocJob', 'corrected', { observedGeneration: 1, counts });
     const { body } = await cluster.api.call('GET', path);
@@ -243,14 +258,14 @@ describe('what the tasks of an AdhocJob are made with', () => {
   };
   const parameters = [{ name: 'DAY', value: '2026-12-17' }];
 
-  test('may be corrected while every instance waits', async () => {
+  test('may be changed while all instances are pending', async () => {
     const { status } = await changed({ desired: 1, pending: 1 }, { parameters });
     expect(status).toBe(200);
   });
   test.each([
     ['parameters', { parameters }],
     ['tier', { tier: 'production' }],
-  ])('is immutable once one has begun: %s', async (field, spec) => {
+  ])('are immutable once an instance has started: %s', async (field, spec) => {
     const { status, body } = await changed({ desired: 1, pending: 0 }, spec);
     expect(status).toBe(422);
     expect(body['message']).toContain(`spec.${field} may not be changed`);
@@ -296,7 +311,7 @@ describe('kubectl', () => {
     await cluster.api.call('DELETE', path);
   });
 
-  test('get mrole shows used beside allocated', async () => {
+  test('get mrole shows used and allocated resources', async () => {
     const path = await store('Role', 'idle', {
       observedGeneration: 1,
       allocated: { cpus: '4', mem: '8Gi' },
@@ -308,7 +323,7 @@ describe('kubectl', () => {
     await cluster.api.call('DELETE', path);
   });
 
-  test('get sj shows how far a job is', async () => {
+  test("get sj shows a job's progress", async () => {
     const path = await store('ServiceJob', 'busy', {
       observedGeneration: 1,
       counts: { running: 2, pending: 1, updated: 3 },
@@ -343,7 +358,7 @@ describe('kubectl', () => {
     await cluster.api.call('DELETE', path);
   });
 
-  test('the count of an autoscaler survives a manifest that names none, and gives way to one that does', async () => {
+  test("an autoscaler's instance count survives a manifest without instances, and is overridden by a manifest with instances", async () => {
     const file = join(await mkdtemp(join(tmpdir(), 'grown-')), 'job.json');
     const apply = async (named: object): Promise<void> => {
       const template = { image: `web:${Object.keys(named).length}`, resources: { cpus: 1 } };
@@ -363,7 +378,7 @@ describe('kubectl', () => {
     await kubectl('delete', 'sj', 'grown');
   });
 
-  test('get selects by fields of the spec', async () => {
+  test('get supports field selectors on the spec', async () => {
     const path = await store('ServiceJob', 'selected');
     const found = async (selector: string): Promise<string> =>
       kubectl('get', 'sj', '-A', '-o', 'name', `--field-selector=${selector}`);
@@ -384,7 +399,7 @@ describe('kubectl', () => {
   });
 });
 
-describe('built-in kinds keep their words', () => {
+describe('names of built-in kinds still resolve to the built-in kinds', () => {
   beforeAll(async () => {
     await kubectl('create', 'quota', 'builtin', '--hard=pods=5');
     await kubectl('create', 'role', 'builtin', '--verb=get', '--resource=pods');
@@ -406,7 +421,7 @@ describe('built-in kinds keep their words', () => {
     { word: 'roles.mezzo.dev', found: 'role.mezzo.dev/mezzos' },
   ])('get $word → $found', async ({ word, found }) => {
     const name = found.split('/')[1] ?? '';
-    // A short name that two kinds claim is reported on stderr, whichever of them wins.
+    // kubectl warns on stderr if two kinds claim a short name, whichever of them wins.
     expect(await cluster.kubectl(['get', word, name, '-o', 'name'])).toEqual({
       code: 0,
       stdout: `${found}\n`,
@@ -422,7 +437,7 @@ interface OpenApi {
   readonly additionalProperties?: OpenApi;
 }
 
-/** Fields below a schema as the server publishes it: how many, and those without description. */
+/** Counts the fields of a published schema, and lists those without a description. */
 function fieldsOf(schema: OpenApi, path: string): { total: number; bare: string[] } {
   let total = 0;
   const bare: string[] = [];

@@ -11,8 +11,9 @@ const CRDS = join(import.meta.dirname, '../../../crds');
 const PATH = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 
 /**
- * Installs the committed CRDs; resolves when the API server serves them and says so, which kubectl asks first. The tests of the
- * CRDs themselves install them with kubectl, which reads all of OpenAPI to check them: seconds of work for both.
+ * Installs the committed CRDs through the API. Resolves when the API server serves them and lists
+ * them in discovery, which kubectl reads first. Only the CRD tests install them with kubectl, whose
+ * OpenAPI validation takes seconds in both client and server.
  */
 export async function createCrds(cluster: ControlPlane): Promise<void> {
   const files = (await readdir(CRDS)).filter((name) => name.endsWith('.yaml'));

@@ -11,9 +11,9 @@ export interface Example {
   readonly verdict: 'accepted' | 'rejected';
   /** `<kind>/<verdict>/<file>`. */
   readonly name: string;
-  /** All but the last are written first; the verdict is about the last. */
+  /** The example's objects. The verdict applies to the last; the others are created first. */
   readonly objects: readonly KubeObject[];
-  /** Texts the refusal must hold, from the lines `# expect: …`. */
+  /** Strings that the rejection must contain, from the `# expect: …` lines. */
   readonly expected: readonly string[];
 }
 
@@ -37,8 +37,8 @@ function loadExample(ref: ResourceRef, verdict: Example['verdict'], name: string
 }
 
 /**
- * The API server's answer to the last object of an example, which is not stored.
- * Unknown fields are refused, as kubectl asks for. Objects before the last are stored and removed again.
+ * Returns the API server's response to a dry run of an example's last object. Unknown fields are
+ * rejected, as with kubectl. Earlier objects are created first and deleted afterwards.
  */
 export async function judge(api: RawApi, example: Example): Promise<Reply> {
   const { ref, objects } = example;
@@ -64,7 +64,7 @@ export async function judge(api: RawApi, example: Example): Promise<Reply> {
   }
 }
 
-/** Path of all objects of a kind, in the namespace `default` where it has one. */
+/** Returns the collection path of a kind, in the namespace `default` if the kind is namespaced. */
 export function collectionPath({ group, version, plural, namespaced }: ResourceRef): string {
   return `/apis/${group}/${version}/${namespaced ? 'namespaces/default/' : ''}${plural}`;
 }

@@ -6,7 +6,10 @@ export interface Reply {
   readonly body: { readonly [field: string]: unknown };
 }
 
-/** What one HTTP call to the API server answers, good or bad: these tests are about the very words of its refusals. */
+/**
+ * A minimal API server client that returns raw responses, including errors, because these tests
+ * check the exact rejection messages.
+ */
 export class RawApi {
   readonly #kubeConfig: KubeConfig;
 

@@ -51,9 +51,9 @@ describe('a journal in PostgreSQL', () => {
     };
   });
 
-  test('refuses what is too long for its index, and stores the others', async () => {
+  test('rejects an entry that is too long for the index, and stores the others', async () => {
     const journal = createSqlJournal({ kind: 'postgres', url: urlOf(await newDatabase()) });
-    // Random, since it is compressed.
+    // The ID is random because PostgreSQL compresses index entries.
     const id = Array.from({ length: 4_000 }, () => Math.random().toString(36).at(-1)).join('');
     const refused = await journal.append([entry('a', 1), entry(id, 2)]);
     expect(refused).toHaveLength(1);
@@ -61,7 +61,7 @@ describe('a journal in PostgreSQL', () => {
     await journal.close();
   });
 
-  test('takes the password from a file, also a new one, and shows it in no error', async () => {
+  test('reads the password from a file, picks up changes, and never includes it in errors', async () => {
     const passwordFile = join(folder, 'given');
     await writeFile(passwordFile, 'hidden\n');
     await chmod(passwordFile, 0o600);
@@ -80,7 +80,7 @@ describe('a journal in PostgreSQL', () => {
     await journal.close();
   });
 
-  test('takes over a journal from a file, and is backed up into one', async () => {
+  test('can be copied from a file journal and backed up to a file', async () => {
     const url = urlOf(await newDatabase());
     const [old, saved] = [join(folder, 'old.db'), join(folder, 'saved.db')];
     const entries = Array.from({ length: 1_500 }, (_, at) => entry(`entry-${at}`, at % 7));
@@ -96,7 +96,7 @@ describe('a journal in PostgreSQL', () => {
     await Promise.all([first?.close(), last?.close()]);
   });
 
-  test('two operators may open a new one at once', async () => {
+  test('can be initialized by two operators concurrently', async () => {
     const url = urlOf(await newDatabase());
     const journals = [1, 2].map(() => createSqlJournal({ kind: 'postgres', url }));
     await Promise.all(journals.map((journal, at) => journal.append([entry(`${at}`, at)])));
@@ -104,17 +104,17 @@ describe('a journal in PostgreSQL', () => {
     await Promise.all(journals.map((journal) => journal.close()));
   });
 
-  test('is written while it gets the indexes that one of an earlier version lacks', async () => {
+  test('accepts writes while it builds the indexes that an older version lacked', async () => {
     const database = await newDatabase();
     const open = () => createSqlJournal({ kind: 'postgres', url: urlOf(database) });
     const former = open();
     await former.append([entry('a', 1)]);
     await former.close();
     await execute(database, 'DROP INDEX journal_by_role');
-    // As where somebody stopped the making of this one.
+    // Simulate an interrupted build of this index.
     const broken = `indexrelid = 'journal_by_namespace'::regclass`;
     await execute(database, `UPDATE pg_index SET indisvalid = false WHERE ${broken}`);
-    // No index is made of a table while a transaction has written to it.
+    // An open write transaction blocks the index build.
     const writer = new Client(urlOf(database));
     await writer.connect();
     await writer.query('BEGIN');
@@ -134,7 +134,7 @@ describe('a journal in PostgreSQL', () => {
     await journal.close();
   }, 120_000);
 
-  test('works on after its server was away', async () => {
+  test('reconnects after its connections are terminated', async () => {
     const journal = createThreadJournal({ kind: 'postgres', url: urlOf(await newDatabase()) });
     await journal.append([entry('a', 1)]);
     await execute(

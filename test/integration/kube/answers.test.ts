@@ -26,7 +26,7 @@ let cluster: TestCluster;
 let kube: KubeApiClient;
 
 beforeAll(async () => {
-  // Without controllers a quota is never counted, and nobody makes service accounts.
+  // Without controllers, quota usage is never computed and no service accounts are created.
   cluster = await startTestCluster({ controllerManager: false });
   kube = createKubeApi({
     source: { kind: 'file', path: cluster.kubeconfigPath },
@@ -44,7 +44,10 @@ const create = (ref: typeof QUOTAS, name: string, more: object): Promise<KubeObj
   return kube.create<KubeObject>(ref, { metadata: { name, ...where }, ...more });
 };
 
-/** What the creation of a Pod ends with once the server has taken in what was made for that. */
+/**
+ * Retries creating a Pod until the server has observed the setup and fails with `code`. Returns the
+ * error message.
+ */
 async function answerIn(namespace: string, code: KubeErrorCode): Promise<string> {
   let last = '';
   for (let tries = 0; tries < 60; tries += 1) {
@@ -66,13 +69,13 @@ async function newNamespace(name: string): Promise<void> {
   await kube.create<KubeObject>(NAMESPACES, { metadata: { name } });
 }
 
-test('a namespace without its service account yet, a quota nobody has counted, a full one', async () => {
+test('classifies Pod creation errors for a missing service account, an uncomputed quota and a full quota', async () => {
   await newNamespace('team');
   expect(await answerIn('team', 'undecided')).toContain('error looking up service account');
   await cluster.kubectl(['create', 'serviceaccount', 'default', '-n', 'team']);
   const hard = { pods: '1' };
   await create(QUOTAS, 'team', { spec: { hard } });
-  // The server copies `hard` to the status as the quota's controller would.
+  // Set the quota's status as its controller would, with a copy of `hard`.
   const count = async (used: object): Promise<void> => {
     const key = { name: 'team', namespace: 'team' };
     await kube.patch(QUOTAS, key, 'merge', { status: { hard, used } }, { subresource: 'status' });
@@ -83,7 +86,7 @@ test('a namespace without its service account yet, a quota nobody has counted, a
   expect(await answerIn('team', 'quotaExceeded')).toContain('exceeded quota: team');
 }, 120_000);
 
-test('an admission webhook that cannot be asked', async () => {
+test('classifies the Pod creation error for an unreachable admission webhook', async () => {
   await newNamespace('watched');
   await cluster.kubectl(['create', 'serviceaccount', 'default', '-n', 'watched']);
   const service = { namespace: 'watched', name: 'nobody' };

@@ -1,6 +1,7 @@
 /**
- * One process that wants to lead and, while it leads, stamps its epoch on a ConfigMap again and again.
- * Arguments: kubeconfig, namespace, identity. Prints one JSON line per thing that happens.
+ * A process that contends for leadership and, while it leads, repeatedly writes its epoch to a
+ * ConfigMap.
+ * Arguments: kubeconfig, namespace, identity. Prints one JSON line per event.
  */
 
 import { createKubeApi } from '../../../common/kube/createKubeApi.ts';
@@ -46,7 +47,7 @@ const election = new LeaderElection({
   },
   onLost: (reason) => {
     say('lost', { reason });
-    // Time enough for a careless program to go on writing.
+    // Delay the exit, so that a buggy program would have time to keep writing.
     setTimeout(() => process.exit(3), 300);
   },
 });

@@ -15,7 +15,7 @@ import { Reflector, type ReflectorOptions } from '../../../operator/src/runtime/
 
 export const clock = createSystemClock();
 
-/** Keeps what was logged, to show it when a test fails. */
+/** Records log lines, to show them when a test fails. */
 export class MemoryLog implements Logger {
   readonly lines: string[] = [];
   #add(level: string, message: string, fields: LogFields = {}): void {
@@ -28,7 +28,10 @@ export class MemoryLog implements Logger {
   child = (): Logger => this;
 }
 
-/** A client of the cluster; `url` sends it through a proxy, `token` makes it somebody else than the administrator. */
+/**
+ * Creates a client for the cluster. `url` routes it through a proxy, and `token` replaces the
+ * administrator's credentials.
+ */
 export function clientFor(
   cluster: TestCluster,
   options: Partial<KubeApiOptions> & { readonly url?: string; readonly token?: string } = {},
@@ -85,7 +88,7 @@ export function reflectConfigMaps(
   return { cache, reflector, seen, log };
 }
 
-/** Name and version of every object, as the server has it. */
+/** Returns the name and resource version of every object on the server. */
 export async function onServer(
   api: KubeApi,
   namespace: string,

@@ -15,7 +15,7 @@ interface Line {
   readonly code?: string;
 }
 
-/** A contender in a process of its own, so that it can be killed and paused for real. */
+/** A contender in a separate process, so that it can really be killed and paused. */
 class ContenderProcess {
   readonly lines: Line[] = [];
   readonly #child: ChildProcess;
@@ -125,7 +125,7 @@ describe('two contenders on the real API server', () => {
     expect(lease.spec).toMatchObject({ holderIdentity: 'second', leaseTransitions: 2 });
   }, 60_000);
 
-  test('a leader that was paused for longer than its lease begins no further write, and exits', async () => {
+  test('a leader paused for longer than its lease starts no new write and exits', async () => {
     const [leader, standby] = await leaderAndStandby();
     leader.signal('SIGSTOP');
     await eventually('the second to lead', () => standby.leadingEpoch === 2);
@@ -136,13 +136,14 @@ describe('two contenders on the real API server', () => {
     expect(leader.lines.some(({ what }) => what === 'lost')).toBe(true);
     const seen = epochs.length;
     await eventually('more stamps of the second', () => epochs.length > seen + 10);
-    // It may have been paused between its look at the lease and the sending of a write. No lease can stop that one.
+    // The leader may have been paused between checking its lease and sending a write. No lease can
+    // prevent that one write.
     const late = epochs.slice(epochs.indexOf('2')).filter((epoch) => epoch === '1');
     expect(late.length).toBeLessThanOrEqual(1);
     expect(leader.lines.at(-1)).toMatchObject({ what: 'refused', code: 'notLeader' });
   }, 60_000);
 
-  test('an orderly stop hands the lease over at once', async () => {
+  test('a graceful stop hands over the lease immediately', async () => {
     const [leader, standby] = await leaderAndStandby();
     leader.signal('SIGTERM');
     const stoppedMs = clock.monotonicMs();
@@ -153,7 +154,7 @@ describe('two contenders on the real API server', () => {
     expect(isSorted(epochs)).toBe(true);
   }, 60_000);
 
-  test('a leader exits when the API server is away for longer than the renew deadline', async () => {
+  test('a leader exits when the API server is down for longer than the renew deadline', async () => {
     const [leader, standby] = await leaderAndStandby();
     await cluster.killApiServer();
     await eventually('the leader to give up', () => leader.exit !== undefined);

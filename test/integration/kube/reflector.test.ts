@@ -13,7 +13,7 @@ import {
 import { TcpProxy } from './tcpProxy.ts';
 
 let cluster: TestCluster;
-/** The test's own client, beside the proxy. */
+/** The test's own client, which bypasses the proxy. */
 let direct: KubeApiClient;
 let proxy: TcpProxy;
 let viaProxy: KubeApiClient;
@@ -42,18 +42,18 @@ afterEach(async () => {
 });
 
 function reflect(options: Parameters<typeof reflectConfigMaps>[2] = {}) {
-  const one = reflectConfigMaps(viaProxy, namespace, options);
-  reflected.push(one.reflector);
+  const handle = reflectConfigMaps(viaProxy, namespace, options);
+  reflected.push(handle.reflector);
   const same = async (): Promise<boolean> =>
-    versions(one.cache.list()).join() === (await onServer(direct, namespace)).join();
-  return { ...one, same };
+    versions(handle.cache.list()).join() === (await onServer(direct, namespace)).join();
+  return { ...handle, same };
 }
 const put = async (name: string, value = ''): Promise<void> => {
   await direct.create(CONFIG_MAPS, configMap(namespace, name, value));
 };
 const drop = (name: string): Promise<void> => direct.delete(CONFIG_MAPS, { namespace, name });
 
-describe('on the real API server', () => {
+describe('the reflector on a real API server', () => {
   test('1,200 objects arrive in pages, then every change arrives by watch', async () => {
     const all = Array.from({ length: 1_200 }, (_, index) => `o-${index}`);
     await Promise.all(all.map((name) => put(name)));
@@ -73,7 +73,7 @@ describe('on the real API server', () => {
     expect(reflector.stats()).toMatchObject({ lists: 1, watches: 1, failures: 0 });
   }, 60_000);
 
-  test('a server killed with -9 and started again in the middle of a watch loses nothing', async () => {
+  test('loses no change when the server is killed and restarted during a watch', async () => {
     await put('before');
     const { cache, reflector, seen, same } = reflect();
     await reflector.whenSynced();
@@ -97,7 +97,7 @@ describe('on the real API server', () => {
     expect(reflector.stats().state).toBe('watching');
   }, 120_000);
 
-  test('what happened in history the server forgot is reported by a relist, deletions included', async () => {
+  test('relists after compaction and reports the missed changes, including deletions', async () => {
     for (const name of ['gone', 'changed', 'same']) await put(name);
     const { reflector, seen, same } = reflect();
     await reflector.whenSynced();
@@ -115,7 +115,7 @@ describe('on the real API server', () => {
     expect(reflector.stats().lists).toBe(2);
   }, 120_000);
 
-  test('a watch from a version that was compacted away ends as gone', async () => {
+  test('a watch from a compacted resource version fails with `gone`', async () => {
     const { resourceVersion } = await direct.list(CONFIG_MAPS, { namespace });
     await put('later');
     await cluster.compactEtcd();
@@ -129,7 +129,7 @@ describe('on the real API server', () => {
     await expect(ended).rejects.toMatchObject({ code: 'gone', status: 410 });
   }, 60_000);
 
-  test('a connection that goes silent is cut, and what was missed is found', async () => {
+  test('closes a stalled connection and catches up on missed changes', async () => {
     await put('before');
     const { cache, reflector, same } = reflect({ silentLimitMs: 2_000 });
     await reflector.whenSynced();
@@ -144,7 +144,7 @@ describe('on the real API server', () => {
     await eventually('the cache to equal the server', same);
   }, 60_000);
 
-  test('connections broken again and again lose nothing and are not answered with a storm of requests', async () => {
+  test('loses no change and sends no request storm when connections break repeatedly', async () => {
     const { reflector, same, seen } = reflect();
     await reflector.whenSynced();
     for (let round = 0; round < 10; round += 1) {
@@ -157,7 +157,7 @@ describe('on the real API server', () => {
     expect(proxy.accepted).toBeLessThan(40);
   }, 60_000);
 
-  test('our own writes are read at once while the watch lags, and its late events change nothing', async () => {
+  test('shows its own writes immediately while the watch lags, and ignores the late events', async () => {
     const { cache, reflector, seen, same } = reflect();
     await reflector.whenSynced();
     await eventually('the watch to open', () => proxy.open > 0);
@@ -183,11 +183,11 @@ describe('on the real API server', () => {
       const line = metrics
         .split('\n')
         .find(
-          (one) =>
-            one.startsWith('apiserver_longrunning_requests{') &&
-            one.includes('resource="configmaps"') &&
-            one.includes('scope="namespace"') &&
-            one.includes('verb="WATCH"'),
+          (metric) =>
+            metric.startsWith('apiserver_longrunning_requests{') &&
+            metric.includes('resource="configmaps"') &&
+            metric.includes('scope="namespace"') &&
+            metric.includes('verb="WATCH"'),
         );
       return Number(line?.split(' ').at(-1) ?? 0);
     };

@@ -1,6 +1,9 @@
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 
-/** `pass` forwards; `refuse` breaks new connections; `stall` and `stallReplies` keep them open but say nothing (back). */
+/**
+ * `pass` forwards traffic; `refuse` breaks new connections; `stall` keeps connections open but
+ * forwards nothing; `stallReplies` forwards only requests.
+ */
 export type ProxyMode = 'pass' | 'refuse' | 'stall' | 'stallReplies';
 
 /** A TCP proxy between a client and the API server, so that the network can fail; TLS passes through untouched. */
@@ -9,7 +12,7 @@ export class TcpProxy {
   readonly #targetPort: number;
   readonly #pairs = new Set<readonly [Socket, Socket]>();
   #mode: ProxyMode = 'pass';
-  /** Connections ever accepted. */
+  /** Total number of accepted connections. */
   accepted = 0;
 
   private constructor(targetPort: number) {

@@ -46,7 +46,10 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 let cluster: TestCluster;
 let api: KubeApiClient;
-/** Of a service account that may do everything: unlike the administrator it is subject to the server's limits. */
+/**
+ * Token of a service account with all permissions. Unlike the administrator, it is subject to the
+ * server's rate limits.
+ */
 let token: string;
 const closing: { close(): Promise<void> }[] = [];
 
@@ -95,7 +98,7 @@ const codeOf = (call: Promise<unknown>): Promise<string> =>
   );
 
 describe('connections', () => {
-  test('300 reads and 300 writes at once go over few connections, and the next ones over the same', async () => {
+  test('300 concurrent reads and 300 writes use few connections, which later requests reuse', async () => {
     await withProxy(async (proxy, viaProxy) => {
       await api.create(CONFIG_MAPS, configMap(NAMESPACE, 'shared'));
       const key = { namespace: NAMESPACE, name: 'shared' };
@@ -113,9 +116,9 @@ describe('connections', () => {
     });
   }, 60_000);
 
-  test('a lost reply of a create that was carried out is unknownOutcome, of one never sent unavailable', async () => {
+  test('a create fails with unknownOutcome if its response is lost, and with unavailable if it was never sent', async () => {
     await withProxy(async (proxy, viaProxy) => {
-      // A connection must stand: a handshake that stalls is "never sent".
+      // Open a connection first, because a stalled handshake counts as "never sent".
       await viaProxy.create(CONFIG_MAPS, configMap(NAMESPACE, 'warm-up'));
       await new Promise((resolve) => setTimeout(resolve, 100));
       proxy.setMode('stallReplies');
@@ -151,7 +154,7 @@ describe('connections', () => {
 });
 
 describe('limits of the server', () => {
-  test('its 429 is typed for writes, waited out for reads, and does not stop a reflector', async () => {
+  test('a 429 is a typed error for writes, is retried for reads, and does not stop a reflector', async () => {
     const codes = new Map<string, number>();
     const worker = client({
       token,
@@ -184,7 +187,7 @@ describe('limits of the server', () => {
       await eventually('the reflector to have all', async () => {
         const { items } = await api.list(CONFIG_MAPS, { namespace: NAMESPACE });
         return (
-          cache.size === items.filter((one) => one.metadata.name !== 'kube-root-ca.crt').length
+          cache.size === items.filter((item) => item.metadata.name !== 'kube-root-ca.crt').length
         );
       });
       expect(codes.get('tooManyRequests')).toBeGreaterThanOrEqual(errors.length);
@@ -214,7 +217,7 @@ const SELF_SUBJECT_REVIEWS: ResourceRef = {
 };
 
 describe('identity', () => {
-  test('a TokenReview says whose a token is, and that a wrong one is nobody’s', async () => {
+  test('a TokenReview identifies the user of a valid token and rejects an invalid token', async () => {
     const good = await api.create(TOKEN_REVIEWS, review({ token }));
     expect(good.status).toMatchObject({
       authenticated: true,
@@ -224,7 +227,7 @@ describe('identity', () => {
     expect(bad.status?.authenticated).not.toBe(true);
   });
 
-  test('a SubjectAccessReview says what RBAC allows a user', async () => {
+  test("a SubjectAccessReview reports a user's RBAC permissions", async () => {
     const ask = async (user: string): Promise<boolean | undefined> => {
       const resourceAttributes = {
         group: 'mezzo.dev',
@@ -239,7 +242,7 @@ describe('identity', () => {
     expect(await ask('ann')).toBe(false);
   });
 
-  test('an impersonated call is made as that user with all the groups, and with the rights of nobody else', async () => {
+  test("an impersonated call has that user's name, groups and permissions only", async () => {
     const impersonate = { user: 'ann', groups: ['dev', 'ops', 'system:authenticated'] };
     const { status } = await api.create<Review>(SELF_SUBJECT_REVIEWS, review(undefined), {
       impersonate,
@@ -254,7 +257,7 @@ describe('identity', () => {
     expect(await codeOf(asAnn)).toBe('forbidden');
   });
 
-  test('a token nobody issued is unauthorized', async () => {
+  test('an invalid token is unauthorized', async () => {
     const stranger = client({ token: 'not-a-token' });
     expect(await codeOf(stranger.list(CONFIG_MAPS, {}))).toBe('unauthorized');
   });
@@ -283,7 +286,7 @@ describe('kubeconfig', () => {
     (await as.create<Review>(SELF_SUBJECT_REVIEWS, review(undefined))).status?.userInfo?.username;
   const worker = `system:serviceaccount:${NAMESPACE}:worker`;
 
-  test('a server whose certificate nobody vouches for is refused, unless the check is skipped', async () => {
+  test('an untrusted server certificate is rejected unless verification is skipped', async () => {
     const other = join(folder, 'other.crt');
     writeFileSync(other, rootCertificates[0] ?? '');
     const strict = configured({ token }, { caFile: other });
@@ -296,7 +299,7 @@ describe('kubeconfig', () => {
     );
   });
 
-  test('an exec plug-in is asked for the credential', async () => {
+  test('credentials come from an exec plug-in', async () => {
     const credential = {
       apiVersion: 'client.authentication.k8s.io/v1',
       kind: 'ExecCredential',
@@ -333,7 +336,7 @@ describe('kubeconfig', () => {
 });
 
 describe('events', () => {
-  test('the server takes new events and counts of repeats, for namespaced and cluster-scoped objects', async () => {
+  test('the server accepts new events and repeat counts, for namespaced and cluster-scoped objects', async () => {
     const recorder = new EventRecorder({
       api: withoutWaiting(api),
       clock: { ...clock, setTimer: (delayMs, fire) => clock.setTimer(delayMs / 100, fire) },
@@ -367,7 +370,7 @@ describe('events', () => {
   }, 60_000);
 });
 
-/** The recorder needs only these two. */
+/** The recorder needs only `create` and `patch`. */
 const withoutWaiting = (of: KubeApi): Pick<KubeApi, 'create' | 'patch'> => of;
 
 test('a lease renewal overtakes a burst of our own writes', async () => {
@@ -384,8 +387,8 @@ test('a lease renewal overtakes a burst of our own writes', async () => {
   expect(clock.monotonicMs() - startMs).toBeGreaterThan(1_500);
 }, 60_000);
 
-test('an event of a version that is held comes as a bookmark, later ones as Pods without managedFields', async () => {
-  // Of its service account nobody has to wait for.
+test('a watch delivers an already known version as a bookmark, and later versions as Pods without managedFields', async () => {
+  // Use the default namespace, whose service account already exists.
   const key = { name: 'watched', namespace: 'default' };
   const { resourceVersion } = await api.list(PODS, { namespace: key.namespace });
   const spec = { nodeName: 'nowhere', containers: [{ name: 'c', image: 'registry.example/c' }] };

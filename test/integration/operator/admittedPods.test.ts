@@ -7,12 +7,15 @@ import { podOfShortTemplate } from '../../../operator/src/tasks/shortTemplate.ts
 import { eventually, NAMESPACE, OperatorCluster } from './operatorCluster.ts';
 import { type PodWebhook, startPodWebhook } from './podWebhook.ts';
 
-/** What a namespace makes of a Pod, or refuses, counts before an agent is chosen and before anything is stopped. */
+/**
+ * Admission changes and rejections of a Pod are taken into account before an agent is chosen and
+ * before any task is stopped.
+ */
 
 let all: OperatorCluster;
 let mesh: PodWebhook;
 
-/** What the webhook of a service mesh does: it makes Pods larger. */
+/** A patch that makes Pods larger, as a service mesh's webhook does. */
 const LARGER = [
   { op: 'add', path: '/spec/containers/0/resources', value: { requests: { cpu: '1200m' } } },
 ];
@@ -49,7 +52,7 @@ test.each([
   ['defaults of the namespace', {}, 4],
   ['what webhooks add', { app: 'meshed' }, 2],
 ])(
-  '%s are room that an agent must have',
+  '%s count towards the resources that an agent must have free',
   async (_what, labels, fit) => {
     const name = `sized-${fit}`;
     const spec = { role: 'web', instances: 5, podTemplate: podTemplate({}, labels) };
@@ -94,7 +97,7 @@ test('a revocable job whose Pods would not be BestEffort reports it, and none of
   await all.remove(SERVICE_JOBS, 'peer');
 }, 60_000);
 
-test('a template that the namespace refuses stops nothing, and goes out once it is allowed', async () => {
+test('a template that the namespace rejects stops no instance, and rolls out once it is allowed', async () => {
   await all.make(SERVICE_JOBS, 'proper', { role: 'web', podTemplate: podTemplate() });
   const [before] = await all.running('proper', 1);
   await level('=baseline');
@@ -111,8 +114,8 @@ test('a template that the namespace refuses stops nothing, and goes out once it 
   expect(after?.spec).toMatchObject({ hostNetwork: true });
 }, 180_000);
 
-/** The last test: the minimum stays. */
-test('a minimum of the namespace refuses a revocable task, and the refusal names it', async () => {
+/** This test must be last, because it leaves the LimitRange in place. */
+test('a LimitRange minimum rejects a revocable task, and the error names the minimum', async () => {
   await all.cluster.apply(`
 apiVersion: v1
 kind: LimitRange

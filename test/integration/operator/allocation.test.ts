@@ -37,7 +37,7 @@ const on = (agent: string) => ({
   constraints: [{ attribute: 'hostname', operator: 'In', values: [agent] }],
 });
 
-/** No test leaves anything behind for the next, however it ended. */
+/** Cleans up after every test, whether it passed or failed. */
 afterEach(async () => {
   const windows = await all.kube.list(MAINTENANCE_WINDOWS, {});
   for (const { metadata } of windows.items) await all.remove(MAINTENANCE_WINDOWS, metadata.name);
@@ -49,8 +49,8 @@ afterEach(async () => {
     );
 }, 60_000);
 
-describe('figures', () => {
-  test('Role, Quota and Agent status say the same of the same tasks', async () => {
+describe('status figures', () => {
+  test('Role, Quota and Agent status agree about the same tasks', async () => {
     await job('sum', { instances: 3, template: template('250m') });
     await all.running('sum', 3);
     await eventually('the figures to arrive', async () => {
@@ -58,7 +58,7 @@ describe('figures', () => {
       const eng = await all.get<RoleObject>(ROLES, 'eng');
       const quota = await all.get<QuotaObject>(QUOTAS, 'eng');
       const { items } = await all.kube.list<AgentObject>(AGENTS, {});
-      const tasks = items.reduce((total, one) => total + (one.status?.tasks ?? 0), 0);
+      const tasks = items.reduce((total, agent) => total + (agent.status?.tasks ?? 0), 0);
       expect(web.status).toMatchObject({ allocated: { cpus: '750m', mem: '192Mi' }, tasks: 3 });
       expect(eng.status).toMatchObject({
         allocated: { cpus: '750m', mem: '192Mi' },
@@ -69,11 +69,11 @@ describe('figures', () => {
         consumed: { cpus: '750m', mem: '192Mi' },
         headroom: { cpus: '3250m', mem: '8000Mi' },
       });
-      expect(items.map((one) => one.metadata.name).toSorted()).toEqual([
+      expect(items.map((agent) => agent.metadata.name).toSorted()).toEqual([
         'mezzo-fake-1',
         'mezzo-fake-2',
       ]);
-      expect(items.map((one) => one.status?.capacity?.['cpus'])).toEqual(['2', '2']);
+      expect(items.map((agent) => agent.status?.capacity?.['cpus'])).toEqual(['2', '2']);
       expect(tasks).toBe(3);
       return true;
     });
@@ -83,7 +83,7 @@ describe('figures', () => {
     expect(columns).toMatch(/agent\.mezzo\.dev\/mezzo-fake-1 +Shared +false +2 +6Gi .* True/);
   }, 90_000);
 
-  test('an older Role keeps its path; the newer one says so', async () => {
+  test('the older of two Roles keeps a duplicate path, and the newer reports DuplicatePath', async () => {
     await all.make(ROLES, 'web-again', { path: 'eng/web', weight: 7 });
     const condition = await all.condition(ROLES, 'web-again', {
       type: 'Ready',
@@ -97,8 +97,9 @@ describe('figures', () => {
 });
 
 describe('preemption', () => {
-  test('production takes the place of the least damaging preemptible task, and events say so', async () => {
-    // The cheap one is the older by a second or more: its priority makes it the victim, not its age.
+  test('a production task preempts the least damaging preemptible task, and events record it', async () => {
+    // `cheap` is older by at least a second, so it is chosen for its low priority and not for its
+    // age.
     await job('cheap', { tier: 'preemptible', template: template('1') });
     await all.running('cheap', 1);
     await new Promise((resolve) => setTimeout(resolve, 1_100));
@@ -113,7 +114,7 @@ describe('preemption', () => {
     await all.running('front', 1);
     const record = await eventually('the record to be completed', async () => {
       const { status } = await all.get<ServiceJobObject>(SERVICE_JOBS, 'front');
-      return status?.preemptions?.find((one) => one.phase === 'Completed');
+      return status?.preemptions?.find((preemption) => preemption.phase === 'Completed');
     });
     expect(record).toMatchObject({
       preemptor: 'ServiceJob/team/front',
@@ -148,17 +149,18 @@ describe('preemption', () => {
     );
   }, 120_000);
 
-  test('what the victim leaves is held for the preemptor while others ask for it too', async () => {
+  test("the victim's resources are held for the preemptor while other jobs compete for them", async () => {
     const slow = { killGraceSeconds: 5 };
     await job('old', { tier: 'preemptible', template: template('2', slow), ...on('mezzo-fake-1') });
     await all.running('old', 1);
     await job('vip', { tier: 'production', template: template('2'), ...on('mezzo-fake-1') });
-    // As soon as the intent is written many small ones ask for the same agent.
+    // As soon as the preemption is recorded in status, many small tasks request the same agent.
     await eventually(
       'the intent',
       async () => (await all.get<ServiceJobObject>(SERVICE_JOBS, 'vip')).status?.preemptions?.[0],
     );
-    // Of a role that holds nothing and weighs much: it comes first wherever nothing is held.
+    // This role has no allocations and a high weight, so it would be offered any resources that are
+    // not held.
     await job('small', {
       role: 'rival',
       tier: 'preemptible',
@@ -185,7 +187,7 @@ describe('maintenance', () => {
     mode,
   });
 
-  test('Freeze keeps what runs and starts nothing new there', async () => {
+  test('Freeze keeps running tasks and starts no new tasks on the agent', async () => {
     await job('stay', { template: template('100m'), ...on('mezzo-fake-1') });
     const [before] = await all.running('stay', 1);
     await all.make(MAINTENANCE_WINDOWS, 'freeze', open('Freeze'));
@@ -209,7 +211,7 @@ describe('maintenance', () => {
   }, 90_000);
 
   test('Drain moves the tasks to another agent', async () => {
-    // While the other agent is full there is one place for them.
+    // Fill the other agent, so that both instances start on the first.
     await job('full', { template: template('2'), ...on('mezzo-fake-2') });
     await all.running('full', 1);
     await job('move', { instances: 2, template: template('100m') });
@@ -229,7 +231,7 @@ describe('maintenance', () => {
 });
 
 describe('a Reservation', () => {
-  test('is bound, keeps others out, and serves its own role', async () => {
+  test('is bound, excludes other roles, and serves its own role', async () => {
     await all.make(ROLES, 'ops', { path: 'ops' });
     await all.make(RESERVATIONS, 'kept', {
       role: 'ops',
@@ -260,7 +262,7 @@ describe('a Reservation', () => {
 });
 
 describe('limits per tier', () => {
-  test('hold back tasks of the tier alone, and say who waits for what', async () => {
+  test('block only tasks of that tier, and report why they wait', async () => {
     await all.make(ROLES, 'lab', { path: 'lab', weight: 1.5, sorter: 'random' });
     await all.make(QUOTAS, 'lab', {
       role: 'lab',

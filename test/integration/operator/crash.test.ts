@@ -18,10 +18,10 @@ afterAll(async () => {
 const uidsOf = (pods: readonly Pod[]): string[] =>
   pods.map((pod) => pod.metadata.uid ?? '').toSorted();
 
-/** Instances that more than one Pod runs at this moment. */
+/** Returns the instances that currently have more than one running Pod. */
 function doubled(pods: readonly Pod[]): string[] {
   const seen = new Map<string, number>();
-  for (const pod of pods.filter((one) => one.status?.phase === 'Running')) {
+  for (const pod of pods.filter((candidate) => candidate.status?.phase === 'Running')) {
     const key = `${pod.metadata.labels?.['mezzo.dev/job']}#${pod.metadata.labels?.['mezzo.dev/instance']}`;
     seen.set(key, (seen.get(key) ?? 0) + 1);
   }
@@ -32,7 +32,7 @@ const leads = (operator: OperatorProcess): Promise<true> =>
   eventually('the process to lead', async () => ((await operator.isLeading()) ? true : undefined));
 
 describe('kill -9', () => {
-  test('of the only operator: its tasks run on, the next one takes them over and doubles none', async () => {
+  test('of the only operator leaves its tasks running, and the next operator adopts them without duplicates', async () => {
     await all.make(SERVICE_JOBS, 'solid', {
       role: 'web',
       instances: 3,
@@ -44,14 +44,14 @@ describe('kill -9', () => {
 
     leader = await all.startOperator('operator-2');
     await leads(leader);
-    // Work that only a leader does proves that it has reconciled everything.
+    // Only a leader can start this job, which proves that the new leader has finished reconciling.
     await all.make(SERVICE_JOBS, 'proof', { role: 'web', template: template('100m') });
     await all.running('proof', 1);
     expect(uidsOf(await all.running('solid', 3))).toEqual(uidsOf(before));
     expect((await all.podsOf('solid')).length).toBe(3);
   }, 120_000);
 
-  test('in the middle of starting many: none is missing and none doubled', async () => {
+  test('while many instances are starting leaves no instance missing or duplicated', async () => {
     const most: string[] = [];
     await all.make(SERVICE_JOBS, 'many', { role: 'web', instances: 24, template: template('50m') });
     await eventually('some of them', async () =>
@@ -74,7 +74,7 @@ describe('kill -9', () => {
     await all.running('many', 0);
   }, 120_000);
 
-  test('of the leader of two: the other takes over and goes on with what it wanted', async () => {
+  test('of the leader makes the standby take over and continue its work', async () => {
     const standby = await all.startOperator('operator-4');
     expect(await standby.isLeading()).toBe(false);
     const redirect = await fetch(`${standby.url}/api/v1/scheduler`, {

@@ -9,7 +9,10 @@ import {
 } from '../../support/mesosHttpClient.ts';
 import { eventually, OperatorCluster, type OperatorProcess } from './operatorCluster.ts';
 
-/** What a framework is owed outlives the operator: it is on the Pods, and nowhere else. */
+/**
+ * Pending status updates survive an operator crash, because their state is stored on the Pods and
+ * nowhere else.
+ */
 
 let all: OperatorCluster;
 let operator: OperatorProcess;
@@ -39,18 +42,21 @@ const executor = {
 
 const update = (id: string, state: string): Promise<WireStatus> =>
   eventually(`${id} to be ${state}`, () =>
-    Promise.resolve(framework.statusesOf(id).findLast((one) => one.state === state)),
+    Promise.resolve(framework.statusesOf(id).findLast((status) => status.state === state)),
   );
 const pods = async (): Promise<readonly Pod[]> =>
   (await all.kube.list<Pod>(PODS, { labelSelector: 'mezzo.dev/framework' })).items;
 const podOf = async (part: string): Promise<Pod | undefined> =>
-  (await pods()).find((one) => JSON.stringify(one.metadata.annotations).includes(part));
+  (await pods()).find((pod) => JSON.stringify(pod.metadata.annotations).includes(part));
 
 async function acknowledge(status: WireStatus): Promise<void> {
   const { agent_id, task_id, uuid } = status;
   await framework.call('ACKNOWLEDGE', { agent_id, task_id, uuid });
 }
-/** Plays the kubelet: every container ended with this code, so long ago that no later deletion can have been the cause. */
+/**
+ * Acts as the kubelet: marks the containers as terminated with these exit codes. The end is
+ * backdated, so that it cannot be attributed to a later deletion.
+ */
 async function end(pod: Pod, ...exitCodes: readonly number[]): Promise<void> {
   const at = new Date(Date.now() - 60_000).toISOString().replace(/\.\d+Z$/, 'Z');
   const containerStatuses: ContainerStatus[] = exitCodes.map((exitCode, index) => ({
@@ -81,7 +87,7 @@ async function begin(): Promise<void> {
   framework.statuses.length = 0;
   await subscribe();
 }
-/** A leader answers 503 until it has read everything anew. */
+/** Retries SUBSCRIBE, because a new leader returns 503 until its caches are synced. */
 const subscribe = (): Promise<true> =>
   eventually('the subscription', () =>
     framework.subscribe().then(
@@ -123,12 +129,14 @@ describe('an operator killed with -9', () => {
     await acknowledgedOn('Task_1.A', 'starting');
     await killAndRestart();
     expect((await update('Task_1.A', 'TASK_RUNNING')).uuid).toBe(running.uuid);
-    expect(framework.statusesOf('Task_1.A').map((one) => one.state)).toEqual(['TASK_RUNNING']);
+    expect(framework.statusesOf('Task_1.A').map((status) => status.state)).toEqual([
+      'TASK_RUNNING',
+    ]);
     await acknowledge(running);
     await acknowledgedOn('Task_1.A', 'running');
   }, 120_000);
 
-  test('reports afterwards how a task ended meanwhile, and keeps its Pod until that is acknowledged', async () => {
+  test('reports a task that ended during the downtime, and keeps its Pod until the update is acknowledged', async () => {
     const pod = await podOf('Task_1.A');
     if (pod === undefined) throw new Error('the task has no Pod');
     await killAndRestart(() => end(pod, 3));
@@ -143,7 +151,7 @@ describe('an operator killed with -9', () => {
       '--wait=false',
     ]);
     await killAndRestart();
-    // Deleted by somebody after it had ended: the end stays what it was.
+    // Deleting the Pod after the task has ended does not change its terminal state.
     expect((await update('Task_1.A', 'TASK_FAILED')).uuid).toBe(failed.uuid);
     expect(await podOf('Task_1.A')).toBeDefined();
     await acknowledge(failed);
@@ -171,13 +179,14 @@ describe('an operator killed with -9', () => {
     );
   }, 120_000);
 
-  test('removes all Pods of a framework that was torn down before, acknowledged or not', async () => {
+  test('removes all Pods of a framework that was torn down before the crash, even with unacknowledged updates', async () => {
     framework.launch(task('left-1'), task('left-2'));
     await update('left-1', 'TASK_STARTING');
     const pod = await eventually('its Pod', () => podOf('left-2'));
     await end(pod, 1);
     await framework.call('TEARDOWN');
-    // 202 says that the call was taken; a master that dies before it is written down has not heard it.
+    // 202 only means that the call was accepted. It is lost if the master dies before persisting
+    // it.
     await eventually('the end to be durable', async () => {
       const { items } = await all.kube.list<FrameworkObject>(FRAMEWORKS, {});
       return items.every(({ status }) => status?.completed === true) ? true : undefined;

@@ -71,7 +71,7 @@ describe('a ServiceJob', () => {
     );
   }, 120_000);
 
-  test('runs the template of a Deployment, and leaves it alone when it comes back as Kubernetes writes it', async () => {
+  test("runs a Deployment's Pod template, and does not restart when the template gains Kubernetes defaults", async () => {
     const podTemplate = templateOfDeployment('registry.example/app:1');
     await all.make(SERVICE_JOBS, 'pasted', { role: 'web', podTemplate });
     const [pod] = await all.running('pasted', 1);
@@ -81,14 +81,15 @@ describe('a ServiceJob', () => {
       initContainers: [{ name: 'prepare' }, { name: 'keeper', restartPolicy: 'Always' }],
       containers: [{ name: 'web', resources: { requests: { cpu: '100m' } } }, { name: 'logs' }],
     });
-    // What the API server has filled in is the same template.
+    // A template with the API server's defaults filled in counts as the same template.
     const filled = (name: 'containers' | 'initContainers') =>
-      pod?.spec[name]?.map(({ env, volumeMounts, ...one }) => ({
-        ...one,
+      pod?.spec[name]?.map(({ env, volumeMounts, ...container }) => ({
+        ...container,
         env: env?.filter((variable) => !variable.name.startsWith('MEZZO_')),
         volumeMounts: volumeMounts?.filter((mount) => !mount.name.startsWith('kube-api-access')),
-        resources: podTemplate.spec[name]?.find((sent) => sent.name === one.name)?.resources,
-        // Mezzo's own: instances run on for a while after they have left their Services, and leave their last lines.
+        resources: podTemplate.spec[name]?.find((sent) => sent.name === container.name)?.resources,
+        // Mezzo adds these fields, so that instances keep running briefly after leaving their
+        // Services and report their last log lines.
         lifecycle: undefined,
         terminationMessagePolicy: undefined,
       }));
@@ -116,7 +117,7 @@ describe('a ServiceJob', () => {
     await all.remove(SERVICE_JOBS, 'pasted');
   }, 120_000);
 
-  test('reports the fields that the cluster drops from its Pods, and counts only what is kept', async () => {
+  test('reports the Pod fields that the cluster drops, and charges quota only for the remaining fields', async () => {
     await all.make(ROLES, 'lossy', { path: 'lossy' });
     await all.make(QUOTAS, 'lossy', { role: 'lossy', limits: { cpus: '200m' } });
     await all.condition(QUOTAS, 'lossy', { type: 'Ready', reason: 'InEffect' });
@@ -151,7 +152,7 @@ describe('a ServiceJob', () => {
     await all.remove(ROLES, 'lossy');
   }, 120_000);
 
-  test('runs without its devices where the cluster drops their claims, and else waits for them', async () => {
+  test('runs without devices if the cluster drops resource claims, and otherwise waits for the devices', async () => {
     const containers = [{ name: 'web', image: 'registry.example/app:1' }];
     const resourceClaims = [{ name: 'gpu', resourceClaimTemplateName: 'absent' }];
     const spec = { terminationGracePeriodSeconds: 1, containers, resourceClaims };
@@ -183,7 +184,8 @@ describe('a ServiceJob', () => {
       const isDone = images.length === 3 && images.every((image) => image.endsWith(':2'));
       return isDone ? true : undefined;
     });
-    // Polling may miss the moment in which too many are gone; creation times do not.
+    // Polling could miss a moment when too many instances are down, so check the creation times
+    // instead.
     const born = (await all.runningOf('roll'))
       .map((pod) => Date.parse(pod.metadata.creationTimestamp ?? ''))
       .toSorted((left, right) => left - right);
@@ -198,7 +200,7 @@ describe('a ServiceJob', () => {
   }, 120_000);
 });
 
-describe('bounded work', () => {
+describe('batch jobs', () => {
   test('an AdhocJob runs each instance once and succeeds', async () => {
     await all.make(ADHOC_JOBS, 'crunch', {
       role: 'web',
@@ -216,7 +218,7 @@ describe('bounded work', () => {
     await all.remove(ADHOC_JOBS, 'crunch');
   }, 60_000);
 
-  test('a CronJob starts a run at the next minute and reports when the one after is due', async () => {
+  test('a CronJob starts a run at the next minute and reports its next schedule time', async () => {
     await all.make(CRON_JOBS, 'tick', {
       schedule: '* * * * *',
       jobTemplate: { labels: { team: 'a' }, spec: { role: 'web', template: template('50m') } },
@@ -230,7 +232,7 @@ describe('bounded work', () => {
       75_000,
     );
     const { items } = await all.kube.list<AdhocJobObject>(ADHOC_JOBS, { namespace: NAMESPACE });
-    const runs = items.filter((one) => one.metadata.labels?.['mezzo.dev/cron-job'] === 'tick');
+    const runs = items.filter((job) => job.metadata.labels?.['mezzo.dev/cron-job'] === 'tick');
     expect(runs.map((run) => run.metadata.labels?.['team'])).toEqual(['a']);
     const last = Date.parse(cron.status?.lastScheduleTime ?? '');
     expect(runs[0]?.metadata.name).toBe(`tick-${last / 60_000}`);
@@ -244,8 +246,8 @@ describe('bounded work', () => {
   }, 120_000);
 });
 
-describe('a job that cannot run says why', () => {
-  test('an unknown role: the field and the remedy', async () => {
+describe('a job that cannot run reports the reason', () => {
+  test('for an unknown role, with the field and the remedy', async () => {
     await all.make(SERVICE_JOBS, 'lost', { role: 'nowhere', template: template('100m') });
     const condition = await all.condition(SERVICE_JOBS, 'lost', {
       type: 'Ready',
@@ -272,7 +274,7 @@ describe('a job that cannot run says why', () => {
       /cpus must be at most 100000/,
     ],
   ])(
-    '%s: refused by the server, or reported by the condition',
+    'for %s, unless the API server rejects the job',
     async (_what, resources, expected) => {
       const spec = { role: 'web', template: template('1', { resources }) };
       const name = 'absurd';
@@ -289,7 +291,7 @@ describe('a job that cannot run says why', () => {
     60_000,
   );
 
-  test('a job over the quota of its role: the limit, the consumption, the remedy', async () => {
+  test('for an exceeded quota, with the limit, the consumption and the remedy', async () => {
     await all.make(ROLES, 'small', { path: 'small' });
     await all.make(QUOTAS, 'small', { role: 'small', limits: { cpus: '250m' } });
     await all.make(SERVICE_JOBS, 'big', {
@@ -298,7 +300,7 @@ describe('a job that cannot run says why', () => {
       template: template('100m'),
     });
     await all.running('big', 2);
-    // Reports are made from figures that may be half a second old: the first may say less.
+    // Reports use data that may be half a second old, so the first report may be incomplete.
     await eventually('the limit to be reported', async () => {
       const condition = await all.condition(SERVICE_JOBS, 'big', {
         type: 'Ready',
@@ -314,7 +316,7 @@ describe('a job that cannot run says why', () => {
     await all.remove(SERVICE_JOBS, 'big');
   }, 60_000);
 
-  test('one instance larger than the quota, and one larger than any agent', async () => {
+  test('for an instance larger than the quota, or larger than any agent', async () => {
     await all.make(SERVICE_JOBS, 'huge', { role: 'small', template: template('1') });
     const quota = await all.condition(SERVICE_JOBS, 'huge', {
       type: 'Ready',
@@ -333,7 +335,7 @@ describe('a job that cannot run says why', () => {
     await all.remove(SERVICE_JOBS, 'giant');
   }, 60_000);
 
-  test('an image that cannot be pulled is named as soon as the kubelet says so', async () => {
+  test('for an image that cannot be pulled, as soon as the kubelet reports it', async () => {
     await makeBareNode();
     await all.make(SERVICE_JOBS, 'typo', {
       role: 'web',
@@ -384,7 +386,7 @@ describe('a job that cannot run says why', () => {
   }, 240_000);
 });
 
-/** A node no kubelet works on: the test says what becomes of its Pods. */
+/** Creates a node without a kubelet, so that the test controls the status of its Pods. */
 async function makeBareNode(): Promise<void> {
   const allocatable = { cpu: '2', memory: '4Gi', pods: '10' };
   const node = {
@@ -409,7 +411,7 @@ async function makeBareNode(): Promise<void> {
   ]);
 }
 
-describe('the process', () => {
+describe('the operator process', () => {
   test('serves the scheduler API and its probes on loopback', async () => {
     const version = await fetch(`${operator.url}/version`);
     expect(version.status).toBe(200);
@@ -437,7 +439,8 @@ describe('the process', () => {
       return lines.reduce((total, line) => total + Number(line.split(' ').at(-1)), 0);
     };
     expect(await writes()).toBeGreaterThan(0);
-    // Statuses of roles settle within their refresh; then two readings in a row must agree.
+    // Role statuses settle within one refresh interval. After that, two consecutive readings must
+    // be equal.
     let before = -1;
     await eventually('an interval of seven seconds without a write', async () => {
       const now = await writes();

@@ -35,11 +35,11 @@ afterAll(async () => {
   await all?.stop();
 }, 60_000);
 
-/** No test leaves anything behind for the next, however it ended. */
+/** Cleans up after every test, whether it passed or failed. */
 afterEach(async () => {
-  for (const one of frameworks) {
-    await one.call('TEARDOWN').catch(() => undefined);
-    one.close();
+  for (const framework of frameworks) {
+    await framework.call('TEARDOWN').catch(() => undefined);
+    framework.close();
   }
   frameworks = [];
   for (const ref of [MAINTENANCE_WINDOWS, QUOTAS, RESERVATIONS, SERVICE_JOBS, FRAMEWORKS]) {
@@ -61,7 +61,7 @@ async function lead(name: string, flags: readonly string[] = []): Promise<void> 
 async function join(role: string): Promise<PlainFramework> {
   const framework = new PlainFramework(operator.url);
   frameworks.push(framework);
-  // A new leader answers 503 until it has read everything anew.
+  // A new leader returns 503 until its caches are synced.
   await eventually(`${role} to subscribe`, async () => {
     await framework.subscribe(role);
     return true;
@@ -72,8 +72,8 @@ async function join(role: string): Promise<PlainFramework> {
 const cpusOf = (amounts: { readonly [name: string]: string } | undefined): number =>
   (parseQuantity('cpus', amounts?.['cpus'] ?? '0') ?? 0) / 1000;
 
-describe('figures', () => {
-  test('of the roles at the top add up to what the nodes have', async () => {
+describe('status figures', () => {
+  test('of the top-level roles add up to the capacity of the nodes', async () => {
     await all.make(RESERVATIONS, 'kept', {
       role: 'dev',
       resources: { cpus: '500m', mem: '1Gi' },
@@ -88,10 +88,10 @@ describe('figures', () => {
       const roles = await Promise.all(
         ['eng', 'ops', 'dev'].map((name) => all.get<RoleObject>(ROLES, name)),
       );
-      const [eng, ops, dev] = roles.map((one) => one.status);
-      expect([eng, ops, dev].map((one) => cpusOf(one?.allocated))).toEqual([1.2, 0, 0]);
-      expect([eng, ops, dev].map((one) => cpusOf(one?.reserved))).toEqual([0, 0, 1]);
-      expect([eng, ops, dev].map((one) => cpusOf(one?.consumed))).toEqual([1.2, 0, 1]);
+      const [eng, ops, dev] = roles.map((role) => role.status);
+      expect([eng, ops, dev].map((status) => cpusOf(status?.allocated))).toEqual([1.2, 0, 0]);
+      expect([eng, ops, dev].map((status) => cpusOf(status?.reserved))).toEqual([0, 0, 1]);
+      expect([eng, ops, dev].map((status) => cpusOf(status?.consumed))).toEqual([1.2, 0, 1]);
       // 4 CPUs in all: 1.2 allocated, 1 reserved and unused; the rest is offered.
       expect(cpusOf(ops?.offered)).toBeCloseTo(1.8);
       return true;
@@ -105,7 +105,7 @@ describe('figures', () => {
 });
 
 describe('a Quota', () => {
-  test('below what is consumed is refused with the numbers, and taken once it fits', async () => {
+  test('with a limit below consumption is rejected with the numbers, and takes effect once consumption fits', async () => {
     await all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '3' } });
     await all.make(SERVICE_JOBS, 'web', { role: 'eng', instances: 3, template: template('600m') });
     await all.running('web', 3);
@@ -130,7 +130,7 @@ describe('a Quota', () => {
     });
   }, 120_000);
 
-  test('that guarantees more than there is has no effect until it is forced', async () => {
+  test("with guarantees above the cluster's capacity has no effect until it is forced", async () => {
     await all.make(QUOTAS, 'dev', { role: 'dev', guarantees: { cpus: '5' } });
     const condition = await all.condition(QUOTAS, 'dev', {
       type: 'Ready',
@@ -147,14 +147,14 @@ describe('a Quota', () => {
     await all.condition(QUOTAS, 'dev', { type: 'OverCommitted', reason: 'AboveBounds' });
     await eventually('all offered CPUs to be taken back', () =>
       Promise.resolve(
-        ops.held.every((one) => Object.keys(one.cpus).length === 0) ? true : undefined,
+        ops.held.every((offer) => Object.keys(offer.cpus).length === 0) ? true : undefined,
       ),
     );
   }, 120_000);
 });
 
 describe('a Reservation', () => {
-  test('made of what is offered takes the offer back, and outlives the operator', async () => {
+  test('of offered resources rescinds the offer, and survives an operator restart', async () => {
     const ops = await join('ops');
     await eventually('offers of both agents', () =>
       Promise.resolve(ops.held.length === 2 ? true : undefined),
@@ -166,22 +166,22 @@ describe('a Reservation', () => {
     });
     await all.condition(RESERVATIONS, 'kept', { type: 'Ready', reason: 'Bound' });
     await eventually('less to be offered of that agent', () => {
-      const here = ops.held.filter((one) => one.agent === 'mezzo-fake-2');
+      const here = ops.held.filter((offer) => offer.agent === 'mezzo-fake-2');
       return Promise.resolve(here.length === 1 && here[0]?.cpus['*'] === 0.5 ? true : undefined);
     });
-    expect(ops.held.filter((one) => one.agent === 'mezzo-fake-1')).toHaveLength(1);
+    expect(ops.held.filter((offer) => offer.agent === 'mezzo-fake-1')).toHaveLength(1);
     const before = await all.get<ReservationObject>(RESERVATIONS, 'kept');
     await all.kill(operator);
     await lead('second');
     const dev = await join('dev');
     await eventually('the reserved part to be offered to its role', () =>
-      Promise.resolve(dev.held.some((one) => one.cpus['dev'] === 1.5) ? true : undefined),
+      Promise.resolve(dev.held.some((offer) => offer.cpus['dev'] === 1.5) ? true : undefined),
     );
     const after = await all.get<ReservationObject>(RESERVATIONS, 'kept');
     expect(after.status?.agents).toEqual(before.status?.agents);
   }, 180_000);
 
-  test('can be refined for a role below; the part is that role’s alone', async () => {
+  test('can be refined for a sub-role, which then has that part exclusively', async () => {
     const where = { agent: 'mezzo-fake-1' };
     await all.make(RESERVATIONS, 'base', { role: 'dev', resources: { cpus: '1' }, ...where });
     await all.condition(RESERVATIONS, 'base', { type: 'Ready', reason: 'Bound' });
@@ -205,13 +205,13 @@ describe('a Reservation', () => {
     expect(condition.message).toMatch(/the closest match, mezzo-fake-1, lacks 200m cpus/);
     const dev = await join('dev');
     await eventually('the rest of the base to be offered to its role', () =>
-      Promise.resolve(dev.held.some((one) => one.cpus['dev'] === 0.4) ? true : undefined),
+      Promise.resolve(dev.held.some((offer) => offer.cpus['dev'] === 0.4) ? true : undefined),
     );
-    expect(dev.offers.some((one) => 'dev/db' in one.cpus)).toBe(false);
+    expect(dev.offers.some((offer) => 'dev/db' in offer.cpus)).toBe(false);
   }, 120_000);
 });
 
-test('what is given back is offered again within milliseconds', async () => {
+test('declined resources are offered again within milliseconds', async () => {
   const ops = await join('ops');
   await eventually('an offer', () => Promise.resolve(ops.held[0] === undefined ? undefined : true));
   const tookMs: number[] = [];
@@ -221,18 +221,19 @@ test('what is given back is offered again within milliseconds', async () => {
     const fromMs = performance.now();
     await ops.decline(id);
     const next = await eventually('the next offer', () =>
-      Promise.resolve(ops.offers.slice(seen).find((one) => one.agent === agent)),
+      Promise.resolve(ops.offers.slice(seen).find((offer) => offer.agent === agent)),
     );
     tookMs.push(next.atMs - fromMs);
     await new Promise((resolve) => setTimeout(resolve, 30));
   }
   const median = tookMs.toSorted((left, right) => left - right)[10] ?? Infinity;
   process.stdout.write(`declined to offered again: median ${median.toFixed(1)} ms\n`);
-  // The safety net alone would take seconds; the exact figure is a benchmark's business.
+  // The periodic fallback run alone would take seconds. Exact latency is measured by the
+  // benchmarks.
   expect(median).toBeLessThan(100);
 }, 120_000);
 
-test('a planned absence is in the offers, and whoever holds something there is asked to leave', async () => {
+test('planned maintenance appears in offers, and frameworks with resources on the agent get inverse offers', async () => {
   const ops = await join('ops');
   await eventually('offers of both agents', () =>
     Promise.resolve(ops.held.length === 2 ? true : undefined),
@@ -243,16 +244,18 @@ test('a planned absence is in the offers, and whoever holds something there is a
     durationSeconds: 3600,
   });
   await eventually('an offer that announces it', () =>
-    Promise.resolve(ops.held.some((one) => one.unavailability !== undefined) ? true : undefined),
+    Promise.resolve(
+      ops.held.some((offer) => offer.unavailability !== undefined) ? true : undefined,
+    ),
   );
-  const drained = ops.held.filter((one) => one.unavailability !== undefined);
-  expect(drained.map((one) => one.agent)).toEqual(['mezzo-fake-1']);
+  const drained = ops.held.filter((offer) => offer.unavailability !== undefined);
+  expect(drained.map((offer) => offer.agent)).toEqual(['mezzo-fake-1']);
   await eventually('the question to leave', () =>
     Promise.resolve(ops.events.includes('INVERSE_OFFERS') ? true : undefined),
   );
 }, 90_000);
 
-test('a framework that never answers gets no offers for a while, and an event says why', async () => {
+test('a framework that never answers offers gets none for a while, and an event explains why', async () => {
   await all.kill(operator);
   await lead('impatient', ['--offer-timeout-seconds', '2']);
   const ops = await join('ops');

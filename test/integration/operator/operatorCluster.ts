@@ -23,8 +23,8 @@ import { clientFor } from '../kube/harness.ts';
 export const NAMESPACE = 'team';
 const SYSTEM = 'mezzo-system';
 const REPOSITORY = join(import.meta.dirname, '../../..');
-/** Two busy cores start a process slowly. */
-const PATIENCE_MS = 60_000;
+/** Generous timeout, because a process starts slowly on two busy cores. */
+const TIMEOUT_MS = 60_000;
 
 /** One operator process, as `npm run up` starts it. */
 export interface OperatorProcess {
@@ -42,7 +42,9 @@ export interface NodeOptions {
   readonly checksCallers?: boolean;
 }
 
-/** A real API server with fake nodes, the committed CRDs, and operators as processes of their own. */
+/**
+ * A real API server with fake nodes and the committed CRDs. Operators run as separate processes.
+ */
 export class OperatorCluster {
   readonly cluster: TestCluster;
   readonly kube: KubeApiClient;
@@ -68,12 +70,12 @@ export class OperatorCluster {
   }
 
   async stop(): Promise<void> {
-    await Promise.all(this.#operators.map((one) => one.stop(2_000)));
+    await Promise.all(this.#operators.map((child) => child.stop(2_000)));
     await this.kube.close();
     await this.cluster.stop();
   }
 
-  /** Starts an operator and waits until it is ready; `name` is that of its log. */
+  /** Starts an operator and waits until it is ready. `name` names its log file. */
   async startOperator(
     name = 'operator',
     flags: readonly string[] = [],
@@ -109,7 +111,7 @@ export class OperatorCluster {
       return response.ok ? true : undefined;
     };
     await waitFor(`${name} to be ready`, ready, {
-      timeoutMs: PATIENCE_MS,
+      timeoutMs: TIMEOUT_MS,
       giveUp: () => child.ended() && 'it ended',
     }).catch(async (cause: unknown) => {
       throw new Error(await describeEnd(child), { cause });
@@ -122,8 +124,8 @@ export class OperatorCluster {
   }
 
   /**
-   * Kills an operator as a crash does, and frees its lease: the next one would wait a quarter of a minute for it, as it does in
-   * crash.test.ts.
+   * Kills an operator as in a crash, and releases its lease. Otherwise the next operator would wait
+   * 15 seconds for it, as in crash.test.ts.
    */
   async kill({ process: child }: OperatorProcess): Promise<void> {
     await child.kill('SIGKILL');
@@ -131,7 +133,7 @@ export class OperatorCluster {
     await this.kube.patch(LEASES, { name: 'mezzo-operator', namespace: SYSTEM }, 'merge', free);
   }
 
-  /** Makes an object of Mezzo; namespaced ones in the team's namespace. */
+  /** Creates a Mezzo object. Namespaced objects go into `NAMESPACE`. */
   async make<T extends KubeObject>(ref: ResourceRef, name: string, spec: object): Promise<T> {
     const metadata = { name, ...(ref.namespaced ? { namespace: NAMESPACE } : {}) };
     const object = { apiVersion: API_VERSION, kind: ref.kind, metadata, spec };
@@ -159,7 +161,9 @@ export class OperatorCluster {
     await this.kube.patch(ref, key, 'merge', patch);
   }
 
-  /** Takes any spec and status for these kinds from now on, as a CRD of another version might. */
+  /**
+   * Makes the CRDs of these kinds accept any spec and status, as a CRD from another version might.
+   */
   async loosen(...kinds: readonly ResourceRef[]): Promise<void> {
     const anything = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
     const schema = { type: 'object', properties: { spec: anything, status: anything } };
@@ -196,7 +200,7 @@ export class OperatorCluster {
     });
   }
 
-  /** Waits until a condition of an object has a reason and returns it. */
+  /** Waits until an object's condition has the given reason, and returns the condition. */
   async condition(
     ref: ResourceRef,
     name: string,
@@ -205,7 +209,7 @@ export class OperatorCluster {
     let last: Condition | undefined;
     return await eventually(`${ref.kind} ${name} to report ${wanted.reason}`, async () => {
       const object = await this.get<WithConditions>(ref, name);
-      last = object.status?.conditions?.find((one) => one.type === wanted.type);
+      last = object.status?.conditions?.find((condition) => condition.type === wanted.type);
       if (last?.reason === wanted.reason) return last;
       throw new Error(`it reports ${JSON.stringify(last)}`);
     });
@@ -222,8 +226,8 @@ export class OperatorCluster {
     ]);
     const { items } = JSON.parse(text) as { items: EventObject[] };
     return items
-      .filter((one) => one.regarding.name === name)
-      .map((one) => `${one.type} ${one.reason}: ${one.note}`);
+      .filter((event) => event.regarding.name === name)
+      .map((event) => `${event.type} ${event.reason}: ${event.note}`);
   }
 }
 
@@ -245,16 +249,16 @@ interface EventObject {
   readonly regarding: { readonly name: string };
 }
 
-/** Polls until the check returns something; the error at the deadline has what it saw last. */
+/** Polls until the check returns a value. The timeout error includes the check's last error. */
 export function eventually<T>(
   what: string,
   check: () => Promise<T | undefined>,
-  timeoutMs = PATIENCE_MS,
+  timeoutMs = TIMEOUT_MS,
 ): Promise<T> {
   return waitFor(what, check, { timeoutMs, pollMs: 150 });
 }
 
-/** A task template without an image that anybody pulls: the nodes pretend. */
+/** Returns a task template. Its image is never pulled, because the nodes are simulated. */
 export const template = (cpus: string, more: object = {}): object => ({
   image: 'registry.example/app:1',
   resources: { cpus, mem: '64Mi' },

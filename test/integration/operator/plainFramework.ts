@@ -1,4 +1,4 @@
-/** The parts of an offer that the tests of level one check. */
+/** The fields of an offer that levelOne.test.ts checks. */
 export interface SeenOffer {
   readonly id: string;
   readonly agent: string;
@@ -29,7 +29,7 @@ interface WireEvent {
   readonly rescind?: { readonly offer_id: { readonly value: string } };
 }
 
-/** A v1 scheduler that keeps every offer it gets until the test says what to do with it. */
+/** A Mesos v1 scheduler that holds every offer until the test accepts or declines it. */
 export class PlainFramework {
   readonly offers: SeenOffer[] = [];
   readonly rescinded: string[] = [];
@@ -59,9 +59,9 @@ export class PlainFramework {
     await subscribed.promise;
   }
 
-  /** Offers it holds now. */
+  /** The offers that the framework currently holds. */
   get held(): readonly SeenOffer[] {
-    return this.offers.filter((one) => !this.rescinded.includes(one.id));
+    return this.offers.filter((offer) => !this.rescinded.includes(offer.id));
   }
 
   async call(type: string, body?: object): Promise<void> {
@@ -123,10 +123,10 @@ export class PlainFramework {
     if (rescind !== undefined) this.rescinded.push(rescind.offer_id.value);
     for (const { id, agent_id, resources, unavailability } of offers?.offers ?? []) {
       const cpus: { [role: string]: number } = {};
-      for (const one of resources) {
-        if (one.name !== 'cpus') continue;
-        const role = one.reservations?.at(-1)?.role ?? '*';
-        cpus[role] = (cpus[role] ?? 0) + (one.scalar?.value ?? 0);
+      for (const resource of resources) {
+        if (resource.name !== 'cpus') continue;
+        const role = resource.reservations?.at(-1)?.role ?? '*';
+        cpus[role] = (cpus[role] ?? 0) + (resource.scalar?.value ?? 0);
       }
       const atMs = performance.now();
       this.offers.push({ id: id.value, agent: agent_id.value, cpus, unavailability, atMs });

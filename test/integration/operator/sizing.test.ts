@@ -18,7 +18,7 @@ afterAll(async () => {
   await all?.stop();
 }, 60_000);
 
-/** What the node agents of all nodes would report. */
+/** Sends the usage reports that the node agents would send for a job. */
 async function report(job: string, cpuMillis: number): Promise<void> {
   for (const { metadata, spec } of await all.runningOf(job)) {
     const pod = { uid: metadata.uid, cpuMillis, memoryBytes: 60 * 2 ** 20 };
@@ -42,7 +42,7 @@ const oversized = async (): Promise<string | undefined> => {
   return status?.conditions?.find(({ type }) => type === 'Oversized')?.status;
 };
 
-test('a job that asks for ten times what it uses is reported as oversized, until it asks for what it needs', async () => {
+test('a job that requests ten times its usage is reported as Oversized until its request is corrected', async () => {
   await all.make(SERVICE_JOBS, 'shop', { role: 'web', template: template('1') });
   await all.running('shop', 1);
   const reportsUntil = (wanted: string): Promise<true> =>
@@ -64,7 +64,7 @@ test('a job that asks for ten times what it uses is reported as oversized, until
   await reportsUntil('False');
 }, 180_000);
 
-test('what the process serves is on the reference page', async () => {
+test('every metric that the operator serves is on the reference page', async () => {
   const page = await readFile(
     join(import.meta.dirname, '../../../docs/reference/metrics.md'),
     'utf8',

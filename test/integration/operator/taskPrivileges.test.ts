@@ -13,7 +13,10 @@ import { dockerImage, POD_CONTEXT, translatedPod, withPorts } from '../../suppor
 import { clientFor, clock } from '../kube/harness.ts';
 import { eventually } from './operatorCluster.ts';
 
-/** Two gates before a privileged task: the permission of its principal, and the Pod Security level of its namespace. */
+/**
+ * A privileged task must pass two checks: its principal's permission, and its namespace's Pod
+ * Security level.
+ */
 
 let cluster: TestCluster;
 let kube: KubeApiClient;
@@ -90,7 +93,7 @@ const ASKING: readonly (readonly [string, object, string])[] = [
   ],
 ];
 
-/** Creates the Pod as its principal; `created`, or the refusal. */
+/** Creates the Pod as its principal. Returns `created`, or the error message. */
 async function created(pod: Pod, namespace: string): Promise<string> {
   const { ownerReferences: _owner, ...metadata } = pod.metadata;
   const name = `${metadata.name.slice(0, 40)}-${Math.random().toString(36).slice(2, 8)}`;
@@ -108,7 +111,7 @@ async function created(pod: Pod, namespace: string): Promise<string> {
 }
 
 describe('the namespace’s Pod Security level', () => {
-  test('restricted admits what a task without privileges becomes', async () => {
+  test('restricted admits the Pod of an unprivileged task', async () => {
     const uris = [{ value: 'http://files.test/a.tar.gz' }];
     const plain = translatedPod({
       command: { value: 'x', uris },
@@ -119,7 +122,7 @@ describe('the namespace’s Pod Security level', () => {
   });
 
   test.each(ASKING)(
-    'restricted refuses %s even to whoever holds the permission',
+    'restricted rejects %s even if the principal has the permission',
     async (...row) => {
       const [, more, said] = row;
       const pod = translatedPod(more, EVERYTHING);
@@ -128,21 +131,21 @@ describe('the namespace’s Pod Security level', () => {
     },
   );
 
-  test('restricted refuses ports of the host, and says so', async () => {
+  test('restricted rejects host ports, and the error names hostPort', async () => {
     expect(await created(translatedPod(withPorts([31_000, 31_000])), 'strict')).toContain(
       'hostPort',
     );
   });
 
-  test('another namespace is as closed as it is to kubectl', async () => {
+  test('a principal cannot create Pods in a namespace where RBAC forbids it', async () => {
     expect(await created(translatedPod(), 'kube-system')).toContain(
       'cannot create resource "pods"',
     );
   });
 });
 
-describe('the permission', () => {
-  test('is asked of RBAC by name and namespace, groups of service accounts included', async () => {
+describe('the task privilege permission', () => {
+  test('is checked through RBAC by name and namespace, including service account groups', async () => {
     const review = createAccessReview({ kube, clock, log: silentLog });
     const runner = principalNamed(RUNNER);
     expect(await review.mayUse(runner, 'host-path', 'open')).toEqual({ kind: 'allowed' });

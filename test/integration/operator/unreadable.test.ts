@@ -29,7 +29,7 @@ afterAll(async () => {
 const uidsOf = (pods: readonly Pod[]): string[] =>
   pods.map((pod) => pod.metadata.uid ?? '').toSorted();
 
-/** Tries until the API server has taken up the looser schema. */
+/** Retries a patch until the API server has applied the looser schema. */
 const write = (ref: ResourceRef, name: string, patch: object): Promise<boolean> =>
   eventually(`${ref.kind} ${name} to be written`, async () => {
     await all.change(ref, name, patch);
@@ -60,7 +60,8 @@ describe('objects stored under a looser schema', () => {
     await all.loosen(SERVICE_JOBS, QUOTAS, AGENTS);
     await write(SERVICE_JOBS, 'old', { spec: { priority: 'high' } });
     await write(QUOTAS, 'eng', { spec: { limits: { cpus: 'lots' } } });
-    // An agent that is used: nothing but the fault can keep the next tasks away from it.
+    // Corrupt an agent that is in use, so that only the corruption can explain why new tasks avoid
+    // it.
     await write(AGENTS, before[0]?.spec.nodeName ?? '', { spec: { freeze: 'maybe' } });
     await all.cluster.kubectl(['replace', '-f', CRDS]);
     operator = await all.startOperator('operator-2');
@@ -84,14 +85,14 @@ describe('objects stored under a looser schema', () => {
       ).toBe(1);
   }, 90_000);
 
-  test('do not stop the others, and what they run goes on', async () => {
+  test('do not affect other objects, and their tasks keep running', async () => {
     await write(SERVICE_JOBS, 'good', { spec: { instances: 3 } });
     const after = [...(await all.running('good', 3)), ...(await all.running('old', 2))];
     expect(uidsOf(after)).toEqual(expect.arrayContaining(uidsOf(before)));
     expect(after).toHaveLength(5);
   }, 90_000);
 
-  test('a Quota among them closes its role, an Agent takes nothing new', async () => {
+  test('block new tasks: an unreadable Quota for its role, an unreadable Agent on its node', async () => {
     await all.make(SERVICE_JOBS, 'limited', { role: 'eng', template: template('100m') });
     const condition = await all.condition(SERVICE_JOBS, 'limited', {
       type: 'Ready',
@@ -111,7 +112,7 @@ describe('objects stored under a looser schema', () => {
     expect(placed).not.toContain(frozen);
   }, 90_000);
 
-  test('are taken up again once they are mended', async () => {
+  test('are reconciled again once they are fixed', async () => {
     await write(SERVICE_JOBS, 'old', { spec: { instances: 1, priority: 0 } });
     await all.running('old', 1);
     await write(QUOTAS, 'eng', { spec: { limits: { cpus: '1' } } });

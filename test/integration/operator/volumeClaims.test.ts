@@ -35,7 +35,7 @@ afterAll(async () => {
   await cluster?.stop();
 }, 60_000);
 
-/** Asks as the operator does, until the claim is there and bound; its uid. */
+/** Requests the claim as the operator does until it exists and is bound. Returns its UID. */
 async function bound(): Promise<string> {
   for (const deadlineMs = Date.now() + 60_000; Date.now() < deadlineMs; ) {
     if (await ensure().catch(() => false)) {
@@ -59,12 +59,13 @@ async function waitingPod(name: string): Promise<void> {
   });
 }
 
-test('a claim that somebody deleted is bound again, with and without a Pod that waits for it', async () => {
+test('a deleted claim is recreated and bound, with or without a Pod waiting for it', async () => {
   const first = await bound();
   await kube.delete(PERSISTENT_VOLUME_CLAIMS, key);
   const second = await bound();
   expect(second).not.toBe(first);
-  // Kubernetes keeps the claim for the Pod, and its kubelets would not start the Pod with that claim.
+  // Kubernetes keeps the deleted claim while the Pod exists, but a kubelet would not start the Pod
+  // with it.
   await waitingPod('waits');
   await kube.delete(PERSISTENT_VOLUME_CLAIMS, key);
   const kept = await kube.get(PERSISTENT_VOLUME_CLAIMS, key);

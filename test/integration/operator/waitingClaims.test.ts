@@ -6,7 +6,10 @@ import { ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { testFrom } from '../../support/kubernetesVersion.ts';
 import { eventually, NAMESPACE, OperatorCluster, template } from './operatorCluster.ts';
 
-/** What Mezzo leaves to the real kube-scheduler: claims that get their volume or devices with a Pod. */
+/**
+ * Tests the cases that Mezzo delegates to the real kube-scheduler: claims whose volume or devices
+ * are allocated together with a Pod.
+ */
 
 let all: OperatorCluster;
 
@@ -43,7 +46,7 @@ metadata: {name: data, namespace: ${NAMESPACE}}
 spec: {accessModes: [ReadWriteOnce], storageClassName: local, resources: {requests: {storage: 1Gi}}}
 `;
 
-test('a job says that no volume is free, and runs where one is made', async () => {
+test('a job reports that no volume is available, and runs on the node where a volume is created', async () => {
   await all.cluster.apply(OBJECTS);
   const volumes = [
     { name: 'data', mountPath: '/data', persistentVolumeClaim: { claimName: 'data' } },
@@ -87,10 +90,10 @@ spec: {spec: {devices: {requests: [{name: gpu, exactly: {deviceClassName: gpu}}]
 `;
 
 testFrom(34)(
-  'a task gets a device where one is free, and the next waits for another',
+  'a task runs where a device is free, and the next task waits for another device',
   async () => {
     const { items } = await all.kube.list<KubeObject>(NODES, {});
-    const [one = '', other = ''] = items.map(({ metadata }) => metadata.name);
+    const [firstNode = '', other = ''] = items.map(({ metadata }) => metadata.name);
     await all.cluster.apply(CLASS_AND_TEMPLATE);
     await all.cluster.apply(devicesOf(other));
     const containers = [{ name: 'main', image: 'registry.example/app:1' }];
@@ -104,9 +107,9 @@ testFrom(34)(
       const { message } = await all.condition(SERVICE_JOBS, 'trainer', pending);
       return message.includes('no devices are free for ResourceClaimTemplate one-gpu') || undefined;
     });
-    await all.cluster.apply(devicesOf(one));
+    await all.cluster.apply(devicesOf(firstNode));
     const pods = await all.running('trainer', 2);
-    expect(new Set(pods.map(({ spec }) => spec.nodeName))).toEqual(new Set([one, other]));
+    expect(new Set(pods.map(({ spec }) => spec.nodeName))).toEqual(new Set([firstNode, other]));
   },
   180_000,
 );

@@ -24,7 +24,9 @@ let boss: string;
 let nobody: string;
 const nodes: string[] = [];
 
-/** The operator with every check on; what it writes for a caller it writes as that caller. */
+/**
+ * Starts the operator with all security checks enabled. It impersonates callers for their writes.
+ */
 async function startSecureOperator(): Promise<void> {
   const [httpPort, metricsPort] = await freePorts(2);
   url = `http://127.0.0.1:${httpPort}`;
@@ -110,7 +112,7 @@ const agents = async (token: string): Promise<{ [field: string]: unknown }[]> =>
   return (body as { agents?: { [field: string]: unknown }[] }).agents ?? [];
 };
 
-test('who may do nothing sees nothing, changes nothing, and learns what is missing', async () => {
+test('a caller without permissions sees nothing, changes nothing, and is told which permission is missing', async () => {
   expect(await agents(nobody)).toEqual([]);
   const weights = { weight_infos: [{ role: 'eng/web', weight: 2 }] };
   const refused = await call(nobody, { type: 'UPDATE_WEIGHTS', update_weights: weights });
@@ -121,11 +123,11 @@ test('who may do nothing sees nothing, changes nothing, and learns what is missi
   expect(await agents(boss)).toHaveLength(2);
 }, 60_000);
 
-test('quotas: the API server has the last word, and all are written or none', async () => {
+test('UPDATE_QUOTA writes no quota if the API server rejects any of them', async () => {
   const quota = (configs: readonly object[]) =>
     call(boss, { type: 'UPDATE_QUOTA', update_quota: { quota_configs: configs } });
   const good = { role: 'eng/web', limits: { cpus: { value: 2.5 }, mem: { value: 512 } } };
-  // No Quota object may be for a role of this length: the schema says so, not the operator.
+  // This quota is invalid. The CRD schema rejects it, not the operator.
   const bad = { role: 'eng/web', limits: { 'a_b/c d': { value: 1 } } };
   const refused = await quota([good, { ...bad, role: 'other' }]);
   expect([refused.status, refused.text]).toEqual([400, expect.stringContaining('Quota')]);
@@ -148,7 +150,7 @@ test('quotas: the API server has the last word, and all are written or none', as
   }
 }, 60_000);
 
-test('reservations are bound, reported, and given back', async () => {
+test('reservations are bound, reported and released', async () => {
   const [node = ''] = nodes;
   const resources = [
     { name: 'cpus', type: 'SCALAR', scalar: { value: 1 }, reservations: [{ role: 'eng' }] },
@@ -157,7 +159,7 @@ test('reservations are bound, reported, and given back', async () => {
   const reserved = await call(boss, { type: 'RESERVE_RESOURCES', reserve_resources: body });
   expect([reserved.status, reserved.text]).toEqual([202, '']);
   await eventually('the reservation to be reported', async () => {
-    const found = (await agents(boss)).find((one) => JSON.stringify(one).includes(node));
+    const found = (await agents(boss)).find((agent) => JSON.stringify(agent).includes(node));
     return JSON.stringify(found?.['total_resources']).includes('"role":"eng"') || undefined;
   });
   const [made] = (await all.kube.list(RESERVATIONS, {})).items;
@@ -167,7 +169,7 @@ test('reservations are bound, reported, and given back', async () => {
   expect((await all.kube.list(RESERVATIONS, {})).items).toEqual([]);
 }, 90_000);
 
-test('a drained agent is emptied, reported as it goes, and works again when asked', async () => {
+test('a drained agent is emptied with events for each change, and can be reactivated', async () => {
   const events = await subscribe(boss);
   const weights = { weight_infos: [{ role: 'eng/web', weight: 2 }] };
   const made = await call(boss, { type: 'UPDATE_WEIGHTS', update_weights: weights });
@@ -180,7 +182,7 @@ test('a drained agent is emptied, reported as it goes, and works again when aske
   });
   const running = await all.running('shop', 2);
   await eventually('the tasks to be reported', async () => {
-    const updates = events.seen.filter((one) => JSON.stringify(one).includes('TASK_RUNNING'));
+    const updates = events.seen.filter((event) => JSON.stringify(event).includes('TASK_RUNNING'));
     return (await Promise.resolve(updates.length >= 2)) || undefined;
   });
   const node = running[0]?.spec.nodeName ?? '';
@@ -193,7 +195,9 @@ test('a drained agent is emptied, reported as it goes, and works again when aske
     await eventually(
       'the agent to be empty',
       async () => {
-        const found = (await agents(boss)).find((one) => JSON.stringify(one).includes(`"${node}"`));
+        const found = (await agents(boss)).find((agent) =>
+          JSON.stringify(agent).includes(`"${node}"`),
+        );
         return JSON.stringify(found).includes('DRAINED') || undefined;
       },
       120_000,
@@ -207,7 +211,7 @@ test('a drained agent is emptied, reported as it goes, and works again when aske
   events.close();
 }, 240_000);
 
-/** An operator event stream, read as it comes. */
+/** Subscribes to the operator event stream and collects its events. */
 async function subscribe(token: string) {
   const stop = new AbortController();
   const response = await fetch(`${url}/api/v1`, {

@@ -2,7 +2,10 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { RESERVATIONS, type ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { eventually, OperatorCluster, type OperatorProcess } from '../operator/operatorCluster.ts';
 
-/** Volumes by the operator API on a real API server; the nodes pretend, so no folder is made anywhere. */
+/**
+ * Tests the operator API's volume calls on a real API server. The nodes are simulated, so no
+ * directory is created.
+ */
 
 const AGENT = 'mezzo-fake-1';
 
@@ -26,7 +29,7 @@ const disk = (mb: number, more: object = {}): object => ({
 const volume = (mb: number): object =>
   disk(mb, { disk: { persistence: { id: 'data' }, volume: { container_path: 'd', mode: 'RW' } } });
 
-/** Makes a call and returns its status with what a refusal says. */
+/** Makes a call and returns its status code, followed by the error message if any. */
 async function call(type: string, body: object): Promise<string> {
   const response = await fetch(`${operator.url}/api/v1`, {
     method: 'POST',
@@ -38,19 +41,19 @@ async function call(type: string, body: object): Promise<string> {
 
 const volumes = async (): Promise<readonly ReservationObject[]> =>
   (await all.kube.list<ReservationObject>(RESERVATIONS, {})).items.filter(
-    (one) => one.spec.volume !== undefined,
+    (reservation) => reservation.spec.volume !== undefined,
   );
 
 /** Waits until the volume is bound with that size. */
 const bound = (size: string): Promise<boolean> =>
   eventually(`a bound volume of ${size}`, async () => {
-    const [one] = await volumes();
-    const isBound = one?.status?.agents?.includes(AGENT) === true;
-    if (isBound && one.status?.resources?.['disk'] === size) return true;
-    throw new Error(JSON.stringify(one?.status));
+    const [first] = await volumes();
+    const isBound = first?.status?.agents?.includes(AGENT) === true;
+    if (isBound && first.status?.resources?.['disk'] === size) return true;
+    throw new Error(JSON.stringify(first?.status));
   });
 
-test('CREATE_VOLUMES, GROW_VOLUME, SHRINK_VOLUME and DESTROY_VOLUMES, each once', async () => {
+test('a volume can be created, grown, shrunk and destroyed through the operator API', async () => {
   await eventually(
     'a reservation',
     async () =>

@@ -8,7 +8,7 @@ import { equalJson, isMap } from './json.ts';
  */
 export type Owners = Map<string, Set<string>>;
 
-/** Owner of whatever was in an object before its first apply. */
+/** Field manager for the fields that an object had before its first apply. */
 const BEFORE_FIRST_APPLY = 'before-first-apply';
 const IDENTITY = new Set(['name', 'namespace', 'uid', 'resourceVersion']);
 
@@ -27,7 +27,7 @@ function leavesOf(
   return found;
 }
 
-/** What an apply may own: everything but the object's type and identity. */
+/** Returns the fields that an apply can own: all except the object's type and identity. */
 function ownable(object: unknown): Leaves {
   if (!isMap(object)) throw kubeError('badRequest', 'an apply patch is an object');
   const { apiVersion: _version, kind: _kind, metadata, ...rest } = object;
@@ -90,7 +90,7 @@ export function applyPatch(
   return { object: object as KubeObject, owners: next };
 }
 
-/** After a plain write: whoever wrote owns what it changed. */
+/** Updates field ownership after a non-apply write: the writer owns the fields that it changed. */
 export function ownersAfterWrite(
   owners: Owners,
   old: KubeObject,

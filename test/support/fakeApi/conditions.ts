@@ -1,24 +1,32 @@
 import type { Rng } from '../../../common/ports/rng.ts';
 import type { FakeClock, ProcessClock } from '../fakeClock.ts';
 
-/** Chances per call, 0 to 1; whatever is left over goes well. */
+/** Fault probabilities per call, from 0 to 1. All other calls succeed. */
 export interface CallFaults {
-  /** Lost before the server: refused at once, or swallowed until the deadline. */
+  /**
+   * The request never reaches the server. It either fails immediately or hangs until the deadline.
+   */
   readonly requestLost: number;
-  /** Carried out, but the reply never comes. */
+  /** The server executes the request, but the response is lost. */
   readonly replyLost: number;
-  /** Takes up to `SLOWEST_REQUEST_MS` to arrive; the caller may have given up long before. */
+  /**
+   * The request takes up to `SLOWEST_REQUEST_MS` to arrive, possibly long after the caller timed
+   * out.
+   */
   readonly slow: number;
   readonly tooManyRequests: number;
   readonly unavailable: number;
 }
 
-/** Chances per watch, drawn when it opens, each at a random moment of its life. */
+/**
+ * Fault probabilities per watch. Faults are chosen when the watch opens, and occur at a random
+ * time.
+ */
 export interface WatchFaults {
   readonly reset: number;
   readonly closed: number;
   readonly expired: number;
-  /** Stays open and says nothing more, not even its end. */
+  /** The watch stays open but delivers no more events, and never ends. */
   readonly silent: number;
   /** Each batch of events waits up to this long. */
   readonly maxEventDelayMs: number;
@@ -31,7 +39,7 @@ export interface NetworkConditions {
   readonly maxReplicaLag: number;
 }
 
-export const FAIR_WEATHER: NetworkConditions = {
+export const NO_FAULTS: NetworkConditions = {
   calls: { requestLost: 0, replyLost: 0, slow: 0, tooManyRequests: 0, unavailable: 0 },
   watches: { reset: 0, closed: 0, expired: 0, silent: 0, maxEventDelayMs: 0 },
   maxReplicaLag: 0,
@@ -41,8 +49,8 @@ export interface NetworkOptions {
   readonly world: FakeClock;
   readonly process: ProcessClock;
   readonly rng: Rng;
-  /** Asked for at every call, so that the weather can change. */
+  /** Called for every request, so that the conditions can change over time. */
   readonly conditions: () => NetworkConditions;
-  /** After this long the client gives a call up. */
+  /** The client's request timeout. */
   readonly deadlineMs?: number;
 }

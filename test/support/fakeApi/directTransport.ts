@@ -9,7 +9,10 @@ import {
   type WatchExchange,
 } from './fakeKubeClient.ts';
 
-/** What the server's authorizer says to a call, `delete pods web-0`: the words of its refusal; undefined lets it pass. */
+/**
+ * Authorizes a call such as `delete pods web-0`. Returns the denial message, or undefined to allow
+ * it.
+ */
 export type Authorizer = (what: string) => string | undefined;
 
 /** A perfect network: every call is answered within the same turn, no fault ever. For unit and contract tests. */

@@ -17,7 +17,7 @@ const HTTP_STATUS = {
   unknownOutcome: 0,
 } as const satisfies Record<KubeErrorCode, number>;
 
-/** The error a real API server's answer would become at the port. */
+/** Builds the error that the Kubernetes client would throw for a real API server's response. */
 export function kubeError(
   code: KubeErrorCode,
   message: string,

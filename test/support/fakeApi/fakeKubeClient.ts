@@ -21,7 +21,7 @@ import { kubeError } from './errors.ts';
 import { frozenCopy } from './json.ts';
 import { bindPod, evictPod } from './podSubresources.ts';
 
-/** One request on its way: `perform` is what the server does when it arrives. */
+/** A request in flight. The server runs `perform` when the request arrives. */
 export interface Exchange<T> {
   readonly kind: 'read' | 'write';
   readonly what: string;
@@ -33,21 +33,27 @@ export interface WatchExchange {
   readonly what: string;
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
-  /** Starts the watch at the server; throws its refusal. Returns how to stop. */
+  /**
+   * Starts the watch on the server and returns a function that stops it. Throws if the server
+   * rejects it.
+   */
   readonly open: (deliver: (event: WatchEvent<KubeObject>) => void) => () => void;
   readonly onEvent: (event: WatchEvent<KubeObject>) => void;
   readonly bookmark: () => WatchEvent<KubeObject>;
 }
 
-/** What lies between a client and the server. */
+/** The network between a client and the server. */
 export interface Transport {
   exchange<T>(exchange: Exchange<T>): Promise<T>;
   watch(exchange: WatchExchange): Promise<WatchEnd>;
-  /** How many revisions behind a cached read (`resourceVersion: '0'`) is answered. */
+  /** Number of revisions by which a cached read (`resourceVersion: '0'`) lags. */
   replicaLag(): number;
 }
 
-/** The KubeApi of one process of the simulation. Knows the server's calls; all that can go wrong is the transport's. */
+/**
+ * The KubeApi of one simulated process. It maps calls to the fake server; all faults come from the
+ * transport.
+ */
 export class FakeKubeClient implements KubeApi {
   readonly #api: FakeApiServer;
   readonly #by: string;
@@ -136,7 +142,10 @@ export class FakeKubeClient implements KubeApi {
     });
   }
 
-  /** As the real server: searches for them in as old a state as it may, then deletes each by its name. */
+  /**
+   * Like the real server, lists the matching objects from a possibly stale state, then deletes each
+   * by name.
+   */
   deleteAll(ref: ResourceRef, which: CollectionKey, options: WriteOptions = {}): Promise<void> {
     return this.#write(`deletecollection ${ref.plural}`, options, (how) => {
       const { labelSelector, resourceVersion = this.#api.resourceVersion } = which;
@@ -186,7 +195,10 @@ export class FakeKubeClient implements KubeApi {
   }
 }
 
-/** The key as the path of the request would carry it: a cluster-scoped kind has no place for a namespace. */
+/**
+ * Returns the key as it would appear in a request path, without a namespace for cluster-scoped
+ * kinds.
+ */
 function scoped(ref: ResourceRef, { name, namespace }: ObjectKey): ObjectKey {
   if (!ref.namespaced) return { name };
   if (namespace === undefined || namespace === '') {

@@ -8,8 +8,9 @@ interface Dependent {
 }
 
 /**
- * The garbage collector of kube-controller-manager, background propagation only: an object none of whose owners
- * exists (by uid) is deleted after a delay, also one that was created when its owner was already gone.
+ * Simulates kube-controller-manager's garbage collector, with background propagation only. An
+ * object whose owners (by UID) are all gone is deleted after a delay, even if it was created after
+ * its owner was deleted.
  */
 export class GarbageCollector {
   readonly #api: FakeApiServer;

@@ -8,22 +8,25 @@ import { MEZZO_KINDS } from './mezzoKinds.ts';
 
 export interface HttpFrontOptions {
   readonly api: FakeApiServer;
-  /** What the person with this token may do: `list pods in shop`, `list roles`; tokens are names, and `bad` is refused. */
+  /**
+   * Whether a user may perform an action such as `list pods in shop` or `list roles`. A token is
+   * the user's name; the token `bad` is rejected.
+   */
   readonly may: (user: string, what: string) => boolean;
-  /** Whether the token of this person has expired. */
+  /** Whether the user's token has expired. */
   readonly isExpired?: (user: string) => boolean;
-  /** The log of a Pod, as the API server sends it; undefined: there is no such Pod. */
+  /** Returns a Pod's log, or undefined if the Pod does not exist. */
   readonly log?: (pod: string, query: URLSearchParams) => string | undefined;
 }
 
 export interface HttpFront {
   readonly url: string;
-  /** `GET /path` of each call, with its user. */
+  /** The method, path and user of each request received. */
   readonly seen: readonly string[];
   stop(): Promise<void>;
 }
 
-interface Asked {
+interface ParsedRequest {
   readonly user: string;
   readonly method: string;
   readonly path: string;
@@ -41,7 +44,10 @@ const PATCHES: { readonly [type: string]: PatchType } = {
 };
 const CODES: { readonly [code: string]: number } = { notFound: 404, conflict: 409, invalid: 422 };
 
-/** The fake API server on a socket, for people with tokens: reviews, single objects and logs. */
+/**
+ * Serves the fake API server over HTTP with token authentication. Supports access reviews, single
+ * objects and logs.
+ */
 export async function startHttpFront(options: HttpFrontOptions): Promise<HttpFront> {
   const seen: string[] = [];
   const server = createServer((request, response) => {
@@ -64,7 +70,7 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<HttpFro
   };
 }
 
-async function read(request: IncomingMessage): Promise<Asked> {
+async function read(request: IncomingMessage): Promise<ParsedRequest> {
   let text = '';
   for await (const chunk of request) text += String(chunk);
   const { pathname, searchParams } = new URL(request.url ?? '', 'http://api');
@@ -78,7 +84,7 @@ async function read(request: IncomingMessage): Promise<Asked> {
   };
 }
 
-function answer(response: ServerResponse, asked: Asked, options: HttpFrontOptions): void {
+function answer(response: ServerResponse, asked: ParsedRequest, options: HttpFrontOptions): void {
   const [, pod] = /^\/api\/v1\/namespaces\/([^/]+\/pods\/[^/]+)\/log$/.exec(asked.path) ?? [];
   if (pod !== undefined && asked.user !== 'bad') {
     const log = options.log?.(pod.replace('/pods/', '/'), asked.query);
@@ -93,7 +99,7 @@ function answer(response: ServerResponse, asked: Asked, options: HttpFrontOption
   response.end(JSON.stringify(body));
 }
 
-function replyTo(asked: Asked, { api, may, isExpired }: HttpFrontOptions): Reply {
+function replyTo(asked: ParsedRequest, { api, may, isExpired }: HttpFrontOptions): Reply {
   const { user, path, body } = asked;
   if (user === '' || user === 'bad' || isExpired?.(user) === true)
     return refusal(401, 'Unauthorized');
@@ -128,11 +134,11 @@ const VERBS: { readonly [method: string]: string } = {
 
 function objectReply(
   api: FakeApiServer,
-  { method, path, type, body }: Asked,
+  { method, path, type, body }: ParsedRequest,
   may: (what: string) => boolean,
 ): Reply {
   const [, namespace, plural = '', name = ''] = PATH.exec(path) ?? [];
-  const ref = KINDS.find((one) => one.plural === plural);
+  const ref = KINDS.find((kind) => kind.plural === plural);
   const verb = VERBS[method];
   if (ref === undefined || verb === undefined) return refusal(404, `no ${method} ${path}`);
   const what = describe({ verb, resource: plural, ...(namespace && { namespace }) });

@@ -1,4 +1,7 @@
-/** Values the fake has already copied and frozen to the last leaf: they are shared, never copied again. */
+/**
+ * Values that have already been copied and deep-frozen. They are shared instead of being copied
+ * again.
+ */
 const frozen = new WeakSet<object>();
 
 /** A deep-frozen copy as JSON would make it: `undefined` fields vanish. Parts that are frozen already are shared. */

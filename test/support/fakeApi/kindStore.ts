@@ -81,7 +81,10 @@ export class KindStore {
   }
 }
 
-/** What a watcher with a selector sees of a change: objects that enter or leave the selection are added or deleted. */
+/**
+ * Converts a change to a watch event for a selector. Objects that enter or leave the selection
+ * appear as added or deleted.
+ */
 export function eventFor(change: Change, matches: Matches): WatchEvent<KubeObject> | undefined {
   const isSeen = change.type !== 'deleted' && matches(change.object);
   const wasSeen = change.previous !== undefined && matches(change.previous);

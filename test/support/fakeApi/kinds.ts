@@ -38,13 +38,16 @@ export interface KindOptions {
   /** Deletion goes through a grace period and the kubelet (Pods). */
   readonly graceful?: boolean;
   readonly fieldSelectors?: { readonly [path: string]: FieldReader };
-  /** Fills in what the server would on creation. */
+  /** Sets the fields that the server fills in on creation. */
   readonly onCreate?: (object: KubeObject) => KubeObject;
   /** Fills in defaults, on every write. */
   readonly withDefaults?: (object: KubeObject) => KubeObject;
-  /** Says what is wrong with a new state of an object, or undefined. Answered as `invalid`. */
+  /**
+   * Returns a validation error for an object's new state, or undefined. An error is reported as
+   * `invalid`.
+   */
   readonly validate?: (object: KubeObject, old: KubeObject | undefined) => string | undefined;
-  /** Where `/scale` reads and writes. */
+  /** The spec and status fields that `/scale` maps to. */
   readonly scale?: { readonly specField: string; readonly statusField: string };
 }
 
@@ -65,7 +68,10 @@ function newPod(object: KubeObject): KubeObject {
   return { ...pod, spec, status: { phase: 'Pending' } } as Pod;
 }
 
-/** What may change in a Pod's spec: images, an earlier deadline, more tolerations. */
+/**
+ * Validates a Pod update. Only images, a shorter deadline and additional tolerations may change in
+ * the spec.
+ */
 function checkPod(object: KubeObject, old: KubeObject | undefined): string | undefined {
   const { spec } = object as Pod;
   if ((spec?.containers ?? []).length === 0) return 'spec.containers: Required value';
@@ -97,7 +103,7 @@ function frozenPart(spec: Pod['spec']): unknown {
 
 const plain = (ref: ResourceRef): KindOptions => ({ ref });
 
-/** The built-in kinds the operator meets. */
+/** The built-in kinds that the operator uses. */
 export const BUILT_IN_KINDS: readonly KindOptions[] = [
   {
     ref: PODS,

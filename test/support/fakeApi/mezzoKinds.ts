@@ -7,7 +7,10 @@ import { frozenCopy, valueAt } from './json.ts';
 import { customKind, type KindOptions } from './kinds.ts';
 import type { FieldReader } from './selectors.ts';
 
-/** Mezzo's kinds as the API server knows them from their CRDs: validated by the schemas those are generated from. */
+/**
+ * Mezzo's kinds for the fake API server, validated by the schemas from which the CRDs are
+ * generated.
+ */
 export const MEZZO_KINDS: readonly KindOptions[] = (KIND_TABLE as readonly KindEntry[]).map(
   (entry) =>
     customKind(entry.ref, {
@@ -23,17 +26,21 @@ export const MEZZO_KINDS: readonly KindOptions[] = (KIND_TABLE as readonly KindE
     }),
 );
 
-/** Parts that hold their defaults already: most writes change status or metadata and share the spec. */
+/**
+ * Specs and statuses that already have their defaults. Most writes change only status or metadata,
+ * and reuse the spec.
+ */
 const filled = new WeakSet<object>();
 
 /**
- * Defaults of the CRD. A real server adds those of status when it reads; here they are stored at once, so that the
- * first write after creation may change nothing where the real one stores the default.
+ * Applies a CRD's defaults. A real server adds status defaults on read, but here they are stored
+ * immediately. So the first write after creation may be a no-op here, whereas a real server would
+ * store the default.
  */
 function defaultsOf(entry: KindEntry): (object: KubeObject) => KubeObject {
   let fillers: { readonly spec: Fill; readonly status: Fill } | undefined;
   return (object) => {
-    // Made at the first object: generating all the schemas takes longer than many a test.
+    // Build these lazily, because generating all schemas takes longer than many tests.
     fillers ??= { spec: fillerOf(entry, 'spec'), status: fillerOf(entry, 'status') };
     const { spec, status } = object as { spec?: object; status?: object };
     return { ...object, spec: fillers.spec(spec), status: fillers.status(status) } as KubeObject;

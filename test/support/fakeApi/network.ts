@@ -1,14 +1,17 @@
 import type { WatchEnd } from '../../../common/ports/kubeApi.ts';
-import { FAIR_WEATHER, type NetworkOptions } from './conditions.ts';
+import { type NetworkOptions, NO_FAULTS } from './conditions.ts';
 import { kubeError } from './errors.ts';
 import type { Exchange, Transport, WatchExchange } from './fakeKubeClient.ts';
 import { WatchLink } from './watchLink.ts';
 
-/** The longest a request is on its way. */
+/** Maximum time that a request can be in flight. */
 export const SLOWEST_REQUEST_MS = 12_000;
 const DEADLINE_MS = 6_000;
 
-/** The network between one process and the server: latency on the world clock, replies on the process's own. */
+/**
+ * Simulates the network between one process and the server. Latency uses the world clock; responses
+ * are delivered on the process's clock.
+ */
 export class SimulatedNetwork implements Transport {
   readonly #options: NetworkOptions;
   readonly #deadlineMs: number;
@@ -30,7 +33,10 @@ export class SimulatedNetwork implements Transport {
     return this.#watches.size;
   }
 
-  /** Cuts the process off: calls are refused at once, or swallowed; open watches break, or fall silent. */
+  /**
+   * Disconnects the process. With `refused`, calls fail immediately and watches break; with
+   * `swallowed`, calls hang and watches go silent.
+   */
   partition(how: 'refused' | 'swallowed'): void {
     this.#partition = how;
     for (const watch of this.#watches) {
@@ -43,12 +49,15 @@ export class SimulatedNetwork implements Transport {
     this.#partition = 'none';
   }
 
-  /** Every open watch stays open and says nothing more. */
+  /** Makes every open watch stop delivering events while staying open. */
   silenceWatches(): void {
     for (const watch of this.#watches) watch.silence();
   }
 
-  /** The process is gone. Requests it had sent may still land, up to `SLOWEST_REQUEST_MS` late. */
+  /**
+   * Marks the process as dead. Its in-flight requests may still arrive, up to `SLOWEST_REQUEST_MS`
+   * later.
+   */
   processDied(): void {
     for (const watch of this.#watches) watch.abandon();
     const { rng } = this.#options;
@@ -121,7 +130,7 @@ export class SimulatedNetwork implements Transport {
     if (this.#partition !== 'none') return this.#partition;
     const { rng, conditions } = this.#options;
     const { calls } = conditions();
-    if (calls === FAIR_WEATHER.calls) return 'fine';
+    if (calls === NO_FAULTS.calls) return 'fine';
     let draw = rng.next();
     for (const fault of [
       'requestLost',
@@ -138,7 +147,10 @@ export class SimulatedNetwork implements Transport {
     return 'fine';
   }
 
-  /** Runs `arrive` after the delay on the world's clock: what is on the wire does not depend on the sender's life. */
+  /**
+   * Runs `arrive` after the delay on the world clock, so that a request in flight outlives its
+   * sender.
+   */
   #travel(delayMs: number, arrive: () => void): void {
     const { world } = this.#options;
     const land = (): void => {
@@ -148,7 +160,7 @@ export class SimulatedNetwork implements Transport {
     const sentMs = world.monotonicMs();
     let cancel = world.setTimer(delayMs, land);
     const request = {
-      /** Lands later, after this share of the time it may still be on its way. */
+      /** Delays the arrival by this fraction of the remaining in-flight time. */
       linger: (share: number): void => {
         cancel();
         const leftMs = sentMs + SLOWEST_REQUEST_MS - world.monotonicMs();
@@ -217,6 +229,6 @@ interface Reply<T> {
   readonly after: (delayMs: number, give: () => void) => void;
   readonly answer: (result: T) => void;
   readonly refuse: (error: Error) => void;
-  /** From now the caller waits in vain until its deadline. */
+  /** Drops the response, so that the caller waits until its deadline. */
   readonly giveUp: () => void;
 }

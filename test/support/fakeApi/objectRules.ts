@@ -4,7 +4,10 @@ import { kubeError } from './errors.ts';
 import { equalJson, isMap } from './json.ts';
 import type { KindOptions } from './kinds.ts';
 
-/** Pure rules of the API server: from the stored object and a request to the next state, or a refusal. */
+/**
+ * The API server's rules as pure functions. Each takes the stored object and a request, and returns
+ * the next state or throws.
+ */
 
 const NAME = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 const LABEL_VALUE = /^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$/;
@@ -17,7 +20,10 @@ export function timestamp(nowMs: number): string {
 
 type Writable<T> = { -readonly [Field in keyof T]: T[Field] };
 
-/** Drops what Kubernetes does not store: empty maps and lists, undefined fields; and who wrote which field, which no client passes on. */
+/**
+ * Drops the metadata that Kubernetes does not store (empty maps and lists, undefined fields), and
+ * `managedFields`, which no client passes on.
+ */
 function tidyMetadata(metadata: ObjectMeta): ObjectMeta {
   const { managedFields: _fields, ...tidy }: Writable<ObjectMeta> & { managedFields?: unknown } =
     metadata;
@@ -150,14 +156,16 @@ export function writtenObject(
   return next;
 }
 
-/** The Pod as it was, with the new resources of its containers: a resize may change nothing else. */
+/** Returns the old Pod with the new container resources. A resize may change nothing else. */
 function resized(old: KubeObject, next: KubeObject): KubeObject {
   const spec = (object: KubeObject) =>
     (object as { spec?: { containers?: readonly { name: string; resources?: unknown }[] } }).spec;
-  const given = new Map(spec(next)?.containers?.map((one) => [one.name, one.resources]));
-  const containers = spec(old)?.containers?.map((one) => ({
-    ...one,
-    resources: given.get(one.name),
+  const given = new Map(
+    spec(next)?.containers?.map((container) => [container.name, container.resources]),
+  );
+  const containers = spec(old)?.containers?.map((container) => ({
+    ...container,
+    resources: given.get(container.name),
   }));
   return { ...old, spec: { ...spec(old), containers } } as KubeObject;
 }
@@ -197,7 +205,7 @@ function statusWrite(options: KindOptions, old: KubeObject, asked: KubeObject): 
   return { ...rest, metadata, ...(status !== undefined && { status }) };
 }
 
-/** Everything a generation counts: all but metadata and status. */
+/** Returns the fields whose change increments the generation: all except metadata and status. */
 function desired(object: KubeObject): unknown {
   const {
     metadata: _metadata,
@@ -227,7 +235,10 @@ export function withMetadata(object: KubeObject, changes: Partial<ObjectMeta>): 
   return { ...object, metadata: { ...object.metadata, ...changes } };
 }
 
-/** True when a written object has nothing left that keeps it: it is removed instead of stored. */
+/**
+ * Whether a deleted object has nothing left that blocks its removal, so that a write removes it
+ * instead of storing it.
+ */
 export function isFinished({ metadata }: KubeObject): boolean {
   return (
     metadata.deletionTimestamp !== undefined &&
@@ -236,7 +247,7 @@ export function isFinished({ metadata }: KubeObject): boolean {
   );
 }
 
-/** What a delete does: nothing, a marked object, or removal. */
+/** The result of a delete request: no change, an object marked for deletion, or removal. */
 export type Deletion =
   | { readonly kind: 'none' }
   | { readonly kind: 'marked'; readonly object: KubeObject }
@@ -276,7 +287,7 @@ export function deletion(
   }
   const formerSeconds = metadata.deletionGracePeriodSeconds ?? 0;
   if (graceSeconds >= formerSeconds) return { kind: 'none' };
-  // A shorter grace counts from the first request; no grace at all means now.
+  // A shortened grace period counts from the first delete request. Zero means now.
   const firstMs = Date.parse(marked) - formerSeconds * 1000;
   const endMs = graceSeconds === 0 ? nowMs : firstMs + graceSeconds * 1000;
   const shortened = withMetadata(stored, {

@@ -75,7 +75,7 @@ function read(document: unknown, path: readonly string[]): unknown {
   return value;
 }
 
-/** Copies along the path and changes its end. */
+/** Returns a copy of the document with the value at `path` changed. */
 function write(
   document: unknown,
   path: readonly string[],

@@ -22,9 +22,10 @@ interface DisruptionBudget extends KubeObject {
 }
 
 /**
- * `pods/eviction`: asks the budgets, marks the Pod, deletes it.
+ * Implements `pods/eviction`: checks the disruption budgets, adds the DisruptionTarget condition,
+ * and deletes the Pod.
  * Source: Kubernetes `pkg/registry/core/pod/storage/eviction.go`.
- * Does not: know `unhealthyPodEvictionPolicy`, match selectors by expression.
+ * Does not: support `unhealthyPodEvictionPolicy` or selector expressions.
  */
 export function evictPod(api: FakeApiServer, key: ObjectKey, options: DeleteOptions & Sent): void {
   const pod = api.get(PODS, key) as Pod;
@@ -33,7 +34,9 @@ export function evictPod(api: FakeApiServer, key: ObjectKey, options: DeleteOpti
   if (options.dryRun === true) return;
   const by = options.by ?? 'server';
   const at = timestamp(api.clock.nowMs());
-  const others = (pod.status?.conditions ?? []).filter((one) => one.type !== 'DisruptionTarget');
+  const others = (pod.status?.conditions ?? []).filter(
+    (condition) => condition.type !== 'DisruptionTarget',
+  );
   const conditions = [
     ...others,
     {
@@ -45,7 +48,7 @@ export function evictPod(api: FakeApiServer, key: ObjectKey, options: DeleteOpti
     },
   ];
   api.patch(PODS, key, 'merge', { status: { conditions } }, { subresource: 'status', by });
-  // Marking it has moved the version on.
+  // Adding the condition changed the resource version, so drop that precondition.
   const { resourceVersion: _seen, ...deletion } = options;
   api.delete(PODS, key, deletion);
 }
@@ -63,7 +66,10 @@ function checkPreconditions({ metadata }: Pod, asked: DeleteOptions): void {
     );
 }
 
-/** What does not run, or is on its way out, disturbs no budget. */
+/**
+ * Whether the Pod is exempt from disruption budgets, because it is not running or is already
+ * terminating.
+ */
 function isFreeOfBudgets({ metadata, status }: Pod): boolean {
   return metadata.deletionTimestamp !== undefined || status?.phase !== 'Running';
 }

@@ -7,14 +7,17 @@ import type { WatchExchange } from './fakeKubeClient.ts';
 interface Ends {
   readonly closed: () => void;
   readonly failed: (error: Error) => void;
-  /** The link is gone, whatever the reason. */
+  /** Called when the connection ends for any reason. */
   readonly left: () => void;
 }
 
-/** A real server sends one about once a minute. */
+/** Interval between bookmarks. A real server sends one about every minute. */
 const BOOKMARK_EVERY_MS = 55_000;
 
-/** One watch connection: keeps order, batches and delays events, and fails as the weather says. */
+/**
+ * One watch connection. It batches and delays events in order, and fails according to the network
+ * conditions.
+ */
 export class WatchLink {
   readonly #exchange: WatchExchange;
   readonly #options: NetworkOptions;
@@ -106,7 +109,7 @@ export class WatchLink {
     for (const event of events) this.#exchange.onEvent(event);
   }
 
-  /** Stays open for ever, says nothing more; ends only when its owner aborts it. */
+  /** Stops delivering events but stays open until the client aborts the watch. */
   silence(): void {
     if (this.#state !== 'ended') this.#state = 'silent';
   }
@@ -118,7 +121,7 @@ export class WatchLink {
     this.#options.process.setTimer(1, () => this.#end(() => this.#ends.failed(error)));
   }
 
-  /** The client's process died: nobody is left to notify. */
+  /** Ends the watch without notifying the client, whose process has died. */
   abandon(): void {
     this.#end(() => undefined);
   }

@@ -21,20 +21,20 @@ import { marks } from './notText.ts';
 /** One sort of capacity of an agent: unreserved, revocable, a reservation, or a volume. */
 export interface Pool {
   readonly id: string;
-  /** Whose it is, as a refinement from the outermost role; empty: everybody's. */
+  /** The reservation's roles, from the outermost role to the owner. Empty if unreserved. */
   readonly stack: readonly RolePath[];
   /** Set for a volume. */
   readonly volume?: { readonly id: string; readonly shared: boolean };
   total: Resources;
 }
 
-/** What one framework has of one pool in one role. */
+/** The amounts that a framework has in one pool and role. */
 export interface Holding {
   readonly framework: FrameworkId;
   readonly role: RolePath;
   readonly pool: string;
   offered: Resources;
-  /** The part of `offered` that was held for it. */
+  /** The part of `offered` that came from a hold. */
   fromHold: Resources;
   held: Resources;
   readonly used: { [One in Tier]: Resources };
@@ -43,8 +43,8 @@ export interface Holding {
 
 export const UNRESERVED = 'unreserved';
 export const REVOCABLE = 'revocable';
-/** A role to which nothing can be reserved: a disk of its own that is there for everybody. */
-const EVERYBODY = '*' as RolePath;
+/** Placeholder role for a separate disk that any role may use. Nothing can be reserved for it. */
+const ANY_ROLE = '*' as RolePath;
 
 export const reservedId = (stack: readonly RolePath[]): string =>
   `reserved to ${stack.join(' > ')}`;
@@ -52,7 +52,10 @@ export const volumeId = (id: string): string => `volume ${id}`;
 
 type Client = Pick<Holder, 'framework' | 'role'>;
 
-/** What stands on one agent, as its master knows it: kept as plainly as possible, and passed to the allocator as facts. */
+/**
+ * The master's record of one agent's resources and allocations. It is kept as simple as possible,
+ * and passed to the allocator as facts.
+ */
 export class AgentBook {
   readonly id: AgentId;
   readonly pools = new Map<string, Pool>([
@@ -71,7 +74,7 @@ export class AgentBook {
     return this.pools.get(id);
   }
 
-  /** A pool with as much in it; one without anything is forgotten, but for the unreserved one. */
+  /** Sets a pool's total. An empty pool is removed, unless it is the unreserved pool. */
   resize(pool: Omit<Pool, 'total'>, total: Resources): void {
     const known = this.pools.get(pool.id);
     if (known !== undefined) known.total = total;
@@ -80,7 +83,7 @@ export class AgentBook {
   }
 
   #tidy(id: string): void {
-    const isHeld = [...this.holdings.values()].some((one) => one.pool === id);
+    const isHeld = [...this.holdings.values()].some((row) => row.pool === id);
     if (id !== UNRESERVED && !isHeld && isEmpty(this.pools.get(id)?.total ?? {}))
       this.pools.delete(id);
   }
@@ -96,48 +99,50 @@ export class AgentBook {
     return made;
   }
 
-  /** Rows of a client; of all without one. */
+  /** Returns a client's holdings, or all holdings if no client is given. */
   rows(client?: Partial<Client>): readonly Holding[] {
     return [...this.holdings.values()].filter(
-      (one) =>
-        (client?.framework === undefined || one.framework === client.framework) &&
-        (client?.role === undefined || one.role === client.role),
+      (row) =>
+        (client?.framework === undefined || row.framework === client.framework) &&
+        (client?.role === undefined || row.role === client.role),
     );
   }
 
-  /** Ends all that a framework has; false when it has nothing. */
+  /** Removes all holdings of a framework. Returns false if it has none. */
   drop(framework: FrameworkId): boolean {
-    const rows = [...this.holdings].filter(([, one]) => one.framework === framework);
+    const rows = [...this.holdings].filter(([, row]) => row.framework === framework);
     for (const [key] of rows) this.holdings.delete(key);
     this.tidy();
     return rows.length > 0;
   }
 
-  /** True when it takes part in runs. */
+  /** Whether the agent takes part in allocation runs. */
   get isOpen(): boolean {
     return this.isListed && (this.fields.schedulable ?? true);
   }
 
-  /** Forgets rows that say nothing any more. */
+  /** Removes empty holdings. */
   tidy(): void {
-    for (const [key, one] of this.holdings)
-      if ([one.offered, one.held, usedOf(one)].every(isEmpty)) this.holdings.delete(key);
+    for (const [key, row] of this.holdings)
+      if ([row.offered, row.held, usedOf(row)].every(isEmpty)) this.holdings.delete(key);
     for (const id of this.pools.keys()) this.#tidy(id);
   }
 
-  /** Offered and used of a pool. */
+  /** Returns the offered and used amounts of a pool. */
   taken(pool: string): Resources {
     return sumOf(
-      this.rows().flatMap((one) => (one.pool === pool ? [one.offered, usedOf(one)] : [])),
+      this.rows().flatMap((row) => (row.pool === pool ? [row.offered, usedOf(row)] : [])),
     );
   }
 
-  /** Neither offered, used nor held. A shared volume is always there. */
+  /**
+   * Returns the amounts that are neither offered, used nor held. A shared volume is always free.
+   */
   free(id: string): Resources {
     const pool = this.pools.get(id);
     if (pool?.volume?.shared === true) return pool.total;
-    const holds = this.rows().flatMap((one) =>
-      one.pool === id ? [subtract(one.held, one.fromHold)] : [],
+    const holds = this.rows().flatMap((row) =>
+      row.pool === id ? [subtract(row.held, row.fromHold)] : [],
     );
     return subtract(pool?.total ?? {}, sumOf([this.taken(id), ...holds]));
   }
@@ -150,11 +155,11 @@ export class AgentBook {
     return [...all.values()];
   }
 
-  /** Takes back what is offered to a client. */
+  /** Rescinds the resources offered to a client. */
   withdraw(client: Client): void {
-    for (const one of this.rows(client)) {
-      one.offered = {};
-      one.fromHold = {};
+    for (const row of this.rows(client)) {
+      row.offered = {};
+      row.fromHold = {};
     }
     this.tidy();
   }
@@ -163,17 +168,17 @@ export class AgentBook {
     const parts: { readonly pool: string; readonly amounts: Resources }[] = [
       { pool: UNRESERVED, amounts: subtract(offer.resources, offer.reserved) },
       { pool: REVOCABLE, amounts: offer.revocable },
-      ...offer.reservedBy.map((one) => ({ pool: one.reservationId, amounts: one.resources })),
+      ...offer.reservedBy.map((part) => ({ pool: part.reservationId, amounts: part.resources })),
     ];
     let held = offer.fromHold;
     const given = parts.flatMap(({ pool, amounts: planned }) => {
       if (isEmpty(planned)) return [];
       const amounts = uncounted(planned, this.free(pool));
-      const one = this.holding(offer, pool);
-      if (isEmpty(one.offered)) one.offeredAtMs = nowMs;
-      one.offered = add(one.offered, amounts);
-      const fromHold = min(min(held, amounts), subtract(one.held, one.fromHold));
-      one.fromHold = add(one.fromHold, fromHold);
+      const row = this.holding(offer, pool);
+      if (isEmpty(row.offered)) row.offeredAtMs = nowMs;
+      row.offered = add(row.offered, amounts);
+      const fromHold = min(min(held, amounts), subtract(row.held, row.fromHold));
+      row.fromHold = add(row.fromHold, fromHold);
       held = subtract(held, fromHold);
       return [{ pool, amounts }];
     });
@@ -181,16 +186,18 @@ export class AgentBook {
     return { framework, role, agent, ...this.parts(given) };
   }
 
-  /** Amounts by pool in the words of an event. */
+  /** Converts amounts by pool to the `Parts` format of events. */
   parts(given: readonly { readonly pool: string; readonly amounts: Resources }[]): Required<Parts> {
-    const plain = splitPorts(sumOf(given.filter((one) => one.pool === UNRESERVED).map(amountsOf)));
+    const plain = splitPorts(
+      sumOf(given.filter((piece) => piece.pool === UNRESERVED).map(amountsOf)),
+    );
     const parts = given.flatMap(({ pool: id, amounts }) => {
       const pool = this.pools.get(id);
       return pool === undefined || isEmpty(amounts) ? [] : [{ pool, amounts }];
     });
     return {
       ...plain,
-      revocable: sumOf(given.filter((one) => one.pool === REVOCABLE).map(amountsOf)),
+      revocable: sumOf(given.filter((piece) => piece.pool === REVOCABLE).map(amountsOf)),
       reserved: parts
         .filter(({ pool }) => pool.stack.length > 0 && pool.volume === undefined)
         .map(({ pool, amounts }) => ({ stack: pool.stack, ...splitPorts(amounts) })),
@@ -212,7 +219,7 @@ export class AgentBook {
         reservations: own
           .filter((pool) => pool.id !== UNRESERVED)
           .map((pool) => ({
-            role: pool.stack.at(-1) ?? EVERYBODY,
+            role: pool.stack.at(-1) ?? ANY_ROLE,
             resources: counted(pool.total),
             reservationId: pool.id,
             volume: { shared: pool.volume?.shared ?? false },
@@ -227,12 +234,12 @@ export class AgentBook {
         schedulable: this.isOpen,
         hasGpus: own.some((pool) => (pool.total['gpus'] ?? 0) > 0),
       },
-      allocations: this.rows().flatMap((one) => this.#allocations(one)),
+      allocations: this.rows().flatMap((row) => this.#allocations(row)),
     };
   }
 
-  #allocations(one: Holding): readonly Allocation[] {
-    const { framework, role, pool: id, offered, fromHold, held, used } = one;
+  #allocations(row: Holding): readonly Allocation[] {
+    const { framework, role, pool: id, offered, fromHold, held, used } = row;
     const pool = this.pools.get(id);
     const isShared = pool?.volume?.shared === true;
     const allocation = (exact: Resources): Omit<Allocation, 'kind'> => {
@@ -256,6 +263,6 @@ export class AgentBook {
   }
 }
 
-const amountsOf = (one: { readonly amounts: Resources }): Resources => one.amounts;
+const amountsOf = (piece: { readonly amounts: Resources }): Resources => piece.amounts;
 
 export const usedOf = ({ used }: Holding): Resources => sumOf(Object.values(used));

@@ -6,7 +6,7 @@ import { type Piece, piecesOf } from './answers.ts';
 import type { AgentFields, EventOf } from './events.ts';
 import { agentFault } from './faults.ts';
 
-/** Agents as their master knows them. A text says why something is refused. */
+/** The master's registry of agents. Methods return an error string when they reject an event. */
 export class Agents {
   readonly #all = new Map<AgentId, AgentBook>();
   #listed: ReadonlySet<AgentId> | undefined;
@@ -23,7 +23,10 @@ export class Agents {
     this.#all.delete(id);
   }
 
-  /** Only these take part, now and when they come later; all of them without a list. Answers with those it changed. */
+  /**
+   * Restricts allocation to the listed agents, including agents added later; undefined allows all.
+   * Returns the agents whose state changed.
+   */
   whitelist(listed: readonly AgentId[] | undefined): readonly AgentBook[] {
     this.#listed = listed === undefined ? undefined : new Set(listed);
     return this.all().filter((book) => {
@@ -49,8 +52,8 @@ export class Agents {
     enter(book, event);
     for (const { use, pieces } of uses)
       for (const { pool, amounts } of pieces) {
-        const one = book.holding(use, pool);
-        one.used[use.tier ?? 'production'] = add(one.used[use.tier ?? 'production'], amounts);
+        const row = book.holding(use, pool);
+        row.used[use.tier ?? 'production'] = add(row.used[use.tier ?? 'production'], amounts);
       }
     book.isListed = this.#listed?.has(book.id) ?? true;
     if (event.kind === 'addAgent') book.unavailability = event.unavailability;
@@ -62,7 +65,7 @@ export class Agents {
 
 type Use = NonNullable<AgentFields['used']>[number];
 
-/** What is said to run there, judged by the agent as it will be. */
+/** Validates the reported usage against the agent's state after the update. */
 function usesAfter(
   book: AgentBook,
   event: AgentFields,
@@ -79,7 +82,7 @@ function usesAfter(
   return uses;
 }
 
-/** Sets what is named; the rest stays as it is. */
+/** Applies the fields that the event sets, and leaves the others unchanged. */
 function enter(book: AgentBook, event: AgentFields): void {
   const { total, ports, revocable, reserved, volumes } = event;
   const { attributes, notText, capabilities, region, zone, schedulable } = event;
@@ -95,10 +98,10 @@ function enter(book: AgentBook, event: AgentFields): void {
   if (revocable !== undefined) book.resize({ id: REVOCABLE, stack: [] }, withPorts(revocable));
   if (reserved !== undefined) {
     const stacks = new Map<string, Resources>();
-    const all = new Map(reserved.map((one) => [reservedId(one.stack), one.stack]));
-    for (const one of reserved) {
-      const id = reservedId(one.stack);
-      stacks.set(id, sumOf([stacks.get(id) ?? {}, withPorts(one.resources, one.ports)]));
+    const all = new Map(reserved.map((part) => [reservedId(part.stack), part.stack]));
+    for (const part of reserved) {
+      const id = reservedId(part.stack);
+      stacks.set(id, sumOf([stacks.get(id) ?? {}, withPorts(part.resources, part.ports)]));
     }
     for (const pool of book.pools.values())
       if (pool.stack.length > 0 && pool.volume === undefined && !all.has(pool.id))
@@ -106,7 +109,7 @@ function enter(book: AgentBook, event: AgentFields): void {
     for (const [id, stack] of all) book.resize({ id, stack }, stacks.get(id) ?? {});
   }
   if (volumes !== undefined) {
-    const ids = new Set(volumes.map((one) => volumeId(one.id)));
+    const ids = new Set(volumes.map((volume) => volumeId(volume.id)));
     for (const pool of book.pools.values())
       if (pool.volume !== undefined && pool.stack.length === 0 && !ids.has(pool.id))
         book.resize(pool, {});

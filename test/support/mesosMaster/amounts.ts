@@ -10,7 +10,7 @@ import type { PortRanges } from './events.ts';
 const BYTES_PER_MB = 1024 * 1024;
 const PORT = 'port ';
 
-/** Amounts with ports among them: each is a resource of its own, of which there is one or none. */
+/** Adds ports to the amounts. Each port is a separate resource with an amount of one. */
 export function withPorts(amounts: Resources | undefined, ranges: PortRanges = []): Resources {
   const all: { [name: string]: number } = { ...resources(amounts ?? {}) };
   for (const [first, last] of ranges)
@@ -18,7 +18,7 @@ export function withPorts(amounts: Resources | undefined, ranges: PortRanges = [
   return all;
 }
 
-/** The other way round. */
+/** The inverse of `withPorts`: separates ports from the other amounts. */
 export function splitPorts(amounts: Resources): {
   readonly resources: Resources;
   readonly ports: PortRanges;
@@ -41,13 +41,16 @@ const portsIn = (amounts: Resources): readonly number[] =>
     .map((name) => Number(name.slice(PORT.length)))
     .toSorted((left, right) => left - right);
 
-/** As the allocator takes them: it counts ports, and does not know which they are. */
+/** Converts amounts for the allocator, which only tracks the number of ports. */
 export function counted(amounts: Resources): Resources {
   const { length } = portsIn(amounts);
   return length === 0 ? amounts : { ...splitPorts(amounts).resources, ports: length };
 }
 
-/** Which ports of `free` a count means: an offer takes all there are, so that the first ones are as good as any. */
+/**
+ * Converts a port count back to specific ports from `free`. An offer takes all free ports, so it
+ * can pick the first ones.
+ */
 export function uncounted(amounts: Resources, free: Resources): Resources {
   const { ports = 0, ...scalars } = amounts;
   const chosen = portsIn(free).slice(0, ports);
@@ -60,12 +63,12 @@ export function uncounted(amounts: Resources, free: Resources): Resources {
   );
 }
 
-/** One amount as people write it: cpus and items in units, mem and disk in MB. */
+/** Converts an amount to display units: MB for mem and disk, whole units for everything else. */
 export function inUnits(name: string, amount: number): number {
   return name === 'mem' || name === 'disk' ? amount / BYTES_PER_MB : amount / 1000;
 }
 
-/** `cpus 2.5, mem 1024 MB`: amounts in a message. */
+/** Formats amounts for a message, such as `cpus 2.5, mem 1024 MB`. */
 export function describeAmounts(amounts: Resources): string {
   const { resources: scalars, ports } = splitPorts(amounts);
   const parts = Object.keys(scalars)
@@ -78,7 +81,9 @@ export function describeAmounts(amounts: Resources): string {
   return isEmpty(amounts) ? 'nothing' : parts.join(', ');
 }
 
-/** What is wrong with amounts that came from outside; undefined when they can be counted. */
+/**
+ * Validates amounts from external input. Returns an error message, or undefined if they are valid.
+ */
 export function amountsFault(what: string, amounts: Resources | undefined): string | undefined {
   for (const name in amounts) {
     const amount = amountOf(amounts, name);

@@ -27,7 +27,7 @@ export interface Piece {
   readonly amounts: Resources;
 }
 
-/** What parts mean on an agent; a text says what is wrong with them. */
+/** Resolves `Parts` to an agent's pools. Returns an error string if they are invalid. */
 export function piecesOf(book: AgentBook, parts: Parts): readonly Piece[] | string {
   const fault = partsFault(parts);
   if (fault !== undefined) return fault;
@@ -61,10 +61,13 @@ export function partsFault(parts: Parts): string | undefined {
 const offeredPieces = (book: AgentBook, holder: Holder): readonly Piece[] =>
   book
     .rows(holder)
-    .filter((one) => !isEmpty(one.offered))
-    .map((one) => ({ pool: one.pool, amounts: one.offered }));
+    .filter((row) => !isEmpty(row.offered))
+    .map((row) => ({ pool: row.pool, amounts: row.offered }));
 
-/** The pieces an answer is about, each within what is held; a text says what is missing. */
+/**
+ * Returns the pieces that a response refers to, or an error string if the framework does not hold
+ * them.
+ */
 function answered(
   book: AgentBook,
   holder: Holder & { readonly parts?: Parts },
@@ -78,15 +81,16 @@ function answered(
   const pieces = piecesOf(book, holder.parts);
   if (typeof pieces === 'string') return pieces;
   for (const { pool, amounts } of pieces) {
-    const one = book.rows(holder).find((row) => row.pool === pool);
-    const has = one === undefined ? {} : sumOf([one.offered, from === 'held' ? usedOf(one) : {}]);
+    const holding = book.rows(holder).find((row) => row.pool === pool);
+    const has =
+      holding === undefined ? {} : sumOf([holding.offered, from === 'held' ? usedOf(holding) : {}]);
     if (!fits(amounts, has))
       return `${describeAmounts(subtract(amounts, has))} more than is ${where}`;
   }
   return pieces;
 }
 
-/** Gives back what is held. Returns the refusal it leaves, or what is wrong. */
+/** Recovers a framework's resources. Returns the resulting decline filter, or an error. */
 export function recover(
   book: AgentBook,
   event: EventOf<'recover'>,
@@ -98,7 +102,8 @@ export function recover(
   if (fault !== undefined) return fault;
   for (const { pool, amounts } of pieces) release(book.holding(event, pool), amounts, event.tier);
   const isLent = (piece: Piece): boolean => piece.pool === REVOCABLE;
-  const sum = (some: readonly Piece[]): Resources => sumOf(some.map((one) => counted(one.amounts)));
+  const sum = (some: readonly Piece[]): Resources =>
+    sumOf(some.map((piece) => counted(piece.amounts)));
   book.tidy();
   const { framework, role, agent } = event;
   if ((event.refuseMs ?? 0) <= 0 || pieces.length === 0) return undefined;
@@ -112,15 +117,18 @@ export function recover(
   };
 }
 
-/** Offered amounts come back first, then used ones: those of a tier, or production's before the next tier's. */
-export function release(one: Holding, amounts: Resources, of?: Tier): void {
-  const offered = min(amounts, one.offered);
-  one.offered = subtract(one.offered, offered);
-  one.fromHold = min(one.fromHold, one.offered);
+/**
+ * Releases offered amounts first, then used amounts: from the given tier, or else starting with
+ * production.
+ */
+export function release(holding: Holding, amounts: Resources, of?: Tier): void {
+  const offered = min(amounts, holding.offered);
+  holding.offered = subtract(holding.offered, offered);
+  holding.fromHold = min(holding.fromHold, holding.offered);
   let left = subtract(amounts, offered);
   for (const tier of of === undefined ? TIERS : [of]) {
-    const part = min(left, one.used[tier]);
-    one.used[tier] = subtract(one.used[tier], part);
+    const part = min(left, holding.used[tier]);
+    holding.used[tier] = subtract(holding.used[tier], part);
     left = subtract(left, part);
   }
 }
@@ -132,10 +140,10 @@ function returnFault(
   tier: Tier,
 ): string | undefined {
   for (const { pool, amounts } of pieces) {
-    const one = book.holding(holder, pool);
-    const used = subtract(amounts, one.offered);
+    const holding = book.holding(holder, pool);
+    const used = subtract(amounts, holding.offered);
     for (const name in used) {
-      const [gives, has] = [used[name] ?? 0, one.used[tier][name] ?? 0];
+      const [gives, has] = [used[name] ?? 0, holding.used[tier][name] ?? 0];
       if (gives > has)
         return `${name} ${inUnits(name, gives)} is more than the ${inUnits(name, has)} that tasks of tier ${tier} use there`;
     }
@@ -143,7 +151,10 @@ function returnFault(
   return undefined;
 }
 
-/** Turns offered into used, unless a text says why not; `judge` says it of what would start. */
+/**
+ * Moves amounts from offered to used, or returns an error string. `judge` validates the resulting
+ * launch.
+ */
 export function use(
   book: AgentBook,
   event: EventOf<'use'>,
@@ -155,12 +166,12 @@ export function use(
   if (fault !== undefined) return fault;
   const tier = event.tier ?? 'production';
   for (const { pool, amounts } of pieces) {
-    const one = book.holding(event, pool);
-    const spent = min(one.fromHold, amounts);
-    one.held = subtract(one.held, spent);
-    one.fromHold = subtract(one.fromHold, spent);
-    one.offered = subtract(one.offered, amounts);
-    one.used[tier] = add(one.used[tier], amounts);
+    const holding = book.holding(event, pool);
+    const spent = min(holding.fromHold, amounts);
+    holding.held = subtract(holding.held, spent);
+    holding.fromHold = subtract(holding.fromHold, spent);
+    holding.offered = subtract(holding.offered, amounts);
+    holding.used[tier] = add(holding.used[tier], amounts);
   }
   return undefined;
 }
@@ -170,17 +181,17 @@ export function hold(book: AgentBook, event: EventOf<'hold'>): string | undefine
   const pieces = piecesOf(book, event.parts);
   if (typeof pieces === 'string') return pieces;
   for (const { pool, amounts } of pieces) {
-    const one = book.holding(event, pool);
-    one.held = add(one.held, amounts);
+    const holding = book.holding(event, pool);
+    holding.held = add(holding.held, amounts);
   }
   return undefined;
 }
 
-/** Ends what is held; the part that is in an offer stays the framework's as any other offer. */
+/** Ends a hold. Any part of it that is already offered remains an ordinary offer. */
 export function unhold(book: AgentBook, holder: Holder): void {
-  for (const one of book.rows(holder)) {
-    one.held = {};
-    one.fromHold = {};
+  for (const holding of book.rows(holder)) {
+    holding.held = {};
+    holding.fromHold = {};
   }
   book.tidy();
 }

@@ -2,21 +2,26 @@ import type { Core } from '../../../operator/src/allocator/engine/core.ts';
 import { NONE } from '../../../operator/src/allocator/engine/roleTree.ts';
 import type { AgentBook } from './agentBook.ts';
 
-// Mesos hides agents and reservations from frameworks by capabilities that every agent and framework of Mezzo has. The
-// facts that the operator gives its allocator cannot say so: it is written into the engine after them.
+// Mesos hides agents and reservations from frameworks based on capabilities that all Mezzo agents
+// and frameworks have. The allocator's input cannot express this, so it is written directly into
+// the engine afterwards.
 
-/** Bits beside the engine's own (`Need`). */
+/** Capability bits in addition to the engine's own `Need` bits. */
 export const Need = { refinement: 8, remoteRegion: 16, singleRole: 32, topLevelRole: 64 } as const;
-/** Every agent has this need, and a framework lacks it in a role in which it hoards offers. */
+/**
+ * A capability that every agent requires. A framework lacks it in a role in which it leaves offers
+ * unanswered.
+ */
 const ANSWERS_OFFERS = 128;
 const ALL_NEEDS = 8 | 16 | 32 | 64 | ANSWERS_OFFERS;
-/** Without a list. */
-const USUAL = ['MULTI_ROLE', 'RESERVATION_REFINEMENT'];
+/** The default capabilities of a framework that lists none. */
+const DEFAULT_CAPABILITIES = ['MULTI_ROLE', 'RESERVATION_REFINEMENT'];
 
-/** What a framework must be able to handle to be shown an agent. */
+/** Returns the capability bits that a framework needs in order to be offered an agent. */
 export function needsOf({ fields }: AgentBook, region: string): number {
   const has = (name: string): boolean => fields.capabilities?.includes(name) ?? true;
-  // Also when the master itself has no region. Source: Mesos `hierarchical.hpp`, `isRemoteSlave`.
+  // An agent with a region is also remote if the master has no region.
+  // Source: Mesos `hierarchical.hpp`, `isRemoteSlave`.
   const isRemote = fields.region !== undefined && fields.region !== region;
   return (
     (isRemote ? Need.remoteRegion : 0) |
@@ -25,8 +30,8 @@ export function needsOf({ fields }: AgentBook, region: string): number {
   );
 }
 
-/** What a framework cannot handle in a role. */
-export function lacksOf(capabilities: readonly string[] = USUAL, role = ''): number {
+/** Returns the capability bits that a framework lacks in a role. */
+export function lacksOf(capabilities: readonly string[] = DEFAULT_CAPABILITIES, role = ''): number {
   const has = new Set(capabilities);
   return (
     (has.has('RESERVATION_REFINEMENT') ? 0 : Need.refinement) |
@@ -36,7 +41,10 @@ export function lacksOf(capabilities: readonly string[] = USUAL, role = ''): num
   );
 }
 
-/** To be called whenever the agent was passed to the allocator. */
+/**
+ * Writes an agent's capability bits into the engine. Call it whenever the agent is passed to the
+ * allocator.
+ */
 export function distinguishAgent({ ledger }: Core, book: AgentBook, region: string): void {
   const { agents, pools } = ledger;
   const agent = agents.find(book.id);
@@ -49,7 +57,10 @@ export function distinguishAgent({ ledger }: Core, book: AgentBook, region: stri
   }
 }
 
-/** To be called whenever the framework was passed to the allocator. */
+/**
+ * Writes a framework's capability bits into the engine. Call it whenever the framework is passed to
+ * the allocator.
+ */
 export function distinguishFramework(
   { ledger }: Core,
   id: string,

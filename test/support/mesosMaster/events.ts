@@ -17,7 +17,10 @@ export interface ReservedPart {
   readonly ports?: PortRanges;
 }
 
-/** A volume as part of an amount; its size is not in any `disk` beside it. Offered, held and refused whole, by its id. */
+/**
+ * A volume within a set of resources. Its size is not included in `disk`. It is offered, held and
+ * declined as a whole, by its ID.
+ */
 export interface VolumePart {
   readonly id: string;
   readonly sizeBytes: number;
@@ -35,15 +38,15 @@ export interface Parts {
 
 export interface Unavailability {
   readonly startMs: number;
-  /** Absent: for ever. */
+  /** If absent, the unavailability lasts forever. */
   readonly durationMs?: number;
 }
 
-/** What one framework has in use on an agent when the agent is added or updated. */
+/** Resources that a framework already uses on an agent when the agent is added or updated. */
 export interface AgentUse extends Parts {
   readonly framework: FrameworkId;
   readonly role: RolePath;
-  /** Of the tasks that use it; absent: production. */
+  /** Tier of the tasks that use the resources. Default: production. */
   readonly tier?: Tier;
 }
 
@@ -56,7 +59,10 @@ export type FrameworkCapability =
   | 'REGION_AWARE';
 
 export interface AgentFields {
-  /** Unreserved scalars; reserved and revocable capacity is given beside it, never in it. */
+  /**
+   * Unreserved scalar resources. Reserved and revocable capacity is listed separately, and is not
+   * included.
+   */
   readonly total?: Resources;
   readonly ports?: PortRanges;
   readonly reserved?: readonly ReservedPart[];
@@ -66,24 +72,30 @@ export interface AgentFields {
   readonly attributes?: Readonly<Record<string, string>>;
   /** Names of attributes that are scalars, ranges or sets: they pass every equality and pattern. */
   readonly notText?: readonly string[];
-  /** Of Mesos's, MULTI_ROLE and HIERARCHICAL_ROLE are checked; an agent has all unless it lists others. */
+  /**
+   * The agent's Mesos capabilities. Only MULTI_ROLE and HIERARCHICAL_ROLE are checked. Default:
+   * all.
+   */
   readonly capabilities?: readonly string[];
   readonly region?: string;
   readonly zone?: string;
-  /** False: nothing is offered here; what runs there still counts. */
+  /** If false, the agent is not offered, but its tasks still count. */
   readonly schedulable?: boolean;
-  /** Marked as used, whether or not the agent has room for it. */
+  /** Resources to mark as used, even if they exceed the agent's capacity. */
   readonly used?: readonly AgentUse[];
 }
 
 export interface FrameworkFields {
   readonly roles?: readonly RolePath[];
   readonly suppressed?: readonly RolePath[];
-  /** Mesos's names; without a list: MULTI_ROLE and RESERVATION_REFINEMENT. */
+  /** Mesos capability names. Default: MULTI_ROLE and RESERVATION_REFINEMENT. */
   readonly capabilities?: readonly string[];
-  /** For all roles; an empty list accepts any offer that is not empty. */
+  /** Minimum offer sizes for all roles. An empty list accepts any non-empty offer. */
   readonly minAllocatable?: readonly Resources[];
-  /** Tiers its tasks may have; all, and `revocable` with the capability alone, when left out. */
+  /**
+   * Tiers that the framework's tasks may use. Default: all, where `revocable` also requires the
+   * capability.
+   */
   readonly tiers?: readonly Tier[];
   /** Replaces `minAllocatable` in one role. */
   readonly minAllocatableByRole?: Readonly<Record<string, readonly Resources[]>>;
@@ -92,7 +104,10 @@ export interface FrameworkFields {
 
 interface OnAgent {
   readonly agent: AgentId;
-  /** Given: on what this framework holds there in `role`; absent: operator-made, on what is free. */
+  /**
+   * If set, the operation applies to this framework's resources in `role`. If absent, it is an
+   * operator's operation on free resources.
+   */
   readonly framework?: FrameworkId;
   readonly role?: RolePath;
 }
@@ -128,7 +143,7 @@ export type ClusterEvent =
       /** An absent name is unlimited; an explicit 0 forbids the resource. */
       readonly limits: Resources;
       readonly tierLimits?: TierAmounts;
-      /** Also below what is consumed. */
+      /** Sets the limits even if they are below current consumption. */
       readonly force?: boolean;
     }
   | { readonly kind: 'removeQuota'; readonly role: RolePath }
@@ -146,8 +161,9 @@ export type ClusterEvent =
     } & OnAgent)
   | ({ readonly kind: 'destroyVolume'; readonly id: string } & OnAgent)
   /**
-   * Gives back what is held; without `parts` everything that is offered. `refuseMs` > 0 leaves a filter.
-   * `tier`: of the tasks that used it; absent: production's part first.
+   * Recovers a framework's resources; without `parts`, everything that is offered. `refuseMs` > 0
+   * adds a decline filter. `tier` is the tier of the tasks that used them; if absent, production is
+   * released first.
    */
   | ({
       readonly kind: 'recover';
@@ -155,9 +171,15 @@ export type ClusterEvent =
       readonly refuseMs?: number;
       readonly tier?: Tier;
     } & Holder)
-  /** Turns offered into used; without `parts` everything that is offered. `tier` absent: production. */
+  /**
+   * Moves resources from offered to used; without `parts`, everything that is offered. `tier`
+   * defaults to production.
+   */
   | ({ readonly kind: 'use'; readonly parts?: Parts; readonly tier?: Tier } & Holder)
-  /** Keeps free capacity (now or when it becomes free) for one framework and role; charged to them at once. */
+  /**
+   * Holds capacity that is or will become free for a framework and role, and charges it
+   * immediately.
+   */
   | ({ readonly kind: 'hold'; readonly parts: Parts } & Holder)
   /** Ends the holds of a framework and role on an agent. */
   | ({ readonly kind: 'unhold' } & Holder)
@@ -176,7 +198,9 @@ export type ClusterEvent =
 
 export type EventOf<Kind extends ClusterEvent['kind']> = Extract<ClusterEvent, { kind: Kind }>;
 
-/** What became of an event: the offers it took back. After a refusal nothing has changed. */
+/**
+ * The result of an event, including the offers that it rescinded. A rejected event changes nothing.
+ */
 export type Applied =
   | { readonly kind: 'ok'; readonly rescinds: readonly Holder[] }
   | { readonly kind: 'refused'; readonly message: string };

@@ -6,7 +6,7 @@ import {
 import { amountsFault } from './amounts.ts';
 import type { AgentFields, FrameworkFields } from './events.ts';
 
-/** Why a master refuses an event: one sentence, or undefined when nothing is wrong. */
+/** Validates an agent event. Returns an error message, or undefined if it is valid. */
 
 export function agentFault(id: string, event: AgentFields): string | undefined {
   const where = `agent ${id}`;

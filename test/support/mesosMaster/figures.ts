@@ -14,14 +14,14 @@ import type { AgentBook } from './agentBook.ts';
 import { counted, inUnits } from './amounts.ts';
 import { tierTasksOf } from './policies.ts';
 
-/** A state that is allowed but wrong, with its numbers. */
+/** A state that can occur but violates a total or a limit, with the excess amounts. */
 export type Condition =
   | { readonly kind: 'AgentOverAllocated'; readonly agent: AgentId; readonly over: Resources }
   | { readonly kind: 'GuaranteesOverCapacity'; readonly over: Resources }
   | {
       readonly kind: 'LimitExceeded';
       readonly role: RolePath;
-      /** Of a tier limit. */
+      /** Set if the exceeded limit is a tier limit. */
       readonly tier?: Tier;
       readonly over: Resources;
     };
@@ -61,7 +61,7 @@ export function conditionsOf(
       }),
     ),
   ];
-  return all.filter((one) => !isEmpty(one.over));
+  return all.filter((condition) => !isEmpty(condition.over));
 }
 
 interface MetricsInput {
@@ -72,7 +72,10 @@ interface MetricsInput {
   readonly runs: number;
 }
 
-/** Figures under Mesos's names and in its units. Source: Mesos `docs/monitoring.md`. */
+/**
+ * Returns metrics with Mesos's names and units.
+ * Source: Mesos `docs/monitoring.md`.
+ */
 export function metricsOf(input: MetricsInput): Readonly<Record<string, number>> {
   const { agents, snapshot, runs } = input;
   const metrics: { [name: string]: number } = {
@@ -87,14 +90,14 @@ export function metricsOf(input: MetricsInput): Readonly<Record<string, number>>
     metrics[`${prefix}/total`] = inUnits(name, amountOf(total, name));
     metrics[`${prefix}/offered_or_allocated`] = inUnits(name, amountOf(taken, name));
   }
-  const shares = new Map(input.shares.map((one) => [one.role, one]));
-  for (const role of new Set(snapshot.frameworks.flatMap((one) => one.roles))) {
+  const shares = new Map(input.shares.map((share) => [share.role, share]));
+  for (const role of new Set(snapshot.frameworks.flatMap((framework) => framework.roles))) {
     const { dominantSharePpm = 0, weightMilli = 1000 } = shares.get(role) ?? {};
-    // As Mesos publishes it: the share that is sorted by, so divided by the weight.
+    // Mesos publishes the share that it sorts by, which is divided by the weight.
     metrics[`allocator/mesos/roles/${role}/shares/dominant`] =
       dominantSharePpm / 1000 / weightMilli;
     metrics[`allocator/mesos/offer_filters/roles/${role}/active`] = snapshot.filters.filter(
-      (one) => one.role === role,
+      (filter) => filter.role === role,
     ).length;
   }
   for (const role of input.withQuota) addQuota(metrics, role, snapshot, shares.get(role));
@@ -107,7 +110,7 @@ function addQuota(
   { roles }: AllocatorSnapshot,
   share: RoleShare | undefined,
 ): void {
-  const { guarantees = {}, limits = {} } = roles.find((one) => one.path === path) ?? {};
+  const { guarantees = {}, limits = {} } = roles.find((spec) => spec.path === path) ?? {};
   for (const name of new Set([...Object.keys(guarantees), ...Object.keys(limits)])) {
     const prefix = `allocator/mesos/quota/roles/${path}/resources/${name}`;
     const put = (key: string, amounts: Resources | undefined): void => {

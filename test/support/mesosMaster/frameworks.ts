@@ -8,11 +8,13 @@ import { orMarked } from './notText.ts';
 /** A framework that is subscribed. */
 export interface FrameworkBook {
   readonly facts: AllocatorFramework;
-  /** Mesos's names; undefined: the usual ones. */
+  /** Mesos capability names. If undefined, the defaults apply. */
   readonly capabilities: readonly string[] | undefined;
 }
 
-/** Frameworks as their master knows them. A text says why something is refused. */
+/**
+ * The master's registry of frameworks. Methods return an error string when they reject an event.
+ */
 export class Frameworks {
   readonly #all = new Map<FrameworkId, FrameworkBook>();
 
@@ -45,7 +47,10 @@ export class Frameworks {
     return this.#patch(id, { active });
   }
 
-  /** What it wants offers in; all its roles when none is named. */
+  /**
+   * Suppresses or revives offers in the given roles, or in all of the framework's roles if none is
+   * given.
+   */
   setWish({ kind, framework, roles }: EventOf<'suppress' | 'revive'>): string | undefined {
     const facts = this.#all.get(framework)?.facts;
     if (facts === undefined) return unknown(framework);
@@ -93,6 +98,6 @@ export class Frameworks {
 }
 
 const mapped = (constraints: Readonly<Record<string, RoleConstraints>>) =>
-  Object.fromEntries(Object.entries(constraints).map(([role, one]) => [role, orMarked(one)]));
+  Object.fromEntries(Object.entries(constraints).map(([role, ofRole]) => [role, orMarked(ofRole)]));
 
 const unknown = (id: string): string => `there is no framework ${id}`;

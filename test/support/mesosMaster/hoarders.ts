@@ -2,7 +2,7 @@ import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import { isEmpty } from '../../../common/model/resources.ts';
 import type { AgentBook } from './agentBook.ts';
 
-/** Frameworks that hold an unanswered offer for too long, with the roles in which they do. */
+/** Tracks the frameworks that have left an offer unanswered for too long, and in which roles. */
 export class Hoarders {
   #roles: ReadonlyMap<FrameworkId, readonly RolePath[]> = new Map();
 
@@ -10,7 +10,7 @@ export class Hoarders {
     return this.#roles.get(framework) ?? [];
   }
 
-  /** Replaces them by the holders of the offers that were made before `limitMs`. */
+  /** Recomputes the hoarders from the outstanding offers made before `limitMs`. */
   update(agents: readonly AgentBook[], limitMs: number): void {
     const old = agents
       .flatMap((book) => book.rows())

@@ -6,21 +6,27 @@ export interface InverseOffer {
   readonly agent: AgentBook['id'];
 }
 
-/** Who was asked to leave which agent. */
+/** Tracks which frameworks have received an inverse offer for which agent. */
 export class InverseOffers {
   readonly #asked = new Map<AgentBook['id'], Set<FrameworkId>>();
 
-  /** The agent's window changed, or it is gone: whoever is there is asked anew. */
+  /**
+   * Clears an agent's record after its window changed or it was removed, so that its frameworks get
+   * new inverse offers.
+   */
   forget(agent: AgentBook['id']): void {
     this.#asked.delete(agent);
   }
 
-  /** Asks every active framework that has something on an agent which will be unavailable to leave it, once. */
+  /**
+   * Creates one inverse offer for each active framework that has resources on an agent with
+   * scheduled unavailability.
+   */
   ask(book: AgentBook, active: ReadonlySet<FrameworkId>): readonly InverseOffer[] {
     if (book.unavailability === undefined) return [];
     const asked = this.#asked.get(book.id) ?? new Set();
     this.#asked.set(book.id, asked);
-    const there = new Set(book.rows().map((one) => one.framework));
+    const there = new Set(book.rows().map((row) => row.framework));
     return [...there].flatMap((framework) => {
       if (!active.has(framework) || asked.has(framework)) return [];
       asked.add(framework);

@@ -15,7 +15,7 @@ import type { Policies } from './policies.ts';
 import { type Reason, reasonsFor } from './reasons.ts';
 import { recount } from './recount.ts';
 
-interface Viewed {
+interface ViewSources {
   readonly core: Core;
   readonly allocator: IncrementalAllocator;
   readonly agents: Agents;
@@ -25,27 +25,30 @@ interface Viewed {
   readonly region: string;
 }
 
-/** What can be asked of a master and its allocator; changes nothing. */
+/** Read-only queries on a master and its allocator. */
 export class MasterView {
-  readonly #of: Viewed;
+  readonly #of: ViewSources;
 
-  constructor(of: Viewed) {
+  constructor(of: ViewSources) {
     this.#of = of;
   }
 
-  /** In the words of the operator's rules. */
+  /** Returns the master's state as the allocator's snapshot type. */
   snapshot(): AllocatorSnapshot {
     const facts = this.#of.agents.all().map((book) => book.facts());
     return {
       agents: facts.flatMap(({ agent }) => (agent === undefined ? [] : [agent])),
       roles: this.#of.policies.specs(),
-      frameworks: this.#of.frameworks.all().map((one) => one.facts),
-      allocations: facts.flatMap((one) => one.allocations),
+      frameworks: this.#of.frameworks.all().map((book) => book.facts),
+      allocations: facts.flatMap((entry) => entry.allocations),
       filters: this.#of.allocator.refusals(),
     };
   }
 
-  /** Why a framework was not offered agents in a role, by the rules as they stand after the last run. */
+  /**
+   * Explains why a framework was not offered agents in a role, based on the state after the last
+   * run.
+   */
   why(framework: FrameworkId, role: RolePath): readonly Reason[] {
     const capabilities = this.#of.frameworks.get(framework)?.capabilities;
     const isHoarding = this.#of.hoarders.rolesOf(framework).includes(role);
@@ -62,7 +65,7 @@ export class MasterView {
     return conditionsOf(this.#of.agents.all(), this.snapshot(), over);
   }
 
-  /** Figures under Mesos's metric names, in Mesos's units (cpus, MB). */
+  /** Returns metrics with Mesos's names and units (CPUs, MB). */
   metrics(): Readonly<Record<string, number>> {
     return metricsOf({
       agents: this.#of.agents.all(),
@@ -87,7 +90,7 @@ export class MasterView {
     return { offered: parts((row) => row.offered), used: parts(usedOf) };
   }
 
-  /** Recomputes every derived figure of the allocator; a sentence per difference, none when it is exact. */
+  /** Recomputes every derived value of the allocator. Returns one message per difference. */
   audit(): readonly string[] {
     const faults = this.#of.agents
       .all()

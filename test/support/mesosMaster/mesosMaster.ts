@@ -26,11 +26,11 @@ import { launchFault, Policies } from './policies.ts';
 import { Reservations, rescind } from './reservations.ts';
 
 export interface MasterOptions extends EngineOptions {
-  /** A filter lives at least this long. */
+  /** Minimum lifetime of a decline filter. */
   readonly allocationIntervalMs: number;
-  /** The masters' own: agents of another one are for REGION_AWARE frameworks only. */
+  /** The master's region. Agents in other regions are offered only to REGION_AWARE frameworks. */
   readonly region?: string;
-  /** After this time an unanswered offer ends; absent: never. */
+  /** Timeout for unanswered offers. If absent, offers never expire. */
   readonly offerTimeoutMs?: number;
   /** A framework gets no new offers in a role while it has an unanswered one older than this. */
   readonly hoardAfterMs?: number;
@@ -42,23 +42,26 @@ export interface RunOptions {
   readonly seed: number;
 }
 
-/** What one run decided. */
+/** The result of one allocation run. */
 export interface MesosPlan {
   readonly offers: readonly MesosOffer[];
   readonly inverseOffers: readonly InverseOffer[];
 }
 
-/** A run that is carried out in pieces. */
+/** An allocation run that is executed in steps. */
 export interface MesosRun {
   /** Works on about `steps` agents or offers; true when the run is complete. */
   step(steps: number): boolean;
-  /** The decisions, when it is. */
+  /** Returns the result, once the run is complete. */
   plan(): MesosPlan;
 }
 
-/** Agents have no region of this name. */
+/** A region name that no agent has. */
 const NO_REGION = '';
-/** Mesos lets everything else wait for its timer. Source: `hierarchical.cpp`, who calls `generateOffers`. */
+/**
+ * Events that trigger a run in Mesos. All other events wait for the allocation timer.
+ * Source: the callers of `generateOffers` in `hierarchical.cpp`.
+ */
 const STARTS_RUN_IN_MESOS: ReadonlySet<ClusterEvent['kind']> = new Set([
   'addAgent',
   'updateAgent',
@@ -67,7 +70,7 @@ const STARTS_RUN_IN_MESOS: ReadonlySet<ClusterEvent['kind']> = new Set([
   'activate',
   'revive',
 ]);
-/** Nothing comes free by these. */
+/** Events that free no resources, and so trigger no run. */
 const STARTS_NO_RUN: ReadonlySet<ClusterEvent['kind']> = new Set(['use', 'suppress', 'deactivate']);
 
 const POLICY_REASONS = ['LimitExceeded', 'GuaranteeRaised', 'WeightsChanged'] as const;
@@ -77,12 +80,12 @@ const answer = (fault: string | undefined): Applied =>
   fault === undefined ? DONE : { kind: 'refused', message: fault };
 
 /**
- * A Mesos master as small as its allocator's tests need it: it hears what happens in a cluster, refuses what is wrong,
- * and passes the state to the operator's allocator. Everything is decided by what the operator runs: offers by
- * `IncrementalAllocator`, most of what is taken back by `decideRescinds`.
+ * A minimal Mesos master for the allocator's tests. It receives cluster events, rejects invalid
+ * ones, and passes the state to the operator's allocator. All decisions use production code:
+ * `IncrementalAllocator` for offers, and `decideRescinds` for most rescinds.
  */
 export class MesosMaster {
-  /** Where everything stands. */
+  /** Read-only view of the master's state. */
   readonly view: MasterView;
   readonly #options: MasterOptions;
   readonly #core: Core;
@@ -118,7 +121,7 @@ export class MesosMaster {
     });
   }
 
-  /** Enters one event. `nowMs` is the time of filters. */
+  /** Applies one event. `nowMs` is used to compute filter expiry. */
   apply(event: ClusterEvent, nowMs: number): Applied {
     if (this.#isRunning) return answer(`a run is in progress; ${event.kind} must wait`);
     this.#nowMs = nowMs;
@@ -134,7 +137,10 @@ export class MesosMaster {
     return applied;
   }
 
-  /** What changes meanwhile waits for the next run that takes the agent anyway. */
+  /**
+   * Applies a change without triggering a run. It takes effect in the next run that visits the
+   * agent.
+   */
   #withoutRun<T>(change: () => T): T {
     const core = this.#core;
     const { isAllDue } = core;
@@ -209,7 +215,7 @@ export class MesosMaster {
     }
   }
 
-  /** Carries something out on an agent that is there, and passes its new state to the allocator. */
+  /** Applies an operation to an existing agent, and passes its new state to the allocator. */
   #onAgent(
     { agent }: { readonly agent: AgentBook['id'] },
     change: (book: AgentBook) => Applied,
@@ -230,10 +236,13 @@ export class MesosMaster {
     });
   }
 
-  /** Notes that a framework answers its offers; what it gives back of its tasks is no answer. */
+  /**
+   * Records that a framework answered an offer. Releasing the resources of tasks does not count as
+   * an answer.
+   */
   #answering(holder: Holder, change: () => Applied): Applied {
     const rows = this.#agents.get(holder.agent)?.rows(holder) ?? [];
-    const isOffered = rows.some((one) => !isEmpty(one.offered));
+    const isOffered = rows.some((row) => !isEmpty(row.offered));
     const applied = change();
     if (isOffered && applied.kind === 'ok') this.#backOffs.answered(holder.framework, this.#nowMs);
     return applied;
@@ -261,7 +270,10 @@ export class MesosMaster {
     return { kind: 'ok', rescinds: this.#rescind(before, ['RevocableChanged']) };
   }
 
-  /** Filters on an agent fall when its attributes change. Source: Mesos `HierarchicalAllocatorProcess::updateSlave`. */
+  /**
+   * Removes an agent's filters when its attributes change.
+   * Source: Mesos `HierarchicalAllocatorProcess::updateSlave`.
+   */
   #forgetRefusalsOf({ id }: AgentBook): void {
     const { agents, filters } = this.#core.ledger;
     const row = agents.find(id);
@@ -285,7 +297,8 @@ export class MesosMaster {
       before?.durationMs === unavailability?.durationMs;
     book.unavailability = unavailability;
     this.#inverse.forget(book.id);
-    // Offers name the window, so those made without it are made anew.
+    // Offers include the unavailability window, so those made without it are rescinded and made
+    // again.
     const stale = this.#options.mode === 'mesos' || isSame ? [] : book.offeredClients();
     return { kind: 'ok', rescinds: stale.map((client) => rescind(book, client)) };
   }
@@ -308,7 +321,7 @@ export class MesosMaster {
     const rescinds = this.#agents.all().flatMap((book) => {
       const clients = book
         .offeredClients()
-        .filter((one) => one.framework === event.id && left.includes(one.role));
+        .filter((client) => client.framework === event.id && left.includes(client.role));
       const taken = clients.map((client) => rescind(book, client));
       if (taken.length > 0) this.#syncAgent(book);
       return taken;
@@ -334,7 +347,8 @@ export class MesosMaster {
   }
 
   /**
-   * By the operator's rules for Mesos, in the order of its allocation cycle: there a change of weights takes back all.
+   * Rescinds offers by the operator's rules for mesos mode, in the same order as its allocation
+   * cycle. In that mode a weight change rescinds all offers.
    */
   #rescind(before: AllocatorSnapshot, reasons: readonly RescindReason[]): readonly Holder[] {
     const offers = (): readonly OutstandingOffer[] => this.#agents.all().flatMap(outstandingOffers);
@@ -374,7 +388,11 @@ export class MesosMaster {
     pieces: readonly Piece[],
   ): string | undefined {
     const sum = (isLent: boolean) =>
-      sumOf(pieces.filter((one) => (one.pool === REVOCABLE) === isLent).map((one) => one.amounts));
+      sumOf(
+        pieces
+          .filter((piece) => (piece.pool === REVOCABLE) === isLent)
+          .map((piece) => piece.amounts),
+      );
     return launchFault(this.view.snapshot(), {
       role,
       tier,
@@ -383,7 +401,7 @@ export class MesosMaster {
     });
   }
 
-  /** Makes every agent due: what the periodic timer does. */
+  /** Marks every agent as due, as the periodic timer does. */
   tick(): void {
     this.#allocator.markAllDue();
   }
@@ -393,19 +411,19 @@ export class MesosMaster {
     return this.#core.isAllDue || this.#core.dueAgents.length > 0;
   }
 
-  /** When the next filter ends; undefined: none is waiting. */
+  /** Returns when the next filter expires, or undefined if there is none. */
   nextExpiryMs(): number | undefined {
     return this.#allocator.nextExpiryMs();
   }
 
-  /** Runs over everything that is due, to the end. */
+  /** Performs a complete run over all due agents. */
   allocate(options: RunOptions): MesosPlan {
     const run = this.begin(options);
     while (!run.step(Number.MAX_SAFE_INTEGER));
     return run.plan();
   }
 
-  /** Starts such a run; events are refused until it is complete. */
+  /** Starts a stepwise run. Events are rejected until it is complete. */
   begin(options: RunOptions): MesosRun {
     this.#nowMs = options.nowMs;
     this.#expireOffers();
@@ -439,8 +457,8 @@ export class MesosMaster {
   }
 
   #askToLeave(seen: readonly AgentBook[]): readonly InverseOffer[] {
-    const active = this.#frameworks.all().filter((one) => one.facts.active);
-    const ids = new Set(active.map((one) => one.facts.id));
+    const active = this.#frameworks.all().filter((book) => book.facts.active);
+    const ids = new Set(active.map((book) => book.facts.id));
     return seen.flatMap((book) => this.#inverse.ask(book, ids));
   }
 
@@ -453,7 +471,10 @@ export class MesosMaster {
       distinguishFramework(this.#core, facts.id, capabilities, this.#hoarders.rolesOf(facts.id));
   }
 
-  /** Ends unanswered offers, and by the operator's rule makes none for a while to whoever lets that happen repeatedly. */
+  /**
+   * Expires unanswered offers. By the operator's rule, a framework that repeatedly lets offers
+   * expire gets none for a while.
+   */
   #expireOffers(): void {
     const { offerTimeoutMs } = this.#options;
     if (offerTimeoutMs === undefined) return;

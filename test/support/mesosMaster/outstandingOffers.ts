@@ -4,15 +4,18 @@ import type { OutstandingOffer } from '../../../operator/src/allocator/offerBook
 import { type AgentBook, type Holding, REVOCABLE } from './agentBook.ts';
 import { counted } from './amounts.ts';
 
-/** What is offered on an agent, in the words of the operator's rules: one offer per framework and role. */
+/**
+ * Converts an agent's offered resources to the operator's `OutstandingOffer` type, one offer per
+ * framework and role.
+ */
 export const outstandingOffers = (book: AgentBook): readonly OutstandingOffer[] =>
   book.offeredClients().map((client) => {
     const rows = book.rows(client);
     const sum = (some: readonly Holding[]): Resources =>
-      sumOf(some.map((one) => counted(one.offered)));
-    const lent = rows.filter((one) => one.pool === REVOCABLE);
-    const own = rows.filter((one) => one.pool !== REVOCABLE && !isShared(book, one));
-    const reserved = own.filter((one) => (book.pool(one.pool)?.stack ?? []).length > 0);
+      sumOf(some.map((row) => counted(row.offered)));
+    const lent = rows.filter((row) => row.pool === REVOCABLE);
+    const own = rows.filter((row) => row.pool !== REVOCABLE && !isShared(book, row));
+    const reserved = own.filter((row) => (book.pool(row.pool)?.stack ?? []).length > 0);
     return {
       ...client,
       id: idOf(book, client),
@@ -20,18 +23,18 @@ export const outstandingOffers = (book: AgentBook): readonly OutstandingOffer[] 
       resources: sum(own),
       revocable: sum(lent),
       reserved: sum(reserved),
-      reservedBy: reserved.map((one) => ({
+      reservedBy: reserved.map((row) => ({
         role: client.role,
-        resources: counted(one.offered),
-        reservationId: one.pool,
+        resources: counted(row.offered),
+        reservationId: row.pool,
       })),
-      fromHold: sumOf(rows.map((one) => counted(one.fromHold))),
-      issuedAtMs: Math.max(...rows.map((one) => one.offeredAtMs)),
+      fromHold: sumOf(rows.map((row) => counted(row.fromHold))),
+      issuedAtMs: Math.max(...rows.map((row) => row.offeredAtMs)),
     };
   });
 
-const isShared = (book: AgentBook, one: Holding): boolean =>
-  book.pool(one.pool)?.volume?.shared === true;
+const isShared = (book: AgentBook, row: Holding): boolean =>
+  book.pool(row.pool)?.volume?.shared === true;
 
 const idOf = (book: AgentBook, client: { framework: string; role: string }): OfferId =>
   offerId(`${client.framework} ${client.role} ${book.id}`);

@@ -11,7 +11,7 @@ import { rolePathFault } from './faults.ts';
 /** Quotas, weights and sorters of roles, as the allocator takes them. */
 export class Policies {
   readonly #specs = new Map<RolePath, RoleSpec>();
-  /** Roles that have a quota, be it empty. */
+  /** Roles that have a quota, even an empty one. */
   readonly withQuota = new Set<RolePath>();
   readonly #mode: 'mezzo' | 'mesos';
 
@@ -81,11 +81,11 @@ export class Policies {
   }
 }
 
-/** What runs, by tier. */
+/** Returns the running tasks with their tiers. */
 export const tierTasksOf = (snapshot: AllocatorSnapshot): readonly TierTask[] =>
   snapshot.allocations
-    .filter((one) => one.kind === 'task')
-    .map((one) => ({ ...one, tier: one.tier ?? 'production' }));
+    .filter((allocation) => allocation.kind === 'task')
+    .map((allocation) => ({ ...allocation, tier: allocation.tier ?? 'production' }));
 
 function tierLimitsFault(
   { role, tierLimits, force }: EventOf<'setQuota'>,
@@ -105,7 +105,7 @@ function tierLimitsFault(
   return undefined;
 }
 
-/** Why tasks may not start: the limit on their tier that they would break. */
+/** Describes the tier limit that a launch would exceed, if any. */
 export function launchFault(snapshot: AllocatorSnapshot, task: TierTask): string | undefined {
   const excess = tierExcess(snapshot.roles, tierUseOf(tierTasksOf(snapshot)), task);
   if (excess === null) return undefined;

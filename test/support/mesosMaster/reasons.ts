@@ -4,7 +4,7 @@ import type { HeldBack } from '../../../operator/src/allocator/types.ts';
 import type { AgentBook } from './agentBook.ts';
 import { lacksOf, Need, needsOf } from './capabilities.ts';
 
-/** Checks that only the master makes, beside the allocator's. */
+/** The allocator's checks, plus those that only the master makes. */
 type Check =
   | HeldBack['check']
   | 'AgentNotListed'
@@ -23,7 +23,10 @@ interface Asking {
   readonly isHoarding: boolean;
 }
 
-/** Why a framework was not offered agents in a role: the allocator's reasons, those of Mesos's own rules by their names. */
+/**
+ * Explains why a framework was not offered agents in a role. Uses the allocator's reasons, with
+ * separate names for Mesos-specific rules.
+ */
 export function reasonsFor(
   core: Core,
   { framework, role, capabilities, isHoarding }: Asking,

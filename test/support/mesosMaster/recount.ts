@@ -4,9 +4,10 @@ import type { Core } from '../../../operator/src/allocator/engine/core.ts';
 import { NONE, ROOT } from '../../../operator/src/allocator/engine/roleTree.ts';
 
 /**
- * Computes every derived figure again from the pools and the holdings, and says where the ledger differs.
+ * Recomputes every derived value from the pools and holdings, and reports where the ledger differs.
+ * Any difference is a bug.
  *
- * Cost: reads every pool and holding once. A difference is a bug.
+ * Cost: reads every pool and holding once.
  */
 export function recount(core: Core): readonly string[] {
   core.ledger.refreshHeadroom();
@@ -20,16 +21,16 @@ export function recount(core: Core): readonly string[] {
 }
 
 interface Recount {
-  /** By pool: offered and used; held. */
+  /** Per pool: `taken` is the offered and used amounts, `held` the held amounts. */
   readonly taken: Map<number, Float64Array>;
   readonly held: Map<number, Float64Array>;
-  /** By client, by role, and what counts against quota by role. */
+  /** Allocations per client and per role, and each role's consumption against its quota. */
   readonly byClient: Map<number, Float64Array>;
   readonly byRole: Map<number, Float64Array>;
   readonly consumed: Map<number, Float64Array>;
-  /** By tier, then by role: what tasks hold. */
+  /** Resources used by tasks, per tier and then per role. */
   readonly byTier: readonly Map<number, Float64Array>[];
-  /** By role: lent amounts in offers. */
+  /** Revocable amounts in offers, per role. */
   readonly offeredLent: Map<number, Float64Array>;
   readonly totals: Float64Array;
   readonly headroom: Float64Array;
@@ -111,7 +112,7 @@ function addTo(
   for (let k = 0; k < stride; k++) sum[k] = (sum[k] as number) + (from[base + k] as number);
 }
 
-/** Adds to a role and everything above it. */
+/** Adds amounts to a role and its ancestors. */
 function addUp(
   core: Core,
   sums: Map<number, Float64Array>,
@@ -181,7 +182,7 @@ function vectorFaults(core: Core, again: Recount): readonly string[] {
   return faults;
 }
 
-/** No tier uses less than nothing of what a client has. */
+/** Checks that no tier's usage in a holding is negative. */
 function tierFaults(core: Core): readonly string[] {
   const { agents, holdings, space, tiers } = core.ledger;
   const faults: string[] = [];
@@ -199,7 +200,7 @@ function tierFaults(core: Core): readonly string[] {
 const tierUse = (core: Core, tier: number): Float64Array =>
   core.ledger.tiers.used[tier]?.data ?? new Float64Array(0);
 
-/** `unmet` of every role against its definition, from the leaves up. */
+/** Checks each role's `unmet` against its definition, from the leaves up. */
 function unmetFaults(core: Core): readonly string[] {
   const { roles, quota, space } = core.ledger;
   const faults: string[] = [];

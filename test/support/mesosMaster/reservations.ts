@@ -23,13 +23,16 @@ import { stackFault } from './faults.ts';
 type Who = Pick<EventOf<'reserve'>, 'framework' | 'role'>;
 type Target = Omit<Pool, 'total'>;
 
-/** Amounts that go from one pool of an agent to another: free ones, or those that one framework holds. */
+/**
+ * A transfer between two pools of an agent, of either free resources or resources that one
+ * framework holds.
+ */
 interface Exchange {
   readonly from: Pool;
   readonly to: Target;
   readonly amounts: Resources;
   readonly who: Who;
-  /** Where they are taken from, in a refusal. */
+  /** Description of the source, for error messages. */
   readonly where: string;
 }
 
@@ -39,7 +42,10 @@ const reservedPool = (stack: Pool['stack']): Target =>
 const wordsOf = (stack: Pool['stack']): string =>
   stack.length === 0 ? 'unreserved' : `reserved to ${stack.join(' then ')}`;
 
-/** What changes of the reservations and volumes of one agent; in Mezzo they take back the offers that are in the way. */
+/**
+ * Applies changes to an agent's reservations and volumes. In mezzo mode, conflicting offers are
+ * rescinded.
+ */
 export class Reservations {
   readonly #takesBack: boolean;
 
@@ -47,7 +53,7 @@ export class Reservations {
     this.#takesBack = mode === 'mezzo';
   }
 
-  /** What is reserved comes out of the reservation one level up, and goes back there. */
+  /** Reserves resources from the parent reservation, or unreserves them back to it. */
   change(book: AgentBook, event: EventOf<'reserve'> | EventOf<'unreserve'>): Applied {
     const fault = stackFault(event.stack) ?? amountsFault('reservation', event.resources);
     if (fault !== undefined) return refused(fault);
@@ -77,15 +83,15 @@ export class Reservations {
     if (volume === undefined) return refused(`agent ${book.id} has no volume ${event.id}`);
     const others = book
       .rows()
-      .filter((one) => one.pool === volume.id)
-      .filter((one) => one.framework !== event.framework || one.role !== event.role);
-    const users = others.filter((one) => !isEmpty(usedOf(one)) || !isEmpty(one.held));
-    const rescinds = others.filter((one) => !users.includes(one)).map((one) => rescind(book, one));
+      .filter((row) => row.pool === volume.id)
+      .filter((row) => row.framework !== event.framework || row.role !== event.role);
+    const users = others.filter((row) => !isEmpty(usedOf(row)) || !isEmpty(row.held));
+    const rescinds = others.filter((row) => !users.includes(row)).map((row) => rescind(book, row));
     if (users.length > 0)
       return refused(
-        `volume ${event.id} on ${book.id} is in use by ${users.map((one) => one.framework).join(', ')}`,
+        `volume ${event.id} on ${book.id} is in use by ${users.map((row) => row.framework).join(', ')}`,
       );
-    const isMine = book.rows(event).some((one) => one.pool === volume.id);
+    const isMine = book.rows(event).some((row) => row.pool === volume.id);
     const who = isMine ? event : {};
     move(book, {
       from: volume,
@@ -126,21 +132,24 @@ export class Reservations {
 
 const refused = (message: string): Applied => ({ kind: 'refused', message });
 
-/** Takes back what is offered to a client; the answer names the offer. */
+/** Rescinds a client's offer and returns its holder. */
 export function rescind(book: AgentBook, { framework, role }: Omit<Holder, 'agent'>): Holder {
   book.withdraw({ framework, role });
   return { framework, role, agent: book.id };
 }
 
-/** How much of a pool would be free if its offers ended; what came out of a hold is held again then. */
+/**
+ * Returns the amounts that rescinding a pool's offers would free. Amounts that came from a hold
+ * would return to the hold.
+ */
 const offeredIn = (book: AgentBook, pool: Pool): Resources =>
   sumOf(
-    book.rows().map((one) => (one.pool === pool.id ? subtract(one.offered, one.fromHold) : {})),
+    book.rows().map((row) => (row.pool === pool.id ? subtract(row.offered, row.fromHold) : {})),
   );
 
 function availableTo(book: AgentBook, { from, who }: Exchange): Resources {
   if (who.framework === undefined) return book.free(from.id);
-  const mine = book.rows(who).find((one) => one.pool === from.id);
+  const mine = book.rows(who).find((row) => row.pool === from.id);
   return mine === undefined ? {} : sumOf([mine.offered, usedOf(mine)]);
 }
 

@@ -2,14 +2,14 @@ import type { PodRules } from '../../../common/model/podRules.ts';
 import * as fc from '../fastCheck.ts';
 import type { HandNode, HandPod } from './handCluster.ts';
 
-/** By name. */
+/** Labels of each namespace, by name. */
 export const NAMESPACES = { shop: { team: 'web' }, bank: { team: 'money' } };
 export const NODE_NAMES = ['n1', 'n2', 'n3', 'n4'];
 const TOPOLOGIES = ['host', 'zone'];
 
 const some = <T>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> =>
   fc.option(arbitrary, { nil: undefined, freq: 2 });
-/** Leaves out what is undefined. */
+/** Generates a record, omitting undefined fields. */
 const record = <T extends object>(
   fields: { [K in keyof T]-?: fc.Arbitrary<T[K] | undefined> },
 ): fc.Arbitrary<T> =>
@@ -31,7 +31,10 @@ const selector = record<object>({
   matchLabels: some(labels),
   matchExpressions: fc.array(requirement, { maxLength: 1 }),
 });
-/** Spreading counts no Pod where a selector has no condition, which the documents do not say. */
+/**
+ * A selector with at least one condition. Topology spreading counts no Pods for an empty selector,
+ * which is undocumented.
+ */
 const condition = fc.record({ matchExpressions: fc.tuple(requirement) });
 const podTerm = record<object>({
   topologyKey: fc.constantFrom(...TOPOLOGIES),

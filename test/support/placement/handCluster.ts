@@ -37,7 +37,7 @@ export const seenOf = ({
   placement: readPlacement({ metadata: { labels }, spec }, namespace),
 });
 
-/** A cluster written down by hand. */
+/** Builds a cluster from hand-written nodes and Pods. */
 export function handCluster(
   nodes: readonly HandNode[],
   pods: readonly HandPod[],
@@ -46,7 +46,7 @@ export function handCluster(
   const seenNodes = nodes.map(({ name, labels = {}, taints = [] }) => ({ name, labels, taints }));
   const seenPods = pods.map(seenOf);
   return {
-    node: (name) => seenNodes.find((one) => one.name === name),
+    node: (name) => seenNodes.find((seen) => seen.name === name),
     nodes: () => seenNodes,
     pods: () => seenPods,
     podsOn: (name) => seenPods.filter(({ node }) => node === name),

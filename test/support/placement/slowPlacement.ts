@@ -13,20 +13,20 @@ interface Cluster {
 }
 
 /**
- * Whether a node may take a Pod, read off the documents of Kubernetes word by word: slow, without any index, and apart
- * from the operator's code.
+ * Reference implementation of whether a Pod may run on a node. It follows the Kubernetes
+ * documentation literally, uses no indexes, and shares no code with the operator.
  */
 export function mayRun(pod: Candidate, node: HandNode, cluster: Cluster): boolean {
   return (
     isTolerated(pod, node) &&
     isSelected(pod, node) &&
     hasPorts(pod, node, cluster) &&
-    isNearWanted(pod, node, cluster) &&
-    !isNearShunned(pod, node, cluster) &&
-    !isNearAverse(pod, node, cluster) &&
+    satisfiesAffinity(pod, node, cluster) &&
+    !violatesOwnAntiAffinity(pod, node, cluster) &&
+    !violatesOthersAntiAffinity(pod, node, cluster) &&
     (pod.spec?.topologySpreadConstraints ?? [])
-      .filter((one) => one.whenUnsatisfiable === 'DoNotSchedule')
-      .every((one, _at, all) => isSpread(pod, node, { cluster, rule: one, all }))
+      .filter((constraint) => constraint.whenUnsatisfiable === 'DoNotSchedule')
+      .every((constraint, _at, all) => isSpread(pod, node, { cluster, rule: constraint, all }))
   );
 }
 
@@ -36,7 +36,7 @@ function isTolerated({ spec }: Candidate, { taints = [] }: HandNode): boolean {
   const tolerations = spec?.tolerations ?? [];
   return taints
     .filter((taint) => taint.effect !== 'PreferNoSchedule')
-    .every((taint) => tolerations.some((one) => toleratesOne(one, taint)));
+    .every((taint) => tolerations.some((toleration) => toleratesOne(toleration, taint)));
 }
 
 function toleratesOne(toleration: Toleration, taint: Taint): boolean {
@@ -57,8 +57,10 @@ function isSelected({ spec }: Candidate, { name, labels = {} }: HandNode): boole
     terms === undefined ||
     terms.some((term) => {
       const conditions = [
-        ...(term.matchExpressions ?? []).map((one) => isMet(one, labels[one.key])),
-        ...(term.matchFields ?? []).map((one) => isMet(one, name)),
+        ...(term.matchExpressions ?? []).map((expression) =>
+          isMet(expression, labels[expression.key]),
+        ),
+        ...(term.matchFields ?? []).map((expression) => isMet(expression, name)),
       ];
       return conditions.length > 0 && !conditions.includes(false);
     });
@@ -82,14 +84,14 @@ function isChosen(selector: LabelSelector | undefined, labels: Labels = {}): boo
     operator: 'In' as const,
     values: [value],
   }));
-  return [...equal, ...(selector.matchExpressions ?? [])].every((one) =>
-    isMet(one, labels[one.key]),
+  return [...equal, ...(selector.matchExpressions ?? [])].every((expression) =>
+    isMet(expression, labels[expression.key]),
   );
 }
 
 function portsOf({ spec }: Candidate): readonly string[] {
   return (spec?.containers ?? [])
-    .flatMap((one) => one.ports ?? [])
+    .flatMap((container) => container.ports ?? [])
     .flatMap((one) => {
       const port = one.hostPort ?? (spec?.hostNetwork === true ? one.containerPort : undefined);
       return port === undefined ? [] : [`${one.protocol ?? 'TCP'} ${port}`];
@@ -97,11 +99,11 @@ function portsOf({ spec }: Candidate): readonly string[] {
 }
 
 function hasPorts(pod: Candidate, { name }: HandNode, { pods }: Cluster): boolean {
-  const taken = pods.filter((one) => one.on === name).flatMap(portsOf);
+  const taken = pods.filter((other) => other.on === name).flatMap(portsOf);
   return !portsOf(pod).some((port) => taken.includes(port));
 }
 
-/** Whether the term of `owner` is about `other`. */
+/** Whether `owner`'s affinity term matches the Pod `other`. */
 function isAbout(
   { term, owner }: { readonly term: PodAffinityTerm; readonly owner: Candidate },
   other: Candidate,
@@ -118,8 +120,11 @@ function isAbout(
   return isInReach && sameKeys && isChosen(term.labelSelector, other.labels);
 }
 
-const isTogether = (key: string, one: HandNode | undefined, other: HandNode | undefined): boolean =>
-  one?.labels?.[key] !== undefined && one.labels[key] === other?.labels?.[key];
+const isTogether = (
+  key: string,
+  first: HandNode | undefined,
+  other: HandNode | undefined,
+): boolean => first?.labels?.[key] !== undefined && first.labels[key] === other?.labels?.[key];
 
 const termsOf = (
   { spec }: Candidate,
@@ -130,7 +135,7 @@ const termsOf = (
 const nodeOf = ({ on }: HandPod, { nodes }: Cluster): HandNode | undefined =>
   nodes.find(({ name }) => name === on);
 
-function isNearWanted(pod: Candidate, node: HandNode, cluster: Cluster): boolean {
+function satisfiesAffinity(pod: Candidate, node: HandNode, cluster: Cluster): boolean {
   const terms = termsOf(pod, 'podAffinity');
   if (terms.length === 0) return true;
   if (terms.some(({ topologyKey }) => node.labels?.[topologyKey] === undefined)) return false;
@@ -147,7 +152,7 @@ function isNearWanted(pod: Candidate, node: HandNode, cluster: Cluster): boolean
   return isNear || (!isAnywhere && isWanted(pod));
 }
 
-const isNearShunned = (pod: Candidate, node: HandNode, cluster: Cluster): boolean =>
+const violatesOwnAntiAffinity = (pod: Candidate, node: HandNode, cluster: Cluster): boolean =>
   termsOf(pod, 'podAntiAffinity').some((term) =>
     cluster.pods.some(
       (other) =>
@@ -156,7 +161,7 @@ const isNearShunned = (pod: Candidate, node: HandNode, cluster: Cluster): boolea
     ),
   );
 
-const isNearAverse = (pod: Candidate, node: HandNode, cluster: Cluster): boolean =>
+const violatesOthersAntiAffinity = (pod: Candidate, node: HandNode, cluster: Cluster): boolean =>
   cluster.pods.some((other) =>
     termsOf(other, 'podAntiAffinity').some(
       (term) =>
@@ -181,10 +186,10 @@ function isSpread(
   const domain = node.labels?.[rule.topologyKey];
   if (domain === undefined) return false;
   const eligible = cluster.nodes.filter(
-    (one) =>
-      all.every(({ topologyKey }) => one.labels?.[topologyKey] !== undefined) &&
-      (rule.nodeAffinityPolicy === 'Ignore' || isSelected(pod, one)) &&
-      (rule.nodeTaintsPolicy !== 'Honor' || isTolerated(pod, one)),
+    (candidate) =>
+      all.every(({ topologyKey }) => candidate.labels?.[topologyKey] !== undefined) &&
+      (rule.nodeAffinityPolicy === 'Ignore' || isSelected(pod, candidate)) &&
+      (rule.nodeTaintsPolicy !== 'Honor' || isTolerated(pod, candidate)),
   );
   const matches = ({ labels }: Candidate): boolean =>
     isChosen(rule.labelSelector, labels) &&

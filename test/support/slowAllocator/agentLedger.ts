@@ -15,16 +15,25 @@ import type {
   AllocatorAgent,
 } from '../../../operator/src/allocator/types.ts';
 
-/** What one framework could be offered in one role on one agent, by the rules that apply to each part. */
+/**
+ * The resources that a framework could be offered in one role on one agent, split by the rules that
+ * apply to each part.
+ */
 export interface Draft {
-  /** Held for this framework and role: charged already, so neither limit nor headroom applies. */
+  /**
+   * Resources held for this framework and role. They are already charged, so neither limits nor
+   * headroom apply.
+   */
   readonly held: Resources;
   readonly unreserved: Resources;
   readonly reservations: readonly AgentReservation[];
   readonly revocable: Resources;
 }
 
-/** One allocation as it counts: holds less what their offers took out, reserved parts no larger than the reservations. */
+/**
+ * An allocation as it is charged. A hold excludes the offers made from it, and reserved parts are
+ * capped at the size of their reservations.
+ */
 export interface ChargedAllocation extends Allocation {
   readonly unreserved: Resources;
 }
@@ -42,9 +51,10 @@ interface HoldState {
 }
 
 /**
- * What is free on one agent, and for whom, during one cycle.
+ * Tracks the free resources of one agent, and who may use them, during one cycle.
  *
- * Guarantees: whatever is taken never exceeds `total` (nor `revocable`), also when the agent shrank below its use.
+ * Guarantees: the resources taken never exceed `total` or `revocable`, even if the agent shrank
+ * below its usage.
  */
 export class AgentLedger {
   readonly agent: AllocatorAgent;
@@ -64,17 +74,20 @@ export class AgentLedger {
     const charged = joinHolds(allocations).map((allocation) => this.charge(allocation));
     this.charged = charged;
     const used = charged.filter((allocation) => allocation.kind !== 'hold');
-    const reserved = sumOf(agent.reservations.map((one) => one.resources));
-    const remaining = subtract(agent.total, sumOf(used.map((one) => one.resources)));
+    const reserved = sumOf(agent.reservations.map((reservation) => reservation.resources));
+    const remaining = subtract(agent.total, sumOf(used.map((allocation) => allocation.resources)));
     this.clipReservations(remaining);
     this.unreserved = subtract(
       subtract(agent.total, reserved),
-      sumOf(used.map((one) => one.unreserved)),
+      sumOf(used.map((allocation) => allocation.unreserved)),
     );
-    this.freeRevocable = subtract(agent.revocable, sumOf(charged.map((one) => one.revocable)));
+    this.freeRevocable = subtract(
+      agent.revocable,
+      sumOf(charged.map((allocation) => allocation.revocable)),
+    );
   }
 
-  /** Free for anybody: unreserved and not held. */
+  /** Returns the resources that any role may use: unreserved and not held. */
   freeForAll(): Resources {
     return subtract(this.unreserved, sumOf(this.holds.map((hold) => hold.unreserved)));
   }
@@ -89,7 +102,9 @@ export class AgentLedger {
     );
   }
 
-  /** What could be offered; `own` leaves out the reservations of ancestors of the role. */
+  /**
+   * Returns the resources that could be offered. `own` excludes the reservations of ancestor roles.
+   */
   visibleTo(
     framework: FrameworkId,
     role: RolePath,
@@ -116,7 +131,9 @@ export class AgentLedger {
     };
   }
 
-  /** Removes an offered draft from what is free; returns the part that came out of a hold. */
+  /**
+   * Subtracts an offered draft from the free resources, and returns the part that came from a hold.
+   */
   take(framework: FrameworkId, role: RolePath, draft: Draft): Resources {
     const mine = this.holds.find((hold) => hold.framework === framework && hold.role === role);
     this.unreserved = subtract(this.unreserved, add(draft.held, draft.unreserved));
@@ -125,10 +142,10 @@ export class AgentLedger {
     if (mine !== undefined) mine.unreserved = subtract(mine.unreserved, draft.held);
     for (const taken of draft.reservations) {
       const state = this.reservations.find(
-        (one) => one.reservation.reservationId === taken.reservationId,
+        (candidate) => candidate.reservation.reservationId === taken.reservationId,
       );
       if (state === undefined) continue;
-      const part = mine?.reservations.find((one) => one.state === state);
+      const part = mine?.reservations.find((entry) => entry.state === state);
       const heldPart = part === undefined ? {} : min(part.amount, taken.resources);
       if (part !== undefined) part.amount = subtract(part.amount, heldPart);
       fromHold = add(fromHold, heldPart);
@@ -137,7 +154,10 @@ export class AgentLedger {
     return fromHold;
   }
 
-  /** Charges the reserved part to reservations, nearest role first; what finds none is unreserved. */
+  /**
+   * Charges the reserved part to reservations, nearest role first. Any remainder counts as
+   * unreserved.
+   */
   private charge(allocation: Allocation): ChargedAllocation {
     let open = min(allocation.reserved ?? {}, allocation.resources);
     const parts: { readonly state: ReservationState; amount: Resources }[] = [];
@@ -163,7 +183,10 @@ export class AgentLedger {
     return { ...allocation, reserved, unreserved };
   }
 
-  /** A reservation cannot be offered beyond what is physically left: the agent may have shrunk, or be overused. */
+  /**
+   * Caps reservations at the remaining physical capacity, because the agent may have shrunk or be
+   * overcommitted.
+   */
   private clipReservations(remaining: Resources): void {
     let left = remaining;
     const clip = (amount: Resources): Resources => {
@@ -177,31 +200,34 @@ export class AgentLedger {
   }
 }
 
-/** Reduces each hold by what outstanding offers took out of it, and joins holds for the same framework and role. */
+/**
+ * Merges holds with the same framework and role, and subtracts the outstanding offers made from
+ * them.
+ */
 function joinHolds(allocations: readonly Allocation[]): readonly Allocation[] {
   const holds = new Map<string, Allocation>();
   const rest: Allocation[] = [];
-  const keyOf = (one: Allocation): string => `${one.framework}\n${one.role}`;
-  for (const one of allocations) {
-    if (one.kind !== 'hold') {
-      rest.push(one);
+  const keyOf = (allocation: Allocation): string => `${allocation.framework}\n${allocation.role}`;
+  for (const allocation of allocations) {
+    if (allocation.kind !== 'hold') {
+      rest.push(allocation);
       continue;
     }
-    const same = holds.get(keyOf(one));
-    holds.set(keyOf(one), {
-      ...one,
-      resources: add(same?.resources ?? {}, one.resources),
-      revocable: add(same?.revocable ?? {}, one.revocable),
-      reserved: add(same?.reserved ?? {}, one.reserved ?? {}),
+    const same = holds.get(keyOf(allocation));
+    holds.set(keyOf(allocation), {
+      ...allocation,
+      resources: add(same?.resources ?? {}, allocation.resources),
+      revocable: add(same?.revocable ?? {}, allocation.revocable),
+      reserved: add(same?.reserved ?? {}, allocation.reserved ?? {}),
     });
   }
-  for (const one of rest) {
-    const hold = one.fromHold === undefined ? undefined : holds.get(keyOf(one));
-    if (hold === undefined || one.fromHold === undefined) continue;
-    const reservedPart = min(one.fromHold, one.reserved ?? {});
-    holds.set(keyOf(one), {
+  for (const allocation of rest) {
+    const hold = allocation.fromHold === undefined ? undefined : holds.get(keyOf(allocation));
+    if (hold === undefined || allocation.fromHold === undefined) continue;
+    const reservedPart = min(allocation.fromHold, allocation.reserved ?? {});
+    holds.set(keyOf(allocation), {
       ...hold,
-      resources: subtract(hold.resources, one.fromHold),
+      resources: subtract(hold.resources, allocation.fromHold),
       reserved: subtract(hold.reserved ?? {}, reservedPart),
     });
   }
@@ -210,15 +236,19 @@ function joinHolds(allocations: readonly Allocation[]): readonly Allocation[] {
 
 /** All non-revocable amounts of a draft. */
 export function nonRevocableOf(draft: Draft): Resources {
-  return sumOf([draft.held, draft.unreserved, ...draft.reservations.map((one) => one.resources)]);
+  return sumOf([draft.held, draft.unreserved, ...draft.reservations.map((part) => part.resources)]);
 }
 
-/** Amounts by which the draft counts for the smallest allowed offer: all sorts together. */
+/**
+ * Returns a draft's total amounts, revocable or not, for comparison with the minimum offer size.
+ */
 export function quantitiesOf(draft: Draft): Resources {
   return add(nonRevocableOf(draft), draft.revocable);
 }
 
-/** Total over resource names of how far `have` falls short of `want`, in parts per million of `want`. */
+/**
+ * Sums, over all resources, how far `have` falls short of `want`, in parts per million of `want`.
+ */
 export function shortfallPpm(want: Resources, have: Resources): number {
   let ppm = 0;
   for (const name in want) {

@@ -17,7 +17,7 @@ import {
 } from './agentLedger.ts';
 import { type Cycle, offerKey } from './cycle.ts';
 
-/** One framework in one role at one agent: what the checks judge. */
+/** The input of the checks: one framework, in one role, on one agent. */
 export interface Candidate {
   readonly cycle: Cycle;
   readonly ledger: AgentLedger;
@@ -25,7 +25,10 @@ export interface Candidate {
   readonly role: RolePath;
 }
 
-/** Named for the fault; `shortfall` says what was missing for the smallest offer the framework may get. */
+/**
+ * Result of the checks. On failure it names the failed check, and `shortfall` is the amount missing
+ * for the minimum offer size.
+ */
 export type Verdict =
   | { readonly fit: true; readonly draft: Draft }
   | { readonly fit: false; readonly check: HoldBackCheck; readonly shortfall?: Resources };
@@ -35,7 +38,7 @@ interface AgentCheck {
   readonly holdsBack: (candidate: Candidate) => boolean;
 }
 
-/** Faults that do not depend on amounts, in order. */
+/** The checks that do not depend on amounts, in order. */
 const AGENT_CHECKS: readonly AgentCheck[] = [
   { check: 'AgentUnschedulable', holdsBack: ({ ledger }) => !ledger.agent.schedulable },
   {
@@ -52,12 +55,12 @@ const AGENT_CHECKS: readonly AgentCheck[] = [
 ];
 
 interface SizingStep {
-  /** The fault when the offer was large enough before this step and is not after it. */
+  /** The check to report if this step makes the offer too small. */
   readonly check: HoldBackCheck;
   readonly size: (candidate: Candidate, draft: Draft) => Draft;
 }
 
-/** Cuts to the offer of the second stage, in order. */
+/** The steps that reduce a second-stage offer, in order. */
 const SIZING_STEPS: readonly SizingStep[] = [
   { check: 'BelowMinAllocatable', size: (_candidate, draft) => draft },
   {
@@ -78,7 +81,7 @@ const SIZING_STEPS: readonly SizingStep[] = [
 
 /** The first agent fault, if any. */
 export function agentFault(candidate: Candidate): HoldBackCheck | undefined {
-  return AGENT_CHECKS.find((one) => one.holdsBack(candidate))?.check;
+  return AGENT_CHECKS.find((entry) => entry.holdsBack(candidate))?.check;
 }
 
 /** Runs one candidate of the second stage through every check. */
@@ -107,7 +110,10 @@ export function visibleDraft(
   });
 }
 
-/** How much of each guaranteed name may still be given to the role beyond `granted`; absent names are not held. */
+/**
+ * Returns how much of each guaranteed resource may be given to the role beyond `granted`. Resources
+ * not listed are unrestricted.
+ */
 export function headroomLeft(cycle: Cycle, role: RolePath, granted: Resources): Resources {
   const held = cycle.quota.heldFrom(role, granted);
   const left: Record<string, number> = {};
@@ -120,7 +126,7 @@ export function headroomLeft(cycle: Cycle, role: RolePath, granted: Resources): 
   return left;
 }
 
-/** An offer must contain at least one of the smallest sets, and something at all. */
+/** Whether a draft is non-empty and contains at least one of the minimum resource sets. */
 export function isAllocatable(candidate: Candidate, draft: Draft): boolean {
   const have = quantitiesOf(draft);
   if (isEmpty(have)) return false;
@@ -129,8 +135,8 @@ export function isAllocatable(candidate: Candidate, draft: Draft): boolean {
 }
 
 /**
- * True when the framework refused this, or more, on this agent and the refusal still holds. Capacity that was
- * freed for the framework is always offered.
+ * Whether an unexpired decline filter covers this draft. Capacity that is held for the framework is
+ * always offered.
  */
 export function isRefused(candidate: Candidate, draft: Draft): boolean {
   if (!isEmpty(draft.held)) return false;

@@ -15,7 +15,10 @@ import { AgentLedger, type Draft, nonRevocableOf } from './agentLedger.ts';
 import { QuotaTree } from './quotaTree.ts';
 import { DrfSorter } from './sorter.ts';
 
-/** The working state of one allocation cycle; made from the snapshot, changed by `grant` alone. */
+/**
+ * The working state of one allocation cycle. It is built from the snapshot and changed only by
+ * `grant`.
+ */
 export interface Cycle {
   readonly snapshot: AllocatorSnapshot;
   readonly options: AllocateOptions;
@@ -23,7 +26,10 @@ export interface Cycle {
   readonly ledgers: readonly AgentLedger[];
   readonly quota: QuotaTree;
   readonly roleSorter: DrfSorter;
-  /** By role: its frameworks, suppressed and inactive ones included but not in the sort. */
+  /**
+   * The framework sorter of each role. Suppressed and inactive frameworks are included but not
+   * sorted.
+   */
   readonly frameworkSorters: ReadonlyMap<RolePath, DrfSorter>;
   readonly frameworks: ReadonlyMap<FrameworkId, AllocatorFramework>;
   readonly filters: ReadonlyMap<string, readonly OfferFilter[]>;
@@ -37,7 +43,10 @@ export const offerKey = (framework: FrameworkId, role: RolePath, agent: AgentId)
   `${framework}\n${role}\n${agent}`;
 export const countKey = (framework: FrameworkId, role: RolePath): string => `${framework}\n${role}`;
 
-/** Builds the working state: ledgers, quota tree, sorters charged with everything already taken. */
+/**
+ * Builds the working state: ledgers, the quota tree, and sorters charged with all existing
+ * allocations.
+ */
 export function openCycle(snapshot: AllocatorSnapshot, options: AllocateOptions): Cycle {
   const ledgers = ledgersOf(snapshot);
   const totals = fairnessTotals(snapshot, options.fairnessExclude);
@@ -59,13 +68,17 @@ export function openCycle(snapshot: AllocatorSnapshot, options: AllocateOptions)
       const eligible = framework.active && !framework.suppressedRoles.includes(role);
       sorterOf(role).addClient(framework.id, eligible);
     }
-  for (const one of snapshot.allocations) {
-    roleSorter.addClient(one.role, false);
-    sorterOf(one.role).addClient(one.framework, false);
+  for (const allocation of snapshot.allocations) {
+    roleSorter.addClient(allocation.role, false);
+    sorterOf(allocation.role).addClient(allocation.framework, false);
   }
-  for (const one of chargedAllocations(snapshot, ledgers)) {
-    roleSorter.charge(one.role, [one.resources, one.revocable], 0);
-    sorterOf(one.role).charge(one.framework, [one.resources, one.revocable], 0);
+  for (const allocation of chargedAllocations(snapshot, ledgers)) {
+    roleSorter.charge(allocation.role, [allocation.resources, allocation.revocable], 0);
+    sorterOf(allocation.role).charge(
+      allocation.framework,
+      [allocation.resources, allocation.revocable],
+      0,
+    );
   }
   const counts = chargeCounts(snapshot, roleSorter, frameworkSorters);
   return {
@@ -88,7 +101,7 @@ export function openCycle(snapshot: AllocatorSnapshot, options: AllocateOptions)
   };
 }
 
-/** Offers a draft: everything that must know of it is charged. */
+/** Offers a draft, and charges it to the agent's ledger, the quota tree and the sorters. */
 export function grant(
   cycle: Cycle,
   ledger: AgentLedger,
@@ -112,7 +125,7 @@ export function grant(
     agent: ledger.agent.id,
     resources: add(before?.resources ?? {}, nonRevocableOf(draft)),
     revocable: add(before?.revocable ?? {}, draft.revocable),
-    reserved: add(before?.reserved ?? {}, sumOf(draft.reservations.map((one) => one.resources))),
+    reserved: add(before?.reserved ?? {}, sumOf(draft.reservations.map((part) => part.resources))),
     reservedBy: joinReservations([...(before?.reservedBy ?? []), ...draft.reservations]),
     fromHold: add(before?.fromHold ?? {}, fromHold),
   });
@@ -128,27 +141,31 @@ export function quotaTreeOf(
   for (const agent of snapshot.agents)
     for (const reservation of agent.reservations)
       tree.consume(reservation.role, reservation.resources);
-  for (const one of chargedAllocations(snapshot, ledgers)) tree.consume(one.role, one.unreserved);
+  for (const allocation of chargedAllocations(snapshot, ledgers))
+    tree.consume(allocation.role, allocation.unreserved);
   return tree;
 }
 
 /** One ledger per agent, in order of agent id, so that the outcome does not depend on the order of the snapshot. */
 export function ledgersOf(snapshot: AllocatorSnapshot): readonly AgentLedger[] {
-  const byAgent = Map.groupBy(snapshot.allocations, (one) => one.agent);
+  const byAgent = Map.groupBy(snapshot.allocations, (allocation) => allocation.agent);
   return snapshot.agents
     .toSorted((left, right) => comparePaths(left.id, right.id))
     .map((agent) => new AgentLedger(agent, byAgent.get(agent.id) ?? []));
 }
 
-/** Allocations as they count; those on agents the snapshot no longer has count whole. */
+/**
+ * Returns the allocations as they are charged. Those on agents missing from the snapshot count as
+ * fully unreserved.
+ */
 export function chargedAllocations(
   snapshot: AllocatorSnapshot,
   ledgers: readonly AgentLedger[],
 ): readonly (Allocation & { readonly unreserved: Resources })[] {
   const known = new Set(ledgers.map((ledger) => ledger.agent.id));
   const elsewhere = snapshot.allocations
-    .filter((one) => !known.has(one.agent))
-    .map((one) => ({ ...one, unreserved: one.resources }));
+    .filter((allocation) => !known.has(allocation.agent))
+    .map((allocation) => ({ ...allocation, unreserved: allocation.resources }));
   return [...ledgers.flatMap((ledger) => ledger.charged), ...elsewhere];
 }
 
@@ -175,12 +192,12 @@ function chargeCounts(
       framework.roles.map((role) => countKey(framework.id, role)),
     ),
   );
-  for (const one of snapshot.counts ?? []) {
-    const key = countKey(one.framework, one.role);
+  for (const entry of snapshot.counts ?? []) {
+    const key = countKey(entry.framework, entry.role);
     if (!current.has(key)) continue;
-    counts.set(key, one.count);
-    roleSorter.charge(one.role, [], one.count);
-    frameworkSorters.get(one.role)?.charge(one.framework, [], one.count);
+    counts.set(key, entry.count);
+    roleSorter.charge(entry.role, [], entry.count);
+    frameworkSorters.get(entry.role)?.charge(entry.framework, [], entry.count);
   }
   return counts;
 }

@@ -37,7 +37,10 @@ export class Funnel {
       cause.nearest = { agent, shortfall: missing };
   }
 
-  /** Reasons by framework, role and order of the checks; agents that were offered after all are not counted. */
+  /**
+   * Returns the reasons, sorted by framework, role and order of the checks. Agents that were
+   * eventually offered are not counted.
+   */
   reasons(cycle: Cycle): readonly HeldBack[] {
     const held: HeldBack[] = [...frameworkFaults(cycle)];
     for (const cause of this.causes.values()) {
@@ -63,7 +66,9 @@ export class Funnel {
   }
 }
 
-/** Frameworks that are in no sort at all: every agent is held back from them. */
+/**
+ * Returns the reasons for inactive or suppressed frameworks, from which every agent is withheld.
+ */
 function frameworkFaults(cycle: Cycle): readonly HeldBack[] {
   const agents = cycle.ledgers.length;
   if (agents === 0) return [];

@@ -12,10 +12,12 @@ import { type Cycle, grant } from './cycle.ts';
 import { roomAfter } from './quotaTree.ts';
 
 /**
- * First stage: roles with an unmet guarantee take what they lack from each agent, before anybody else is served.
+ * First stage: roles with an unmet guarantee take the missing amounts from each agent before any
+ * other role is served.
  *
- * The offer also carries the role's own reservations, revocable capacity, and as much of the rest as limits and the
- * guarantees of others leave. Guarantees are given even when together they exceed the cluster.
+ * The offer also includes the role's own reservations, revocable capacity, and as much more as
+ * limits and other roles' guarantees allow. Guarantees are honoured even if their sum exceeds the
+ * cluster.
  * Source: Mesos `hierarchical.cpp`, first loop of `__generateOffers`.
  */
 export function satisfyGuarantees(cycle: Cycle, ledgers: readonly AgentLedger[]): void {

@@ -25,7 +25,7 @@ function tree(consumed: Readonly<Record<string, number>> = {}, mode: 'mezzo' | '
 }
 
 describe('QuotaTree', () => {
-  test("a role claims its own guarantee and its ancestors', less what is due to its siblings", () => {
+  test("a role claims its own and its ancestors' guarantees, minus its siblings' unmet guarantees", () => {
     expect(tree().claim('eng/db')).toEqual({ cpus: 5 });
     expect(tree().claim('eng/web')).toEqual({ cpus: 2 });
     expect(tree({ 'eng/db': 3 }).claim('eng/web')).toEqual({ cpus: 2 });
@@ -33,7 +33,7 @@ describe('QuotaTree', () => {
     expect(tree({ 'eng/web': 5 }).claim('eng/web')).toEqual({});
   });
 
-  test('an unmet guarantee keeps room in the limit above it from everybody but itself', () => {
+  test("an unmet guarantee reserves part of its ancestor's limit against all other roles", () => {
     expect(tree().roomBesideGuarantees('eng/web')).toEqual({ cpus: 5 });
     expect(tree().roomBesideGuarantees('eng/db')).toEqual({ cpus: 8 });
     expect(tree().roomBesideGuarantees('eng')).toEqual({ cpus: 5 });
@@ -41,20 +41,20 @@ describe('QuotaTree', () => {
     expect(tree().hardRoom('eng/web')).toEqual({ cpus: 8 });
   });
 
-  test('headroom is held for others, never from the role it is held for', () => {
+  test("headroom is withheld for other roles' guarantees, never for the role's own", () => {
     expect(tree().heldFrom('eng/db', {})).toEqual({ cpus: 2 });
     expect(tree().heldFrom('eng/web', {})).toEqual({ cpus: 5 });
     expect(tree().heldFrom('ops', {})).toEqual({ cpus: 5 });
     expect(tree().heldFrom('lab', {})).toEqual({ cpus: 7 });
   });
 
-  test('what is guaranteed beyond a limit above is not held, since it could not be used', () => {
+  test("the part of a guarantee above an ancestor's limit is not withheld, because it cannot be used", () => {
     const tight = new QuotaTree([role('a', {}, { cpus: 2 }), role('a/b', { cpus: 9 })], 'mezzo');
     expect(tight.heldFrom('other', {})).toEqual({ cpus: 2 });
     expect(tight.hardRoom('a/b')).toEqual({ cpus: 2 });
   });
 
-  test('as Mesos does it, only the top level counts, and all of its unmet guarantees are held', () => {
+  test('in mesos mode only top-level quotas count, and all their unmet guarantees are withheld', () => {
     expect(tree({}, 'mesos').claim('eng/db')).toEqual({});
     expect(tree({}, 'mesos').roomBesideGuarantees('eng/web')).toEqual({});
     expect(tree({}, 'mesos').heldFrom('eng', { cpus: 1 })).toEqual({ cpus: 6 });

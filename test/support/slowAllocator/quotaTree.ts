@@ -2,7 +2,7 @@ import { amountOf, type Resources } from '../../../common/model/resources.ts';
 import { comparePaths, parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { RoleSpec } from '../../../operator/src/allocator/types.ts';
 
-/** Amounts where an absent name is unlimited and zero means none: what is left under a limit. */
+/** The amounts remaining under a limit. A missing resource is unlimited, and zero means none. */
 export type Room = Readonly<Record<string, number>>;
 
 type Amounts = Record<string, number>;
@@ -19,11 +19,14 @@ interface QuotaNode {
 /**
  * Guarantees, limits and consumption of the role tree during one cycle.
  *
- * *Consumed* of a role = its reservations, used or not, and what it holds unreserved and non-revocable, sub-roles included.
- * *Unmet* of a role = what its own guarantee or those below it still lack, as far as its limit leaves room for it.
- * `mezzo`: limits and guarantees bind at every level, so a role never exceeds any ancestor's limit, and an unmet
- * guarantee keeps room for itself inside every limit above it. `mesos`: top-level roles only.
- * Source: Mesos `hierarchical.cpp` for the top level; the levels below are Mezzo's.
+ * *Consumed* is the sum of a role's reservations (used or not) and unreserved non-revocable
+ * allocations, including sub-roles.
+ * *Unmet* is the amount still needed to satisfy the guarantees of the role or its sub-roles, capped
+ * by its limit.
+ * In `mezzo` mode limits and guarantees apply at every level, so a role never exceeds an ancestor's
+ * limit, and an unmet guarantee reserves its amount within every ancestor's limit. In `mesos` mode
+ * they apply only to top-level roles.
+ * Source: Mesos `hierarchical.cpp` for the top level; the lower levels are a Mezzo extension.
  */
 export class QuotaTree {
   private readonly nodes = new Map<string, QuotaNode>();
@@ -41,7 +44,7 @@ export class QuotaTree {
     this.hasGuarantees = binding.some((spec) => Object.keys(spec.guarantees).length > 0);
   }
 
-  /** Charges a role and all above it. */
+  /** Charges a role and its ancestors. */
   consume(role: string, amounts: Resources): void {
     for (
       let node: QuotaNode | undefined = this.nodeOf(role);
@@ -62,7 +65,10 @@ export class QuotaTree {
     return [...this.nodes.keys()].toSorted(comparePaths);
   }
 
-  /** What the role may still take under its limit and those above it, guarantees of others not considered. */
+  /**
+   * Returns the amounts still allowed by the limits of the role and its ancestors. Ignores other
+   * roles' guarantees.
+   */
   hardRoom(role: string): Room {
     const room: Amounts = {};
     for (const node of this.bindingChain(role))
@@ -70,7 +76,7 @@ export class QuotaTree {
     return room;
   }
 
-  /** As `hardRoom`, less what guarantees of other roles under the same limits still lack. */
+  /** Like `hardRoom`, minus the unmet guarantees of other roles under the same limits. */
   roomBesideGuarantees(role: string): Room {
     const room: Amounts = {};
     const held: Amounts = {};
@@ -85,8 +91,9 @@ export class QuotaTree {
   }
 
   /**
-   * What the role may claim under a guarantee: its own, or an ancestor's as far as that is not due to the role's
-   * siblings and the limits between them have room beside guarantees further down. Empty when nothing is unmet.
+   * Returns the amounts that the role may claim under a guarantee: either its own, or the part of
+   * an ancestor's that sibling roles do not need, subject to the limits in between. Empty if no
+   * guarantee is unmet.
    */
   claim(role: string): Resources {
     if (!this.hasGuarantees) return {};
@@ -111,8 +118,9 @@ export class QuotaTree {
   }
 
   /**
-   * Cluster-wide amounts to keep free for unmet guarantees when the role is offered something beyond `granted`,
-   * which it is being offered under a guarantee. Names without any are absent.
+   * Returns the amounts that must stay free in the cluster for unmet guarantees if the role is
+   * offered more than `granted`, the part that a guarantee covers. Resources with no unmet
+   * guarantee are omitted.
    */
   heldFrom(role: string, granted: Resources): Resources {
     const held: Amounts = {};

@@ -4,8 +4,9 @@ import { type Cycle, grant } from './cycle.ts';
 import type { Funnel } from './funnel.ts';
 
 /**
- * Second stage: what is left on each agent goes to roles and frameworks in order of their shares, within limits and
- * beside what unmet guarantees keep. The first that is eligible takes all it may.
+ * Second stage: offers each agent's remaining resources to roles and frameworks in order of their
+ * shares, within limits and excluding the headroom for unmet guarantees. The first eligible
+ * framework takes all that it may.
  * Source: Mesos `hierarchical.cpp`, second loop of `__generateOffers`.
  */
 export function offerRest(cycle: Cycle, ledgers: readonly AgentLedger[], funnel: Funnel): void {

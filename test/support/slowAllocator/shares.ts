@@ -6,19 +6,19 @@ import { type Cycle, chargedAllocations } from './cycle.ts';
 
 type Sums = Map<string, Resources>;
 
-/** Where every role stands after the cycle, sub-roles included in the roles above them. */
+/** Returns each role's share and totals after the cycle, including its sub-roles. */
 export function sharesOf(cycle: Cycle): readonly RoleShare[] {
   const allocated: Sums = new Map();
   const offered: Sums = new Map();
   const revocable: Sums = new Map();
   const reserved: Sums = new Map();
-  for (const one of chargedAllocations(cycle.snapshot, cycle.ledgers)) {
-    credit(allocated, one.role, one.resources);
-    credit(revocable, one.role, one.revocable);
-    if (one.kind === 'offer') credit(offered, one.role, one.resources);
+  for (const allocation of chargedAllocations(cycle.snapshot, cycle.ledgers)) {
+    credit(allocated, allocation.role, allocation.resources);
+    credit(revocable, allocation.role, allocation.revocable);
+    if (allocation.kind === 'offer') credit(offered, allocation.role, allocation.resources);
   }
   for (const offer of cycle.offers.values()) {
-    // A held part is counted with its hold already, as allocated but not as offered.
+    // The part that came from a hold is already counted as allocated, but not yet as offered.
     credit(allocated, offer.role, subtract(offer.resources, offer.fromHold));
     credit(offered, offer.role, offer.resources);
     credit(revocable, offer.role, offer.revocable);

@@ -15,11 +15,13 @@ import { sharesOf } from './shares.ts';
 import { shuffled } from './shuffle.ts';
 
 /**
- * One allocation cycle the plain way: every figure computed anew from the snapshot. The oracle for the engine.
+ * Reference implementation of one allocation cycle, which computes everything from the snapshot. It
+ * is the test oracle for the engine.
  *
- * Guarantees: allocations and offers together never exceed an agent; no offer takes a role above its limit (`mezzo`:
- * nor above any ancestor's); the same snapshot and seed give the same plan, whatever the order of the snapshot's lists.
- * Does not: revoke or rescind anything; an over-committed agent or role is simply offered nothing more.
+ * Guarantees: allocations and offers together never exceed an agent; no offer takes a role above
+ * its limit (in `mezzo` mode, nor above an ancestor's); the same snapshot and seed give the same
+ * plan, regardless of the order of the snapshot's lists.
+ * Does not: revoke or rescind anything; an overcommitted agent or role simply gets no more offers.
  * Source: Mesos `src/master/allocator/mesos/hierarchical.cpp`.
  */
 export function slowAllocate(
@@ -38,7 +40,7 @@ export function slowAllocate(
   };
 }
 
-/** Agents that take part, in an order of the cycle's own. */
+/** Returns the schedulable agents in the cycle's seeded random order. */
 function candidates(cycle: Cycle): Cycle['ledgers'] {
   const open = cycle.ledgers.filter((ledger) => ledger.agent.schedulable);
   return shuffled(open, cycle.rng);

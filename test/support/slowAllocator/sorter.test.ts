@@ -18,7 +18,8 @@ interface Row {
   readonly steps: readonly Step[];
 }
 
-// Rows S1, S2, S3, S6, S7, S9 and S14 of the Mesos sorter tests, as far as they only add and charge.
+// Cases S1, S2, S3, S6, S7, S9 and S14 of the Mesos sorter tests, limited to the steps that add and
+// charge.
 const ROWS: readonly Row[] = [
   {
     name: 'DRF',
@@ -144,7 +145,7 @@ describe('DrfSorter', () => {
     }
   });
 
-  test('with equal shares the client allocated to less often comes first', () => {
+  test('with equal shares, the client with fewer allocations comes first', () => {
     const sorter = new DrfSorter({ totals: HUNDRED, weightsMilli: new Map(), hierarchical: false });
     sorter.addClient('a', true);
     sorter.addClient('b', true);
@@ -152,7 +153,7 @@ describe('DrfSorter', () => {
     expect(sorter.sort()).toEqual(['b', 'a']);
   });
 
-  test('an inactive client is left out but still counts for the role above it', () => {
+  test("an inactive client is not listed but still counts towards its role's share", () => {
     const sorter = new DrfSorter({ totals: HUNDRED, weightsMilli: new Map(), hierarchical: true });
     sorter.addClient('a', false);
     sorter.addClient('a/c', true);

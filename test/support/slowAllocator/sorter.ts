@@ -6,7 +6,7 @@ interface SorterNode {
   readonly name: string;
   readonly parent: SorterNode | undefined;
   readonly children: SorterNode[];
-  /** Of this node and all below it. */
+  /** Resources allocated to this node and its descendants. */
   readonly allocated: Map<string, number>;
   count: number;
   /** A client: a leaf, or the virtual leaf `.` below an internal node. */
@@ -63,7 +63,7 @@ export class DrfSorter {
     this.sorted = undefined;
   }
 
-  /** Active clients, the one furthest below its fair share first. */
+  /** Returns the active clients, starting with the client furthest below its fair share. */
   sort(): readonly string[] {
     if (this.sorted === undefined) {
       const order: string[] = [];
@@ -73,7 +73,10 @@ export class DrfSorter {
     return this.sorted;
   }
 
-  /** Largest fraction of the cluster the path and all below it hold, in [0, 1] unless over-allocated; unweighted. */
+  /**
+   * Returns the unweighted dominant share of a path and its descendants. It is in [0, 1] unless the
+   * cluster is overcommitted.
+   */
   dominantShare(path: string): number {
     const node = this.nodes.get(path);
     return node === undefined ? 0 : this.fractionOf(node);
@@ -142,7 +145,10 @@ function attach(node: SorterNode): SorterNode {
   return node;
 }
 
-/** A leaf gets its first child: what it holds itself moves to the leaf `.`, the node keeps the sum. */
+/**
+ * Called when a leaf gets its first child. Moves its own allocations to the virtual leaf `.`; the
+ * node keeps the sum.
+ */
 function splitOffVirtualLeaf(node: SorterNode): SorterNode {
   const leaf = attach(newNode('.', node.path, node));
   for (const [name, amount] of node.allocated) leaf.allocated.set(name, amount);

@@ -15,11 +15,13 @@ import type {
 import { loadSnapshot } from './loadSnapshot.ts';
 
 /**
- * Plans the offers of one allocation cycle over a snapshot, with the reasons for what was not offered. It loads a new engine,
- * so tests compare with it what `IncrementalAllocator` has reached by changes.
- * Guarantees: allocations and offers together never exceed an agent; no offer takes a role above its limit (`mezzo`:
- * nor above any ancestor's); the same snapshot and seed give the same plan, whatever the order of the snapshot's lists.
- * Does not: revoke or rescind anything; of an over-committed agent, or to such a role, nothing more is offered.
+ * Plans the offers of one allocation cycle from a snapshot, with the reasons for withheld agents.
+ * It loads a fresh engine, so tests use it as a reference for the state that `IncrementalAllocator`
+ * reached incrementally.
+ * Guarantees: allocations and offers together never exceed an agent; no offer takes a role above
+ * its limit (in `mezzo` mode, nor above an ancestor's); the same snapshot and seed give the same
+ * plan, regardless of the order of the snapshot's lists.
+ * Does not: revoke or rescind anything; an overcommitted agent or role simply gets no more offers.
  * Source: Mesos `src/master/allocator/mesos/hierarchical.cpp`.
  */
 export function allocate(snapshot: AllocatorSnapshot, options: AllocateOptions): AllocationPlan {
@@ -28,7 +30,9 @@ export function allocate(snapshot: AllocatorSnapshot, options: AllocateOptions):
   const run = new Run(core, options, (offer) => offers.push(offer));
   while (!run.step(Number.MAX_SAFE_INTEGER));
   const { agents } = core.ledger;
-  const elsewhere = snapshot.allocations.filter((one) => agents.find(one.agent) === undefined);
+  const elsewhere = snapshot.allocations.filter(
+    (allocation) => agents.find(allocation.agent) === undefined,
+  );
   let reasons: readonly HeldBack[] | undefined;
   return {
     offers: offers.toSorted(compareOffers),

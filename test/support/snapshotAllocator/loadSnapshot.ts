@@ -27,12 +27,13 @@ export function loadSnapshot(
   for (const role of snapshot.roles.toSorted((left, right) => comparePaths(left.path, right.path)))
     putRole(core, role, true);
   for (const framework of byId(snapshot.frameworks)) putFramework(core, framework);
-  const onAgent = Map.groupBy(snapshot.allocations, (one) => one.agent);
+  const onAgent = Map.groupBy(snapshot.allocations, (allocation) => allocation.agent);
   for (const agent of byId(snapshot.agents)) putAgent(core, agent, onAgent.get(agent.id) ?? []);
   for (const [agent, allocations] of onAgent)
     if (core.ledger.agents.find(agent) === undefined)
-      for (const one of allocations) chargeElsewhere(core, one, 1);
-  for (const one of snapshot.filters) if (one.untilMs > options.nowMs) enterFilter(core, one);
+      for (const allocation of allocations) chargeElsewhere(core, allocation, 1);
+  for (const filter of snapshot.filters)
+    if (filter.untilMs > options.nowMs) enterFilter(core, filter);
   for (const { framework, role, count } of snapshot.counts ?? []) {
     const client = core.findClient(framework, role);
     const isCurrent = core.ledger.frameworks.get(framework)?.roles.includes(role) === true;

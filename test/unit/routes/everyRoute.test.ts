@@ -15,7 +15,7 @@ import { ConsoleHarness } from '../../support/consoleHarness.ts';
 import { MesosHttpClient } from '../../support/mesosHttpClient.ts';
 import {
   consoleRoutes,
-  type Hidden,
+  type HiddenNames,
   type KnownRoutes,
   mesosRoutes,
   operatorRoutes,
@@ -24,12 +24,16 @@ import {
 } from './knownRoutes.ts';
 import { routesOf } from './routesOf.ts';
 
-// Asks every route of a whole operator and its console as callers who may not list `payroll`.
+// Calls every route of a complete operator and its console as users who may not list the namespace
+// `payroll`.
 
-/** The namespace, its job, the framework's task, their role, and the CPU that a task uses. */
+/**
+ * Strings that must not leak: the namespace, its job, the framework's task, their role, and a
+ * task's CPU usage.
+ */
 const SECRETS = ['payroll', 'salaries', 'bonuses', 'finance', '777m'];
 const NOBODY = 'system:serviceaccount:empty:nobody';
-/** May list everything in the namespace `shop`. */
+/** A user who may list everything in the namespace `shop`. */
 const SHOPPER = 'shopper';
 const ADMINS: ReadonlySet<string> = new Set(['admin', 'owner', 'console']);
 
@@ -46,7 +50,7 @@ const access: AccessReviewer = {
 const journal = createSqlJournal({ kind: 'file', path: ':memory:' });
 let all: ConsoleHarness;
 let framework: MesosHttpClient;
-let hidden: Hidden;
+let hidden: HiddenNames;
 
 function makeJob(key: string, role: string, instances: number, cpus: string): void {
   const [namespace, name] = key.split('/');
@@ -107,7 +111,7 @@ beforeAll(async () => {
   await until('the tasks of the jobs to run', runs(3), 60_000);
   await startFramework();
   await until('the task of the framework to run', runs(4), 60_000);
-  // More than the console reads for one request.
+  // Add more entries than the console reads in one request.
   await journal.append(Array.from({ length: 9 }, (_, index) => cronEntry(Date.now() - index * 10)));
   const { items } = all.operator.api.list(PODS, { namespace: 'payroll' });
   const { name, uid = '' } =
@@ -120,7 +124,7 @@ afterAll(async () => {
   await journal.close();
 });
 
-/** A measurement is valid for a minute. */
+/** Sends a usage report, which stays valid for a minute. */
 async function reportUsage(): Promise<void> {
   const nodeUsage = { cpuMillis: 777, memoryBytes: 2 ** 20 };
   const body = {
@@ -177,7 +181,7 @@ async function ask(user: string, url: string, route: string, probe: Probe): Prom
   const request = `${method} ${new URL(url + path).pathname} ${path} ${sent ?? ''}`;
   const whole = `${JSON.stringify([...response.headers])}${text}`;
   const secrets = SECRETS.filter((secret) => whole.includes(secret) && !request.includes(secret));
-  // The console's tables have fields for this, which its pages show.
+  // The console's tables mark partial results with fields that its pages display.
   const isMarked =
     response.headers.has(PARTIAL_HEADER) || /"missing":(\{"|")|"isWhole":false/.test(text);
   return { request, probe, status: response.status, text, secrets, isMarked };
@@ -214,20 +218,21 @@ test('every route has probes in knownRoutes.ts', () => {
   const scheduler = [...SCHEDULER_PATHS].map((path) => `POST ${path}`);
   const underMaster = Object.keys(mesos()).map((route) => route.replace(' ', ' /master'));
   const operator = Object.keys({ ...operatorRoutes(hidden), ...mesos() });
-  // Without data: the reply to unknown paths, and the error handler.
+  // Middleware that returns no data: the handler for unknown paths, and the error handler.
   const middleware = ['USE notFound', 'USE <anonymous>'];
   expect([...routesOf(all.operator.app), ...scheduler].toSorted()).toEqual(
     [...operator, ...underMaster, ...middleware].toSorted(),
   );
   const ofConsole = Object.keys({ ...PAGE_ROUTES, ...consoleRoutes(hidden) });
-  // Without data: security headers, static files, and two replies to unknown paths.
+  // Middleware that returns no data: security headers, static files, and two handlers for unknown
+  // paths.
   const unnamed = Array.from({ length: 4 }, () => 'USE <anonymous>');
   expect(routesOf(all.app).toSorted()).toEqual(
     [...ofConsole, ...unnamed, 'USE writeGuard', 'USE onFault'].toSorted(),
   );
 });
 
-test('an administrator gets the hidden names, and no reply is marked as a part', async () => {
+test('an administrator sees the hidden names, and no response is marked as partial', async () => {
   const replies = await walk('admin', ({ reveals, partial }) => (reveals ?? partial) === true);
   const isWrong = ({ probe, status, secrets, isMarked }: Reply): boolean =>
     status !== 200 || isMarked || (probe.reveals === true && secrets.length === 0);
@@ -252,7 +257,7 @@ test.each([
   else expect(paths).toEqual(expect.arrayContaining(showingShop));
 });
 
-test('what-if counts the victims that its caller may not list', async () => {
+test('what-if reports only the number of victims that the caller may not list', async () => {
   const [probe = {}] = operatorRoutes(hidden)['POST /api/what-if'] ?? [];
   const { text } = await ask(SHOPPER, all.operator.url, 'POST /api/what-if', probe);
   expect(JSON.parse(text)).toMatchObject({
@@ -261,7 +266,7 @@ test('what-if counts the victims that its caller may not list', async () => {
   });
 });
 
-test('protected metrics refuse callers without credentials, and probes do not', async () => {
+test('protected metrics require credentials, and probes do not', async () => {
   expect((await fetch(`${all.operator.url}/metrics`)).status).toBe(401);
   expect((await fetch(`${all.operator.url}/readyz`)).status).toBe(200);
 });

@@ -1,7 +1,7 @@
 import type { Asked } from '../../compat/asking.ts';
 
-/** Names in the namespace that the restricted callers of the walk may not list. */
-export interface Hidden {
+/** Names of objects in the namespace that the test's restricted callers may not list. */
+export interface HiddenNames {
   /** `namespace/name` of a Pod of a job. */
   readonly task: string;
   readonly uid: string;
@@ -15,9 +15,11 @@ export interface Probe {
   readonly body?: Asked['body'];
   /** The reply is a stream, which is read up to this text. */
   readonly until?: string;
-  /** An administrator gets hidden names here, which shows that the probe can find a leak. */
+  /**
+   * Set if an administrator sees hidden names here, which shows that the probe can detect a leak.
+   */
   readonly reveals?: true;
-  /** Restricted callers who get status 200 must be told that the reply is a part. */
+  /** Set if a 200 response to a restricted caller must be marked as partial. */
   readonly partial?: true;
   /** The only status that restricted callers may get. */
   readonly status?: number;
@@ -37,8 +39,11 @@ const whatIf = (spec: object, namespace = 'shop'): Probe['body'] => ({
   spec: { ...spec, template: { image: 'app:1', resources: { cpus: '3', mem: '64Mi' } } },
 });
 
-/** `calls`: the reads of the operator API. Each Mesos route is also served under `/master`. */
-export function mesosRoutes({ framework }: Hidden, calls: readonly string[]): KnownRoutes {
+/**
+ * Returns the probes for the Mesos routes. `calls` lists the operator API's read calls. Each route
+ * is also served under `/master`.
+ */
+export function mesosRoutes({ framework }: HiddenNames, calls: readonly string[]): KnownRoutes {
   const disk = { name: 'disk', type: 'SCALAR', scalar: { value: 1 }, role: 'sales' };
   const reserved = { ...disk, reservation: {} };
   const volume = { persistence: { id: 'v' }, volume: { container_path: 'v', mode: 'RW' } };
@@ -88,12 +93,12 @@ export function mesosRoutes({ framework }: Hidden, calls: readonly string[]): Kn
   };
 }
 
-export function operatorRoutes({ task, uid, framework }: Hidden): KnownRoutes {
+export function operatorRoutes({ task, uid, framework }: HiddenNames): KnownRoutes {
   const forAgents: readonly Probe[] = [{ body: { node: NODE }, status: 403 }];
   return {
     'GET /livez': PLAIN,
     'GET /readyz': PLAIN,
-    // The operator of the walk has `--protect-metrics`.
+    // The operator under test runs with `--protect-metrics`.
     'GET /metrics': [{ reveals: true, status: 403 }],
     'GET /api/health': PLAIN,
     'GET /api/roles': [FILTERED],
@@ -135,7 +140,7 @@ export const PAGE_ROUTES: KnownRoutes = {
 };
 
 /** Routes below `/console/api`. */
-export function consoleRoutes({ task, uid, framework }: Hidden): KnownRoutes {
+export function consoleRoutes({ task, uid, framework }: HiddenNames): KnownRoutes {
   return {
     'GET /session': PLAIN,
     'POST /session': [{ body: { token: 'nobody' } }],

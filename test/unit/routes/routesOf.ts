@@ -1,4 +1,4 @@
-/** The parts of express's router that the walk reads. */
+/** The parts of express's router that `routesOf` reads. */
 interface Layer {
   readonly name: string;
   readonly handle: { readonly stack?: readonly Layer[] };

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { report } from '../report.ts';
 import type { Converted } from '../types.ts';
-import { apart } from './environments.ts';
+import { separateByEnvironment } from './environments.ts';
 
 const job = (name: string, environment?: string): Converted => ({
   source: name,
@@ -15,17 +15,17 @@ const job = (name: string, environment?: string): Converted => ({
   },
 });
 const namespacesOf = (jobs: readonly Converted[]) =>
-  apart(jobs).map(({ object }) => object?.metadata.namespace);
+  separateByEnvironment(jobs).map(({ object }) => object?.metadata.namespace);
 
-test('a name in two environments makes two jobs, in namespaces of their own', () => {
+test('jobs with the same name in two environments go to separate namespaces', () => {
   const jobs = [job('web', 'prod'), job('web', 'test'), job('db', 'prod')];
   expect(namespacesOf(jobs)).toEqual(['prod', 'test', undefined]);
-  const { objects, said, failed } = report(apart(jobs));
+  const { objects, said, failed } = report(separateByEnvironment(jobs));
   expect([objects.length, failed]).toEqual([3, false]);
   expect(said).toContain('namespace test, which must exist');
 });
 
-test('a name twice in one environment, or in none, stays an error', () => {
-  expect(report(apart([job('web', 'prod'), job('web', 'prod')])).failed).toBe(true);
-  expect(report(apart([job('web'), job('web')])).failed).toBe(true);
+test('a duplicate name is an error within one environment, or without an environment', () => {
+  expect(report(separateByEnvironment([job('web', 'prod'), job('web', 'prod')])).failed).toBe(true);
+  expect(report(separateByEnvironment([job('web'), job('web')])).failed).toBe(true);
 });

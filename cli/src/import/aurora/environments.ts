@@ -2,8 +2,11 @@ import type { Converted, JobManifest } from '../types.ts';
 
 const keyOf = ({ kind, metadata }: JobManifest): string => `${kind}/${metadata.name}`;
 
-/** Jobs that share a name go to the namespace of their environment, as the second would replace the first. */
-export function apart(jobs: readonly Converted[]): readonly Converted[] {
+/**
+ * Moves jobs that share a name into the namespace of their environment, because otherwise the
+ * second would overwrite the first.
+ */
+export function separateByEnvironment(jobs: readonly Converted[]): readonly Converted[] {
   const keys = jobs.flatMap(({ object }) => (object === undefined ? [] : [keyOf(object)]));
   return jobs.map((job) => {
     const { object, notes } = job;
@@ -11,11 +14,11 @@ export function apart(jobs: readonly Converted[]): readonly Converted[] {
     const { name, labels } = object.metadata;
     const namespace = labels?.['environment'];
     if (namespace === undefined) return job;
-    const said = `another job has this name, so it goes to namespace ${namespace}, which must exist`;
+    const note = `another job has this name, so it goes to namespace ${namespace}, which must exist`;
     return {
       ...job,
       object: { ...object, metadata: { name, namespace, labels } },
-      notes: [...notes, said],
+      notes: [...notes, note],
     };
   });
 }

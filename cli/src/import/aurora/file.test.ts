@@ -29,7 +29,7 @@ hello = Process(name = 'hello', cmdline = """
 task = Task(processes = [hello], resources = Resources(cpu = 0.5, ram = 64*MB, disk = 1*GB))
 `;
 
-test('a service', () => {
+test('converts a Service to a ServiceJob', () => {
   const [converted] = read(
     `${HELLO}jobs = [Service(cluster = 'c', role = 'www', environment = 'prod', name = 'hello_web', task = task, instances = 3, tier = 'preferred')]`,
   );
@@ -72,7 +72,7 @@ test.each([
       steps: [{ instances: 1 }, { instances: 5 }, { instances: 9 }],
     },
   ],
-])('the batches of an update are the same: %s', (config, update) => {
+])('preserves the update batches of %s', (config, update) => {
   const [converted] = read(
     `${HELLO}jobs = [Service(name = 'a', task = task, instances = 10, update_config = UpdateConfig(${config}))]`,
   );
@@ -87,13 +87,13 @@ test.each([
   expect(converted?.notes).toEqual([]);
 });
 
-test('a job that expects a call before it stops gets a note', () => {
+test('adds a note for a job that expects an HTTP call before it stops', () => {
   const lifecycle = 'lifecycle = LifecycleConfig(http = HttpLifecycleConfig())';
   const [converted] = read(`${HELLO}jobs = [Service(name = 'a', task = task, ${lifecycle})]`);
   expect(converted?.notes).toContainEqual(expect.stringContaining('SIGTERM'));
 });
 
-test('a cron job kills its last run, as Aurora did by default', () => {
+test('a cron job kills its previous run by default, as in Aurora', () => {
   const cron = (more: string) =>
     specOf(`${HELLO}jobs = [Job(name = 'a', task = task, cron_schedule = '0 5 * * *'${more})]`);
   expect(cron('')).toMatchObject({ collisionPolicy: 'KillExisting', catchUp: 'Skip' });
@@ -102,8 +102,8 @@ test('a cron job kills its last run, as Aurora did by default', () => {
   });
 });
 
-describe('Python', () => {
-  test('is read: texts, lists, sums, templates called again', () => {
+describe('Python in Aurora files', () => {
+  test('evaluates strings, lists, arithmetic and re-invoked templates', () => {
     const spec = specOf(`
 base = '%s' % 'run'
 command = ' '.join([base, '--port={{thermos.ports[http]}}', '--as={}'.format('me')]) + \\
@@ -121,18 +121,18 @@ jobs = [template(instances = 1 + 2 * 2),]
   });
 
   test.each([
-    ['def f():\n  return 1', ':2: `def` would have to be run'],
+    ['def f():\n  return 1', ':2: `def` is not supported'],
     ['x = [n for n in range(3)]', ':2: '],
     ["x = open('/etc/passwd').read()", ':2: '],
-    ["x = 'a'.upper()", ':2: .upper would have to be run'],
+    ["x = 'a'.upper()", ':2: .upper is not supported'],
     ["x = Job(\n  name = 'a'\n  role = 'b')", ':3: a comma or ) is missing after a'],
-    ["x = 'a", ':2: the text that begins here'],
-    ["x = '%(a)s' % {'b': 1}", ':2: this text cannot be filled in'],
-  ])('is not run: %s', (text, said) => {
+    ["x = 'a", ':2: the string that begins here'],
+    ["x = '%(a)s' % {'b': 1}", ':2: this string cannot be formatted'],
+  ])('rejects code that would have to be executed: %s', (text, said) => {
     expect(() => read(`\n${text}\njobs = []`)).toThrow(said);
   });
 
-  test('includes only files beside it', () => {
+  test('include() reads only files in the same folder', () => {
     writeFileSync(join(folder, 'base.aurora'), "owner = 'ops'\n");
     const including = (file: string) =>
       read(
@@ -145,7 +145,7 @@ jobs = [template(instances = 1 + 2 * 2),]
   });
 });
 
-test('names without a value are listed, and can be given one', () => {
+test('lists unbound names, and takes their values from --bind', () => {
   const text =
     "jobs = [Service(name = 'a', role = '{{who}}', task = SimpleTask('a', 'run {{what}}'))]";
   expect(read(text)[0]?.problems).toEqual([
@@ -154,7 +154,7 @@ test('names without a value are listed, and can be given one', () => {
   expect(read(text, { who: 'ops', what: 'it' })[0]?.object?.spec).toMatchObject({ role: 'ops' });
 });
 
-test('amounts that --bind gives are read as people type them', () => {
+test('parses amounts from --bind with units and decimal commas', () => {
   const text = `
 resources = Resources(cpu = '{{cpus}}', ram = '{{ram}}', disk = 1*GB)
 task = Task(processes = [Process(name = 'a', cmdline = 'run')], resources = resources)
@@ -167,7 +167,7 @@ jobs = [Service(name = 'a', task = task)]`;
   ]);
 });
 
-test('processes that run one after the other become one command, others are refused', () => {
+test('joins sequential processes into one command, and rejects parallel processes', () => {
   const of = (type: string, more = '') =>
     read(`a = Process(name = 'a', cmdline = 'one')
 b = Process(name = 'b', cmdline = 'two')
@@ -184,7 +184,7 @@ jobs = [Service(name = 'a', task = ${type}(processes = [a, b], resources = Resou
   expect(of('Task')?.problems).toEqual([expect.stringContaining('podTemplate')]);
 });
 
-test('a port that only a value of --bind names has a number, too', () => {
+test('assigns a number to a port that appears only in a --bind value', () => {
   const service = "jobs = [Service(name = 'a', task = SimpleTask('a', 'run {{more}}'))]";
   const [converted] = read(service, { more: '--port={{thermos.ports[http]}}' });
   expect(converted?.object?.spec).toMatchObject({
@@ -192,7 +192,7 @@ test('a port that only a value of --bind names has a number, too', () => {
   });
 });
 
-describe('what Aurora did and Mezzo does not is said', () => {
+describe('notes about Aurora features that Mezzo lacks', () => {
   const of = (more: string, resources = '') =>
     read(
       `task = Task(processes = [Process(name = 'a', cmdline = 'run {{more}}')],
@@ -204,36 +204,36 @@ jobs = [Service(name = 'a', task = task, ${more})]`,
   test.each([
     [
       "container = Docker(image = 'a:1', parameters = [Parameter(name = 'cap', value = 'x')])",
-      'no match for Docker parameters: cap=x',
+      'unsupported Docker parameters: cap=x',
     ],
     [
       "container = Mesos(volumes = [Volume(container_path = '/a', host_path = '/b', mode = 'RO')])",
-      'volume /a: folders of hosts are not mounted',
+      'volume /a: host directories are not mounted',
     ],
     ['update_config = UpdateConfig(pulse_interval_secs = 60)', 'pulses: give spec.update.pulse'],
     [
       "health_check_config = HealthCheckConfig(min_consecutive_successes = 3), announce = Announcer(portmap = {'health': 'http'})",
-      'health_check_config.min_consecutive_successes: one success is enough',
+      'health_check_config.min_consecutive_successes: one successful check marks a task healthy',
     ],
-    ["contact = 'ops@example.com'", 'contact: alerts go'],
+    ["contact = 'ops@example.com'", 'contact: ignored: configure notifications'],
     ['update_config = UpdateConfig(wait = True)', 'update_config.wait: unknown'],
   ])('%s', (more, said) => {
     expect(of(more)?.notes).toContainEqual(expect.stringContaining(said));
   });
 
-  test('a port that was chosen at the start', () => {
+  test('notes that a dynamically assigned port becomes a fixed port', () => {
     const service = "jobs = [Service(name = 'a', task = SimpleTask('a', '{{thermos.ports[x]}}'))]";
     expect(read(service)[0]?.notes).toEqual([expect.stringContaining('now fixed: 8080')]);
   });
 
-  test('a tag that was turned into a digest', () => {
+  test('notes that an image tag is not resolved to a digest', () => {
     const docker = "container = Docker(image = '{{docker.image[library/python][3.9]}}')";
     expect(of(docker)?.notes).toContainEqual(
-      expect.stringContaining('name that as library/python@sha256:'),
+      expect.stringContaining('pin the image as library/python@sha256:'),
     );
   });
 
-  test('disk and gpus of the tier revocable, which lends none', () => {
+  test('drops disk and GPUs from a revocable job, with a note', () => {
     const lent = of("tier = 'revocable'", ', disk = 1*GB, gpu = 1');
     expect(lent?.object?.spec).toMatchObject({
       tier: 'revocable',

@@ -6,10 +6,12 @@ import { type Names, Reader } from './read.ts';
 import { ReadError } from './tokens.ts';
 import { isList, isStruct } from './values.ts';
 
-/** A limit for files that include each other. */
+/** Maximum include depth, which stops files that include each other. */
 const MAX_INCLUDED = 20;
 
-/** The `jobs` of an Aurora file. `include()` reads beside the file only. */
+/**
+ * Converts the `jobs` list of an Aurora file. `include()` may only read files in the same folder.
+ */
 export function importAurora(file: string, choices: Choices): readonly Converted[] {
   const names: Names = new Map();
   read(file, names, 0);

@@ -13,7 +13,7 @@ test.each<[string, Value, string]>([
   ['%02d|%-3s|%3s|%03d', [3, 'a', 'b', -1], '03|a  |  b|-01'],
   ['%.1f%%', 0.26, '0.3%'],
   ['%s %s', [true, null], 'True None'],
-])('%j filled with %j', (text, value, filled) => {
+])('formats %j with %j', (text, value, filled) => {
   expect(percentFilled(text, value)).toBe(filled);
 });
 
@@ -25,7 +25,7 @@ test.each<[string, Value]>([
   ['%s', ['a', 'b']],
   ['%(b)s', dictionary({ a: 1 })],
   ['100%', 'a'],
-])('%j is not filled with %j', (text, value) => {
+])('refuses to format %j with %j', (text, value) => {
   expect(percentFilled(text, value)).toBeUndefined();
 });
 

@@ -1,12 +1,15 @@
 import { isDictionary, isList, type Struct, type Value, wordOf } from './values.ts';
 
-/** Python's text formatting; undefined where it would need a feature that is not supported here. */
+/**
+ * Python's string formatting. The functions return undefined for features that are not supported
+ * here.
+ */
 
 type Groups = (string | undefined)[];
 
 const PERCENT = /%(?:\((\w+)\))?(-?)(0?)(\d{0,3})(?:\.(\d\d?))?([sdif%])|%/g;
 
-/** `'%s-%02d' % (a, b)` and `'%(a)s' % {'a': 1}`. */
+/** Implements `%` formatting, such as `'%s-%02d' % (a, b)` and `'%(a)s' % {'a': 1}`. */
 export function percentFilled(text: string, value: Value): string | undefined {
   const names = isDictionary(value) ? value.entries : undefined;
   const waiting = isList(value) ? [...value] : names === undefined ? [value] : [];
@@ -25,7 +28,10 @@ export function percentFilled(text: string, value: Value): string | undefined {
 
 const BRACES = /\{\{|\}\}|\{(\w*)(?::([<>]?)(0?)(\d{0,3})(?:\.(\d\d?))?([sdf]?))?\}|[{}]/g;
 
-/** `'{}-{name:02d}'.format(a, name = b)`; values without a name are numbered. */
+/**
+ * Implements `str.format`, such as `'{}-{name:02d}'.format(a, name = b)`. Positional values are
+ * keyed by their index.
+ */
 export function bracesFilled(text: string, values: Struct['fields']): string | undefined {
   const words: Groups = [];
   let position = 0;

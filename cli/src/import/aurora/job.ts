@@ -1,4 +1,10 @@
-import { ALERTS, type Known, LOST_AGENT, noteRest, WAITS } from '../advice.ts';
+import {
+  ALERTS,
+  LOST_AGENT,
+  noteRest,
+  RESTART_BACKOFF,
+  type UnsupportedFields,
+} from '../advice.ts';
 import { Fields } from '../fields.ts';
 import { cronLineOf } from '../schedule.ts';
 import { type Choices, type Converted, compact, Findings, type JobManifest } from '../types.ts';
@@ -8,18 +14,18 @@ import { processNames } from './task.ts';
 import { templateOf } from './template.ts';
 import { isStruct, plainOf, type Struct, wordOf } from './values.ts';
 
-const KNOWN: Known = {
+const KNOWN: UnsupportedFields = {
   advice: {
     contact: ALERTS,
-    announce: 'only a ServiceJob is found by its name',
-    zk_path: 'callers find the job by its name, not in ZooKeeper',
+    announce: 'only a ServiceJob supports service discovery',
+    zk_path: 'clients find the job by its DNS name, not through ZooKeeper',
     partition_policy: LOST_AGENT,
-    min_duration: WAITS,
-    max_failures: 'a process that fails ends its task, which is started again',
+    min_duration: RESTART_BACKOFF,
+    max_failures: 'a failed process ends its task, and the whole task is restarted',
     executor_config: 'programs start without an executor',
     metadata: 'use template.labels',
-    logger: 'what a program prints is the log of its container',
-    min_consecutive_successes: 'one success is enough',
+    logger: 'program output goes to the container log',
+    min_consecutive_successes: 'one successful check marks a task healthy',
     expected_response_code: 'a status from 200 to 399 is healthy, any other is not',
   },
   quiet: `
@@ -46,7 +52,7 @@ const COLLISION: { readonly [policy: string]: string } = {
   RUN_OVERLAP: 'Allow',
 };
 
-/** One job of an Aurora file. */
+/** Converts one job of an Aurora file. */
 export function convertJob(struct: Struct, choices: Choices): Converted {
   const findings = new Findings();
   const scope = scopeOf(struct, choices, findings);
@@ -85,7 +91,7 @@ export function convertJob(struct: Struct, choices: Choices): Converted {
   const spec = compact(specs[kind]());
   const lifecycle = job.at('lifecycle');
   if (lifecycle.has('http'))
-    findings.note('lifecycle: instances are stopped by SIGTERM, not by a call');
+    findings.note('lifecycle: instances are stopped by SIGTERM, not by an HTTP call');
   lifecycle.skip();
   const environment = dashed(job.text('environment') ?? '');
   const labels: { readonly [name: string]: string } = environment === '' ? {} : { environment };
@@ -119,7 +125,10 @@ function tierOf(job: Fields, findings: Findings): string | undefined {
   return tier ?? (job.isTrue('production') ? 'production' : undefined);
 }
 
-/** The fields that only services have. All numbers are written, since Mezzo's defaults differ from Aurora's. */
+/**
+ * Builds the fields that only services have. All numbers are written explicitly, because Mezzo's
+ * defaults differ from Aurora's.
+ */
 function serviceOf(
   job: Fields,
   [port]: readonly Port[],
@@ -136,16 +145,17 @@ function serviceOf(
 function slaOf(policy: Fields, instances: number, findings: Findings): object | undefined {
   const type = policy.text('type');
   if (type === 'CoordinatorSlaPolicy') {
-    findings.note('CoordinatorSlaPolicy has no match; sla.minAvailable is a number');
+    findings.note('CoordinatorSlaPolicy is not supported; set a fixed sla.minAvailable instead');
     policy.skip();
-  } else if (type !== undefined) findings.note('the SLA policy keeps its number, not its duration');
+  } else if (type !== undefined)
+    findings.note('the instance count of the SLA policy is imported, but its duration is ignored');
   const percentage = policy.number('percentage');
-  const least =
+  const minimum =
     policy.number('count') ??
     (percentage === undefined ? undefined : Math.ceil((instances * percentage) / 100));
-  return least === undefined
+  return minimum === undefined
     ? undefined
-    : { minAvailable: Math.min(least, Math.max(0, instances - 1)) };
+    : { minAvailable: Math.min(minimum, Math.max(0, instances - 1)) };
 }
 
 function updateOf(config: Fields, instances: number, findings: Findings): object {
@@ -175,10 +185,13 @@ function updateOf(config: Fields, instances: number, findings: Findings): object
   });
 }
 
-/** The most steps that a job may have. */
+/** Maximum number of update steps in a job. */
 const MAX_STEPS = 20;
 
-/** Batches of these sizes, the last of which repeats. The update itself ends with the last batch, so that is no step. */
+/**
+ * Converts batch sizes to update steps; the last size repeats. The final batch completes the
+ * update, so it needs no step.
+ */
 function stepsOf(sizes: readonly number[], instances: number, approval: boolean): object[] {
   const steps: object[] = [];
   let updated = 0;

@@ -2,9 +2,9 @@ import type { Findings } from '../types.ts';
 import { type Port, portsOf } from '../values.ts';
 import { isDictionary, isList, isStruct, type Value } from './values.ts';
 
-/** Names in `{{…}}` of one job, and their values. */
+/** The `{{…}}` template variables of one job, and their values. */
 export interface Scope {
-  /** Values of the job itself, of `bind()` and of `--bind`. */
+  /** Values from the job's own fields, from `bind()` and from `--bind`. */
   readonly bound: { readonly [name: string]: Value };
   readonly ports: readonly Port[];
   readonly portNames: readonly string[];
@@ -14,7 +14,10 @@ export interface Scope {
 
 const REFERENCE = /\{\{([^{}]+)\}\}/g;
 
-/** Ports that these values mention as `{{thermos.ports[name]}}`, with numbers chosen for them. */
+/**
+ * Finds the ports referenced as `{{thermos.ports[name]}}` in `sources`, and assigns numbers to
+ * them.
+ */
 export function portsIn(
   sources: readonly unknown[],
   more: readonly string[],

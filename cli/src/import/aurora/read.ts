@@ -15,18 +15,24 @@ const UNITS: { readonly [name: string]: Value } = {
   None: null,
 };
 
-/** Arguments that may come without a name. */
+/** Names of the positional arguments of each type. */
 const POSITIONAL: { readonly [type: string]: readonly string[] } = {
   SimpleTask: ['name', 'command'],
 };
 
-/** Reads the assignments of a file. It is Python, but is never run: anything but plain values is an error. */
+/**
+ * Parses the assignments in an Aurora file. The file is Python but is never executed, so anything
+ * other than plain values is an error.
+ */
 export class Reader {
   readonly #tokens: readonly Token[];
   readonly #names: Names;
   readonly #include: (file: string, names: Names) => void;
   #at = 0;
-  /** Thrown at the end of the file, so that a syntax error, which may be the cause, is reported instead. */
+  /**
+   * The first undefined name. It is thrown only at the end of the file, so that a syntax error,
+   * which may be the real cause, takes priority.
+   */
   #undefinedName: ReadError | undefined;
 
   constructor(source: string, names: Names, include: (file: string, names: Names) => void) {
@@ -61,7 +67,10 @@ export class Reader {
     throw new ReadError(this.#next.line, message);
   }
 
-  /** A missing sign is reported on the line of the token before it. */
+  /**
+   * Consumes the expected punctuation. If it is missing, the error points to the line of the
+   * previous token.
+   */
   #expect(sign: string): void {
     if (this.#takes(sign)) return;
     const { line, text } = this.#tokens[this.#at - 1] as Token;
@@ -80,7 +89,7 @@ export class Reader {
       this.#names.set(text, this.#sum());
     } else if (kind === 'name' && /^(def|class|for|while|if|with|try|lambda)$/.test(text))
       this.#fail(
-        `\`${text}\` would have to be run, and Python is only read: write its result instead`,
+        `\`${text}\` is not supported, because Python is parsed but not run: replace it with its result`,
       );
     else this.#sum();
     if (this.#next.kind !== 'newline' && !this.#takes(';'))
@@ -185,7 +194,9 @@ export class Reader {
     while (!this.#takes(end)) {
       items.push(this.#sum());
       if (this.#next.text === 'for')
-        this.#fail('`for` would have to be run, and Python is only read: write the list out');
+        this.#fail(
+          '`for` is not supported, because Python is parsed but not run: write the list out',
+        );
       if (!this.#takes(',')) {
         this.#expect(end);
         break;
@@ -227,15 +238,20 @@ export class Reader {
       return this.#filled(bracesFilled(value, fields));
     }
     return this.#fail(
-      `.${text} would have to be run, and Python is only read: write its result instead`,
+      `.${text} is not supported, because Python is parsed but not run: replace it with its result`,
     );
   }
 
-  /** An undefined name is reported at the end of the file; any other text that cannot be filled in fails here. */
+  /**
+   * Returns formatted text, or fails if formatting was not possible. If a name was undefined, that
+   * error is reported later instead.
+   */
   #filled(text: string | undefined): string {
     if (text !== undefined) return text;
     if (this.#undefinedName !== undefined) return '';
-    return this.#fail('this text cannot be filled in without Python: write its result instead');
+    return this.#fail(
+      'this string cannot be formatted without running Python: replace it with its result',
+    );
   }
 
   #called(value: Value): Value {
@@ -244,7 +260,10 @@ export class Reader {
     return this.#arguments(value);
   }
 
-  /** The struct with these fields set; those without a name are numbered unless their type names them. */
+  /**
+   * Parses call arguments and returns the struct with those fields set. Positional arguments are
+   * keyed by index unless `POSITIONAL` names them.
+   */
   #arguments(struct: Struct): Struct {
     const fields: { [name: string]: Value } = { ...struct.fields };
     let position = 0;

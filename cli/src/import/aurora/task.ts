@@ -23,11 +23,11 @@ export function commandOf(task: Fields, findings: Findings): string {
     );
   const lines = (ordered ?? kept).map((process) => process.text('cmdline') ?? '');
   if (lines.length < 2) return dedented(lines[0] ?? '');
-  findings.note('when one of its processes fails, all begin again');
+  findings.note('if one process fails, all processes of the task restart');
   return lines.map((line) => `(\n${dedented(line)}\n)`).join(' && ');
 }
 
-/** Without the indentation of the file, unless it may be part of a here-document. */
+/** Removes common indentation, unless the text may contain a here-document. */
 function dedented(text: string): string {
   if (text.includes('<<')) return text;
   const lines = text.replace(/^\s*\n|\s+$/g, '').split('\n');
@@ -35,7 +35,10 @@ function dedented(text: string): string {
   return lines.map((line) => line.slice(Math.min(...indents))).join('\n');
 }
 
-/** One process, those of a SequentialTask, or all as an `order()` has them; undefined when some run in parallel. */
+/**
+ * Returns the processes in execution order, from a SequentialTask or an `order()` constraint.
+ * Returns undefined if some run in parallel.
+ */
 function inOneOrder(task: Fields, processes: readonly Fields[]): readonly Fields[] | undefined {
   if (processes.length < 2 || task.text('type') === 'SequentialTask') return processes;
   const constraints = task.peek('constraints');
@@ -54,7 +57,7 @@ function inOneOrder(task: Fields, processes: readonly Fields[]): readonly Fields
 const nameOf = (process: unknown): string | undefined =>
   textOf(isObject(process) ? process['name'] : process);
 
-/** A SimpleTask has default amounts, which are not in its file. */
+/** Returns a task's resources. A SimpleTask specifies none, and gets Aurora's defaults. */
 export function amountsOf(
   task: Fields,
   findings: Findings,
@@ -64,7 +67,7 @@ export function amountsOf(
   const memMb = resources.amount('ram', 'bytes') ?? 0;
   if (memMb > 0 && memMb < 4)
     findings.note(
-      `${Math.ceil(memMb)}Mi of memory are now a limit, and no container starts with them: set resources.mem`,
+      `${Math.ceil(memMb)}Mi of memory becomes a hard limit, which is too low to start a container: set resources.mem`,
     );
   return {
     cpus: resources.amount('cpu', 'cpus'),

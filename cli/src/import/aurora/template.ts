@@ -22,7 +22,7 @@ export function templateOf(
   const image = imageIn(container);
   if (JSON.stringify(container.peek('image') ?? '').includes('{{docker.image['))
     findings.note(
-      `${image} is a tag, which may move: Aurora ran the digest behind it, so name that as ${image?.replace(/:[^:/]*$/, '')}@sha256:…`,
+      `${image} is a mutable tag, and Aurora resolved it to a digest: pin the image as ${image?.replace(/:[^:/]*$/, '')}@sha256:…`,
     );
   noteHostFolders(container.objects('volumes'), findings);
   const amounts = amountsOf(task, findings);
@@ -44,13 +44,13 @@ export function templateOf(
   );
 }
 
-/** `Docker(…)` and `Mesos(…)` may stand in a `Container(…)`. */
+/** Unwraps a `Docker(…)` or `Mesos(…)` that is nested in a `Container(…)`. */
 function containerOf(container: Fields): Fields {
   if (container.text('type') !== 'Container') return container;
   return container.at(container.has('docker') ? 'docker' : 'mesos');
 }
 
-/** As text, or as `DockerImage(name = …, tag = …)`. */
+/** Returns the image, which is given as a string or as `DockerImage(name = …, tag = …)`. */
 function imageIn(container: Fields): string | undefined {
   if (!isObject(container.peek('image'))) return container.text('image');
   const image = container.at('image');
@@ -73,7 +73,7 @@ function healthOf(job: Fields, scope: Scope, findings: Findings): object | undef
   }
   const http = checker.at('http');
   if (http.text('expected_response') !== undefined)
-    findings.note('the health check reads the status, not the text of the answer');
+    findings.note('the health check uses the HTTP status and ignores the response body');
   return compact({
     command: command === undefined ? undefined : shell(command),
     http:

@@ -5,7 +5,7 @@ export interface Token {
   readonly line: number;
 }
 
-/** Something that cannot be read; `line` is where. */
+/** A parse error and its line number. */
 export class ReadError extends Error {
   readonly line: number;
   constructor(line: number, message: string) {
@@ -23,7 +23,7 @@ const SIGN = /\*\*|\/\/|[=!<>]=|[-+*/%=()[\]{},.:;<>@|&^~]/y;
 const OPENING = new Set(['(', '[', '{']);
 const CLOSING = new Set([')', ']', '}']);
 
-/** Newlines inside brackets mean nothing and are left out. */
+/** Tokenizes the source. Newlines inside brackets are not significant, and are dropped. */
 export function tokensOf(source: string): readonly Token[] {
   const tokens: Token[] = [];
   let at = 0;
@@ -93,7 +93,7 @@ function stringAt(
   while (!source.startsWith(quote, index)) {
     const letter = source[index];
     if (letter === undefined || (letter === '\n' && quote.length === 1))
-      throw new ReadError(line, `the text that begins here has no closing ${quote}`);
+      throw new ReadError(line, `the string that begins here has no closing ${quote}`);
     const next = source[index + 1] ?? '';
     const isEscape = letter === '\\' && !/r/i.test(prefix);
     text += isEscape ? (ESCAPES[next] ?? `\\${next}`) : letter;

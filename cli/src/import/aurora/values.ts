@@ -14,7 +14,10 @@ export interface Dictionary {
   readonly entries: { readonly [key: string]: Value };
 }
 
-/** `Job(name = 'web')`, and what `job(instances = 3)` makes of it. */
+/**
+ * An Aurora object such as `Job(name = 'web')`, or a copy made by calling it again, as in
+ * `job(instances = 3)`.
+ */
 export interface Struct {
   readonly kind: 'struct';
   readonly type: string;
@@ -37,7 +40,10 @@ export const isDictionary = (value: Value): value is Dictionary =>
 
 export const isList = (value: Value): value is readonly Value[] => Array.isArray(value);
 
-/** A value as files in JSON have it: structs and dictionaries are objects, and `type` says which struct it was. */
+/**
+ * Converts a value to plain JSON. Structs and dictionaries become objects, and a struct's type goes
+ * into the field `type`.
+ */
 export function plainOf(value: Value): unknown {
   if (isList(value)) return value.map(plainOf);
   if (isStruct(value)) return { ...plainFields(value.fields), type: value.type };

@@ -25,7 +25,7 @@ const pod = (owner: string, more: object = {}): Neighbour => ({
 const handover = (...neighbours: readonly Neighbour[]) =>
   decideHandover(deployment, 'web', neighbours);
 
-test('each Service of the Deployment changes over to the job, and no other', () => {
+test('switches only the Services that select the Deployment to the job', () => {
   const others = [service('api', { app: 'api' }), service('outside', {})];
   expect(handover(service('web', { app: 'web' }), ...others, pod('web-5d9c'))).toEqual({
     changes: [
@@ -35,7 +35,7 @@ test('each Service of the Deployment changes over to the job, and no other', () 
   });
 });
 
-test('a Service that leads to other Pods too keeps them', () => {
+test('leaves a Service unchanged if it also selects other running Pods', () => {
   const front = service('front', { tier: 'front' });
   const canary = pod('web-canary-7f6b');
   expect(handover(front, canary)).toEqual({ changes: [], shared: ['front'] });
@@ -43,7 +43,7 @@ test('a Service that leads to other Pods too keeps them', () => {
   expect(handover(front, ended)).toMatchObject({ changes: [{ name: 'front' }], shared: [] });
 });
 
-test('Pods of the job are no others: an interrupted call goes on', () => {
+test("ignores the job's own Pods, so that an interrupted take-over can resume", () => {
   const metadata = { name: 'web-0', labels: { ...labels, 'mezzo.dev/job': 'web' } };
   expect(handover(service('web', labels), pod('job', { metadata })).shared).toEqual([]);
 });
@@ -54,7 +54,7 @@ const scaler = (name: string, kind = 'Deployment'): Neighbour => ({
   spec: { scaleTargetRef: { kind, name } },
 });
 
-test('its autoscaler scales the job', () => {
+test("retargets the Deployment's autoscaler to the job", () => {
   expect(handover(scaler('web'), scaler('api')).changes).toEqual([
     {
       kind: 'HorizontalPodAutoscaler',
@@ -70,7 +70,7 @@ test.each([
   ['Services still lead to the Deployment', service('web', labels), 3],
   ['a Service leads to the job', service('web', { 'mezzo.dev/job': 'web' }), 9],
   ['an autoscaler scales the job', scaler('web', 'ServiceJob'), 9],
-])('where %s, another call starts no fewer instances than are needed', (_, neighbour, expected) => {
+])('when %s, a repeated take-over keeps enough instances', (_, neighbour, expected) => {
   const job = { kind: 'ServiceJob', metadata: { name: 'web' }, spec: { role: '*', instances: 9 } };
   const scaled = { ...deployment, spec: { ...deployment.spec, replicas: 3 } };
   expect(instancesFor({ deployment: scaled, job, neighbours: [neighbour] })).toBe(expected);

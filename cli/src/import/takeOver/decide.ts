@@ -21,11 +21,13 @@ export interface DeploymentObject extends KubeObject {
     };
     readonly template: Template;
   };
-  /** Its Pods, and how many of them have its newest template. */
+  /** Number of the Deployment's Pods, and how many of them use its latest template. */
   readonly status?: { readonly replicas?: number; readonly updatedReplicas?: number };
 }
 
-/** A Service, Pod or HorizontalPodAutoscaler beside a Deployment, as far as it is read. */
+/**
+ * The relevant fields of a Service, Pod or HorizontalPodAutoscaler in the Deployment's namespace.
+ */
 export interface Neighbour extends KubeObject {
   readonly metadata: KubeObject['metadata'] & {
     readonly ownerReferences?: readonly { readonly kind: string; readonly name: string }[];
@@ -38,15 +40,18 @@ export interface Neighbour extends KubeObject {
 }
 
 /** The state of the cluster while a Deployment is moved. */
-export interface Seen {
+export interface TakeOverState {
   readonly deployment: DeploymentObject;
-  /** Undefined until it is started. */
+  /** The new job; undefined until it has been created. */
   readonly job: JobObject | undefined;
   readonly neighbours: readonly Neighbour[];
 }
 
-/** As many as the Deployment has. A job that callers use already may have been scaled up since, and is not scaled down. */
-export function instancesFor({ deployment, job, neighbours }: Seen): number {
+/**
+ * Returns the job's instance count, which is normally the Deployment's replica count. A job that is
+ * already in use may have been scaled up, and is not scaled down.
+ */
+export function instancesFor({ deployment, job, neighbours }: TakeOverState): number {
   const { replicas = 1 } = deployment.spec;
   return job !== undefined && hasCallers(job.metadata.name, neighbours)
     ? Math.max(replicas, job.spec.instances ?? 1)
@@ -65,14 +70,17 @@ export interface Handover {
   readonly changes: readonly {
     readonly kind: string;
     readonly name: string;
-    /** Merged into the object. */
+    /** Merge patch for the object's spec. */
     readonly spec: object;
   }[];
   /** Services that select other Pods as well. They stay unchanged, since the Pods of the job have the same labels. */
   readonly shared: readonly string[];
 }
 
-/** `job`: name of the ServiceJob with the Pod template of the Deployment. */
+/**
+ * Decides which Services and autoscalers to switch. `job` is the name of the ServiceJob that
+ * replaces the Deployment.
+ */
 export function decideHandover(
   { metadata: { name }, spec }: DeploymentObject,
   job: string,
@@ -80,11 +88,14 @@ export function decideHandover(
 ): Handover {
   const labels = spec.template.metadata?.labels ?? {};
   const others = neighbours.filter(
-    (one) => one.kind === 'Pod' && !isOver(one) && !isOf(one, name, job),
+    (neighbour) =>
+      neighbour.kind === 'Pod' && !hasFinished(neighbour) && !belongsTo(neighbour, name, job),
   );
   const isShared = (service: Neighbour): boolean =>
     others.some(({ metadata }) => selects(service, metadata.labels ?? {}));
-  const services = neighbours.filter((one) => one.kind === 'Service' && selects(one, labels));
+  const services = neighbours.filter(
+    (neighbour) => neighbour.kind === 'Service' && selects(neighbour, labels),
+  );
   const autoscalers = neighbours.filter(
     ({ spec: { scaleTargetRef: target } }) => target?.kind === 'Deployment' && target.name === name,
   );
@@ -92,9 +103,9 @@ export function decideHandover(
   return {
     changes: [
       ...services
-        .filter((one) => !isShared(one))
-        .map((one) => changeOf(one, { selector: podsOf(job, one) })),
-      ...autoscalers.map((one) => changeOf(one, { scaleTargetRef })),
+        .filter((service) => !isShared(service))
+        .map((service) => changeOf(service, { selector: selectorPatch(job, service) })),
+      ...autoscalers.map((autoscaler) => changeOf(autoscaler, { scaleTargetRef })),
     ],
     shared: services.filter(isShared).map(({ metadata }) => metadata.name),
   };
@@ -102,23 +113,29 @@ export function decideHandover(
 
 const changeOf = ({ kind, metadata: { name } }: Neighbour, spec: object) => ({ kind, name, spec });
 
-/** The selector of a Service, changed to the Pods of the job. */
-const podsOf = (job: string, { spec: { selector = {} } }: Neighbour): object => ({
+/** Returns a merge patch that replaces a Service's selector with the job's label. */
+const selectorPatch = (job: string, { spec: { selector = {} } }: Neighbour): object => ({
   ...Object.fromEntries(Object.keys(selector).map((label) => [label, null])),
   [LABEL.job]: job,
 });
 
-/** A Service without a selector has endpoints of its own. */
+/**
+ * Whether a Service selects these labels. A Service without a selector manages its own endpoints
+ * and selects nothing.
+ */
 function selects({ spec: { selector = {} } }: Neighbour, labels: Labels): boolean {
   const wanted = Object.entries(selector);
   return wanted.length > 0 && wanted.every(([label, value]) => labels[label] === value);
 }
 
-const isOver = ({ status }: Neighbour): boolean =>
+const hasFinished = ({ status }: Neighbour): boolean =>
   status?.phase === 'Succeeded' || status?.phase === 'Failed';
 
-/** A Deployment's ReplicaSets have its name and a hash. */
-const isOf = ({ metadata }: Neighbour, deployment: string, job: string): boolean =>
+/**
+ * Whether a Pod belongs to the job or the Deployment. A Deployment's ReplicaSets are named after
+ * it, plus a hash.
+ */
+const belongsTo = ({ metadata }: Neighbour, deployment: string, job: string): boolean =>
   metadata.labels?.[LABEL.job] === job ||
   (metadata.ownerReferences ?? []).some(
     ({ kind, name }) => kind === 'ReplicaSet' && name.replace(/-[^-]*$/, '') === deployment,

@@ -12,7 +12,7 @@ import {
   hasCallers,
   instancesFor,
   type Neighbour,
-  type Seen,
+  type TakeOverState,
 } from './decide.ts';
 import { isOfSameOrigin, obstacleOf, withOrigin } from './obstacle.ts';
 
@@ -131,7 +131,7 @@ async function readState(
   cluster: Cluster,
   old: string,
   written: JobManifest,
-): Promise<Seen | undefined> {
+): Promise<TakeOverState | undefined> {
   const [deployment] = await cluster.find<DeploymentObject>(old);
   if (deployment === undefined) return undefined;
   const job = await jobOf(cluster, written);

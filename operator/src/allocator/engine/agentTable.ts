@@ -9,33 +9,42 @@ import {
 } from './columns.ts';
 import { NONE } from './roleTree.ts';
 
-/** Kinds of capacity; every agent's first pool is its unreserved one. */
+/** Kinds of capacity. The first pool of every agent is its unreserved pool. */
 export const PoolKind = { unreserved: 0, revocable: 1, reserved: 2, volume: 3 } as const;
 
-/** Capabilities a client needs for a pool, or an agent; bits. Unused bits are free for tests. */
+/**
+ * Bit flags for the capabilities that a client needs to be offered a pool or an agent. Tests may
+ * use the remaining bits.
+ */
 export const Need = { revocable: 1, shared: 2, gpu: 4 } as const;
 
 /** Which clients may be offered an agent. Its free resources count for guarantees only when it is open to all. */
 export const Openness = { closed: 0, open: 1, toTolerant: 2 } as const;
 
-/** More new agents than this are sorted in together. */
+/**
+ * If more agents than this are added, they are sorted and merged as a batch instead of being
+ * inserted one by one.
+ */
 const MAX_INSERTIONS = 200;
 
-/** Agents by row. */
+/** Columnar table with one row per agent. */
 export class AgentTable {
   readonly ids: string[] = [];
-  /** The facts given last. */
+  /** The most recent input for each agent. */
   readonly facts: (AllocatorAgent | undefined)[] = [];
   firstPool = new Int32Array(16).fill(NONE);
   firstHolding = new Int32Array(16).fill(NONE);
   needs = new Int32Array(16);
-  /** Holding rows with a hold. */
+  /** Number of the agent's holding rows that have a hold. */
   holds = new Int32Array(16);
-  /** `Openness`: whether it takes part in runs. */
+  /** The agent's `Openness`, which decides whether allocation runs offer it. */
   open = new Uint8Array(16);
-  /** 1: a pool's free amount is below zero, so that reservations must be cut to what is physically there. */
+  /**
+   * 1 if a pool's free amount is negative, so that reservations must be capped at the agent's
+   * physical capacity.
+   */
   overdrawn = new Uint8Array(16);
-  /** 1: the next run visits it. */
+  /** 1 if the next run must visit the agent. */
   due = new Uint8Array(16);
   /** Unreserved free amounts that are included in the cluster's headroom. */
   readonly counted: VectorColumn;
@@ -50,7 +59,7 @@ export class AgentTable {
     this.counted = space.column();
   }
 
-  /** New agents that `inOrder` has not sorted in yet. */
+  /** Number of new agents that `inOrder` has not yet added to the sorted order. */
   get unplaced(): number {
     return this.#unplaced.length;
   }
@@ -115,7 +124,7 @@ export class AgentTable {
     return this.#order.subarray(0, this.#orderedCount);
   }
 
-  /** Avoids a complete sort for each new agent. */
+  /** Inserts one agent into the sorted order, which avoids a full sort. */
   #insert(row: number): void {
     const place = this.#placeOf(this.ids[row] as string);
     this.#order.copyWithin(place + 1, place, this.#orderedCount);
@@ -139,7 +148,7 @@ export class AgentTable {
     }
   }
 
-  /** The first position whose id is not before this one. */
+  /** Binary search: returns the first position whose ID is greater than or equal to `id`. */
   #placeOf(id: string): number {
     let low = 0;
     let high = this.#orderedCount;
@@ -159,7 +168,7 @@ export class AgentTable {
 /** The identity of a pool on its agent. */
 export interface PoolSpec {
   readonly kind: number;
-  /** Row of the role it is reserved to; `NONE`: unreserved. */
+  /** Row of the role that the pool is reserved for, or `NONE` if it is unreserved. */
   readonly owner: number;
   readonly needs: number;
   /** Id of the reservation or volume; empty for other pools. */
@@ -174,15 +183,20 @@ export class PoolTable {
   kind = new Uint8Array(16);
   owner = new Int32Array(16);
   needs = new Int32Array(16);
-  /** The filters of the agent were checked for this free amount; they are checked again when it grows. */
+  /**
+   * The free amount against which the agent's filters were last checked. They are checked again
+   * when the free amount grows.
+   */
   readonly judged: VectorColumn;
   readonly total: VectorColumn;
-  /** `total` less offered and used amounts; below zero when the agent shrank or is overused. */
+  /**
+   * `total` minus the offered and used amounts. Negative if the agent shrank or is overcommitted.
+   */
   readonly free: VectorColumn;
-  /** The part that holds cover; it counts as free here. */
+  /** The amount covered by holds. It is still included in `free`. */
   readonly held: VectorColumn;
   readonly spec: PoolSpec[] = [];
-  /** For a shared volume: the run in which it was last offered. */
+  /** The run in which the pool was last offered. Used only for shared volumes. */
   offeredInRun = new Int32Array(16);
   readonly #rows = new RowNumbers();
 
@@ -217,7 +231,10 @@ export class PoolTable {
     return row;
   }
 
-  /** A shared volume: it stays free for others when it is offered or used. */
+  /**
+   * Whether the pool is a shared volume, which stays available to others while it is offered or
+   * used.
+   */
   isShared(row: number): boolean {
     return this.kind[row] === PoolKind.volume && this.spec[row]?.isShared === true;
   }

@@ -7,13 +7,13 @@ import { NONE } from './roleTree.ts';
 
 /** True for an agent without reservations and holds: its allocations can be changed one by one. */
 export const isPlain = ({ agent, allocations }: AgentFacts): boolean =>
-  agent?.reservations.length === 0 && allocations.every((one) => one.kind !== 'hold');
+  agent?.reservations.length === 0 && allocations.every((allocation) => allocation.kind !== 'hold');
 
 /**
- * Credits the allocations an agent no longer has and charges the new ones. Offers are always charged again: `before`
- * need not include those of the last run.
- * Output: the credited clients, as some may have nothing left.
- * Assumes: tasks in the ledger are those of `before`, and both lists are of a plain agent.
+ * Credits the allocations that an agent no longer has, and charges its new allocations. Offers are
+ * always charged again, because `before` may lack the offers of the last run.
+ * Output: the credited clients, which may have no allocations left.
+ * Assumes: the ledger's tasks match `before`, and the agent satisfies `isPlain` with both lists.
  */
 export function changeHoldings(
   core: Core,
@@ -35,18 +35,20 @@ export function changeHoldings(
   }
   const own = core.ledger.agents.firstPool[agent] as number;
   for (let at = first; at < lastBefore; at++) {
-    const one = before[at] as Allocation;
-    if (one.kind === 'offer') continue;
-    clients.push(core.clientOf(one.framework, one.role));
-    vacate(core, agent, own, one, one.resources);
-    if (!isEmpty(one.revocable)) vacate(core, agent, core.revocablePool(agent), one, one.revocable);
+    const allocation = before[at] as Allocation;
+    if (allocation.kind === 'offer') continue;
+    clients.push(core.clientOf(allocation.framework, allocation.role));
+    vacate(core, agent, own, allocation, allocation.resources);
+    if (!isEmpty(allocation.revocable))
+      vacate(core, agent, core.revocablePool(agent), allocation, allocation.revocable);
   }
   for (let at = 0; at < now.length; at++) {
-    const one = now[at] as Allocation;
-    if (one.kind !== 'offer' && (at < first || at >= lastNow)) continue;
-    admitAllocation(core, one);
-    enter(core, agent, own, one, one.resources);
-    if (!isEmpty(one.revocable)) enter(core, agent, core.revocablePool(agent), one, one.revocable);
+    const allocation = now[at] as Allocation;
+    if (allocation.kind !== 'offer' && (at < first || at >= lastNow)) continue;
+    admitAllocation(core, allocation);
+    enter(core, agent, own, allocation, allocation.resources);
+    if (!isEmpty(allocation.revocable))
+      enter(core, agent, core.revocablePool(agent), allocation, allocation.revocable);
   }
   return clients;
 }
@@ -80,10 +82,13 @@ function isSame(left: Allocation | undefined, right: Allocation | undefined): bo
   );
 }
 
-/** Adds its resource names first: columns must not be widened while rows are being written. */
-export function admitAllocation({ ledger }: Core, one: Allocation): void {
-  ledger.space.admit(one.resources);
-  ledger.space.admit(one.revocable);
+/**
+ * Registers an allocation's resource names. Call this first: columns must not be widened while rows
+ * are being written.
+ */
+export function admitAllocation({ ledger }: Core, allocation: Allocation): void {
+  ledger.space.admit(allocation.resources);
+  ledger.space.admit(allocation.revocable);
 }
 
 type Holder = Pick<Allocation, 'framework' | 'role' | 'tier' | 'kind'>;
@@ -93,18 +98,18 @@ export function enter(
   core: Core,
   agent: number,
   pool: number,
-  one: Holder,
+  holder: Holder,
   resources: Resources,
 ): void {
   // Empty amounts must not create a holding, which would keep the client alive.
   if (isEmpty(resources)) return;
   const { ledger } = core;
-  const client = core.clientOf(one.framework, one.role);
+  const client = core.clientOf(holder.framework, holder.role);
   const holding = ledger.holdingOf(agent, client, pool);
   const amounts = core.read(resources);
-  switch (one.kind) {
+  switch (holder.kind) {
     case 'task':
-      ledger.occupy(holding, amounts, 0, TIERS.indexOf(one.tier ?? 'production'));
+      ledger.occupy(holding, amounts, 0, TIERS.indexOf(holder.tier ?? 'production'));
       break;
     case 'offer':
       ledger.offer(holding, amounts, 0);
@@ -116,11 +121,17 @@ export function enter(
 }
 
 /** Credits the amounts of a task. */
-function vacate(core: Core, agent: number, pool: number, one: Holder, resources: Resources): void {
+function vacate(
+  core: Core,
+  agent: number,
+  pool: number,
+  holder: Holder,
+  resources: Resources,
+): void {
   if (isEmpty(resources)) return;
   const { ledger } = core;
-  const holding = ledger.findHolding(agent, core.clientOf(one.framework, one.role), pool);
-  const tier = TIERS.indexOf(one.tier ?? 'production');
+  const holding = ledger.findHolding(agent, core.clientOf(holder.framework, holder.role), pool);
+  const tier = TIERS.indexOf(holder.tier ?? 'production');
   ledger.vacate(holding, core.read(resources), 0, tier);
   ledger.dropIfEmpty(agent, holding);
 }

@@ -8,7 +8,10 @@ import { NONE } from './roleTree.ts';
 import { type ClusterTotals, ShareTable } from './shareTable.ts';
 import { ALL_TIERS } from './tierColumns.ts';
 
-/** A framework as the engine knows it; `known` is false when only its allocations are known. */
+/**
+ * The engine's record of a framework. `known` is false if the engine has only seen the framework's
+ * allocations.
+ */
 export interface FrameworkRecord {
   readonly id: string;
   known: boolean;
@@ -16,32 +19,38 @@ export interface FrameworkRecord {
   roles: readonly string[];
   suppressed: ReadonlySet<string>;
   capabilities: AllocatorFramework['capabilities'];
-  /** Tiers its tasks may have. */
+  /** Tiers that the framework's tasks may use. */
   tiers: readonly Tier[];
   tolerations: readonly Toleration[];
   readonly clients: Map<string, number>;
 }
 
-/** A client is a framework in one role: the items of a framework sorter. */
+/**
+ * Columnar table of clients. A client is a framework in one role; the framework sorters order
+ * clients.
+ */
 export class ClientTable {
   readonly shares: ShareTable;
   readonly framework: FrameworkRecord[] = [];
   role = new Int32Array(16);
-  /** Its capabilities: bits of `Need`. */
+  /** The client's capabilities, as `Need` bits. */
   handles = new Int32Array(16);
-  /** Tiers its tasks may have, as a mask of `TIERS`. */
+  /** Tiers that the client's tasks may use, as a bit mask over `TIERS`. */
   tiers = new Uint8Array(16);
-  /** Row of its smallest offers in `MinimumTable`. */
+  /** Row in `MinimumTable` with the client's minimum offer sizes. */
   minimum = new Int32Array(16);
-  /** 1: active, not suppressed, its role among the framework's. */
+  /** 1 if the framework is active, is subscribed to the role, and has not suppressed it. */
   eligible = new Uint8Array(16);
-  /** Number of holding rows; a client without any is removed once no framework has it. */
+  /**
+   * Number of the client's holding rows. A client with none is removed once its framework leaves
+   * the role.
+   */
   holdings = new Int32Array(16);
-  /** The first of its filters. */
+  /** Head of the client's linked list of filters. */
   firstFilter = new Int32Array(16).fill(NONE);
   filters = new Int32Array(16);
   readonly constraints: (RoleConstraints | undefined)[] = [];
-  /** By role row: its eligible clients in order. */
+  /** The eligible clients of each role in sorted order, indexed by role row. */
   readonly groups: OrderedGroup[] = [];
   /** Eligible clients as bits, for comparison with a row of a `BitTable`. */
   eligibleBits = new Int32Array(1);

@@ -1,13 +1,15 @@
 import type { Resources } from '../../../../common/model/resources.ts';
 
-/** Names every cluster has; they come first in every vector. */
+/** Resource names that every cluster has. They come first in every vector. */
 const COMMON_NAMES = ['cpus', 'mem', 'disk', 'gpus'];
 
 /**
- * The names of scalar resources as positions in vectors, and the columns that hold such vectors.
+ * Maps scalar resource names to positions in vectors, and owns the columns that store these
+ * vectors.
  *
- * A column is a flat `Float64Array` with `stride` numbers per row; amounts are integers (exact up to 2^53).
- * A new name widens every column, which is rare: code that holds a column's `data` must fetch it again afterwards.
+ * A column is a flat `Float64Array` with `stride` numbers per row; amounts are integers (exact up
+ * to 2^53). Adding a name can widen every column. This is rare, but code that holds a column's
+ * `data` must fetch it again afterwards.
  */
 export class VectorSpace {
   readonly names: string[] = [...COMMON_NAMES];
@@ -15,14 +17,14 @@ export class VectorSpace {
   readonly #positions = new Map<string, number>(COMMON_NAMES.map((name, at) => [name, at]));
   readonly #columns: VectorColumn[] = [];
 
-  /** A new column; rows read as `fill` until written. */
+  /** Creates a column whose rows initially contain `fill`. */
   column(fill = 0): VectorColumn {
     const made = new VectorColumn(this.stride, fill);
     this.#columns.push(made);
     return made;
   }
 
-  /** Position of a name; a new name gets the next one. */
+  /** Returns the position of a resource name, and assigns the next position to a new name. */
   positionOf(name: string): number {
     const known = this.#positions.get(name);
     if (known !== undefined) return known;
@@ -33,7 +35,7 @@ export class VectorSpace {
     return position;
   }
 
-  /** Adds every name of these amounts, so that `read` does not widen columns later. */
+  /** Registers the resource names in `amounts`, so that `read` does not widen columns later. */
   admit(amounts: Resources | undefined): void {
     for (const name in amounts) this.positionOf(name);
   }
@@ -44,7 +46,7 @@ export class VectorSpace {
     for (const name in amounts) into[base + this.positionOf(name)] = amounts[name] ?? 0;
   }
 
-  /** The amounts above zero of one row. */
+  /** Converts a row to `Resources`, keeping only positive amounts. */
   write(from: Float64Array, base: number): Resources {
     // Most rows have cpus, mem and perhaps disk; an object literal is several times faster than adding names one by one.
     const cpus = from[base] as number;
@@ -70,7 +72,7 @@ export class VectorSpace {
   }
 }
 
-/** Vectors in rows; see `VectorSpace`. */
+/** A column with one resource vector per row; see `VectorSpace`. */
 export class VectorColumn {
   data: Float64Array;
   #stride: number;
@@ -137,7 +139,10 @@ export function grownFloats(old: Float64Array, rows: number): Float64Array<Array
   return grown;
 }
 
-/** Allocates and releases row numbers; does not guarantee the lowest unused one. */
+/**
+ * Allocates and releases row numbers. The number returned is not necessarily the lowest unused
+ * number.
+ */
 export class RowNumbers {
   count = 0;
   readonly #free: number[] = [];

@@ -9,7 +9,10 @@ const REFUSED = 2;
 /** Caches which agents satisfy the offer constraints of frameworks, until their attributes change. */
 export class ConstraintTable {
   readonly #agents: AgentTable;
-  /** Results by constraints, then by agent. Dropped with the framework that has the constraints. */
+  /**
+   * Cached results, by constraints and then by agent. An entry is dropped together with its
+   * framework.
+   */
   readonly #verdicts = new Map<RoleConstraints, Uint8Array>();
 
   constructor(agents: AgentTable) {
@@ -31,7 +34,7 @@ export class ConstraintTable {
     return isAdmitted;
   }
 
-  /** Call when an agent's attributes changed, or its row belongs to another agent. */
+  /** Call this when an agent's attributes change, or when its row is reused for another agent. */
   forgetAgent(agent: number): void {
     for (const verdicts of this.#verdicts.values())
       if (agent < verdicts.length) verdicts[agent] = UNKNOWN;

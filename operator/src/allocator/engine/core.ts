@@ -10,7 +10,10 @@ import type { EngineOptions } from './options.ts';
 import { NONE } from './roleTree.ts';
 import { maskOf, REVOCABLE_TIER } from './tierColumns.ts';
 
-/** The state that changes and runs share: the ledger, and the agents that the next run visits. */
+/**
+ * State shared by updates and allocation runs: the ledger, and the agents that the next run must
+ * visit.
+ */
 export class Core {
   readonly options: EngineOptions;
   readonly ledger: Ledger;
@@ -19,7 +22,7 @@ export class Core {
   /** Agents that the next run visits; `isAllDue` means all of them. */
   readonly dueAgents: number[] = [];
   isAllDue = false;
-  /** Buffer for amounts being entered; the next read overwrites it. */
+  /** Scratch buffer for amounts being added to the ledger. The next `read` overwrites it. */
   readonly #read: VectorColumn;
 
   constructor(options: EngineOptions) {
@@ -30,14 +33,20 @@ export class Core {
     this.#read = this.ledger.space.column();
   }
 
-  /** Reads amounts into a vector that the next call overwrites. Their names must have been admitted. */
+  /**
+   * Reads amounts into a scratch vector that the next call overwrites. The resource names must
+   * already be registered with `admit`.
+   */
   read(amounts: Resources): Float64Array {
     const { data } = this.#read;
     this.ledger.space.read(amounts, data, 0);
     return data;
   }
 
-  /** Copies a row of a column, since moves write to the row while they read the amounts. */
+  /**
+   * Copies a row into the scratch vector, because ledger operations modify the row while they read
+   * the amounts.
+   */
   copy(column: VectorColumn, row: number): Float64Array {
     const { data } = this.#read;
     const { stride } = this.ledger.space;
@@ -56,13 +65,16 @@ export class Core {
     this.isAllDue = true;
   }
 
-  /** With quotas, resources freed on one agent may let a role use any other. */
+  /**
+   * Whether any quota is set. If so, resources freed on one agent may allow a role to use any other
+   * agent.
+   */
   get isBoundByQuotas(): boolean {
     const { quota, tiers } = this.ledger;
     return quota.limited.size + quota.guaranteed.size + tiers.limited.size > 0;
   }
 
-  /** The client of a framework in a role; created, not eligible, when there is none. */
+  /** Returns the client for a framework and role. Creates an ineligible client if there is none. */
   clientOf(id: string, path: string): number {
     const { ledger } = this;
     const framework = ledger.frameworks.get(id) ?? this.openFramework(id);
@@ -109,7 +121,9 @@ export class Core {
     if (~lacks !== before) this.ledger.filters.blocked.clearColumn(client);
   }
 
-  /** Removes a client that holds nothing and belongs to no framework. */
+  /**
+   * Removes a client if it has no holdings and its framework is no longer subscribed to the role.
+   */
   maybeForget(client: number): void {
     const { clients, roles, frameworks, filters } = this.ledger;
     if ((clients.holdings[client] as number) > 0) return;

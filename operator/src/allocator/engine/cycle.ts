@@ -11,8 +11,8 @@ import { childrenOf, drawNext, randomOrder } from './randomOrder.ts';
 import { NONE, ROOT, type RoleTree } from './roleTree.ts';
 
 /**
- * The passes of a run over the agents, in their order: unmet guarantees; all roles; and, where offers are capped to fair
- * shares, what the caps left over.
+ * The passes that a run makes over the agents, in order: roles with unmet guarantees; all roles;
+ * and, if offers are capped at fair shares, a last pass for the resources left over by the caps.
  */
 export type Stage = 'guarantees' | 'rest' | 'uncapped';
 
@@ -65,13 +65,13 @@ export class Cycle {
     this.#stage = stage;
     this.#agent = agent;
     this.#ledger.refreshClosed();
-    if (this.#isSpent()) return;
+    if (this.#isExhausted()) return;
     filters.refresh(agent);
     if ((agents.holds[agent] as number) === 0 && !this.#hasUnblocked()) return;
     this.#visitRoles();
   }
 
-  /** Roles, or the frameworks of one role, in the order in which a run starts. */
+  /** Returns the roles, or the frameworks of role `path`, in their order at the start of a run. */
   order(path: string | undefined, rng: { next(): number }): readonly string[] {
     const { roles, clients, options } = this.#ledger;
     this.#rng = rng;
@@ -104,7 +104,10 @@ export class Cycle {
     return false;
   }
 
-  /** Pre-order walk of the role tree. Visits closed roles only when the agent has resources that limits do not bind. */
+  /**
+   * Walks the role tree in pre-order. Visits closed roles only if the agent has resources that are
+   * exempt from limits.
+   */
   #walk(parent: number, includesClosed: boolean): boolean {
     const { roles } = this.#ledger;
     if (roles.isRandom[parent] === 1) return this.#walkAtRandom(parent, includesClosed);
@@ -168,7 +171,7 @@ export class Cycle {
         this.#stage === 'guarantees' ? this.#fitGuarantee(client) : this.#fitRest(client);
       if (!isFit) continue;
       this.#grant(client);
-      if (this.#isSpent()) return true;
+      if (this.#isExhausted()) return true;
       if (this.#stage === 'guarantees' && !quota.claim(role, this.#claim.data, this.#held.data))
         return false;
     }
@@ -187,7 +190,7 @@ export class Cycle {
     return order;
   }
 
-  /** True when the client may be offered the agent, whatever the amounts. */
+  /** Whether the client may be offered the agent at all, regardless of amounts. */
   isVisible(client: number, agent: number): boolean {
     const { clients, agents } = this.#ledger;
     if (((agents.needs[agent] as number) & ~(clients.handles[client] as number)) !== 0)
@@ -205,7 +208,10 @@ export class Cycle {
     return tolerates(tolerations, agents.facts[agent]?.taints ?? []);
   }
 
-  /** Second stage: offers everything visible, within limits and without what unmet guarantees need. */
+  /**
+   * Second stage: drafts an offer of all visible resources, within limits and excluding the
+   * headroom for unmet guarantees.
+   */
   #fitRest(client: number): boolean {
     const { clients, quota } = this.#ledger;
     const { draft } = this;
@@ -223,7 +229,10 @@ export class Cycle {
     return this.accepts(minimum) && !this.isRefused(client, this.#agent);
   }
 
-  /** First stage: offers what the role's guarantee lacks, and of the rest what limits and other guarantees allow. */
+  /**
+   * First stage: drafts an offer for the unmet part of the role's guarantee, plus as much more as
+   * limits and other guarantees allow.
+   */
   #fitGuarantee(client: number): boolean {
     const { clients, quota, space } = this.#ledger;
     const { stride } = space;
@@ -244,11 +253,12 @@ export class Cycle {
       );
       if ((granted[k] as number) > 0) isAny = true;
     }
-    // A whole disk counts as granted when the guarantee lacks all of it.
+    // An indivisible disk counts as granted only if it fits entirely within the unmet guarantee.
     if (draft.pieces.count > 1 && draft.grantVolumes(this.#claim.data, this.#room.data, granted))
       isAny = true;
     if (!isAny) return false;
-    // Cuts the draft to `granted` plus what guarantees of others and the headroom allow.
+    // Cap the draft at `granted` plus the amount allowed by other roles' guarantees and the
+    // headroom.
     quota.roomBesideGuarantees(role, this.#room.data, this.#held.data);
     this.#headroomLeft(role, granted, this.#held.data);
     for (let k = 0; k < stride; k++) {
@@ -260,7 +270,7 @@ export class Cycle {
     return this.accepts(minimum) && !this.isRefused(client, this.#agent);
   }
 
-  /** Cuts the draft to the limits of the tiers that its framework launches. */
+  /** Caps the draft at the limits of the tiers that the client's framework uses. */
   capToTiers(client: number): void {
     const { clients, tiers, space } = this.#ledger;
     if (tiers.limited.size === 0) return;
@@ -274,21 +284,21 @@ export class Cycle {
     this.draft.capRevocable(room);
   }
 
-  /** Cuts the draft to what limits and the guarantees of others allow. */
+  /** Caps the draft at the amount allowed by limits and by other roles' guarantees. */
   capToRoom(role: number): void {
     this.#ledger.quota.roomBesideGuarantees(role, this.#room.data, this.#held.data);
     this.draft.cap(this.#room.data);
   }
 
-  /** Cuts the draft to what the cluster has beyond unmet guarantees. */
+  /** Caps the draft at the cluster's free capacity minus unmet guarantees. */
   capToHeadroom(role: number): void {
     this.#headroomLeft(role, this.#nothing.data, this.#room.data);
     this.draft.cap(this.#room.data);
   }
 
   /**
-   * How much of each guaranteed resource may be offered beyond `granted`; a resource that no guarantee lacks is not
-   * limited.
+   * Computes how much of each resource may be offered beyond `granted`. A resource with no unmet
+   * guarantee is unlimited.
    */
   #headroomLeft(role: number, granted: Float64Array, into: Float64Array): void {
     const { quota, headroom, space } = this.#ledger;
@@ -302,12 +312,15 @@ export class Cycle {
     }
   }
 
-  /** True when the draft reaches its client's smallest offer. */
+  /** Whether the draft meets the client's minimum offer size. */
   accepts(minimum: number): boolean {
     return this.#ledger.minimums.accepts(minimum, this.draft.sum.data, 0);
   }
 
-  /** Held resources are offered to their framework despite its refusals. */
+  /**
+   * Whether a decline filter blocks the draft. Filters do not apply if the draft has resources held
+   * for the client.
+   */
   isRefused(client: number, agent: number): boolean {
     return !this.draft.isHolder && this.#ledger.filters.isRefused(client, agent, this.draft.pieces);
   }
@@ -340,8 +353,8 @@ export class Cycle {
     ledger.refreshAfterOffers(agent);
   }
 
-  /** True when the agent's free resources are below every client's smallest offer. */
-  #isSpent(): boolean {
+  /** Whether the agent's free resources are below every client's minimum offer size. */
+  #isExhausted(): boolean {
     const { agents, pools, space, minimums } = this.#ledger;
     const { stride } = space;
     const sum = this.#free.data;
@@ -357,7 +370,7 @@ export class Cycle {
     return minimums.satisfiedMask(sum, 0) === 0;
   }
 
-  /** True when an eligible client has not refused all free resources of the agent. */
+  /** Whether at least one eligible client has not declined all of the agent's free resources. */
   #hasUnblocked(): boolean {
     const { clients, filters } = this.#ledger;
     const { blocked } = filters;

@@ -5,17 +5,18 @@ import { Pieces } from './pieces.ts';
 import { NONE } from './roleTree.ts';
 
 /**
- * A candidate offer: what one client could be offered on one agent, by pool. Reused for every candidate.
+ * A candidate offer: the resources that one client could be offered on one agent, by pool. The
+ * instance is reused for every candidate.
  *
- * Amounts held for the client are charged already, so neither limits nor the headroom cut them.
+ * Amounts held for the client are already charged, so neither limits nor the headroom reduce them.
  */
 export class Draft {
   readonly pieces: Pieces;
-  /** All pieces together. */
+  /** Sum of all pieces. */
   readonly sum: VectorColumn;
-  /** The unreserved part that is not held; only this part is cut. */
+  /** The part that is neither reserved nor held. Only this part can be capped. */
   readonly open: VectorColumn;
-  /** It contains amounts that are held for the client. */
+  /** Whether the draft contains amounts that are held for the client. */
   isHolder = false;
   /** Index of the unreserved piece. */
   #unreserved = NONE;
@@ -32,7 +33,10 @@ export class Draft {
     this.#left = ledger.space.column();
   }
 
-  /** Collects what is visible; `own` leaves out the reservations of roles above. */
+  /**
+   * Collects the resources visible to the client. `own` excludes the reservations of ancestor
+   * roles.
+   */
   gather(client: number, agent: number, reservations: 'own' | 'own and ancestors'): void {
     const { agents, pools, clients, space } = this.#ledger;
     const { stride } = space;
@@ -60,40 +64,41 @@ export class Draft {
     this.#sumUp();
   }
 
-  /** Cuts the open part to amounts per name (infinite: as it is). */
-  cap(most: Float64Array): void {
+  /** Caps the `open` part at a maximum per resource; infinity means no cap. */
+  cap(max: Float64Array): void {
     const { stride } = this.#ledger.space;
     const open = this.open.data;
     const sum = this.sum.data;
     const amounts = this.pieces.amounts.data;
     const base = this.#unreserved * stride;
     for (let k = 0; k < stride; k++) {
-      const over = (open[k] as number) - (most[k] as number);
+      const over = (open[k] as number) - (max[k] as number);
       if (over <= 0) continue;
       open[k] = (open[k] as number) - over;
       sum[k] = (sum[k] as number) - over;
       amounts[base + k] = (amounts[base + k] as number) - over;
     }
-    if (this.pieces.count > 1) this.#dropVolumesOver(most);
+    if (this.pieces.count > 1) this.#dropVolumesOver(max);
   }
 
-  /** Cuts the revocable part to amounts per name. */
-  capRevocable(most: Float64Array): void {
+  /** Caps the revocable part at a maximum per resource. */
+  capRevocable(max: Float64Array): void {
     const { pools, space } = this.#ledger;
     const amounts = this.pieces.amounts.data;
     for (let at = 0; at < this.pieces.count; at++) {
       if (pools.kind[this.pieces.pool[at] as number] !== PoolKind.revocable) continue;
       for (let k = 0; k < space.stride; k++) {
-        const over = (amounts[at * space.stride + k] as number) - (most[k] as number);
+        const over = (amounts[at * space.stride + k] as number) - (max[k] as number);
         if (over <= 0) continue;
-        amounts[at * space.stride + k] = most[k] as number;
+        amounts[at * space.stride + k] = max[k] as number;
         this.sum.data[k] = (this.sum.data[k] as number) - over;
       }
     }
   }
 
   /**
-   * Adds to `granted` each whole unreserved disk that fits in claim and room beside what is granted; true if any does.
+   * Adds to `granted` each indivisible unreserved disk that still fits within both `claim` and
+   * `room`. Returns true if any disk fits.
    */
   grantVolumes(claim: Float64Array, room: Float64Array, granted: Float64Array): boolean {
     const { space } = this.#ledger;
@@ -104,8 +109,8 @@ export class Draft {
       const amounts = this.pieces.amounts.data;
       let fits = true;
       for (let k = 0; k < space.stride; k++) {
-        const most = Math.min(claim[k] as number, room[k] as number) - (granted[k] as number);
-        if ((amounts[base + k] as number) > Math.max(0, most)) fits = false;
+        const max = Math.min(claim[k] as number, room[k] as number) - (granted[k] as number);
+        if ((amounts[base + k] as number) > Math.max(0, max)) fits = false;
       }
       if (!fits) continue;
       isAny = true;
@@ -141,7 +146,7 @@ export class Draft {
     const { pools, space, run } = this.#ledger;
     const { stride } = space;
     const owner = pools.owner[pool] as number;
-    if (owner !== NONE && owner !== role && !this.#isAbove(owner, role, reservations)) return;
+    if (owner !== NONE && owner !== role && !this.#isAncestor(owner, role, reservations)) return;
     if (pools.isShared(pool) && pools.offeredInRun[pool] === run) return;
     let isAny = false;
     const free = pools.free.data;
@@ -156,7 +161,7 @@ export class Draft {
     }
   }
 
-  #isAbove(owner: number, role: number, reservations: 'own' | 'own and ancestors'): boolean {
+  #isAncestor(owner: number, role: number, reservations: 'own' | 'own and ancestors'): boolean {
     if (reservations === 'own') return false;
     const { parent } = this.#ledger.roles;
     for (let row = parent[role] as number; row > 0; row = parent[row] as number)
@@ -164,7 +169,7 @@ export class Draft {
     return false;
   }
 
-  /** Adds amounts held for the client, as far as the agent has them. */
+  /** Adds the amounts held for the client, up to the agent's free capacity. */
   #withHolds(client: number, agent: number): void {
     const { agents, holdings, pools, space } = this.#ledger;
     const { stride } = space;
@@ -198,7 +203,7 @@ export class Draft {
     return NONE;
   }
 
-  /** False for revocable pools and for volumes, which are never cut. */
+  /** False for revocable pools and volumes, which are never reduced to fit physical capacity. */
   #isPlain(pool: number): boolean {
     const kind = this.#ledger.pools.kind[pool];
     return kind !== PoolKind.revocable && kind !== PoolKind.volume;
@@ -219,8 +224,8 @@ export class Draft {
   }
 
   /**
-   * For an agent that has less than its pools add up to: held parts come first, then reservations in order, then the
-   * rest.
+   * Caps the draft on an agent whose capacity is less than the sum of its pools. Held amounts take
+   * priority, then reservations in order, then unreserved resources.
    */
   #cutToPhysical(client: number, agent: number): void {
     const { agents, pools, space } = this.#ledger;
@@ -238,7 +243,9 @@ export class Draft {
     }
   }
 
-  /** Cuts the held (or the other) part of one pool to what is left; returns the amounts it uses. */
+  /**
+   * Caps the held or the unheld part of a pool at the remaining capacity; returns the amount used.
+   */
   #cutPool(
     client: number,
     agent: number,
@@ -266,7 +273,7 @@ export class Draft {
     return taken;
   }
 
-  /** Sums the pieces, and the part of the unreserved piece that may be cut. */
+  /** Computes `sum` from the pieces, and `open` from the unreserved piece. */
   #sumUp(): void {
     const { pools, space } = this.#ledger;
     const { stride } = space;
@@ -289,11 +296,11 @@ export class Draft {
     }
   }
 
-  /** Whole unreserved disks cannot be cut: one that does not fit is left out. */
-  #dropVolumesOver(most: Float64Array): void {
+  /** Drops each unreserved disk that does not fit, because such disks cannot be split. */
+  #dropVolumesOver(max: Float64Array): void {
     const { space } = this.#ledger;
     const { stride } = space;
-    this.#cut.data.set(most.subarray(0, stride));
+    this.#cut.data.set(max.subarray(0, stride));
     const left = this.#cut.data;
     for (let k = 0; k < stride; k++) left[k] = (left[k] as number) - (this.open.data[k] as number);
     for (let at = 0; at < this.pieces.count; at++) {

@@ -7,10 +7,15 @@ import { admitAllocation, changeHoldings, enter, isPlain } from './changeHolding
 import type { Core } from './core.ts';
 import { NONE } from './roleTree.ts';
 
-/** The role of unreserved disks that are offered whole; no reservation can name it. */
-const EVERYBODY = '*';
+/**
+ * Placeholder role for unreserved disks that are offered whole. No reservation can use this role.
+ */
+const ANY_ROLE = '*';
 
-/** Adds all resource names first: columns must not be widened while rows are being written. */
+/**
+ * Registers all resource names of an agent. Call this first: columns must not be widened while rows
+ * are being written.
+ */
 export function admitAgent(
   core: Core,
   agent: AllocatorAgent | undefined,
@@ -22,14 +27,14 @@ export function admitAgent(
     space.admit(agent.revocable);
     for (const reservation of agent.reservations) space.admit(reservation.resources);
   }
-  for (const one of allocations) admitAllocation(core, one);
+  for (const allocation of allocations) admitAllocation(core, allocation);
 }
 
 /**
- * Replaces an agent and its allocations in the ledger; refusals of the agent stay.
+ * Replaces an agent and its allocations in the ledger, and keeps the agent's decline filters.
  *
- * `before`: the agent as given last; undefined when it is new. Amounts above the agent's total are accepted as facts.
- * The result is the same as in a newly loaded ledger.
+ * `before` is the previous input for the agent, or undefined if it is new. Allocations that exceed
+ * the agent's total are accepted. The result is the same as in a freshly loaded ledger.
  */
 export function putAgent(
   core: Core,
@@ -43,12 +48,14 @@ export function putAgent(
   const idle = known === undefined ? [] : clearHoldings(core, row);
   if (before !== agent) enterFields(core, row, agent, before);
   if (isPlain({ agent, allocations })) changeHoldings(core, row, [], allocations);
-  else for (const one of chargeReservations(agent, allocations)) enterAllocation(core, row, one);
+  else
+    for (const charged of chargeReservations(agent, allocations))
+      enterAllocation(core, row, charged);
   finish(core, row, idle);
   return row;
 }
 
-/** As `putAgent`, for an agent without reservations and holds, before and now. */
+/** Like `putAgent`, for an agent that has no reservations or holds before or after the change. */
 export function changeAgent(core: Core, before: AgentFacts, now: AgentFacts): number {
   const agent = now.agent as AllocatorAgent;
   const row = core.ledger.agents.find(agent.id) as number;
@@ -60,7 +67,10 @@ export function changeAgent(core: Core, before: AgentFacts, now: AgentFacts): nu
   return row;
 }
 
-/** `idle`: clients that may have nothing left anywhere. */
+/**
+ * Completes an agent update. `idle` lists the clients that may have no allocations left on any
+ * agent.
+ */
 function finish(core: Core, row: number, idle: readonly number[]): void {
   dropEmptyRevocable(core, row);
   core.ledger.refreshAgent(row);
@@ -81,7 +91,9 @@ function openAgent(core: Core, agent: AllocatorAgent): number {
   return row;
 }
 
-/** Credits all allocations of an agent. Output: their clients, as some may have nothing left. */
+/**
+ * Credits all allocations of an agent. Returns their clients, which may have no allocations left.
+ */
 function clearHoldings(core: Core, agent: number): readonly number[] {
   const { ledger } = core;
   const { agents, holdings } = ledger;
@@ -91,7 +103,7 @@ function clearHoldings(core: Core, agent: number): readonly number[] {
     clients.push(holdings.client[row] as number);
     ledger.withdraw(row, core.copy(holdings.offered, row), 0);
     ledger.vacate(row, core.copy(holdings.used, row), 0);
-    // Amounts that came from a hold are held again by now.
+    // At this point, amounts that were taken from a hold have returned to it.
     if ((agents.holds[agent] as number) > 0) ledger.hold(row, core.copy(holdings.held, row), 0, -1);
     ledger.dropIfEmpty(agent, row);
     row = next;
@@ -164,15 +176,18 @@ function enterReservations(
   for (const [pool, total] of sums) setTotal(core, pool, total);
 }
 
-/** Creates the pool of a reservation. A shared volume is never used up, and a whole unreserved disk is not cut. */
+/**
+ * Finds or creates the pool for a reservation. A shared volume is never used up, and a whole
+ * unreserved disk is never split.
+ */
 function poolOf(core: Core, agent: number, reservation: AgentReservation): number {
   const { role, reservationId, volume } = reservation;
-  const isEverybodys = volume !== undefined && role === EVERYBODY;
+  const isUnreservedDisk = volume !== undefined && role === ANY_ROLE;
   const isShared = volume?.shared === true;
-  const kind = isShared || isEverybodys ? PoolKind.volume : PoolKind.reserved;
+  const kind = isShared || isUnreservedDisk ? PoolKind.volume : PoolKind.reserved;
   const found = core.findPool(agent, kind, reservationId);
   if (found !== NONE) return found;
-  const owner = isEverybodys ? NONE : core.ledger.acquireRole(role);
+  const owner = isUnreservedDisk ? NONE : core.ledger.acquireRole(role);
   const needs = isShared ? Need.shared : 0;
   return core.addPool(agent, { kind, owner, needs, reservationId, isShared });
 }
@@ -183,15 +198,22 @@ function isSameReservations(
 ): boolean {
   return (
     left.length === right.length &&
-    left.every((one, at) => {
+    left.every((reservation, at) => {
       const other = right[at];
-      const isSameVolume = one.volume?.shared === other?.volume?.shared;
-      return isSameVolume && one.role === other?.role && one.reservationId === other.reservationId;
+      const isSameVolume = reservation.volume?.shared === other?.volume?.shared;
+      return (
+        isSameVolume &&
+        reservation.role === other?.role &&
+        reservation.reservationId === other.reservationId
+      );
     })
   );
 }
 
-/** The agent has no holdings now. New pools follow the order of the new list. */
+/**
+ * Removes all pools but the unreserved pool, so that they are recreated in the order of the new
+ * reservations. The agent must have no holdings.
+ */
 function dropOtherPools(core: Core, agent: number): void {
   const { agents, pools, space } = core.ledger;
   const first = agents.firstPool[agent] as number;
@@ -226,32 +248,32 @@ function addTo(sum: Float64Array, part: Float64Array, sign: 1 | -1): void {
   for (let k = 0; k < sum.length; k++) sum[k] = (sum[k] as number) + sign * (part[k] as number);
 }
 
-function enterAllocation(core: Core, agent: number, one: ChargedAllocation): void {
+function enterAllocation(core: Core, agent: number, allocation: ChargedAllocation): void {
   const unreserved = core.ledger.agents.firstPool[agent] as number;
-  enter(core, agent, unreserved, one, one.unreserved);
-  for (const { reservation, amount } of one.reservedParts)
-    enter(core, agent, poolOf(core, agent, reservation), one, amount);
-  if (isEmpty(one.revocable)) return;
+  enter(core, agent, unreserved, allocation, allocation.unreserved);
+  for (const { reservation, amount } of allocation.reservedParts)
+    enter(core, agent, poolOf(core, agent, reservation), allocation, amount);
+  if (isEmpty(allocation.revocable)) return;
   // Revocable capacity cannot be held: it counts as used.
-  const taken = one.kind === 'hold' ? { ...one, kind: 'task' as const } : one;
-  enter(core, agent, core.revocablePool(agent), taken, one.revocable);
+  const taken = allocation.kind === 'hold' ? { ...allocation, kind: 'task' as const } : allocation;
+  enter(core, agent, core.revocablePool(agent), taken, allocation.revocable);
 }
 
 /**
- * Charges (or, with −1, credits) an allocation on an agent that no longer exists: all of it counts as unreserved.
- * Until it is credited it keeps its client.
+ * Charges (or, with −1, credits) an allocation on an agent that no longer exists. All of it counts
+ * as unreserved. Its client is not removed until the allocation is credited.
  */
-export function chargeElsewhere(core: Core, one: Allocation, sign: 1 | -1): void {
+export function chargeElsewhere(core: Core, allocation: Allocation, sign: 1 | -1): void {
   const { ledger } = core;
-  const client = core.clientOf(one.framework, one.role);
+  const client = core.clientOf(allocation.framework, allocation.role);
   const role = ledger.clients.role[client] as number;
-  const amounts = vectorOf(core, one.resources);
+  const amounts = vectorOf(core, allocation.resources);
   ledger.chargeClient(client, amounts, 0, sign);
   ledger.consume(role, amounts, 0, sign);
-  ledger.chargeClient(client, vectorOf(core, one.revocable), 0, sign);
-  if (one.kind === 'task') {
-    addTo(amounts, vectorOf(core, one.revocable), 1);
-    ledger.tiers.charge(role, TIERS.indexOf(one.tier ?? 'production'), amounts, sign);
+  ledger.chargeClient(client, vectorOf(core, allocation.revocable), 0, sign);
+  if (allocation.kind === 'task') {
+    addTo(amounts, vectorOf(core, allocation.revocable), 1);
+    ledger.tiers.charge(role, TIERS.indexOf(allocation.tier ?? 'production'), amounts, sign);
   }
   ledger.clients.holdings[client] = (ledger.clients.holdings[client] as number) + sign;
   if (sign < 0) core.maybeForget(client);

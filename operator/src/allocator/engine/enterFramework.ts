@@ -3,7 +3,10 @@ import type { AllocatorFramework, OfferFilter } from '../types.ts';
 import type { FrameworkRecord } from './clientTable.ts';
 import type { Core } from './core.ts';
 
-/** Adds or replaces a framework; its allocations stay. Clears the refusals of roles that it no longer suppresses. */
+/**
+ * Adds or replaces a framework and keeps its allocations. Clears the decline filters of roles that
+ * it no longer suppresses.
+ */
 export function putFramework(core: Core, framework: AllocatorFramework): void {
   const { ledger } = core;
   const record = ledger.frameworks.get(framework.id) ?? core.openFramework(framework.id);
@@ -42,7 +45,7 @@ function joinRole(core: Core, framework: AllocatorFramework, role: string): void
   core.setEligible(client);
 }
 
-/** Removes a framework: its tasks still count, its refusals and allocation counts do not. */
+/** Removes a framework with its decline filters and allocation counts. Its tasks remain charged. */
 export function dropFramework(core: Core, id: AllocatorFramework['id']): void {
   const { ledger } = core;
   const record = ledger.frameworks.get(id);
@@ -63,7 +66,7 @@ function forgetRefusals(core: Core, record: FrameworkRecord, role: string): void
   if (client !== undefined) core.ledger.filters.removeOfClient(client);
 }
 
-/** Allocation counts end when the framework leaves the role. */
+/** Removes a framework from a role and resets its allocation count there. */
 function leaveRole(core: Core, record: FrameworkRecord, role: string): void {
   const client = record.clients.get(role);
   if (client === undefined) return;
@@ -72,7 +75,7 @@ function leaveRole(core: Core, record: FrameworkRecord, role: string): void {
   core.maybeForget(client);
 }
 
-/** Adds a refusal; ignores one of an unknown agent or framework. */
+/** Adds a decline filter. Ignores it if the agent or framework is unknown. */
 export function enterFilter(core: Core, filter: OfferFilter): void {
   const { agents, filters } = core.ledger;
   const agent = agents.find(filter.agent);

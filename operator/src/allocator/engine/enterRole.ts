@@ -3,7 +3,7 @@ import { parentPath } from '../../../../common/model/rolePaths.ts';
 import type { RoleSpec } from '../types.ts';
 import type { Core } from './core.ts';
 
-/** Adds the resource names of a role's quota. */
+/** Registers the resource names in a role's quota. */
 export function admitRole(core: Core, role: RoleSpec): void {
   const { space } = core.ledger;
   space.admit(role.guarantees);
@@ -11,7 +11,9 @@ export function admitRole(core: Core, role: RoleSpec): void {
   for (const tier of TIERS) space.admit(role.tierLimits?.[tier]);
 }
 
-/** Sets the policy of a role, which keeps the role until `dropRole`, in use or not. */
+/**
+ * Sets a role's policy. The role then stays in the ledger until `dropRole`, even if it is unused.
+ */
 export function putRole(core: Core, spec: RoleSpec, isNew: boolean): void {
   const { ledger } = core;
   const role = isNew ? ledger.acquireRole(spec.path) : (ledger.roles.find(spec.path) as number);
@@ -27,7 +29,7 @@ export function dropRole(core: Core, path: RoleSpec['path']): void {
   const role = ledger.roles.find(path);
   if (role === undefined) return;
   putRole(core, { path, weightMilli: 1000, guarantees: {}, limits: {} }, false);
-  // Before the row is released: the former limit may have closed the role.
+  // Do this before releasing the row, because the previous limit may have closed the role.
   ledger.refreshClosed();
   ledger.releaseRole(role);
 }

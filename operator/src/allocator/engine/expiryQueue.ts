@@ -1,15 +1,16 @@
 import { grownFloats, grownInts } from './columns.ts';
 
 /**
- * Row numbers by due time: a binary min-heap that knows the position of each row, so that rows can be removed early.
+ * Priority queue of row numbers, ordered by due time. It is a binary min-heap that tracks each
+ * row's position, so that rows can be removed early.
  *
- * Guarantees: every operation is logarithmic; a row is in the queue at most once; rows due at one time leave in order
- * of their number.
+ * Guarantees: every operation is logarithmic; a row is in the queue at most once; rows with the
+ * same due time leave in row order.
  */
 export class ExpiryQueue {
   size = 0;
   #rows = new Int32Array(16);
-  /** By row: its position in the heap; −1 when it is not queued. */
+  /** Heap position of each row, or −1 if the row is not queued. */
   #places = new Int32Array(16).fill(-1);
   #due = new Float64Array(16);
 

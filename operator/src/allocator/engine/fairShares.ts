@@ -2,12 +2,16 @@ import type { Ledger } from './ledger.ts';
 import { ROOT } from './roleTree.ts';
 
 /**
- * What a client may still be offered up to its fair share of the cluster. The share is divided by weight at each level
- * of the role tree, among those that may be offered something.
+ * Computes how much more a client may be offered before it reaches its fair share of the cluster.
+ * At each level of the role tree, the share is divided by weight among the roles that are eligible
+ * for offers.
  */
 export class FairShares {
   readonly #ledger: Ledger;
-  /** By role, for one run: the fraction of the cluster for each of its clients. */
+  /**
+   * Per-run cache, keyed by role: the fraction of the cluster that each of the role's clients is
+   * entitled to.
+   */
   readonly #fractions = new Map<number, number>();
 
   constructor(ledger: Ledger) {
@@ -18,7 +22,10 @@ export class FairShares {
     this.#fractions.clear();
   }
 
-  /** Writes the most the client may still be offered; false when that is nothing. */
+  /**
+   * Writes the maximum that the client may still be offered to `into`. Returns false if it may be
+   * offered nothing.
+   */
   due(client: number, into: Float64Array): boolean {
     const { clients, totals, space } = this.#ledger;
     const role = clients.role[client] as number;

@@ -13,7 +13,7 @@ interface Sums {
   readonly reserved: VectorColumn;
 }
 
-/** The figures of every known role, in order of path. */
+/** Returns the share and resource totals of every known role, sorted by path. */
 export function rolesOf(core: Core): readonly RoleShare[] {
   const { roles, quota, space } = core.ledger;
   const sums = sumsByRole(core);

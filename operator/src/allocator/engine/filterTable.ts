@@ -3,24 +3,27 @@ import type { ClientTable } from './clientTable.ts';
 import { BitTable, grownBytes, grownInts, RowNumbers, type VectorSpace } from './columns.ts';
 import { ExpiryQueue } from './expiryQueue.ts';
 import type { Pieces } from './pieces.ts';
-import { RefusalTable, type Refused, type RefusedSums } from './refusalTable.ts';
+import { RefusalTable, type RefusedSums, type RefusedVectors } from './refusalTable.ts';
 import { NONE } from './roleTree.ts';
 
 /**
- * Refusals by client and agent.
+ * Decline filters, indexed by client and agent.
  *
- * A refusal filters an offer that is contained in the refused amounts. A bit (`blocked`) caches whether that is true of
- * everything free on an agent. Until more becomes free there, a blocked client is skipped, so a run in which every
- * client has refused everything is cheap.
+ * A filter suppresses any offer that fits within the declined amounts. The `blocked` bit caches
+ * whether this applies to all free resources of an agent. A blocked client is skipped until more
+ * resources become free there, so a run is cheap when every client has declined everything.
  * Source: Mesos `RefusedOfferFilter`, `hierarchical.cpp`.
  */
 export class FilterTable {
-  /** Clients with a filter on the agent, and those whose filters cover all that is free there. */
+  /**
+   * Per agent, `any` marks the clients that have a filter there, and `blocked` marks the clients
+   * whose filters cover all of its free resources.
+   */
   readonly any = new BitTable();
   readonly blocked = new BitTable();
   /** Clients with more than one filter on the agent. */
   readonly #several = new BitTable();
-  /** By agent: 1 when more became free since `blocked` was computed. */
+  /** 1 for each agent on which more resources became free since `blocked` was computed. */
   stale = new Uint8Array(16);
   readonly refusals: RefusalTable;
   #client = new Int32Array(16);
@@ -33,12 +36,12 @@ export class FilterTable {
   #nextOfClient = new Int32Array(16);
   #previousOfClient = new Int32Array(16);
   #firstOfAgent = new Int32Array(16).fill(NONE);
-  /** By agent: the last run that visited it. */
+  /** Number of the last run that visited each agent. */
   #lastRun = new Int32Array(16);
   #lastFullRun = 0;
   readonly #rows = new RowNumbers();
   readonly #queue = new ExpiryQueue();
-  /** Expired, but no run has respected them yet. */
+  /** Filters that have expired but are kept because no run has applied them yet. */
   #unseen: number[] = [];
   readonly #space: VectorSpace;
   readonly #agents: AgentTable;
@@ -69,8 +72,8 @@ export class FilterTable {
     return this.#firstOfAgent[agent] !== NONE;
   }
 
-  /** Adds a refusal that expires at `untilMs`; removes older ones that it covers. */
-  add(client: number, agent: number, refused: Refused, untilMs: number, run: number): void {
+  /** Adds a filter that expires at `untilMs`, and removes older filters that it covers. */
+  add(client: number, agent: number, refused: RefusedVectors, untilMs: number, run: number): void {
     if (this.any.has(agent, client)) {
       this.#dropCovered(client, agent, refused, untilMs);
       if (this.any.has(agent, client)) this.#several.set(agent, client);
@@ -84,7 +87,7 @@ export class FilterTable {
     this.#refusal[row] = refusal;
     this.#madeAfterRun[row] = run;
     this.#link(row, client, agent);
-    // Grows for all clients at once: growing for each client would copy the table every time.
+    // Grow the table for all clients in one step; growing it per client would copy it every time.
     const lastClient = this.#clients.rowCount - 1;
     this.any.ensure(agent, lastClient);
     this.any.set(agent, client);
@@ -114,7 +117,7 @@ export class FilterTable {
     return false;
   }
 
-  /** Updates the bits of an agent after more became free there. */
+  /** Recomputes an agent's `blocked` bits after more resources became free on it. */
   refresh(agent: number): void {
     if (this.stale[agent] === 0) return;
     this.stale[agent] = 0;
@@ -139,7 +142,7 @@ export class FilterTable {
     }
   }
 
-  /** Notes that more became free in a pool. */
+  /** Records that a pool's free amount has grown. */
   grew(agent: number, pool: number): void {
     if (this.stale[agent] === 1 || !this.hasFilters(agent)) return;
     const { stride } = this.#space;
@@ -152,17 +155,20 @@ export class FilterTable {
       }
   }
 
-  /** Notes that a run visited an agent. */
+  /** Records that a run visited an agent. */
   sawAgent(agent: number, run: number): void {
     this.#lastRun[agent] = run;
   }
 
-  /** Notes that a run visits every agent. */
+  /** Records that a run visits every agent. */
   seesAll(run: number): void {
     this.#lastFullRun = run;
   }
 
-  /** Removes expired filters that a run has respected; calls `freed` for each of their agents. */
+  /**
+   * Removes expired filters that at least one run has applied, and calls `freed` with the agent of
+   * each.
+   */
   expire(nowMs: number, freed: (agent: number) => void): void {
     const waiting = this.#unseen;
     this.#unseen = [];
@@ -174,14 +180,19 @@ export class FilterTable {
     }
   }
 
-  /** When a run can remove the next filter; ignores those that no run has respected yet. */
+  /**
+   * Returns the earliest time at which a run can remove a filter. Ignores expired filters that no
+   * run has applied yet.
+   */
   nextEndMs(): number | undefined {
     if (this.#unseen.some((row) => this.#isSeen(row))) return 0;
     const row = this.#queue.first();
     return row === NONE ? undefined : this.#queue.dueMs(row);
   }
 
-  /** When the last filter of a client expires; undefined without any. */
+  /**
+   * Returns the time at which a client's last filter expires, or undefined if it has no filters.
+   */
   lastEndMs(client: number): number | undefined {
     let lastMs: number | undefined;
     for (
@@ -248,7 +259,7 @@ export class FilterTable {
     return lastRun > (this.#madeAfterRun[row] as number);
   }
 
-  #dropCovered(client: number, agent: number, refused: Refused, untilMs: number): void {
+  #dropCovered(client: number, agent: number, refused: RefusedVectors, untilMs: number): void {
     let row = this.#firstOfAgent[agent] as number;
     while (row !== NONE) {
       const next = this.#nextOfAgent[row] as number;
@@ -309,7 +320,8 @@ export class FilterTable {
     const client = this.#client[row] as number;
     const agent = this.#agent[row] as number;
     this.#queue.remove(row);
-    if (this.#unseen.length > 0) this.#unseen = this.#unseen.filter((one) => one !== row);
+    if (this.#unseen.length > 0)
+      this.#unseen = this.#unseen.filter((unseenRow) => unseenRow !== row);
     const next = this.#nextOfAgent[row] as number;
     const previous = this.#previousOfAgent[row] as number;
     if (next !== NONE) this.#previousOfAgent[next] = previous;
@@ -326,7 +338,10 @@ export class FilterTable {
     this.#refreshBits(client, agent);
   }
 
-  /** After a removal the client may have other filters on the agent; from now on each of them is checked. */
+  /**
+   * Updates the bits after a filter is removed. If the client has other filters on the agent, each
+   * of them must be checked again.
+   */
   #refreshBits(client: number, agent: number): void {
     this.blocked.unset(agent, client);
     if (this.#several.has(agent, client)) {

@@ -6,10 +6,10 @@ export class HoldingTable {
   client = new Int32Array(16);
   pool = new Int32Array(16);
   next = new Int32Array(16).fill(NONE);
-  /** In outstanding offers. */
+  /** Amounts in outstanding offers. */
   readonly offered: VectorColumn;
   readonly used: VectorColumn;
-  /** Held for the client: charged to it, but still free on the agent. */
+  /** Amounts held for the client: charged to it, but still free on the agent. */
   readonly held: VectorColumn;
   /** The part of `offered` that goes back to `held` when the offer ends unused. */
   readonly fromHold: VectorColumn;

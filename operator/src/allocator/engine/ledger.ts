@@ -11,7 +11,8 @@ import { ClusterTotals } from './shareTable.ts';
 import { TierColumns } from './tierColumns.ts';
 
 /**
- * All columns of the engine, and the moves of amounts between free, offered, used and held.
+ * Owns all columns of the engine, and moves amounts between the states free, offered, used and
+ * held.
  *
  * Guarantees: every move charges exactly its amounts to the sorters, the quota and the headroom.
  * Does not: check whether a move is allowed.
@@ -30,11 +31,17 @@ export class Ledger {
   readonly filters: FilterTable;
   readonly tiers: TierColumns;
   readonly frameworks = new Map<string, FrameworkRecord>();
-  /** Free amounts, neither reserved nor held, of the agents that are open to all. */
+  /**
+   * Total free resources that are neither reserved nor held, on agents that are open to all
+   * frameworks.
+   */
   readonly headroom: VectorColumn;
-  /** Runs so far. */
+  /** Number of allocation runs so far. */
   run = 0;
-  /** By role: bits of the minimum lists in use there and below; bits are never removed. */
+  /**
+   * For each role, a bit mask of the minimum-offer lists used by it or its sub-roles. Bits are
+   * never cleared.
+   */
   #minimumMask = new Int32Array(16);
   readonly #maybeClosed: number[] = [];
   readonly #scratch: VectorColumn;
@@ -59,7 +66,7 @@ export class Ledger {
     this.quota.open(ROOT);
   }
 
-  /** The row of a role, created when new. Counts as one use of it. */
+  /** Returns a role's row, creating it if needed, and increments its reference count. */
   acquireRole(path: string): number {
     const before = this.roles.find(path);
     const row = this.roles.acquire(path);
@@ -68,7 +75,8 @@ export class Ledger {
   }
 
   #openRoles(row: number): void {
-    // Rows above may be new as well; those have no quota and no consumption, so they can be opened.
+    // Ancestors may be new as well. A new row has no quota or consumption yet, so it is safe to
+    // initialize.
     for (let at = row; at !== ROOT; at = this.roles.parent[at] as number) {
       if (this.#opened[at] === this.roles.paths[at]) return;
       this.#opened[at] = this.roles.paths[at];
@@ -91,7 +99,7 @@ export class Ledger {
       }
   }
 
-  /** The holding of a client in a pool, created when there is none. */
+  /** Returns a client's holding in a pool, creating it if needed. */
   holdingOf(agent: number, client: number, pool: number): number {
     const known = this.findHolding(agent, client, pool);
     if (known !== NONE) return known;
@@ -109,7 +117,7 @@ export class Ledger {
     return row;
   }
 
-  /** Free becomes offered, from the client's hold first; adds `count` allocations to the client. */
+  /** Moves amounts from free to offered, taking them from the client's hold first. */
   offer(holding: number, amounts: Float64Array, base: number): void {
     const { holdings, space } = this;
     const pool = holdings.pool[holding] as number;
@@ -174,7 +182,9 @@ export class Ledger {
     }
   }
 
-  /** Free becomes used: a task that runs without an offer of this ledger. */
+  /**
+   * Moves amounts from free to used, for a task that was not launched from an offer in this ledger.
+   */
   occupy(holding: number, amounts: Float64Array, base: number, tier = 0): void {
     const { holdings } = this;
     this.tiers.take(holding, this.#roleOf(holding), tier, amounts, base);
@@ -187,7 +197,7 @@ export class Ledger {
     this.#charge(holdings.client[holding] as number, pool, amounts, base, 1);
   }
 
-  /** Offered becomes free; the part that came from a hold is held again. */
+  /** Moves amounts from offered to free. Any part that came from a hold returns to the hold. */
   withdraw(holding: number, amounts: Float64Array, base: number): void {
     const { holdings } = this;
     const { stride } = this.space;
@@ -205,7 +215,7 @@ export class Ledger {
     this.#offerLent(holding, amounts, base, -1);
   }
 
-  /** Used becomes free. */
+  /** Moves amounts from used to free. */
   vacate(holding: number, amounts: Float64Array, base: number, tier?: number): void {
     const { holdings } = this;
     this.tiers.release(holding, this.#roleOf(holding), tier, amounts, base);
@@ -273,7 +283,8 @@ export class Ledger {
   }
 
   /**
-   * As `refreshAgent`, after offers or returns. Delays the headroom while there are no guarantees, which alone need it.
+   * Like `refreshAgent`, for use after offers are made or returned. Only guarantees need the
+   * headroom, so its update is deferred while there are none.
    */
   refreshAfterOffers(agent: number): void {
     if (this.quota.guaranteed.size > 0 || this.agents.overdrawn[agent] === 1)
@@ -281,14 +292,17 @@ export class Ledger {
     else this.#isHeadroomExact = false;
   }
 
-  /** Recomputes a delayed headroom. */
+  /** Recomputes the headroom if its update was deferred. */
   refreshHeadroom(): void {
     if (this.#isHeadroomExact) return;
     for (const agent of this.agents.rows()) this.refreshAgent(agent);
     this.#isHeadroomExact = true;
   }
 
-  /** Updates what is derived from an agent's free amounts; call it after moves on the agent. */
+  /**
+   * Updates the values derived from an agent's free amounts. Call it after moving amounts on the
+   * agent.
+   */
   refreshAgent(agent: number): void {
     const { pools, agents } = this;
     const { stride } = this.space;
@@ -319,7 +333,10 @@ export class Ledger {
     }
   }
 
-  /** Charges a role's consumption and notes that its limit may open or close it. */
+  /**
+   * Charges a role's consumption, and queues the role for a check against its limit (see
+   * `refreshClosed`).
+   */
   consume(role: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
     this.quota.consume(role, amounts, base, sign);
     if (this.quota.limited.size > 0) this.noteLimits(role);
@@ -330,7 +347,7 @@ export class Ledger {
       if (this.quota.limited.has(row) || this.roles.isClosed(row)) this.#maybeClosed.push(row);
   }
 
-  /** Adds a minimum list to those in use in a role. */
+  /** Records that a role uses a minimum-offer list. */
   noteMinimum(role: number, minimum: number): void {
     const bit = this.minimums.bit(minimum);
     for (let row = role; row !== ROOT; row = this.roles.parent[row] as number)
@@ -338,7 +355,10 @@ export class Ledger {
     this.noteLimits(role);
   }
 
-  /** Opens and closes roles by the room within their limits; must not be called during a walk of a sorter. */
+  /**
+   * Closes the roles whose limits leave no room for an offer, and reopens the others. Must not be
+   * called during a walk of a sorter.
+   */
   refreshClosed(): void {
     if (this.#maybeClosed.length === 0) return;
     const { stride } = this.space;
@@ -384,7 +404,10 @@ export class Ledger {
     this.roles.charge(role, amounts, base, sign);
   }
 
-  /** Adds allocations to a client and its role: the second key of the sorters. */
+  /**
+   * Increases the allocation count of a client and its role. The sorters use this count to break
+   * ties.
+   */
   addCount(client: number, count: number): void {
     const { clients, roles } = this;
     const role = clients.role[client] as number;

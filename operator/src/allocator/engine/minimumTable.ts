@@ -5,14 +5,17 @@ import type { VectorColumn, VectorSpace } from './columns.ts';
 const MASK_BITS = 30;
 
 /**
- * Minimum lists, each stored once: an offer must contain at least one set of its client's list.
- * Row 0 is the default list.
+ * Deduplicated lists of minimum offer sizes. An offer must contain at least one resource set from
+ * its client's list. Row 0 is the default list.
  * Source: Mesos `min_allocatable_resources`, `FrameworkInfo.offer_filters`.
  */
 export class MinimumTable {
   readonly #space: VectorSpace;
   readonly #sets: VectorColumn;
-  /** By list: the index of its first set, and the number of sets. An empty list accepts any offer. */
+  /**
+   * For each list, the index of its first set and the number of sets. An empty list accepts any
+   * offer.
+   */
   readonly #first: number[] = [];
   readonly #count: number[] = [];
   readonly #byContent = new Map<string, number>();
@@ -24,7 +27,7 @@ export class MinimumTable {
     this.rowOf(fallback);
   }
 
-  /** The row of a list; lists of equal text share one. */
+  /** Returns the row of a list. Lists with identical JSON share a row. */
   rowOf(list: readonly Resources[]): number {
     const content = JSON.stringify(list);
     const known = this.#byContent.get(content);
@@ -42,12 +45,15 @@ export class MinimumTable {
     return row;
   }
 
-  /** The bit of a list in masks; all lists beyond the last bit share that one. */
+  /** Returns the mask bit of a list. All lists from row `MASK_BITS` on share the last bit. */
   bit(row: number): number {
     return 1 << Math.min(row, MASK_BITS);
   }
 
-  /** Bits of the lists that amounts satisfy; the shared last bit is set when it is in use. */
+  /**
+   * Returns a mask of the lists that the amounts satisfy. The shared last bit is always set if any
+   * list uses it.
+   */
   satisfiedMask(amounts: Float64Array, base: number): number {
     let mask = this.#first.length > MASK_BITS ? 1 << MASK_BITS : 0;
     const lists = Math.min(this.#first.length, MASK_BITS);
@@ -55,7 +61,10 @@ export class MinimumTable {
     return mask;
   }
 
-  /** True when the amounts are not empty and contain a set of the list, if it has any. */
+  /**
+   * Whether the amounts are non-empty and contain at least one set from the list. An empty list
+   * accepts any non-empty amounts.
+   */
   accepts(row: number, amounts: Float64Array, base: number): boolean {
     const { stride } = this.#space;
     const count = this.#count[row] as number;

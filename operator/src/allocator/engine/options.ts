@@ -1,17 +1,23 @@
 import type { AllocateOptions } from '../types.ts';
 
-/** Options of the engine. The operator sets those of `AllocateOptions`; tests also use the rest. */
+/**
+ * Engine options. The operator sets only the fields from `AllocateOptions`; tests also use the
+ * others.
+ */
 export interface EngineOptions
   extends Pick<AllocateOptions, 'mode' | 'minAllocatable' | 'fairnessExclude'> {
-  /** Of the whole tree; `random` draws as Mesos does, over all levels at once, whatever single roles say. */
+  /**
+   * Sorter for the whole role tree. `random` shuffles all levels together, as Mesos does, and
+   * ignores per-role settings.
+   */
   readonly sorter: 'drf' | 'random';
-  /** `fairShare` limits an offer to the rest of its client's fair share. */
+  /** `fairShare` caps an offer at the unused part of its client's fair share. */
   readonly offers: 'coarse' | 'fairShare';
   /** `bestFit`: fullest agent first. */
   readonly agentOrder: 'random' | 'bestFit';
 }
 
-/** The defaults are those of Mesos. */
+/** Builds the engine options, with the same defaults as Mesos. */
 export function engineOptionsOf(options: Omit<AllocateOptions, 'nowMs' | 'seed'>): EngineOptions {
   return {
     mode: options.mode,

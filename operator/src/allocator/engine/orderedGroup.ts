@@ -21,7 +21,7 @@ export class OrderedGroup {
     this.#version = table.totals.version;
   }
 
-  /** Adds a member with its present key. */
+  /** Inserts a member at the position given by its current sort key. */
   add(row: number): void {
     this.#table.refreshKey(row);
     this.#insert(row);
@@ -37,7 +37,10 @@ export class OrderedGroup {
     if (at >= 0) this.#noted[at] = this.#noted[--this.#notedCount] as number;
   }
 
-  /** Notes that a member's share or count changed. True when it is the first note since the last `reorder`. */
+  /**
+   * Marks a member whose share or count changed. Returns true if it is the first member marked
+   * since the last `reorder`.
+   */
   touch(row: number): boolean {
     if (this.#isStale || this.#table.touched[row] === 1) return false;
     this.#table.touched[row] = 1;

@@ -14,7 +14,10 @@ export class PlanBook {
   #client = new Int32Array(64);
   #agent = new Int32Array(64);
   #firstPiece = new Int32Array(64);
-  /** By agent: its latest grant, and the one before that of the same agent. */
+  /**
+   * `#latest` holds each agent's most recent grant; `#before` links a grant to the previous grant
+   * on the same agent.
+   */
   #latest = new Int32Array(64).fill(NONE);
   #before = new Int32Array(64);
   #pieces = 0;
@@ -36,7 +39,10 @@ export class PlanBook {
     this.#latest.fill(NONE);
   }
 
-  /** Adds a granted draft; a second one for the same client and agent is merged with the first. */
+  /**
+   * Returns the grant for a client and agent, creating it if needed. Drafts for the same pair are
+   * merged into one grant.
+   */
   grant(client: number, agent: number): number {
     if (agent >= this.#latest.length) this.#latest = grownInts(this.#latest, agent + 1, NONE);
     for (let at = this.#latest[agent] as number; at !== NONE; at = this.#before[at] as number)
@@ -83,7 +89,7 @@ export class PlanBook {
     this.#firstPiece[grant] = row;
   }
 
-  /** One grant as an offer. */
+  /** Converts a grant to an offer. */
   offer(at: number): PlannedOffer {
     const { agents, clients, roles, pools } = this.#ledger;
     const client = this.#client[at] as number;
@@ -99,7 +105,7 @@ export class PlanBook {
       const resources = this.#amountsOf(this.#amounts, row);
       const { reservationId, isShared } = pools.spec[pool] as PoolSpec;
       if (pools.kind[pool] === PoolKind.revocable) revocable = resources;
-      // Two stages may have granted parts of it.
+      // Two stages may each have granted part of the unreserved pool.
       else if (pools.kind[pool] === PoolKind.unreserved) open = joined(open, resources);
       else if (isShared)
         shared.unshift({ role, resources, reservationId, volume: { shared: true } });
@@ -109,7 +115,9 @@ export class PlanBook {
       row = this.#nextPiece[row] as number;
     }
     const reserved =
-      reservedBy.length === 0 ? NO_RESOURCES : sumOf(reservedBy.map((one) => one.resources));
+      reservedBy.length === 0
+        ? NO_RESOURCES
+        : sumOf(reservedBy.map((reservation) => reservation.resources));
     return {
       framework: clients.framework[client]?.id as FrameworkId,
       role,

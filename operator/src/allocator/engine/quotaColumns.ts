@@ -2,12 +2,15 @@ import type { VectorColumn, VectorSpace } from './columns.ts';
 import { NONE, ROOT, type RoleTree } from './roleTree.ts';
 
 /**
- * Guarantees, limits and consumption by role, kept up to date amount by amount.
+ * Guarantees, limits and consumption of each role, updated incrementally.
  *
- * *Consumed* = reservations, used or not, and unreserved non-revocable allocations, sub-roles included.
- * *Unmet* = what the role's own guarantee or those below it still lack, within its limit.
- * `mezzo`: quotas bind at every level. `mesos`: only top-level roles; the caller sets none elsewhere.
- * Source: Mesos `hierarchical.cpp` for the top level; the levels below are Mezzo's.
+ * *Consumed* is the sum of reservations (used or not) and unreserved non-revocable allocations,
+ * including sub-roles.
+ * *Unmet* is the amount still needed to satisfy the guarantees of the role or its sub-roles, capped
+ * by its limit.
+ * In `mezzo` mode quotas apply at every level. In `mesos` mode they apply only to top-level roles,
+ * and the caller sets no others.
+ * Source: Mesos `hierarchical.cpp` for the top level; the lower levels are a Mezzo extension.
  */
 export class QuotaColumns {
   readonly guarantee: VectorColumn;
@@ -16,7 +19,7 @@ export class QuotaColumns {
   readonly unmet: VectorColumn;
   /** Sum of `unmet` of the role's children. */
   readonly unmetBelow: VectorColumn;
-  /** Roles with a guarantee, and with a limit. */
+  /** `guaranteed` holds the roles that have a guarantee, `limited` the roles that have a limit. */
   guaranteed = new Set<number>();
   limited = new Set<number>();
   readonly #space: VectorSpace;
@@ -61,7 +64,7 @@ export class QuotaColumns {
     this.#refreshUnmet(role);
   }
 
-  /** Charges (or credits) a role and all above it. */
+  /** Charges (or credits) a role and its ancestors. */
   consume(role: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
     const { stride } = this.#space;
     const consumed = this.consumed.data;
@@ -77,7 +80,7 @@ export class QuotaColumns {
     return this.guaranteed.size > 0 && this.isUnmet(ROOT);
   }
 
-  /** True when a guarantee of the role, or of one below it, is unmet. */
+  /** Whether the role or any of its sub-roles has an unmet guarantee. */
   isUnmet(role: number): boolean {
     const { stride } = this.#space;
     const unmet = role === ROOT ? this.unmetBelow.data : this.unmet.data;
@@ -85,14 +88,17 @@ export class QuotaColumns {
     return false;
   }
 
-  /** `limit − consumed` of one role, never below zero; without a limit: infinite. */
+  /** Returns `limit − consumed` for a role: never negative, and infinite if there is no limit. */
   limitLeft(role: number, k: number): number {
     const at = role * this.#space.stride + k;
     const left = (this.limit.data[at] as number) - (this.consumed.data[at] as number);
     return left > 0 ? left : 0;
   }
 
-  /** What the limits of the role, and of those above it, still allow; ignores guarantees of others. */
+  /**
+   * Computes the amounts still allowed by the limits of the role and its ancestors. Ignores other
+   * roles' guarantees.
+   */
   hardRoom(role: number, into: Float64Array): void {
     const { stride } = this.#space;
     into.fill(Number.POSITIVE_INFINITY, 0, stride);
@@ -102,7 +108,7 @@ export class QuotaColumns {
         into[k] = Math.min(into[k] as number, this.limitLeft(row, k));
   }
 
-  /** As `hardRoom`, less unmet guarantees of other roles under the same limits. */
+  /** Like `hardRoom`, minus the unmet guarantees of other roles under the same limits. */
   roomBesideGuarantees(role: number, into: Float64Array, held: Float64Array): void {
     const { stride } = this.#space;
     into.fill(Number.POSITIVE_INFINITY, 0, stride);
@@ -120,8 +126,9 @@ export class QuotaColumns {
   }
 
   /**
-   * What the role may claim under a guarantee: its own, or the part of an ancestor's that the role's siblings do not
-   * need, within the limits in between. False when there is nothing.
+   * Computes the amounts that the role may claim under a guarantee: either its own, or the part of
+   * an ancestor's guarantee that sibling roles do not need, subject to the limits in between.
+   * Returns false if it can claim nothing.
    */
   claim(role: number, into: Float64Array, held: Float64Array): boolean {
     const { stride } = this.#space;
@@ -151,8 +158,8 @@ export class QuotaColumns {
   }
 
   /**
-   * Amounts to keep free in the cluster for unmet guarantees, when the role is offered more than `granted`, its part
-   * under a guarantee.
+   * Computes the amounts that must stay free in the cluster for unmet guarantees if the role is
+   * offered more than `granted`, the part that a guarantee covers.
    */
   heldFrom(role: number, granted: Float64Array, into: Float64Array): void {
     const { stride } = this.#space;
@@ -170,7 +177,7 @@ export class QuotaColumns {
     }
   }
 
-  /** The next role above whose quota binds; in `mesos` at most one does. */
+  /** Returns the next ancestor whose quota applies. In `mesos` mode, at most one quota applies. */
   #above(row: number): number {
     return this.#chainOnly ? ROOT : (this.#tree.parent[row] as number);
   }
@@ -184,7 +191,7 @@ export class QuotaColumns {
     }
   }
 
-  /** Updates `unmet` from a role upwards. */
+  /** Updates `unmet` for a role and its ancestors. */
   #refreshUnmet(role: number): void {
     const { stride } = this.#space;
     const unmet = this.unmet.data;

@@ -25,10 +25,13 @@ export function randomOrder(
     }
   };
   enter(ROOT, 1);
-  return drawn.sort((left, right) => right.key - left.key).map((one) => one.role);
+  return drawn.sort((left, right) => right.key - left.key).map((draw) => draw.role);
 }
 
-/** The members of a role's open group, and of its closed one, each in the order of their shares. */
+/**
+ * Returns a role's children: the open group, then optionally the closed group, each sorted by
+ * share.
+ */
 export function childrenOf(tree: RoleTree, parent: number, includesClosed: boolean): Int32Array {
   const open = tree.open[parent];
   const closed = includesClosed ? tree.closed[parent] : undefined;
@@ -41,10 +44,11 @@ export function childrenOf(tree: RoleTree, parent: number, includesClosed: boole
 }
 
 /**
- * Draws one of the first `left` rows, with a probability by weight, and moves it behind the others.
+ * Picks one of the first `left` rows at random, in proportion to weight, and swaps it to the end of
+ * that range.
  *
- * Drawing until none is left equals the weighted shuffle of `randomOrder` for one level of the tree. A walk that ends
- * early draws less.
+ * Drawing all rows equals the weighted shuffle of `randomOrder` for one level of the tree. A walk
+ * that ends early needs fewer draws.
  */
 export function drawNext(
   tree: RoleTree,
@@ -77,7 +81,10 @@ function* membersOf(
     for (let at = 0; at < (group?.size ?? 0); at++) yield group?.members[at] as number;
 }
 
-/** The logarithm of u^(1/weight): the same order, and precise for small weights too. */
+/**
+ * Returns the logarithm of u^(1/weight). It sorts in the same order, and stays precise for small
+ * weights.
+ */
 function keyOf(weight: number, rng: { next(): number }): number {
   return Math.log(Math.max(rng.next(), Number.MIN_VALUE)) / weight;
 }

@@ -5,12 +5,12 @@ import type { Pieces } from './pieces.ts';
 import { NONE } from './roleTree.ts';
 
 /** Refused amounts as vectors: non-revocable and revocable. */
-export interface Refused {
+export interface RefusedVectors {
   readonly own: Float64Array;
   readonly lent: Float64Array;
 }
 
-/** The same as `Resources`. */
+/** Refused amounts as `Resources` objects instead of vectors. */
 export interface RefusedSums {
   readonly refused: Resources;
   readonly refusedRevocable: Resources;
@@ -21,7 +21,7 @@ export class RefusalTable {
   #uses = new Int32Array(16);
   readonly #own: VectorColumn;
   readonly #lent: VectorColumn;
-  /** Buffer for the refusal being entered. */
+  /** Scratch buffer for the refusal being added. */
   readonly #ownRead: VectorColumn;
   readonly #lentRead: VectorColumn;
   readonly #rows = new RowNumbers();
@@ -40,7 +40,7 @@ export class RefusalTable {
   }
 
   /** Reads a refusal into vectors that the next call overwrites. */
-  read({ refused, refusedRevocable }: RefusedSums): Refused {
+  read({ refused, refusedRevocable }: RefusedSums): RefusedVectors {
     const space = this.#space;
     space.admit(refused);
     space.admit(refusedRevocable);
@@ -50,7 +50,7 @@ export class RefusalTable {
     return { own, lent };
   }
 
-  acquire(agent: number, refused: Refused): number {
+  acquire(agent: number, refused: RefusedVectors): number {
     const last = this.#lastOfAgent[agent] ?? NONE;
     if (last !== NONE && this.#equals(last, refused)) {
       this.#uses[last] = (this.#uses[last] as number) + 1;
@@ -66,7 +66,8 @@ export class RefusalTable {
       column.ensure(row);
       for (let k = 0; k < stride; k++) column.data[row * stride + k] = amounts[k] as number;
     }
-    // The entry in `#last` counts as a use, so that the row is not reused meanwhile.
+    // The entry in `#lastOfAgent` counts as a reference, so that the row is not reused while it is
+    // cached.
     this.#uses[row] = 2;
     this.forgetAgent(agent);
     if (agent >= this.#lastOfAgent.length)
@@ -104,7 +105,10 @@ export class RefusalTable {
     return true;
   }
 
-  /** True when all free amounts of an agent that these capabilities allow were refused. */
+  /**
+   * Whether the refusal covers all free amounts in the agent's pools that a client with the
+   * capabilities `handles` can use.
+   */
   coversPools(row: number, firstPool: number, handles: number, what: 'free' | 'judged'): boolean {
     const pools = this.#pools;
     const amounts = pools[what].data;
@@ -132,7 +136,7 @@ export class RefusalTable {
   }
 
   /** True when `refused` covers everything that this row refuses. */
-  isWithin(row: number, { own, lent }: Refused): boolean {
+  isWithin(row: number, { own, lent }: RefusedVectors): boolean {
     const { stride } = this.#space;
     for (let k = 0; k < stride; k++) {
       const at = row * stride + k;
@@ -147,7 +151,7 @@ export class RefusalTable {
     return own > (this.#own.data[at] as number) || lent > (this.#lent.data[at] as number);
   }
 
-  #equals(row: number, { own, lent }: Refused): boolean {
+  #equals(row: number, { own, lent }: RefusedVectors): boolean {
     const { stride } = this.#space;
     for (let k = 0; k < stride; k++) {
       const at = row * stride + k;

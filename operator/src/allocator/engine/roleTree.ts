@@ -3,9 +3,9 @@ import { grownBytes, grownInts, RowNumbers } from './columns.ts';
 import { OrderedGroup } from './orderedGroup.ts';
 import { type ClusterTotals, ShareTable } from './shareTable.ts';
 
-/** The node above all top-level roles. */
+/** Row of the root node, the parent of all top-level roles. */
 export const ROOT = 0;
-/** No such row. */
+/** Sentinel value for a missing row. */
 export const NONE = -1;
 
 const ABSENT = 0;
@@ -23,18 +23,21 @@ const CLOSED = 2;
 export class RoleTree {
   readonly shares: ShareTable;
   readonly paths: string[] = [];
-  /** By row; the parent of a virtual leaf is its role. */
+  /** Parent of each row. The parent of a virtual leaf is its role. */
   parent = new Int32Array(16).fill(NONE);
-  /** By role: the row of its virtual leaf. */
+  /** Row of each role's virtual leaf. */
   leaf = new Int32Array(16).fill(NONE);
-  /** By row: 1 for a virtual leaf. */
+  /** 1 for each row that is a virtual leaf. */
   isLeaf = new Int32Array(16);
-  /** By role: its eligible clients; `below` includes those of sub-roles. */
+  /** Number of eligible clients in each role. `below` also counts the clients of sub-roles. */
   eligible = new Int32Array(16);
   below = new Int32Array(16);
-  /** By role: 1 when its sub-roles and its own frameworks take turns at random; the root's is the engine's option. */
+  /**
+   * 1 for each role whose sub-roles and frameworks are visited in random order. The engine's option
+   * sets this for the root.
+   */
   isRandom = new Uint8Array(16);
-  /** By row: the number of its uses (clients, sub-roles, quota, weight, reservations). */
+  /** Reference count of each row (from clients, sub-roles, quota, weight and reservations). */
   uses = new Int32Array(16);
   readonly children: Set<number>[] = [];
   readonly open: OrderedGroup[] = [];
@@ -57,7 +60,10 @@ export class RoleTree {
     return this.#byPath.values();
   }
 
-  /** The row of a path, created with all rows above it; counts as one use until `release`. */
+  /**
+   * Returns the row of a path, creating it and its ancestors if needed. Holds one reference until
+   * `release`.
+   */
   acquire(path: string): number {
     const known = this.#byPath.get(path);
     if (known !== undefined) {
@@ -78,7 +84,10 @@ export class RoleTree {
     return row;
   }
 
-  /** Ends one use. Removes a role without uses, and those above it that have none left. */
+  /**
+   * Drops one reference. Removes the role if it has none left, along with any ancestors that become
+   * unused.
+   */
   release(row: number): void {
     this.uses[row] = (this.uses[row] as number) - 1;
     if (row === ROOT || this.uses[row] > 0) return;
@@ -91,7 +100,7 @@ export class RoleTree {
     this.release(parent);
   }
 
-  /** Charges (or, with −1, credits) a role and everything above it. */
+  /** Charges (or, with −1, credits) a role and its ancestors. */
   charge(role: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
     const own = this.leaf[role] as number;
     for (let row = own === NONE ? role : own; row !== NONE; row = this.parent[row] as number) {

@@ -20,9 +20,10 @@ const NEXT_PHASE = {
 } as const satisfies Record<Phase, Phase>;
 
 /**
- * One run over the agents that are due, in small steps.
+ * One allocation run over the agents that are due, executed in small steps.
  *
- * Agents are sorted by id and then shuffled once per stage, so that the same history and seed give the same offers.
+ * Agents are sorted by ID and then shuffled once per stage, so that the same history and seed give
+ * the same offers.
  */
 export class Run {
   readonly #core: Core;
@@ -45,14 +46,14 @@ export class Run {
     this.#rng = createSeededRng(String(options.seed));
     core.ledger.run++;
     core.ledger.filters.expire(options.nowMs, (agent) => {
-      // Mesos waits for its timer.
+      // Mesos does not reallocate when a filter expires; it waits for its allocation timer.
       if (core.options.mode === 'mezzo') core.due(agent);
     });
     this.#seesAll = core.isAllDue;
     core.cycle.start(this.#rng);
   }
 
-  /** Processes about `agents` agents, or offers; true when the run is complete. */
+  /** Processes about `agents` agents or offers. Returns true when the run is complete. */
   step(agents: number): boolean {
     for (let left = agents; left > 0 && this.#phase !== 'done'; left--) this.#advance();
     return this.#phase === 'done';
@@ -76,14 +77,18 @@ export class Run {
     if (this.#phase === 'rest' && !this.#seesAll) ledger.filters.sawAgent(agent, ledger.run);
   }
 
-  /** Separate steps: with tens of thousands of agents each takes milliseconds. */
+  /**
+   * Runs one preparation phase. Each is a separate step, because it takes milliseconds with tens of
+   * thousands of agents.
+   */
   #prepare(phase: 'candidates' | 'names' | 'order'): void {
     const core = this.#core;
     const { ledger } = core;
     switch (phase) {
       case 'candidates':
         this.#candidates = takeDue(core);
-        // Only at this point: an earlier run must have respected the expired filters.
+        // Record this only after expiry: a filter may be removed only if an earlier run has applied
+        // it.
         if (this.#seesAll) ledger.filters.seesAll(ledger.run);
         break;
       case 'names':
@@ -143,7 +148,10 @@ function takeDue(core: Core): Int32Array {
   return rows;
 }
 
-/** The fullest agent first: its rest is the best fit for a small offer. Ties keep the seeded order. */
+/**
+ * Sorts the fullest agents first, because their remaining capacity best fits a small offer. Ties
+ * keep the seeded order.
+ */
 function orderByFree(core: Core, order: Int32Array): void {
   const { agents, pools, totals, space } = core.ledger;
   const free = new Map<number, number>();

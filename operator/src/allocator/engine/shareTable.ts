@@ -7,7 +7,10 @@ import {
   type VectorSpace,
 } from './columns.ts';
 
-/** The cluster's totals, of which shares are fractions; `version` changes with them. */
+/**
+ * The cluster's total resources, which are the denominator of every share. `version` increases when
+ * they change.
+ */
 export class ClusterTotals {
   readonly space: VectorSpace;
   readonly column: VectorColumn;
@@ -30,17 +33,17 @@ export class ClusterTotals {
     }
   }
 
-  /** False for names that are left out of fairness. */
+  /** False for resources that are excluded from fair-share calculation. */
   counts(position: number): boolean {
     return !this.#excluded.has(this.space.names[position] as string);
   }
 }
 
 /**
- * The allocations of each member of a sorter, and its key: dominant share by weight, then the number of allocations,
- * then the name.
+ * Stores the allocations and the sort key of each member of a sorter. The key is the dominant share
+ * divided by weight, then the number of allocations, then the name.
  *
- * Keys are copies: a charged member keeps its position until its group is reordered.
+ * Keys are cached, so a member keeps its position after a charge until its group is reordered.
  * Source: Mesos `sorter/drf/sorter.cpp`.
  */
 export class ShareTable {
@@ -50,10 +53,12 @@ export class ShareTable {
   weightMilli = new Float64Array(16);
   keyShare = new Float64Array(16);
   keyCount = new Float64Array(16);
-  /** 1: charged since its group was reordered. */
+  /** 1 if the member was charged since its group was last reordered. */
   touched = new Uint8Array(16);
   readonly names: string[] = [];
-  /** Rank of the name among all names; 0: not known yet, so that names are compared as text. */
+  /**
+   * Sort rank of each name. 0 means not ranked yet, in which case names are compared as strings.
+   */
   #rank = new Int32Array(16);
   #hasUnranked = false;
 
@@ -91,7 +96,10 @@ export class ShareTable {
       allocated[at + k] = (allocated[at + k] as number) + sign * (amounts[base + k] as number);
   }
 
-  /** Largest fraction of the cluster that the member holds, over names that count for fairness. */
+  /**
+   * Returns the member's largest fraction of any cluster resource, ignoring resources excluded from
+   * fair sharing.
+   */
   fraction(row: number): number {
     const { totals } = this;
     const stride = totals.space.stride;
@@ -116,7 +124,10 @@ export class ShareTable {
     this.touched[row] = 0;
   }
 
-  /** Ranks all names, so that ties need no comparison of text; at most once per run. */
+  /**
+   * Ranks all names, so that ties can be broken without comparing strings. Runs at most once per
+   * allocation run.
+   */
   rankNames(): void {
     if (!this.#hasUnranked) return;
     this.#hasUnranked = false;

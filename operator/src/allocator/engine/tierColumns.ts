@@ -3,33 +3,34 @@ import type { VectorColumn, VectorSpace } from './columns.ts';
 import type { HoldingTable } from './holdingTable.ts';
 import { NONE, ROOT, type RoleTree } from './roleTree.ts';
 
-/** A set of tiers is a mask: bit 0 for the first of `TIERS`. */
+/** Sets of tiers are bit masks; bit 0 is the first entry of `TIERS`. */
 export const ALL_TIERS = 0b111;
 export const REVOCABLE_TIER = 0b100;
 
-/** Bits of some tiers. */
+/** Converts a list of tiers to a bit mask. */
 export const maskOf = (tiers: readonly Tier[]): number =>
   tiers.reduce((mask, tier) => mask | (1 << TIERS.indexOf(tier)), 0);
 
-/** The part of `used` that tasks of one tier have. */
+/** The part of `used` that belongs to tasks of one tier. */
 export interface TierPart {
   readonly tier: number;
   readonly amounts: Float64Array;
 }
 
 /**
- * The resources that tasks of each tier use, by role, and the tier limits.
+ * Tracks the resources used by each tier in each role, and the tier limits.
  *
- * A tier limit binds all resources of tasks, reserved and revocable ones too. An offer has no tier, so it is cut to what
- * all tiers that its framework launches could still use together. Each limit is checked at the launch, when the tier of
- * a task is known. Use without a tier counts as production. `mezzo`: limits bind at every level. `mesos`: on top-level
- * roles only.
+ * A tier limit applies to all resources of tasks, including reserved and revocable resources. An
+ * offer has no tier, so it is capped at the combined remaining limit of the tiers that its
+ * framework uses. Each individual limit is checked at launch, when the task's tier is known. Usage
+ * without a tier counts as production. In `mezzo` mode limits apply at every level; in `mesos` mode
+ * only to top-level roles.
  */
 export class TierColumns {
-  /** By tier; rows are roles, sub-roles included. */
+  /** One column per tier and one row per role. A role's row includes its sub-roles. */
   readonly limit: readonly VectorColumn[];
   readonly used: readonly VectorColumn[];
-  /** By role: revocable amounts in offers; they will be used by tasks of the revocable tier. */
+  /** Revocable amounts in each role's offers. Tasks of the revocable tier will use them. */
   readonly offeredLent: VectorColumn;
   /** Roles with a tier limit. */
   readonly limited = new Set<number>();
@@ -37,7 +38,10 @@ export class TierColumns {
   readonly #tree: RoleTree;
   readonly #holdings: HoldingTable;
   readonly #topOnly: boolean;
-  /** By tier; rows are holdings. Production is the rest of `used`, so its column stays empty. */
+  /**
+   * One column per tier and one row per holding. Production usage is the remainder of `used`, so
+   * its column stays empty.
+   */
   readonly #ofHolding: readonly VectorColumn[];
 
   constructor(space: VectorSpace, tree: RoleTree, holdings: HoldingTable, mode: 'mezzo' | 'mesos') {
@@ -61,13 +65,13 @@ export class TierColumns {
     this.limited.delete(role);
   }
 
-  /** `limits`: by tier; infinite where there is no limit. */
+  /** Sets a role's tier limits. `limits` has one vector per tier, with infinity for no limit. */
   set(role: number, limits: readonly Float64Array[]): void {
     const { stride } = this.#space;
     let isLimited = false;
-    limits.forEach((most, tier) => {
-      (this.limit[tier] as VectorColumn).data.set(most.subarray(0, stride), role * stride);
-      if (most.some((amount) => amount !== Number.POSITIVE_INFINITY)) isLimited = true;
+    limits.forEach((max, tier) => {
+      (this.limit[tier] as VectorColumn).data.set(max.subarray(0, stride), role * stride);
+      if (max.some((amount) => amount !== Number.POSITIVE_INFINITY)) isLimited = true;
     });
     if (isLimited) this.limited.add(role);
     else this.limited.delete(role);
@@ -79,7 +83,10 @@ export class TierColumns {
     this.#move(holding, role, { tier, amounts, base, sign: 1 });
   }
 
-  /** Credits a tier; call it before the holding's `used` is reduced. Without a tier: see `split`. */
+  /**
+   * Credits a tier. Call this before reducing the holding's `used`. If no tier is given, `split`
+   * divides the amounts.
+   */
   release(
     holding: number,
     role: number,
@@ -93,7 +100,10 @@ export class TierColumns {
         this.#move(holding, role, { ...part, base: 0, sign: -1 });
   }
 
-  /** Divides an amount of a holding among the tiers when none is given: production first, then the next tier. */
+  /**
+   * Divides an amount of a holding among the tiers, taking from production first and then from each
+   * following tier.
+   */
   split(holding: number, amounts: Float64Array, base: number): readonly TierPart[] {
     const { stride } = this.#space;
     const left = amounts.slice(base, base + stride);
@@ -124,7 +134,10 @@ export class TierColumns {
     );
   }
 
-  /** Cuts `into` to the largest unreserved offer in a role, for a framework that launches tasks of these tiers. */
+  /**
+   * Caps `into` at the largest unreserved offer that a role's tier limits allow, for a framework
+   * that uses the tiers in `mask`.
+   */
   narrow(role: number, mask: number, into: Float64Array): void {
     const { stride } = this.#space;
     const allocated = this.#tree.shares.allocated.data;
@@ -145,7 +158,7 @@ export class TierColumns {
     }
   }
 
-  /** Cuts `into` to the largest revocable offer in a role. */
+  /** Caps `into` at the largest revocable offer that a role's tier limits allow. */
   narrowLent(role: number, into: Float64Array): void {
     const { stride } = this.#space;
     const tier = TIERS.indexOf('revocable');
@@ -166,7 +179,7 @@ export class TierColumns {
       addTo(this.offeredLent.data, row * stride, part, stride);
   }
 
-  /** `limit − used` of a tier in one role alone, never below zero. */
+  /** Returns `limit − used` for a tier in this role, ignoring ancestors. Never negative. */
   left(role: number, tier: number, k: number): number {
     const at = role * this.#space.stride + k;
     const left = (this.limit[tier]?.data[at] as number) - (this.used[tier]?.data[at] as number);
@@ -188,7 +201,7 @@ export class TierColumns {
     this.#charge(role, part);
   }
 
-  /** Charges use on agents that no longer exist. */
+  /** Charges usage on agents that no longer exist. */
   charge(role: number, tier: number, amounts: Float64Array, sign: 1 | -1): void {
     this.#charge(role, { tier, amounts, base: 0, sign });
   }

@@ -12,9 +12,11 @@ interface Cause {
 }
 
 /**
- * Explains for each agent why a framework got no offer in a role, from the state after the last run.
+ * Explains, for each agent, why a framework got no offer in a role. Uses the state after the last
+ * run.
  *
- * Skips agents that the last run offered to it. Visits every agent, but only when called.
+ * Skips agents that the last run offered to the framework. Visits every agent, so it is computed
+ * only on demand.
  */
 export function whyNot(
   core: Core,
@@ -90,11 +92,11 @@ function amountFault(
   if (quota.guaranteed.size > 0) cycle.capToHeadroom(role);
   if (!cycle.accepts(minimum)) return { check: 'HeldForGuarantees', missing: missing() };
   if (cycle.isRefused(client, agent)) return { check: 'RefusedByFilter' };
-  // It could be offered now: the last run was too early for it.
+  // The agent could be offered now, but could not be when the last run visited it.
   return { check: 'NotInLastRun' };
 }
 
-/** What the draft lacks for the nearest set of the minimum list. */
+/** Returns the draft's shortfall against the closest resource set in the minimum-offer list. */
 function missingFor(core: Core, minimum: number): Resources {
   const { space, minimums } = core.ledger;
   const have = space.write(core.cycle.draft.sum.data, 0);
@@ -104,7 +106,9 @@ function missingFor(core: Core, minimum: number): Resources {
   return nearest === undefined ? {} : shortfall(nearest, have);
 }
 
-/** Total over names of how far `have` falls short of `want`, in parts per million of `want`. */
+/**
+ * Sums, over all resources, how far `have` falls short of `want`, in parts per million of `want`.
+ */
 function shortfallPpm(want: Resources, have: Resources): number {
   let ppm = 0;
   for (const name in want) {
@@ -115,7 +119,10 @@ function shortfallPpm(want: Resources, have: Resources): number {
   return ppm;
 }
 
-/** Agents are in order of id, so on a tie the first one stays. */
+/**
+ * Whether `missing` is a smaller shortfall than `than`. Agents are visited in ID order, so the
+ * first agent wins a tie.
+ */
 function isNearer(missing: Resources, than: Resources): boolean {
   const names = [...new Set([...Object.keys(missing), ...Object.keys(than)])].sort(comparePaths);
   for (const name of names) {

@@ -10,9 +10,10 @@ export interface Damage {
 }
 
 /**
- * Orders by damage, the least first: fewest victims; then the lowest tier and priority, comparing the highest victims of
- * both first; then the youngest, comparing the oldest first; then the smallest surplus; then names.
- * Guarantees: zero only for the same victims on the same agent.
+ * Orders preemptions by damage, least first. Prefers the fewest victims; then the lowest tier and
+ * priority, comparing the highest-ranked victims first; then the youngest victims, comparing the
+ * oldest first; then the smallest surplus; then names.
+ * Guarantees: returns zero only for the same victims on the same agent.
  */
 export function compareDamage(left: Damage, right: Damage): number {
   return (
@@ -35,7 +36,7 @@ export function compareVictims(left: RunningTask, right: RunningTask): number {
   );
 }
 
-/** Tier and priority, the highest first. */
+/** Returns the victims' (tier, priority) pairs, highest first. */
 function ranksOf(victims: readonly RunningTask[]): readonly (readonly [number, number])[] {
   return victims
     .map((task) => [TIER_RANK[task.tier], task.priority] as const)
@@ -53,8 +54,8 @@ function compareLists(
   left: readonly (readonly number[])[],
   right: readonly (readonly number[])[],
 ): number {
-  for (const [index, one] of left.entries())
-    for (const [field, value] of one.entries()) {
+  for (const [index, tuple] of left.entries())
+    for (const [field, value] of tuple.entries()) {
       const difference = value - (right[index]?.[field] ?? 0);
       if (difference !== 0) return difference;
     }

@@ -49,7 +49,7 @@ const tasks: fc.Arbitrary<readonly RunningTask[]> = fc
     }),
     { maxLength: 9 },
   )
-  .map((list) => list.map((one, index) => ({ ...one, podKey: `t${index}`, uid: `u${index}` })));
+  .map((list) => list.map((task, index) => ({ ...task, podKey: `t${index}`, uid: `u${index}` })));
 
 const agents: fc.Arbitrary<readonly PreemptionAgent[]> = fc.tuple(
   ...AGENTS.map((id) =>
@@ -59,10 +59,10 @@ const agents: fc.Arbitrary<readonly PreemptionAgent[]> = fc.tuple(
       free: amounts(2),
       heldForOthers: fc.oneof(fc.constant({}), amounts(1)),
       rescindable: fc.array(amounts(2), { maxLength: 2 }).map((list) =>
-        list.map((one, index) => ({
+        list.map((amount, index) => ({
           offer: offerId(`${id}-${index}`),
           role: rolePath('x'),
-          resources: one,
+          resources: amount,
         })),
       ),
     }),
@@ -91,39 +91,41 @@ const inputs: fc.Arbitrary<PreemptionInput> = fc
           'eng',
           add(
             { cpus: base },
-            sumOf(running.filter((one) => one.role.startsWith('eng')).map((one) => one.resources)),
+            sumOf(
+              running.filter((task) => task.role.startsWith('eng')).map((task) => task.resources),
+            ),
           ),
         ],
       ]),
     },
   }));
 
-/** All of the rules again, as plainly as possible: every subset on every agent. */
+/** Reference implementation of the preemption rules: tries every subset of tasks on every agent. */
 function bestByBruteForce(input: PreemptionInput): readonly string[] | undefined {
   let best:
     | { readonly cost: readonly (number | string)[]; readonly names: readonly string[] }
     | undefined;
   for (const agent of input.agents) {
-    const here = input.tasks.filter((one) => one.agent === agent.id);
-    const eligible = here.filter((one) => ruleFor(input.candidate, one) !== undefined);
+    const here = input.tasks.filter((task) => task.agent === agent.id);
+    const eligible = here.filter((task) => ruleFor(input.candidate, task) !== undefined);
     for (let mask = 1; mask < 2 ** eligible.length; mask++) {
       const chosen = eligible.filter((_one, index) => (mask >> index) % 2 === 1);
       if (chosen.length > 8 || !works(input, agent, chosen)) continue;
       const cost = costOf(input, agent, chosen);
       if (best === undefined || isLess(cost, best.cost))
-        best = { cost, names: chosen.map((one) => one.podKey).toSorted() };
+        best = { cost, names: chosen.map((task) => task.podKey).toSorted() };
     }
   }
   return best?.names;
 }
 
 function available(input: PreemptionInput, agent: PreemptionAgent, chosen: readonly RunningTask[]) {
-  const ending = input.tasks.filter((one) => one.agent === agent.id && one.terminating);
+  const ending = input.tasks.filter((task) => task.agent === agent.id && task.terminating);
   return subtract(
     sumOf([
       agent.free,
-      ...agent.rescindable.map((one) => one.resources),
-      ...[...ending, ...chosen].map((one) => reclaimedFrom(input.candidate, one)),
+      ...agent.rescindable.map((offer) => offer.resources),
+      ...[...ending, ...chosen].map((task) => reclaimedFrom(input.candidate, task)),
     ]),
     agent.heldForOthers,
   );
@@ -140,13 +142,13 @@ function works(
   if (limit === undefined || !input.candidate.role.startsWith('eng') || need['cpus'] === undefined)
     return true;
   const going = input.tasks.filter(
-    (one) =>
-      one.agent === agent.id &&
-      one.role.startsWith('eng') &&
-      (one.terminating || chosen.includes(one)),
+    (task) =>
+      task.agent === agent.id &&
+      task.role.startsWith('eng') &&
+      (task.terminating || chosen.includes(task)),
   );
   const consumed = input.quota.consumed.get('eng')?.['cpus'] ?? 0;
-  const given = sumOf(going.map((one) => one.resources))['cpus'] ?? 0;
+  const given = sumOf(going.map((task) => task.resources))['cpus'] ?? 0;
   return consumed - given + need['cpus'] <= limit;
 }
 
@@ -163,7 +165,7 @@ function costOf(
   const unheld = { ...agent, heldForOthers: {} };
   const deficit = shortfall(demand, available(input, unheld, []));
   const surplus = subtract(
-    sumOf(chosen.map((one) => reclaimedFrom(input.candidate, one))),
+    sumOf(chosen.map((task) => reclaimedFrom(input.candidate, task))),
     deficit,
   );
   const ppm = Object.entries(surplus).map(([name, amount]) =>
@@ -171,12 +173,12 @@ function costOf(
   );
   return [
     chosen.length,
-    ...descending(chosen.map((one) => TIER_RANK[one.tier] * 1000 + one.priority)),
-    ...descending(chosen.map((one) => -one.startedAtMs)),
-    ppm.reduce((sum, one) => sum + one, 0),
+    ...descending(chosen.map((task) => TIER_RANK[task.tier] * 1000 + task.priority)),
+    ...descending(chosen.map((task) => -task.startedAtMs)),
+    ppm.reduce((sum, part) => sum + part, 0),
     agent.id,
     chosen
-      .map((one) => one.podKey)
+      .map((task) => task.podKey)
       .toSorted()
       .join('\n'),
   ];
@@ -191,15 +193,17 @@ function isLess(left: readonly (number | string)[], right: readonly (number | st
 }
 
 describe('decidePreemption', () => {
-  test('finds the least damaging victims, as every-subset search does', () => {
+  test('finds the same least damaging victims as a brute-force search', () => {
     let compared = 0;
     fc.assert(
       fc.property(inputs, (input) => {
         const decision = decidePreemption(input);
         const isPatient =
           decision.kind === 'none' &&
-          decision.reasons.some((one) =>
-            ['FitsWithoutPreemption', 'PendingRelease', 'RevocableCandidate'].includes(one.check),
+          decision.reasons.some((reason) =>
+            ['FitsWithoutPreemption', 'PendingRelease', 'RevocableCandidate'].includes(
+              reason.check,
+            ),
           );
         if (isPatient) return;
         const expected = bestByBruteForce(input);
@@ -209,26 +213,27 @@ describe('decidePreemption', () => {
         }
         if (decision.victims.length === 0) return;
         compared++;
-        expect(decision.victims.map((one) => one.podKey)).toEqual(expected);
+        expect(decision.victims.map((victim) => victim.podKey)).toEqual(expected);
       }),
       { numRuns: 1500 },
     );
     expect(compared).toBeGreaterThan(30);
   });
 
-  test('what a plan takes is enough, and every part of it is needed', () => {
+  test('a plan frees enough resources, and needs every victim and rescinded offer', () => {
     fc.assert(
       fc.property(inputs, (input) => {
         const plan = decidePreemption(input);
         if (plan.kind === 'none') return;
-        const agent = input.agents.find((one) => one.id === plan.agent);
+        const agent = input.agents.find((entry) => entry.id === plan.agent);
         if (agent === undefined) throw new Error('the plan names an agent that was not given');
-        const taken = agent.rescindable.filter((one) => plan.rescind.includes(one.offer));
+        const taken = agent.rescindable.filter((entry) => plan.rescind.includes(entry.offer));
         const after = { ...agent, rescindable: taken };
-        // Taking offers back is done only where it is enough at once, without tasks that are still ending.
+        // A plan that only rescinds offers must be sufficient immediately, without waiting for
+        // terminating tasks.
         const isAtOnce = plan.victims.length === 0;
         const counted = isAtOnce
-          ? { ...input, tasks: input.tasks.filter((one) => !one.terminating) }
+          ? { ...input, tasks: input.tasks.filter((task) => !task.terminating) }
           : input;
         expect(works(counted, after, plan.victims)).toBe(true);
         for (const victim of plan.victims)
@@ -236,11 +241,11 @@ describe('decidePreemption', () => {
             works(
               counted,
               after,
-              plan.victims.filter((one) => one !== victim),
+              plan.victims.filter((other) => other !== victim),
             ),
           ).toBe(false);
         for (const offer of taken) {
-          const without = { ...after, rescindable: taken.filter((one) => one !== offer) };
+          const without = { ...after, rescindable: taken.filter((other) => other !== offer) };
           expect(works(counted, without, plan.victims)).toBe(false);
         }
       }),
@@ -248,13 +253,13 @@ describe('decidePreemption', () => {
     );
   });
 
-  test('no preemption ever goes sideways or up, so no chain of them is a loop', () => {
+  test('every victim ranks strictly below the candidate, so preemptions cannot loop', () => {
     fc.assert(
       fc.property(inputs, (input) => {
         const plan = decidePreemption(input);
         if (plan.kind === 'none') return;
-        const rankOf = (one: { tier: RunningTask['tier']; priority: number }) =>
-          TIER_RANK[one.tier] * 1000 + one.priority;
+        const rankOf = (task: { tier: RunningTask['tier']; priority: number }) =>
+          TIER_RANK[task.tier] * 1000 + task.priority;
         for (const victim of plan.victims)
           expect(rankOf(victim)).toBeLessThan(rankOf(input.candidate));
       }),

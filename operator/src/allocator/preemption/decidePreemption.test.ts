@@ -65,12 +65,12 @@ function decide(more: Partial<PreemptionInput>) {
 }
 const victims = (...names: readonly string[]) => ({ agent: 'A1', victims: names, rescind: [] });
 
-describe('who may take from whom', () => {
-  test('production takes from a preemptible task of any role, whatever its priority', () => {
+describe('which tasks may preempt which', () => {
+  test('a production task preempts a preemptible task of any role and priority', () => {
     expect(decide({ tasks: [task('p', 4000, { priority: 99 })] })).toEqual(victims('p'));
   });
 
-  test('within a tier: only the same role and only a strictly lower priority', () => {
+  test('within a tier, a task preempts only tasks of the same role with strictly lower priority', () => {
     const candidate = { ...CANDIDATE, priority: 5 };
     const same = { role: CANDIDATE.role, tier: 'production' as const };
     expect(decide({ candidate, tasks: [task('p', 4000, { ...same, priority: 4 })] })).toEqual(
@@ -83,7 +83,7 @@ describe('who may take from whom', () => {
     expect(decide({ candidate, tasks: [task('p', 4000, other)] })).toEqual(['NoEligibleVictims 1']);
   });
 
-  test('a preemptible candidate never takes a production task, a revocable one takes nothing', () => {
+  test('a preemptible task never preempts a production task, and a revocable task preempts nothing', () => {
     const production = task('p', 4000, { tier: 'production', role: CANDIDATE.role, priority: -1 });
     const preemptible = { ...CANDIDATE, tier: 'preemptible' as const, priority: 9 };
     expect(decide({ candidate: preemptible, tasks: [production] })).toEqual([
@@ -95,7 +95,7 @@ describe('who may take from whom', () => {
     ]);
   });
 
-  test('a job never takes from itself, though its tier was raised since', () => {
+  test('a job never preempts its own tasks, even after its tier was raised', () => {
     const own = task('p', 4000, { jobKey: CANDIDATE.jobKey, role: CANDIDATE.role });
     expect(decide({ tasks: [own] })).toEqual(['NoEligibleVictims 1']);
   });
@@ -105,14 +105,14 @@ describe('who may take from whom', () => {
     expect(decide({ tasks: [borrower] })).toEqual(['VictimsNotEnough 1']);
   });
 
-  test('what goes back to a reservation of another role is not reclaimed', () => {
+  test("a victim's resources that return to another role's reservation are not reclaimed", () => {
     expect(decide({ tasks: [task('p', 4000, { reserved: { cpus: 4000 } })] })).toEqual([
       'VictimsNotEnough 1',
     ]);
   });
 });
 
-describe('while the room of a guarantee is all that is free', () => {
+describe('when the free capacity is needed for a guarantee', () => {
   const roles = [
     { path: rolePath('db'), weightMilli: 1000, guarantees: { cpus: 6000 }, limits: {} },
   ];
@@ -125,38 +125,38 @@ describe('while the room of a guarantee is all that is free', () => {
   const agents = [agent('A1', 5000)];
   const given = { agents, room };
 
-  test('an instance that would fit beside nobody takes the place of others', () => {
+  test('a task that fits on the agent but would break the guarantee preempts other tasks', () => {
     expect(decide({ ...given, tasks: [task('p', 1000), task('q', 500)] })).toEqual(victims('p'));
   });
-  test('it needs as many victims as make up for what the guarantee keeps', () => {
+  test('enough victims are preempted to keep the guarantee satisfiable', () => {
     const tasks = ['p', 'q', 'r'].map((name) => task(name, 500));
     expect(decide({ ...given, tasks })).toEqual(victims('p', 'q'));
   });
-  test('a victim that the guarantee is for makes no room', () => {
+  test('preempting a task of the guaranteed role frees no usable capacity', () => {
     const tasks = [task('p', 4000, { role: rolePath('db') })];
     expect(decide({ ...given, tasks })).toEqual(['HeldForGuarantees 1']);
     expect(decide(given)).toEqual(['HeldForGuarantees 1']);
   });
-  test('it is there for the role it is kept for', () => {
+  test('the guaranteed role can use the capacity without preemption', () => {
     const candidate = { ...CANDIDATE, role: rolePath('db'), resources: { cpus: 2000 } };
     expect(decide({ ...given, candidate, tasks: [task('p', 4000)] })).toEqual([
       'FitsWithoutPreemption 1',
     ]);
   });
-  test('room that comes free anyway is waited for', () => {
+  test('the task waits for capacity that is about to be released', () => {
     const soon = { ...given, room: { ...room, soon: roomOf(6000, 4000) } };
     expect(decide({ ...soon, tasks: [task('p', 4000)] })).toEqual(['PendingRelease 1']);
   });
 });
 
-describe('before anybody is harmed', () => {
-  test('nothing happens when an agent has room', () => {
+describe('alternatives to preemption', () => {
+  test('nothing is preempted when an agent has enough free capacity', () => {
     expect(
       decide({ agents: [agent('A1', 0), agent('A2', 4000)], tasks: [task('p', 4000)] }),
     ).toEqual(['FitsWithoutPreemption 1']);
   });
 
-  test('offers are taken back when that is enough, and no more of them than needed', () => {
+  test('only the offers needed are rescinded, when rescinding is enough', () => {
     const rescindable = [
       { offer: offerId('1-1'), role: rolePath('x'), resources: { cpus: 1000 } },
       { offer: offerId('1-2'), role: rolePath('x'), resources: { cpus: 4000 } },
@@ -170,14 +170,14 @@ describe('before anybody is harmed', () => {
     });
   });
 
-  test('capacity that is coming anyway is waited for, unless it is held for another', () => {
+  test('the task waits for terminating tasks, unless their capacity is held for another task', () => {
     const tasks = [task('going', 4000, { terminating: true }), task('p', 4000)];
     expect(decide({ tasks })).toEqual(['PendingRelease 1']);
     const agents = [agent('A1', 0, { heldForOthers: { cpus: 4000 } })];
     expect(decide({ agents, tasks })).toEqual(victims('p'));
   });
 
-  test('a victim is taken only for what offers and ending tasks do not give', () => {
+  test('victims cover only the amount that rescinded offers and terminating tasks do not free', () => {
     const rescindable = [{ offer: offerId('1-1'), role: rolePath('x'), resources: { cpus: 1000 } }];
     const tasks = [
       task('going', 1000, { terminating: true }),
@@ -192,15 +192,15 @@ describe('before anybody is harmed', () => {
   });
 });
 
-describe('the least damage', () => {
+describe('choosing the least damaging victims', () => {
   test.each([
     {
-      name: 'one victim rather than two of lower priority',
+      name: 'prefers one victim to two of lower priority',
       tasks: [task('a', 2000), task('b', 2000), task('c', 4000, { priority: 9 })],
       expected: victims('c'),
     },
     {
-      name: 'the lowest tier first',
+      name: 'prefers the lowest tier',
       tasks: [
         task('p', 4000, { priority: 0 }),
         task('r', 4000, { tier: 'revocable', priority: 50 }),
@@ -208,7 +208,7 @@ describe('the least damage', () => {
       expected: victims('r'),
     },
     {
-      name: 'the lowest priority first, though older and larger',
+      name: 'prefers the lowest priority, even if the task is older and larger',
       tasks: [
         task('young', 4000, { priority: 2, startedAtMs: 9 }),
         task('old', 9000, { priority: 1 }),
@@ -216,17 +216,17 @@ describe('the least damage', () => {
       expected: victims('old'),
     },
     {
-      name: 'the youngest of equal priority, though larger',
+      name: 'prefers the youngest task at equal priority, even if it is larger',
       tasks: [task('young', 9000, { startedAtMs: 9 }), task('old', 4000)],
       expected: victims('young'),
     },
     {
-      name: 'the smallest surplus of equal age',
+      name: 'prefers the smallest surplus at equal age',
       tasks: [task('a', 16_000), task('b', 4000)],
       expected: victims('b'),
     },
     {
-      name: 'the name when all else is equal',
+      name: 'breaks remaining ties by name',
       tasks: [task('b', 4000), task('a', 4000)],
       expected: victims('a'),
     },
@@ -234,7 +234,7 @@ describe('the least damage', () => {
     expect(decide({ tasks })).toEqual(expected);
   });
 
-  test('agents are compared too: fewest victims anywhere', () => {
+  test('picks the agent that needs the fewest victims', () => {
     const agents = [agent('A1', 0), agent('A2', 1000)];
     const tasks = [
       task('a', 2000),
@@ -244,17 +244,17 @@ describe('the least damage', () => {
     expect(decide({ agents, tasks })).toEqual({ agent: 'A2', victims: ['c'], rescind: [] });
   });
 
-  test('never more than eight victims', () => {
+  test('never picks more than eight victims', () => {
     const small = Array.from({ length: 9 }, (_one, index) => task(`t${index}`, 450));
     expect(decide({ tasks: small })).toEqual(['TooManyVictims 1']);
     expect(
-      decide({ tasks: small.map((one) => ({ ...one, resources: { cpus: 500 } })) }),
+      decide({ tasks: small.map((victim) => ({ ...victim, resources: { cpus: 500 } })) }),
     ).toMatchObject({
       victims: { length: 8 },
     });
   });
 
-  test('a hundred unlike tasks are searched in bounded time, and the set found suffices', () => {
+  test('finds a sufficient set among a hundred different tasks in bounded time', () => {
     const tasks = Array.from({ length: 100 }, (_one, index) =>
       task(`t${index}`, 600 + ((index * 37) % 101), {
         startedAtMs: index,
@@ -281,12 +281,12 @@ describe('limits', () => {
     consumed: new Map([['eng', { cpus: consumed }]]),
   });
 
-  test('nobody is harmed for a role that may not use what it would get', () => {
+  test("nothing is preempted for a task that would exceed its role's limit", () => {
     expect(decide({ tasks: [task('p', 4000)], quota: limited(7000) })).toEqual(['LimitReached 1']);
     expect(decide({ tasks: [task('p', 4000)], quota: limited(6000) })).toEqual(victims('p'));
   });
 
-  test('nobody is harmed for a tier that is at its limit, unless the victims are of that tier', () => {
+  test('nothing is preempted for a tier at its limit, unless the victims belong to that tier', () => {
     const quota: RoleConsumption = {
       roles: [
         {
@@ -308,7 +308,7 @@ describe('limits', () => {
     expect(decide({ tasks: [task('m', 4000, mine)], quota })).toEqual(victims('m'));
   });
 
-  test('taking offers back wins no room under a limit, since offers use none up', () => {
+  test('rescinding offers does not help a role at its limit, because offers do not count towards it', () => {
     const rescindable = [
       { offer: offerId('1-1'), role: CANDIDATE.role, resources: { cpus: 4000 } },
     ];
@@ -317,12 +317,12 @@ describe('limits', () => {
     expect(decide({ agents, quota: limited(6000) })).toMatchObject({ rescind: ['1-1'] });
   });
 
-  test('a victim under the same limit gives back its share of it', () => {
+  test('preempting a victim under the same limit frees its part of the limit', () => {
     const tasks = [task('p', 4000), task('q', 4000, { role: rolePath('eng/lab'), priority: 5 })];
     expect(decide({ tasks, quota: limited(10_000) })).toEqual(victims('q'));
   });
 
-  test('with room on the agent but none under the limit, a lower priority of the role gives way', () => {
+  test('a role at its limit preempts its own lower-priority task, even if the agent has free capacity', () => {
     const candidate = { ...CANDIDATE, priority: 5 };
     const low = task('low', 4000, { role: CANDIDATE.role, tier: 'production', priority: 1 });
     expect(

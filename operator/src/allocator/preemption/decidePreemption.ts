@@ -13,7 +13,7 @@ import {
   isAllocatableTo,
   pathAndAncestors,
 } from '../../../../common/model/rolePaths.ts';
-import { guaranteeInTheWay } from '../guaranteeCheck.ts';
+import { blockingGuarantee } from '../guaranteeCheck.ts';
 import type { RoleSpec } from '../types.ts';
 import { compareDamage, type Damage } from './damage.ts';
 import { reclaimedFrom, ruleFor } from './rules.ts';
@@ -29,7 +29,7 @@ import {
   type RunningTask,
 } from './types.ts';
 
-/** The best proposal of one agent for the candidate. */
+/** The best preemption plan for the candidate on one agent, or the reason why there is none. */
 type AgentVerdict =
   | { readonly kind: 'plan'; readonly plan: PreemptionPlan }
   | { readonly kind: 'fault'; readonly check: PreemptionFault };
@@ -37,12 +37,14 @@ type AgentVerdict =
 /**
  * Decides which tasks a pending instance should preempt, if any.
  *
- * Chooses no victims while an agent has room, gets room by rescinding offers, or will have room when terminating tasks
- * are gone (their capacity must not be held for others). Otherwise the least damage over all agents wins: fewest
- * victims, lowest tier and priority, youngest, smallest surplus, then names; never more than `MAX_VICTIMS`. The
- * candidate stays within the limits of its role and of every role above it, less what its victims free there.
- * Guarantees: every victim is strictly below the candidate in (tier, priority), so preemptions cannot form a loop.
- * Does not: check placement constraints; `agents` are those that satisfy them.
+ * Chooses no victims if an agent has capacity, can get it by rescinding offers, or will have it
+ * once terminating tasks exit (unless their capacity is held for others). Otherwise picks the least
+ * damaging plan across all agents: fewest victims, lowest tier and priority, youngest, smallest
+ * surplus, then names. A plan has at most `MAX_VICTIMS` victims. Once they are gone, the candidate
+ * fits within the limits of its role and all ancestors.
+ * Guarantees: every victim is strictly below the candidate in (tier, priority), so preemptions
+ * cannot form a loop.
+ * Does not: check placement constraints; `agents` must already satisfy them.
  */
 export function decidePreemption(input: PreemptionInput): PreemptionPlan | NoPreemption {
   const agents = input.agents.toSorted((left, right) => comparePaths(left.id, right.id));
@@ -57,10 +59,10 @@ export function decidePreemption(input: PreemptionInput): PreemptionPlan | NoPre
     else if (best === undefined || comparePlans(verdict.plan, best) < 0) best = verdict.plan;
   }
   const canWait = faults.some(
-    (one) => one.check === 'FitsWithoutPreemption' || one.check === 'PendingRelease',
+    (fault) => fault.check === 'FitsWithoutPreemption' || fault.check === 'PendingRelease',
   );
   if (best === undefined || (canWait && best.victims.length > 0)) return none(faults);
-  if (faults.some((one) => one.check === 'FitsWithoutPreemption')) return none(faults);
+  if (faults.some((fault) => fault.check === 'FitsWithoutPreemption')) return none(faults);
   return best;
 }
 
@@ -74,14 +76,14 @@ function judgeAgent(
   if (!fits(input.candidate.resources, agent.total))
     return { kind: 'fault', check: 'AgentTooSmall' };
   const ending = tasks.filter((task) => task.terminating);
-  const offered = sumOf(agent.rescindable.map((one) => one.resources));
+  const offered = sumOf(agent.rescindable.map((offer) => offer.resources));
   const coming = sumOf(ending.map((task) => reclaimedFrom(input.candidate, task)));
   const withOffers = add(agent.free, offered);
   const soon = add(withOffers, coming);
   const endingQuota = ending.map(quotaOf);
-  const meetsGuarantees = isBesideGuarantees(input, 'soon');
+  const meetsGuarantees = respectsGuarantees(input, 'soon');
   if (fits(need, agent.free) && isWithinLimits(input, endingQuota) && meetsGuarantees) {
-    const isRoomNow = isWithinLimits(input, []) && isBesideGuarantees(input, 'now');
+    const isRoomNow = isWithinLimits(input, []) && respectsGuarantees(input, 'now');
     return { kind: 'fault', check: isRoomNow ? 'FitsWithoutPreemption' : 'PendingRelease' };
   }
   if (fits(need, withOffers) && isWithinLimits(input, []) && meetsGuarantees)
@@ -108,7 +110,7 @@ function judgeVictims(
   const need = demandOn(input, agent);
   const eligible = context.tasks.filter((task) => ruleFor(input.candidate, task) !== undefined);
   if (eligible.length === 0) {
-    const held = isBesideGuarantees(input, 'soon') ? 'LimitReached' : 'HeldForGuarantees';
+    const held = respectsGuarantees(input, 'soon') ? 'LimitReached' : 'HeldForGuarantees';
     return { kind: 'fault', check: fits(need, soon) ? held : 'NoEligibleVictims' };
   }
   const freedBy = (victims: readonly RunningTask[]): Resources =>
@@ -117,10 +119,10 @@ function judgeVictims(
     return { kind: 'fault', check: 'VictimsNotEnough' };
   if (!isWithinLimits(input, [...gaining, ...eligible.map(quotaOf)]))
     return { kind: 'fault', check: 'LimitReached' };
-  if (!isBesideGuaranteesWithout(input, eligible))
+  if (!respectsGuaranteesWithout(input, eligible))
     return { kind: 'fault', check: 'HeldForGuarantees' };
   const deficit = shortfall(need, soon);
-  // Another agent needs fewer victims.
+  // Do not search for more victims than the best plan on another agent needs.
   const bestSize = context.best?.victims.length;
   const found = searchVictims({
     eligible,
@@ -129,7 +131,7 @@ function judgeVictims(
     suffices: (victims) =>
       fits(need, add(soon, freedBy(victims))) &&
       isWithinLimits(input, [...gaining, ...victims.map(quotaOf)]) &&
-      isBesideGuaranteesWithout(input, victims),
+      respectsGuaranteesWithout(input, victims),
     damageOf: (victims) => ({
       victims,
       surplusPpm: surplusPpm(agent, freedBy(victims), deficit),
@@ -166,7 +168,7 @@ function planFor(
   };
 }
 
-/** The offers to rescind: keeps as many as possible, the largest first. */
+/** Returns the offers to rescind. Spares as many offers as possible, starting with the largest. */
 function neededOffers(
   input: PreemptionInput,
   agent: PreemptionAgent,
@@ -176,20 +178,21 @@ function neededOffers(
   let taken: readonly RescindableOffer[] = agent.rescindable;
   const sizeOf = (offer: RescindableOffer): number => partsPerMillion(offer.resources, agent.total);
   const largestFirst = agent.rescindable.toSorted(
-    (one, other) => sizeOf(other) - sizeOf(one) || comparePaths(one.offer, other.offer),
+    (first, other) => sizeOf(other) - sizeOf(first) || comparePaths(first.offer, other.offer),
   );
   for (const offer of largestFirst) {
     const rest = subtract(left, offer.resources);
     if (!fits(demandOn(input, agent), rest)) continue;
     left = rest;
-    taken = taken.filter((one) => one !== offer);
+    taken = taken.filter((other) => other !== offer);
   }
-  return taken.map((one) => one.offer).toSorted(comparePaths);
+  return taken.map((kept) => kept.offer).toSorted(comparePaths);
 }
 
 /**
- * The amounts that must be free: the candidate's need and, of the same resources, what is held for others. Holds are
- * added to the need, not subtracted from free amounts, since they may be larger than those.
+ * Returns the amounts that must be free: the candidate's request, plus any holds for other tasks on
+ * the same resources. Holds are added to the request instead of being subtracted from the free
+ * amounts, because they may exceed the free amounts.
  */
 function demandOn(input: PreemptionInput, agent: PreemptionAgent): Resources {
   const need = input.candidate.resources;
@@ -202,7 +205,7 @@ interface QuotaPart {
   readonly role: string;
   readonly resources: Resources;
   readonly tier: RunningTask['tier'];
-  /** What counts against limits of the tier. */
+  /** The resources that count against tier limits. */
   readonly held: Resources;
 }
 
@@ -236,18 +239,21 @@ function isWithinLimits(input: PreemptionInput, freed: readonly QuotaPart[]): bo
 }
 
 /**
- * True when the cluster can meet the guarantees of other roles beside the candidate. Otherwise the candidate gets no
- * offer, however much an agent has free.
+ * Whether the cluster can run the candidate and still meet other roles' guarantees. If not, the
+ * candidate gets no offer, however much an agent has free.
  */
-function isBesideGuarantees({ candidate, room }: PreemptionInput, when: 'now' | 'soon'): boolean {
+function respectsGuarantees({ candidate, room }: PreemptionInput, when: 'now' | 'soon'): boolean {
   return (
     room === undefined ||
-    guaranteeInTheWay(room[when], candidate.role, candidate.resources) === null
+    blockingGuarantee(room[when], candidate.role, candidate.resources) === null
   );
 }
 
-/** The same once these tasks are gone. A victim within its own guarantee frees nothing: its role may claim that again. */
-function isBesideGuaranteesWithout(
+/**
+ * Whether other roles' guarantees can be met once the victims are gone. A victim within its role's
+ * guarantee frees nothing, because the role may claim those resources again.
+ */
+function respectsGuaranteesWithout(
   { candidate, room }: PreemptionInput,
   victims: readonly RunningTask[],
 ): boolean {
@@ -259,11 +265,13 @@ function isBesideGuaranteesWithout(
     for (const path of pathAndAncestors(role))
       left.set(path, subtract(left.get(path) ?? {}, resources));
   const free = add(room.soon.free, sumOf(parts.map((part) => part.resources)));
-  const there = { consumption: { roles, consumed: left }, free };
-  return guaranteeInTheWay(there, candidate.role, candidate.resources) === null;
+  const roomAfter = { consumption: { roles, consumed: left }, free };
+  return blockingGuarantee(roomAfter, candidate.role, candidate.resources) === null;
 }
 
-/** The tier limits of one role: adds the candidate to the tasks of its tier, without the victims. */
+/**
+ * Whether the candidate fits within a role's limit for its tier, once the `freed` tasks are gone.
+ */
 function isWithinTier(
   { candidate, quota }: PreemptionInput,
   { path, tierLimits }: RoleSpec,
@@ -308,7 +316,7 @@ function none(
   return {
     kind: 'none',
     reasons: PREEMPTION_FAULTS.flatMap((check) => {
-      const agents = faults.filter((one) => one.check === check);
+      const agents = faults.filter((fault) => fault.check === check);
       const [nearest] = agents;
       return nearest === undefined
         ? []

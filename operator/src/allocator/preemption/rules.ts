@@ -21,8 +21,8 @@ export function ruleFor(
 }
 
 /**
- * The resources that the end of a task frees for the candidate: not revocable ones, and reserved ones only within the
- * role.
+ * Returns the resources that stopping a task frees for the candidate. Revocable resources never
+ * count, and reserved resources count only if both have the same role.
  */
 export function reclaimedFrom(candidate: PreemptionCandidate, task: RunningTask): Resources {
   return task.role === candidate.role

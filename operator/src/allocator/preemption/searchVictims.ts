@@ -2,41 +2,45 @@ import { amountOf, equal, type Resources, sumOf } from '../../../../common/model
 import { compareVictims, type Damage } from './damage.ts';
 import type { RunningTask } from './types.ts';
 
-/** The most victims for one instance. */
+/** Maximum number of victims for one instance. */
 export const MAX_VICTIMS = 8;
 
-/** Partial sets that the search checks per agent before it accepts a good set instead of the best. */
+/** Maximum number of partial sets to try per agent before falling back to a greedy choice. */
 const MAX_STEPS = 20_000;
 
 export interface VictimSearch {
   readonly eligible: readonly RunningTask[];
   /** The resources that one victim frees for the candidate. */
   readonly reclaimed: (task: RunningTask) => Resources;
-  /** Amounts that must be freed at least before the candidate can fit; `suffices` decides. */
+  /** Lower bound on the amounts that must be freed. `suffices` makes the final decision. */
   readonly deficit: Resources;
   readonly suffices: (victims: readonly RunningTask[]) => boolean;
   readonly damageOf: (victims: readonly RunningTask[]) => Damage;
   readonly compare: (left: Damage, right: Damage) => number;
-  /** The largest set to search for. */
+  /** Maximum size of a victim set. */
   readonly maxVictims: number;
 }
 
 interface SearchState {
   readonly search: VictimSearch;
   readonly ordered: readonly RunningTask[];
-  /** Per deficient name and position: prefix sums of the amounts from there on, largest first. */
+  /**
+   * Pruning bounds. For each missing resource and start position: prefix sums of the remaining
+   * tasks' amounts, largest first.
+   */
   readonly bounds: ReadonlyMap<string, readonly (readonly number[])[]>;
   best: Damage | undefined;
   steps: number;
 }
 
 /**
- * The least damaging set of victims on one agent, or undefined when no set of at most `maxVictims` suffices.
+ * Returns the least damaging set of victims on an agent, or undefined if no set of at most
+ * `maxVictims` suffices.
  *
- * Tries small sizes first, so the first size that works is the smallest. Of tasks that differ only in age and name it
- * tries the better ones first, and a branch ends when even the largest remaining tasks would not suffice.
- * Guarantees: the least damage by `compare`. If the search reaches its bound of steps: some set that suffices, if the
- * greedy choice finds one.
+ * Tries set sizes in increasing order. Among tasks that differ only in age and name, it tries the
+ * better victims first. A branch is pruned if even the largest remaining tasks would not suffice.
+ * Guarantees: the least damage according to `compare`. If the search reaches `MAX_STEPS`, it
+ * returns any sufficient set that a greedy choice finds.
  */
 export function searchVictims(search: VictimSearch): Damage | undefined {
   const ordered = groupAlike(search.eligible.toSorted(compareVictims), search);
@@ -47,11 +51,11 @@ export function searchVictims(search: VictimSearch): Damage | undefined {
     best: undefined,
     steps: 0,
   };
-  const most = Math.min(search.maxVictims, ordered.length);
-  for (let size = 1; size <= most; size++) {
+  const max = Math.min(search.maxVictims, ordered.length);
+  for (let size = 1; size <= max; size++) {
     choose(state, 0, size, []);
     if (state.best !== undefined) return state.best;
-    if (state.steps >= MAX_STEPS) return greedy(state, most);
+    if (state.steps >= MAX_STEPS) return greedy(state, max);
   }
   return undefined;
 }
@@ -60,7 +64,7 @@ export function searchVictims(search: VictimSearch): Damage | undefined {
 function groupAlike(sorted: readonly RunningTask[], search: VictimSearch): readonly RunningTask[] {
   const groups: RunningTask[][] = [];
   for (const task of sorted) {
-    const group = groups.find((one) => isAlike(one[0], task, search));
+    const group = groups.find((candidates) => isAlike(candidates[0], task, search));
     if (group === undefined) groups.push([task]);
     else group.push(task);
   }
@@ -98,7 +102,8 @@ function choose(
   for (let at = from; at + left <= state.ordered.length; at++) {
     const task = state.ordered[at];
     if (task === undefined) return;
-    // An equal but better task was skipped, so this one can only be worse.
+    // An equivalent but better victim was already tried at this position, so this task cannot
+    // improve the result.
     if (at > from && isAlike(state.ordered[at - 1], task, state.search)) continue;
     choose(state, at + 1, left - 1, [...chosen, task]);
   }
@@ -113,8 +118,8 @@ function isReachable(
 ): boolean {
   const have = sumOf(chosen.map(state.search.reclaimed));
   for (const name in state.search.deficit) {
-    const most = state.bounds.get(name)?.[from]?.[left - 1] ?? 0;
-    if (amountOf(have, name) + most < amountOf(state.search.deficit, name)) return false;
+    const max = state.bounds.get(name)?.[from]?.[left - 1] ?? 0;
+    if (amountOf(have, name) + max < amountOf(state.search.deficit, name)) return false;
   }
   return true;
 }
@@ -137,7 +142,7 @@ function boundsOf(ordered: readonly RunningTask[], search: VictimSearch): Search
 }
 
 /** Adds the largest victims until they suffice, then removes those that are not needed. */
-function greedy(state: SearchState, most: number): Damage | undefined {
+function greedy(state: SearchState, max: number): Damage | undefined {
   const { search, ordered } = state;
   const helpOf = (task: RunningTask): number => {
     const reclaimed = search.reclaimed(task);
@@ -152,8 +157,8 @@ function greedy(state: SearchState, most: number): Damage | undefined {
     chosen = [...chosen, task];
   }
   for (const task of chosen.toSorted((left, right) => compareVictims(right, left))) {
-    const without = chosen.filter((one) => one !== task);
+    const without = chosen.filter((other) => other !== task);
     if (search.suffices(without)) chosen = without;
   }
-  return search.suffices(chosen) && chosen.length <= most ? search.damageOf(chosen) : undefined;
+  return search.suffices(chosen) && chosen.length <= max ? search.damageOf(chosen) : undefined;
 }

@@ -19,12 +19,13 @@ export interface PreemptionAgent {
   readonly id: AgentId;
   readonly total: Resources;
   /**
-   * `total` less every task (terminating ones included) and every outstanding offer, as far as the candidate's role may
-   * use it. Holds for others are not subtracted here, see `heldForOthers`.
+   * `total` minus all tasks (including terminating tasks) and outstanding offers, restricted to
+   * resources that the candidate's role may use. Holds for other tasks are not subtracted; see
+   * `heldForOthers`.
    */
   readonly free: Resources;
   readonly heldForOthers: Resources;
-  /** Outstanding offers that may be rescinded; not those made of a hold. */
+  /** Outstanding offers that may be rescinded. Excludes offers made from a hold. */
   readonly rescindable: readonly RescindableOffer[];
 }
 
@@ -43,13 +44,16 @@ export interface RunningTask {
   readonly priority: number;
   /** Non-revocable amounts. */
   readonly resources: Resources;
-  /** Never counted as freed: it did not belong to the victim. */
+  /** Revocable amounts. They are only borrowed, so preempting the task does not free them. */
   readonly revocable: Resources;
   /** The part of `resources` that belongs to reservations. */
   readonly reserved?: Resources;
   readonly startedAtMs: number;
   readonly jobKey: string;
-  /** Being deleted: never a victim, and its resources will be free soon. */
+  /**
+   * Whether the task is being deleted. Such a task is never a victim, and its resources will soon
+   * be free.
+   */
   readonly terminating: boolean;
 }
 
@@ -57,21 +61,24 @@ export interface PreemptionInput {
   readonly candidate: PreemptionCandidate;
   readonly agents: readonly PreemptionAgent[];
   readonly tasks: readonly RunningTask[];
-  /** From `consumptionWithoutOffers`. */
+  /** Role consumption, from `consumptionWithoutOffers`. */
   readonly quota: RoleConsumption;
-  /** Absent while no role has a guarantee. */
+  /** Cluster capacity for checking guarantees. Absent if no role has a guarantee. */
   readonly room?: {
-    /** With all allocations, including offers. */
+    /** Current state, counting all allocations including offers. */
     readonly now: ClusterRoom;
-    /** Without offers and terminating tasks. */
+    /** State once offers are rescinded and terminating tasks are gone. */
     readonly soon: ClusterRoom;
   };
 }
 
-/** The rule that allows it: a higher tier, or a higher priority within one role. */
+/** The rule that allows a preemption: a higher tier, or a higher priority within the same role. */
 export type PreemptionRule = 'TierAboveVictims' | 'PriorityWithinRole';
 
-/** Write it to status, then rescind the offers, delete the victims and hold `candidate.resources` for the candidate. */
+/**
+ * A preemption to carry out. The caller writes it to status, then rescinds the offers, deletes the
+ * victims, and holds `candidate.resources` for the candidate.
+ */
 export interface PreemptionPlan {
   readonly kind: 'preempt';
   readonly agent: AgentId;
@@ -80,13 +87,16 @@ export interface PreemptionPlan {
   readonly rescind: readonly OfferId[];
   /** Resources of the victims that the candidate's role may use. */
   readonly freed: Resources;
-  /** Freed but not needed, in parts per million of the agent, summed over resource names. */
+  /**
+   * Resources freed beyond the candidate's need, in parts per million of the agent's total, summed
+   * over all resources.
+   */
   readonly surplusPpm: number;
-  /** Absent without victims. */
+  /** Absent if there are no victims. */
   readonly rule?: PreemptionRule;
 }
 
-/** Named for the fault, from the mildest to the worst. */
+/** Reasons for not preempting on an agent, from least to most severe. */
 export const PREEMPTION_FAULTS = [
   'FitsWithoutPreemption',
   'PendingRelease',

@@ -3,7 +3,7 @@ import type { Authenticator, AuthOutcome, CredentialCheck } from './types.ts';
 export interface AuthenticatorOptions {
   readonly bearer: CredentialCheck;
   readonly basic?: CredentialCheck | undefined;
-  /** Principal for callers without credentials; absent: they are refused. */
+  /** Principal for callers without credentials. If absent, such callers are rejected. */
   readonly anonymousPrincipal?: string | undefined;
 }
 

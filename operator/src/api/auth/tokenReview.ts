@@ -17,7 +17,7 @@ const ReviewStatus = z.object({
   audiences: z.array(z.string()).optional(),
   user: z
     .object({
-      // Missing for a refused token.
+      // Missing if the token was rejected.
       username: z.string().optional(),
       uid: z.string().optional(),
       groups: z.array(z.string()).optional(),

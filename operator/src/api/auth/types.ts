@@ -2,9 +2,12 @@ import type { Principal } from '../../../../common/ports/access.ts';
 
 export type AuthOutcome =
   | { readonly kind: 'principal'; readonly principal: Principal }
-  /** Missing or wrong credentials; `message` names the accepted kinds, never the fault of a secret. */
+  /**
+   * Missing or wrong credentials. `message` lists the accepted schemes, and never reveals why a
+   * secret was wrong.
+   */
   | { readonly kind: 'rejected'; readonly message: string }
-  /** The API server could not be asked; the credentials may be valid. */
+  /** The API server was unreachable, so the credentials may still be valid. */
   | { readonly kind: 'unavailable'; readonly message: string };
 
 /** Identifies a caller by its `Authorization` header. */

@@ -27,15 +27,15 @@ export interface FeedReadersOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly access: AccessReviewer;
-  /** Most bytes that wait for one reader; a burst may be several times as large. */
+  /** Maximum bytes queued for one reader. A burst may be several times larger. */
   readonly bufferBytes: number;
-  /** Most bytes that wait for all readers together; default 64 MiB. */
+  /** Maximum bytes queued for all readers together. Default: 64 MiB. */
   readonly maxWaitingBytes?: number;
 }
 
 interface Reader {
   readonly visibility: VisibleScopes;
-  /** The access rules with which its permissions were reviewed. */
+  /** The access rules for which the reader's permissions have been checked. */
   readonly reviewed: WeakSet<AccessScope>;
   readonly stream: StreamReader;
 }
@@ -47,14 +47,18 @@ interface Opening extends Pick<Reader, 'visibility' | 'reviewed'> {
 
 /** Interval of heartbeats to every reader. */
 const HEARTBEAT_MS = 15_000;
-/** Permissions are reviewed again once in this many heartbeats; results are cached for a minute anyway. */
+/** Number of heartbeats between permission checks. The results are cached for a minute anyway. */
 const REVIEW_BEATS = 4;
-/** A snapshot is shared by all readers that arrive within this time, since after a change of leader all reconnect. */
+/**
+ * Readers that connect within this time share a snapshot, because all readers reconnect after a
+ * leader change.
+ */
 const SNAPSHOT_MS = 30_000;
 const MAX_SNAPSHOTS = 16;
 
 /**
- * Sends the feed to its readers. Each gets the rows that it may see; readers with the same permissions share the encoded records.
+ * Streams the feed to its readers. Each reader gets only the rows it may see; readers with the same
+ * permissions share the encoded records.
  */
 export class FeedReaders {
   readonly #options: FeedReadersOptions;
@@ -101,14 +105,14 @@ export class FeedReaders {
       if (!response.destroyed) this.#open(response, { principal, visibility, reviewed, first });
     } finally {
       this.#opening -= 1;
-      this.#restWhenAlone();
+      this.#stopIfNoReaders();
     }
   }
 
   #open(response: ServerResponse, { principal, first, ...judged }: Opening): void {
     const onClose = (): void => {
       this.#all.delete(reader);
-      this.#restWhenAlone();
+      this.#stopIfNoReaders();
     };
     const mediaType = JSON_TYPE;
     const stream = this.#streams.open(response, { principal, mediaType, first, onClose });
@@ -125,12 +129,15 @@ export class FeedReaders {
     return this.#following.run;
   }
 
-  /** A recent snapshot if the changes since then are known, else a new one. */
+  /**
+   * Returns a cached snapshot if the changes since it was taken are still available, and otherwise
+   * a new snapshot.
+   */
   async #snapshot(run: FeedRun, visibility: VisibleScopes): Promise<FeedSnapshot> {
     const key = `${run.id} ${visibility.key}`;
-    const lately = this.#snapshots.get(key);
-    if (lately !== undefined) {
-      const known = await lately;
+    const cached = this.#snapshots.get(key);
+    if (cached !== undefined) {
+      const known = await cached;
       if (run.changesSince(known.revision) !== undefined) return known;
     }
     const made = snapshotOf(run, visibility);
@@ -173,8 +180,8 @@ export class FeedReaders {
     const rules = this.#rules();
     for (const reader of this.#all) {
       const { reviewed, visibility } = reader;
-      const hidden = rules.filter((one) => !reviewed.has(one) && !visibility.sees(one));
-      for (const one of hidden) reviewed.add(one);
+      const hidden = rules.filter((rule) => !reviewed.has(rule) && !visibility.sees(rule));
+      for (const rule of hidden) reviewed.add(rule);
       if (hidden.length > 0) void this.#reviewAgain(reader, hidden);
     }
   }
@@ -183,14 +190,14 @@ export class FeedReaders {
   async #reviewAgain({ visibility, stream }: Reader, rules: readonly AccessScope[]): Promise<void> {
     try {
       const now = await feedVisibilityFor(rules, stream.principal, this.#options.access);
-      if (!rules.every((one) => now.sees(one) === visibility.sees(one)))
+      if (!rules.every((rule) => now.sees(rule) === visibility.sees(rule)))
         this.#streams.cut(stream, 'its permissions have changed');
     } catch (error) {
       this.#streams.cut(stream, error instanceof Error ? error.message : 'a fault');
     }
   }
 
-  #restWhenAlone(): void {
+  #stopIfNoReaders(): void {
     if (this.#all.size > 0 || this.#opening > 0) return;
     this.#following?.stop();
     this.#following = undefined;

@@ -7,7 +7,7 @@ import type { FeedChanges } from '../../views/feed/feedChanges.ts';
 import type { FeedRun } from '../../views/feed/feedRun.ts';
 import { packRecord, type StoredRecord, storedAsIs } from '../streams/storedRecord.ts';
 
-/** Everything that some readers may see. */
+/** All rows that are visible to readers with a given set of permissions. */
 export interface FeedSnapshot {
   /** Contains at least all changes up to this revision; send later changes after it. */
   readonly revision: number;
@@ -41,8 +41,8 @@ export const positionRecord = (run: Run, visibility: VisibleScopes): StoredRecor
   plain({ position: `${run.id}-${run.revision}-${hashOf(visibility)}` });
 
 /**
- * The revision that a reader has; undefined when it must read everything again, since its position is of another run or its
- * permissions have changed.
+ * Returns the revision that a reader has reached. Returns undefined if the reader needs a full
+ * snapshot, because its position is from another feed run or its permissions have changed.
  */
 export function revisionAt(
   position: string | undefined,

@@ -30,14 +30,14 @@ const visibilityOf = (
 const listsPodsIn = (namespace: string) => (question: AccessQuestion) =>
   'resource' in question && question.resource === 'pods' && question.namespace === namespace;
 
-test('whoever may get the path sees everything, also what comes later', async () => {
+test('a caller with `get` on the feed path sees all rows, including later ones', async () => {
   const mayPath = (question: AccessQuestion) =>
     'path' in question && question.path === FEED_PATH && question.verb === 'get';
   const { sees } = await visibilityOf('console', [], mayPath);
   expect(ALL.filter(sees)).toEqual(ALL);
 });
 
-test('others see what they may list, and what is their own', async () => {
+test('other callers see the objects they may list, and their own frameworks', async () => {
   const alice = await visibilityOf('alice', ALL, listsPodsIn('apps'));
   expect(ALL.filter(alice.sees)).toEqual([IN_APPS, OF_ALICE]);
   const bob = await visibilityOf('bob', ALL);
@@ -45,7 +45,7 @@ test('others see what they may list, and what is their own', async () => {
   expect(bob.key).not.toBe(alice.key);
 });
 
-test('a service account sees its own namespace, and shares with no other one', async () => {
+test('a service account sees its own namespace, and gets a different key from accounts in other namespaces', async () => {
   const own = await visibilityOf('system:serviceaccount:apps:default', ALL);
   expect(ALL.filter(own.sees)).toEqual([IN_APPS]);
   const other = await visibilityOf('system:serviceaccount:third:default', ALL);
@@ -53,14 +53,14 @@ test('a service account sees its own namespace, and shares with no other one', a
   expect(own.key).not.toBe(other.key);
 });
 
-test('with the same key they see the same, whatever comes later', async () => {
+test('callers with the same key see the same rows, including later ones', async () => {
   const alice = await visibilityOf('alice', [IN_APPS], listsPodsIn('apps'));
   const bob = await visibilityOf('bob', [IN_APPS], listsPodsIn('apps'));
   expect(alice.key).toBe(bob.key);
   expect(ALL.filter(alice.sees)).toEqual(ALL.filter(bob.sees));
 });
 
-test('nobody sees anything while permissions cannot be reviewed', async () => {
+test('throws ReviewUnavailable when permissions cannot be checked', async () => {
   const access = { may: () => Promise.resolve({ kind: 'unavailable', message: 'away' } as const) };
   await expect(feedVisibilityFor(ALL, { name: 'alice', groups: [] }, access)).rejects.toThrow(
     ReviewUnavailable,

@@ -15,7 +15,7 @@ const ALL: VisibleScopes = { key: 'all', sees: () => true, isWhole: true };
  * The namespace whose rows a service account may see without further permissions. A user who has
  * its token may create tokens or Pods there, and users have no other way to call the operator.
  */
-const homeOf = ({ name }: Principal): string | undefined =>
+const serviceAccountNamespace = ({ name }: Principal): string | undefined =>
   /^system:serviceaccount:([^:]+):/.exec(name)?.[1];
 
 /**
@@ -31,6 +31,6 @@ export async function feedVisibilityFor(
   if (await may(ALL_QUESTION)) return ALL;
   return await reviewScopes(scopes, may, {
     owner: principal.name,
-    homeNamespace: homeOf(principal),
+    homeNamespace: serviceAccountNamespace(principal),
   });
 }

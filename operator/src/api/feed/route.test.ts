@@ -9,19 +9,19 @@ import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 
-// The feed of a cluster in memory, whose time the tests move, read over real sockets.
+// These tests read the feed of an in-memory cluster over real sockets, with a fake clock.
 
 let clock: FakeClock;
 let all: OperatorWorld;
 let api: ApiHarness;
 let streams: Stream[];
-/** What callers other than `console` may do. */
+/** Decides the permissions of callers other than `console`. */
 let may: (question: AccessQuestion) => boolean;
 
 class Stream {
   readonly #records = new RecordReader();
   readonly keys = new Set<string>();
-  /** How often it was reset. */
+  /** Number of times the stream was reset. */
   resets = 0;
   position = '';
   hasEnded = false;
@@ -87,8 +87,8 @@ afterEach(async () => {
   await api.stop();
 });
 
-/** Lets time pass until it holds. */
-const passing = (what: string, condition: () => boolean): Promise<void> =>
+/** Advances the clock until the condition holds. */
+const advanceUntil = (what: string, condition: () => boolean): Promise<void> =>
   until(what, async () => {
     await clock.advance(1_000);
     return condition();
@@ -102,35 +102,35 @@ async function open(name: string, since = ''): Promise<Stream> {
     signal: stream.signal,
   });
   const read = async (): Promise<void> => await stream.read(await asked);
-  // It ends when the test closes it.
+  // The read ends when the test closes the stream.
   const follow = async (): Promise<void> => {
     await read().catch(() => undefined);
     stream.hasEnded = true;
   };
   void follow();
-  await passing('the rows', () => stream.position !== '');
+  await advanceUntil('the rows', () => stream.position !== '');
   return stream;
 }
 
-test('whoever may get the path sees everything, and each change', async () => {
+test('a caller with `get` on the feed path receives all rows and every change', async () => {
   const stream = await open('console');
   const expected = ['roles eng', 'agents node-1', 'tasks apps/shop-0-0'];
-  await passing('all rows', () => expected.every((key) => stream.keys.has(key)));
+  await advanceUntil('all rows', () => expected.every((key) => stream.keys.has(key)));
   all.pod(taskPod({ job: 'more', role: 'eng' }));
-  await passing('the new task', () => stream.keys.has('tasks apps/more-0-0'));
+  await advanceUntil('the new task', () => stream.keys.has('tasks apps/more-0-0'));
   expect(stream.resets).toBe(1);
 });
 
-test('others see what they may list', async () => {
+test('other callers receive only the objects they may list', async () => {
   may = (question) =>
     'resource' in question && question.resource === PODS.plural && question.namespace === 'apps';
   const stream = await open('alice');
   all.pod(taskPod({ job: 'more', role: 'eng' }));
-  await passing('the new task', () => stream.keys.has('tasks apps/more-0-0'));
+  await advanceUntil('the new task', () => stream.keys.has('tasks apps/more-0-0'));
   expect([...stream.keys].toSorted()).toEqual(['tasks apps/more-0-0', 'tasks apps/shop-0-0']);
 });
 
-test('a reader sees the first row of a namespace seconds after it is there', async () => {
+test('a reader receives the first row of a new namespace within seconds', async () => {
   may = (question) =>
     'resource' in question && question.resource === PODS.plural && question.namespace === 'fresh';
   const before = await open('alice');
@@ -138,16 +138,16 @@ test('a reader sees the first row of a namespace seconds after it is there', asy
   for (let second = 0; second < 3; second += 1) await clock.advance(1_000);
   await until('the end of what it could see', () => before.hasEnded);
   const after = await open('alice', before.position);
-  await passing('the first task', () => after.keys.has('tasks fresh/first-0-0'));
+  await advanceUntil('the first task', () => after.keys.has('tasks fresh/first-0-0'));
 });
 
-test('after a short break a reader gets only what changed', async () => {
+test('a reader that reconnects soon receives only the changes', async () => {
   const before = await open('console');
-  await passing('the task', () => before.keys.has('tasks apps/shop-0-0'));
+  await advanceUntil('the task', () => before.keys.has('tasks apps/shop-0-0'));
   before.close();
   all.pod(taskPod({ job: 'more', role: 'eng' }));
   const after = await open('console', before.position);
-  await passing('the new task', () => after.keys.has('tasks apps/more-0-0'));
+  await advanceUntil('the new task', () => after.keys.has('tasks apps/more-0-0'));
   expect(after.resets).toBe(0);
   expect(after.keys).not.toContain('tasks apps/shop-0-0');
 });
@@ -159,18 +159,18 @@ test.each(['nonsense', '1.x-0-y', '--', '1-2-3-4'])(
   },
 );
 
-test('who may see other things now does not go on with what it had', async () => {
+test('a reader whose permissions changed gets a new snapshot on reconnect', async () => {
   may = (question) => 'resource' in question && question.resource === PODS.plural;
   const before = await open('alice');
   before.close();
   may = (question) => 'resource' in question && question.resource === ROLES.plural;
   const after = await open('alice', before.position);
   expect(after.resets).toBe(1);
-  await passing('the role', () => after.keys.has('roles eng'));
+  await advanceUntil('the role', () => after.keys.has('roles eng'));
   expect([...after.keys].filter((key) => key.startsWith('tasks'))).toEqual([]);
 });
 
-test('is for callers with credentials, only read, and only of the leader', async () => {
+test('the feed requires credentials, accepts only GET, and redirects to the leader', async () => {
   expect((await api.get(FEED_PATH)).status).toBe(401);
   expect((await api.post({}, {}, FEED_PATH)).status).toBe(405);
   const { status } = await fetch(api.url + FEED_PATH, { method: 'HEAD' });

@@ -8,10 +8,10 @@ import { answeredElsewhere, createGuard, tooManyRequests } from '../routes/guard
 import { countStream } from '../streams/countStream.ts';
 import { FeedReaders } from './feedReaders.ts';
 
-/** Most streams opened per second by one principal, since each may need a snapshot. */
+/** Maximum streams that a principal may open per second. Each may need a snapshot. */
 const OPENED_PER_SECOND = 5;
 
-/** All rows, then their changes, for the console. */
+/** Routes for the console's feed, which sends all rows and then their changes. */
 export function feedRoutes(context: RouteContext): Router {
   const { feed, clock, limits, operatorApi } = context;
   const router = Router({ strict: true, caseSensitive: true });
@@ -25,7 +25,7 @@ export function feedRoutes(context: RouteContext): Router {
   const guard = createGuard(context);
   const limit = limitOf(clock, OPENED_PER_SECOND);
   const refuse = methodNotAllowed('GET');
-  // A reply without a body would never end.
+  // Reject HEAD, because its bodiless response would never end.
   router.head(FEED_PATH, refuse);
   router.get(FEED_PATH, async (request, response) => {
     if (answeredElsewhere(context.leadership(), request, response)) return;

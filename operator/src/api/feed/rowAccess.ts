@@ -8,8 +8,8 @@ import type { JobView, PodScope } from '../../views/types.ts';
 type Frameworks = ReadonlyMap<string, AccessScope>;
 
 /**
- * Who may see a Pod. An unknown Pod needs the permission for all namespaces, so that other callers
- * cannot tell it from a hidden one.
+ * Returns the access rule for a Pod. An unknown Pod requires permission in all namespaces, so that
+ * other callers cannot distinguish it from a hidden Pod.
  */
 export const podAccess = (pod: PodScope | undefined, frameworks: Frameworks): AccessScope => ({
   ref: PODS,
@@ -23,7 +23,9 @@ export function podKeyOf(text: string): { readonly namespace: string; readonly n
   return { namespace, name };
 }
 
-/** Who may see a row of the job view, in which the tasks of a framework count as one job. */
+/**
+ * Returns the access rule for a row of the job view, in which a framework's tasks count as one job.
+ */
 export function jobAccess({ kind, namespace, job }: JobView, frameworks: Frameworks): AccessScope {
   const ref = JOB_KINDS.get(kind);
   return ref === undefined ? (frameworks.get(job) ?? { ref: FRAMEWORKS }) : { ref, namespace };

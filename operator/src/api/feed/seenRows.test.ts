@@ -19,7 +19,9 @@ const entry: JournalEntry = {
 };
 const gap: JournalEntry = { ...entry, id: 'gap/a', kind: 'gap', namespace: '', job: '' };
 
-/** The console's account may get the path of its feed; `viewer` may list what there is in `apps`. */
+/**
+ * The console's account may `get` the feed path; `viewer` may list objects in the namespace `apps`.
+ */
 const access: AccessReviewer = {
   may: ({ name }, question) => {
     const isAllowed =
@@ -76,7 +78,7 @@ test.each([
     expect(await read(`/api/${name}`)).toEqual(list(name, 1, token === 'console'));
 });
 
-test('a framework may ask about itself without any right', async () => {
+test('a framework may query /api/why-no-offers for itself without any permission', async () => {
   const headers = { authorization: 'Bearer alice' };
   expect((await api.get('/api/why-no-offers?framework=waiting', headers)).status).toBe(200);
 });

@@ -14,19 +14,19 @@ export interface Caller {
 
 export interface View<T> {
   readonly rows: readonly T[];
-  /** Undefined: everybody may see the row. */
+  /** Returns the row's access rule, or undefined if all callers may see the row. */
   readonly accessOf: (row: T) => AccessScope | undefined;
 }
 
 export interface SeenRows<T> {
   readonly seen: readonly T[];
-  /** Added to the reply when rows are left out, so that it is not taken for complete. */
+  /** Added to the response when rows are omitted, so that clients know it is incomplete. */
   readonly note: { readonly partial?: true };
 }
 
 /**
- * The rows of a view that the caller may see, by the rules of the feed. Undefined when permissions could not be reviewed and
- * an error was sent.
+ * Filters a view to the rows that the caller may see, using the feed's rules. If permissions cannot
+ * be checked, sends an error and returns undefined.
  */
 export async function seenRows<T>(
   context: Pick<RouteContext, 'operatorApi'>,
@@ -43,7 +43,10 @@ export async function seenRows<T>(
   return { seen: seen.map(({ row }) => row), note: isPartial ? { partial: true } : {} };
 }
 
-/** Reviews the caller for these rules. Undefined when that failed and an error was sent. */
+/**
+ * Checks the caller's permissions for these access rules. If that fails, sends an error and returns
+ * undefined.
+ */
 export async function reviewVisibility(
   { operatorApi }: Pick<RouteContext, 'operatorApi'>,
   { principal, response }: Caller,

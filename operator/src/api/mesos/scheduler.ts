@@ -19,7 +19,7 @@ import type { CallOutcome } from '../../mesos/frameworks/calls.ts';
 import type { FrameworkHub } from '../../mesos/frameworks/hub.ts';
 import type { UpdateOutcome } from '../../mesos/frameworks/registration/subscriptions.ts';
 import type { RouteContext } from '../context.ts';
-import { answerFault, pathOf, refuseMethod, sendError } from '../errors.ts';
+import { pathOf, refuseMethod, sendError, sendThrownError } from '../errors.ts';
 import { readCall } from '../readCall.ts';
 import { answeredElsewhere, createGuard, type Guard, tooManyRequests } from '../routes/guard.ts';
 import { countStream } from '../streams/countStream.ts';
@@ -63,7 +63,7 @@ export function schedulerEndpoint(context: RouteContext): Endpoint {
   return (request, response) => {
     if (!SCHEDULER_PATHS.has(pathOf(request))) return false;
     handle(scheduler, request, response).catch((error: unknown) =>
-      answerFault(context.log, error, request, response),
+      sendThrownError(context.log, error, request, response),
     );
     return true;
   };

@@ -9,9 +9,9 @@ import type { EventSink } from '../../mesos/frameworks/types.ts';
 import { openEventStream } from './eventStream.ts';
 import { readSocketQueues } from './socketQueues.ts';
 
-// Real sockets: what the kernel takes off the hands of a reader is part of what is tested.
+// These tests use real sockets, because kernel buffering is part of the behaviour under test.
 
-/** Other systems do not report what a reader has taken. */
+/** Only Linux reports how much data the reader has received. */
 const onLinux = process.platform === 'linux' ? test : test.skip;
 
 let server: Server;
@@ -43,7 +43,7 @@ const offers = (count: number): SchedulerEvent => ({
   offers: { offers: Array.from({ length: count }, (_none, index) => offer(index)) },
 });
 
-/** Bytes that have left for the reader. */
+/** Returns the number of bytes sent to the reader. */
 const taken = (): number =>
   (response.socket?.bytesWritten ?? 0) - (response.socket?.writableLength ?? 0);
 
@@ -81,8 +81,8 @@ afterEach(async () => {
   await new Promise((resolve) => server.close(resolve));
 });
 
-describe('a burst of offers far above the buffer', () => {
-  test('comes whole, in pieces, to a client that reads slowly', async () => {
+describe('a burst of offers much larger than the buffer', () => {
+  test('reaches a slow client completely, split into several events', async () => {
     const ids: string[] = [];
     let tail = '';
     socket.on('data', (bytes: Buffer) => {
@@ -100,7 +100,8 @@ describe('a burst of offers far above the buffer', () => {
     sink.send(offers(12_000));
     expect(response.writableLength).toBeLessThan(2 * 1024 * 1024);
     while (ids.length < 12_000 && !end.closed) {
-      // Whenever something was taken a second has passed for the server: the client is slow, and yet it reads.
+      // Advance the server's clock by a second each time data is sent, to simulate a slow client
+      // that still reads.
       const before = taken();
       while (taken() === before && !end.closed) await new Promise((done) => setTimeout(done, 1));
       await clock.advance(1_000);
@@ -130,7 +131,7 @@ describe('a burst of offers far above the buffer', () => {
     expect(reasons).toEqual([]);
   });
 
-  test('costs a client that does not read its connection, after half a minute', async () => {
+  test('disconnects a client that reads nothing for 30 seconds', async () => {
     socket.pause();
     sink.send(offers(12_000));
     await new Promise((resolve) => setTimeout(resolve, 100));
@@ -145,7 +146,7 @@ describe('a burst of offers far above the buffer', () => {
   });
 });
 
-test('records that wait are counted: a reader with too many is cut at once', async () => {
+test('immediately disconnects a client with too many queued records', async () => {
   socket.pause();
   sink.send(offers(20_000));
   await new Promise((resolve) => setTimeout(resolve, 50));
@@ -155,7 +156,7 @@ test('records that wait are counted: a reader with too many is cut at once', asy
   expect(reasons.join()).toContain('20001 records are queued');
 });
 
-test('an orderly end sends first what waits', async () => {
+test('is flushed before a graceful end of the stream', async () => {
   let bytes = 0;
   let text = '';
   socket.on('data', (data: Buffer) => {

@@ -11,9 +11,9 @@ import { createPacedWriter, type Part } from './pacedWriter.ts';
 export interface EventStreamOptions {
   readonly clock: Clock;
   readonly log: Logger;
-  /** Most bytes passed to the connection before further records wait for the reader. */
+  /** Maximum bytes buffered in the connection before further records are queued. */
   readonly bufferBytes: number;
-  /** Most records that wait for the reader; each offer of an event counts. */
+  /** Maximum number of queued records. Each offer in an event counts as a record. */
   readonly maxRecords: number;
   readonly streamId: string;
   /** The format of the records. */
@@ -26,10 +26,10 @@ const ENCODERS = {
   'application/x-protobuf': (event) => frameRecord(EVENT_CODEC.toProto(event)),
 } as const satisfies Record<WireType, (event: SchedulerEvent) => Buffer>;
 
-/** Longest time for a closed stream to drain. */
+/** Maximum time for a closed stream to drain. */
 const DRAIN_MS = 10_000;
 
-/** Most offers in one event: some hundred kilobytes. */
+/** Maximum number of offers per event, which amounts to a few hundred kilobytes. */
 const OFFERS_PER_EVENT = 256;
 
 /** Splits an event into parts that are written separately: many offers become several OFFERS events. */
@@ -49,9 +49,10 @@ function partsOf(event: SchedulerEvent, mediaType: WireType): readonly Part[] {
 }
 
 /**
- * Opens the reply to a SUBSCRIBE. One record per HTTP chunk, no compression, no Content-Length.
- * Guarantees: a slow reader gets all events; one that does not read uses at most `bufferBytes` and `maxRecords`, and then
- * loses its connection.
+ * Opens the response stream for a SUBSCRIBE call: one record per HTTP chunk, no compression, no
+ * Content-Length.
+ * Guarantees: a slow reader gets all events. A reader that stops reading uses at most `bufferBytes`
+ * and `maxRecords`, and is then disconnected.
  */
 export function openEventStream(response: ServerResponse, options: EventStreamOptions): EventSink {
   response.writeHead(200, {

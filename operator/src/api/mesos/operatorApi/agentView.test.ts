@@ -52,7 +52,7 @@ async function ask(body: object, headers: object = asAgent) {
   return { status: response.status, reply: AgentViewReply.safeParse(JSON.parse(text)).data };
 }
 
-test('an agent learns what its caller may see of its node', async () => {
+test('an agent receives the tasks and frameworks on its node that its caller may see', async () => {
   const { status, reply } = await ask({ node: 'node-1', authorization: 'Bearer bob' });
   expect(status).toBe(200);
   expect(reply).toMatchObject({
@@ -63,13 +63,13 @@ test('an agent learns what its caller may see of its node', async () => {
     frameworks: [{ id: 'mezzo-jobs' }],
   });
   const tasks = reply?.kind === 'principal' ? reply.tasks : [];
-  expect(tasks.map((one) => [one.podName, one.mayReadLogs, one.mayReadFiles])).toEqual([
+  expect(tasks.map((task) => [task.podName, task.mayReadLogs, task.mayReadFiles])).toEqual([
     ['here-0-0', true, true],
     ['hidden-0-0', true, true],
   ]);
 });
 
-test('tasks, logs and files follow three different rights', async () => {
+test('listing tasks, reading logs and reading files need three different permissions', async () => {
   rights = (question) =>
     'resource' in question &&
     question.namespace === 'apps' &&
@@ -77,13 +77,13 @@ test('tasks, logs and files follow three different rights', async () => {
     (question.verb === 'list' || question.subresource === 'log');
   const { reply } = await ask({ node: 'node-1', authorization: 'Bearer bob' });
   const tasks = reply?.kind === 'principal' ? reply.tasks : [];
-  expect(tasks.map((one) => [one.podName, one.mayReadLogs, one.mayReadFiles])).toEqual([
+  expect(tasks.map((task) => [task.podName, task.mayReadLogs, task.mayReadFiles])).toEqual([
     ['here-0-0', true, false],
   ]);
   expect(reply).toMatchObject({ mayDebug: false });
 });
 
-test('an unknown caller is reported to the agent, not taken for the agent', async () => {
+test("an unauthenticated caller is reported as rejected, and does not get the agent's permissions", async () => {
   expect((await ask({ node: 'node-1' })).reply).toMatchObject({ kind: 'rejected' });
   expect((await ask({ node: 'node-1', authorization: 'Bearer bad' })).reply).toMatchObject({
     kind: 'rejected',
@@ -103,7 +103,7 @@ test.each([
   expect((await ask(body, headers)).status).toBe(status);
 });
 
-test('the adapter of the agent asks, caches briefly, and reports when there is no answer', async () => {
+test("the agent's adapter requests the view, caches it briefly, and reports an unreachable operator", async () => {
   const clock = createSystemClock();
   const options = {
     node: 'node-1',

@@ -23,25 +23,29 @@ import { legacyAgent } from './legacyState.ts';
 import { visibilityFor, visiblePart } from './visibility.ts';
 
 const REQUEST_BYTES = 64 * 1024;
-/** Most requests per second of one agent, which caches the replies for some seconds. */
+/** Maximum requests per second per agent. Agents cache the responses for a few seconds. */
 const VIEWS_PER_SECOND = 20;
 
-/** Serves to a node agent what a caller of the agent may see of its node. */
+/** Routes through which a node agent learns which parts of its node a given caller may see. */
 export function agentViewRoutes(context: RouteContext): Router {
   const guard = createGuard(context);
   const perNode = limitOf(context.clock, VIEWS_PER_SECOND);
   const router = Router({ strict: true, caseSensitive: true });
   router.post(AGENT_VIEW_PATH, async (request, response) => {
     if (answeredElsewhere(context.leadership(), request, response)) return;
-    const maySpeakFor = await reporter(context, guard, request, response);
-    if (maySpeakFor === undefined) return;
-    const asked = await readRequest(request, response);
-    if (asked === undefined) return;
-    if (!maySpeakFor(asked.node)) {
-      sendError(response, 403, `The token does not belong to the agent on node '${asked.node}'`);
+    const mayReportFor = await reporter(context, guard, request, response);
+    if (mayReportFor === undefined) return;
+    const viewRequest = await readRequest(request, response);
+    if (viewRequest === undefined) return;
+    if (!mayReportFor(viewRequest.node)) {
+      sendError(
+        response,
+        403,
+        `The token does not belong to the agent on node '${viewRequest.node}'`,
+      );
       return;
     }
-    if (perNode.take(asked.node)) response.json(await answer(context, asked));
+    if (perNode.take(viewRequest.node)) response.json(await answer(context, viewRequest));
     else tooManyRequests(response);
   });
   router.all(AGENT_VIEW_PATH, methodNotAllowed('POST'));
@@ -59,17 +63,20 @@ async function readRequest(
     sendError(response, json.refusal.status, json.refusal.message);
     return undefined;
   }
-  const asked = AgentViewRequest.safeParse(json.value);
-  if (asked.success) return asked.data;
-  sendError(response, 400, faultOf(asked.error, 'view'));
+  const viewRequest = AgentViewRequest.safeParse(json.value);
+  if (viewRequest.success) return viewRequest.data;
+  sendError(response, 400, faultOf(viewRequest.error, 'view'));
   return undefined;
 }
 
-async function answer(context: RouteContext, asked: AgentViewRequest): Promise<AgentViewReply> {
-  const outcome = await context.authenticator.authenticate(asked.authorization);
+async function answer(
+  context: RouteContext,
+  viewRequest: AgentViewRequest,
+): Promise<AgentViewReply> {
+  const outcome = await context.authenticator.authenticate(viewRequest.authorization);
   if (outcome.kind !== 'principal') return { kind: outcome.kind, message: outcome.message };
   try {
-    return await viewFor(context, outcome.principal, asked.node);
+    return await viewFor(context, outcome.principal, viewRequest.node);
   } catch (error) {
     if (error instanceof ReviewUnavailable) return { kind: 'unavailable', message: error.message };
     throw error;
@@ -84,15 +91,17 @@ async function viewFor(
   const all = operatorApi.cluster();
   const onNode: ClusterView = {
     ...all,
-    agents: all.agents.filter((one) => one.id === node),
-    tasks: all.tasks.filter((one) => one.agent === node),
+    agents: all.agents.filter((candidate) => candidate.id === node),
+    tasks: all.tasks.filter((task) => task.agent === node),
   };
   const visibility = await visibilityFor(onNode, principal, operatorApi.access);
   const view = visiblePart(onNode, visibility);
   const may = async (question: AccessQuestion): Promise<boolean> =>
     (await operatorApi.access.may(principal, question)).kind === 'allowed';
   const own = new Set(
-    all.frameworks.filter((one) => one.principal === principal.name).map((one) => one.id),
+    all.frameworks
+      .filter((framework) => framework.principal === principal.name)
+      .map((framework) => framework.id),
   );
   const rights = await rightsIn(view.tasks, may);
   const [agent] = view.agents;
@@ -105,27 +114,30 @@ async function viewFor(
     mayDebug: await may({ path: '/files/debug', verb: 'get' }),
     ...(agent === undefined ? {} : { agent: { ...legacyAgent(agent) } }),
     frameworks: view.frameworks
-      .filter((one) => shown.has(one.id))
-      .map((one) => ({
-        id: one.id,
-        name: one.name,
-        user: one.user,
-        ...(one.principal === undefined ? {} : { principal: one.principal }),
-        roles: [...one.roles],
-        multiRole: one.capabilities.includes('MULTI_ROLE'),
-        failoverTimeoutSeconds: one.failoverTimeoutMs / 1000,
+      .filter((framework) => shown.has(framework.id))
+      .map((framework) => ({
+        id: framework.id,
+        name: framework.name,
+        user: framework.user,
+        ...(framework.principal === undefined ? {} : { principal: framework.principal }),
+        roles: [...framework.roles],
+        multiRole: framework.capabilities.includes('MULTI_ROLE'),
+        failoverTimeoutSeconds: framework.failoverTimeoutMs / 1000,
       })),
     tasks: view.tasks.map((task) => viewedTask(task, own.has(task.framework), rights)),
   };
 }
 
-type Rights = ReadonlyMap<string, { readonly logs: boolean; readonly files: boolean }>;
+type NamespacePermissions = ReadonlyMap<
+  string,
+  { readonly logs: boolean; readonly files: boolean }
+>;
 
 /** Whether the caller may use `kubectl logs` and `kubectl exec`, by namespace. */
 async function rightsIn(
   tasks: readonly ViewedTask[],
   may: (question: AccessQuestion) => Promise<boolean>,
-): Promise<Rights> {
+): Promise<NamespacePermissions> {
   const rights = new Map<string, { logs: boolean; files: boolean }>();
   for (const namespace of new Set(tasks.map((task) => task.namespace))) {
     const pods = { group: '', resource: 'pods', namespace };
@@ -137,7 +149,7 @@ async function rightsIn(
   return rights;
 }
 
-function viewedTask(task: ViewedTask, isOwn: boolean, rights: Rights): AgentViewTask {
+function viewedTask(task: ViewedTask, isOwn: boolean, rights: NamespacePermissions): AgentViewTask {
   const { podUid, podName, namespace, container, id, name, framework, role, state } = task;
   const may = rights.get(namespace);
   return {

@@ -18,7 +18,10 @@ const MACHINES = { machines: [{ hostname: 'node-1', ip: '10.0.0.1' }] };
 const UNAVAILABILITY = { start: { nanoseconds: 2e18 }, duration: { nanoseconds: 3.6e12 } };
 const FILE = { path: '/var/log' };
 
-/** A whole body of each call that has one; total, so that no call is forgotten. */
+/**
+ * A complete body for each call that takes one. Every call type must be listed, so that none is
+ * forgotten.
+ */
 const BODIES = {
   UNKNOWN: undefined,
   GET_HEALTH: undefined,
@@ -80,8 +83,8 @@ beforeEach(async () => {
 });
 afterEach(() => api.stop());
 
-describe('mutations of every operator call', () => {
-  /** Whatever comes, it is an answer of the contract: what was asked for, or what is wrong with it. */
+describe('fuzzed operator API calls', () => {
+  /** The statuses that the API may return for any input: success, or a documented error. */
   const ALLOWED = new Set([200, 202, 400, 403, 404, 409, 501]);
 
   const check = async (type: string, bodies: fc.Arbitrary<Uint8Array<ArrayBuffer> | string>) => {
@@ -102,11 +105,11 @@ describe('mutations of every operator call', () => {
     expect((await api.get('/health')).status).toBe(200);
   };
 
-  test('in JSON: values replaced, removed and doubled', async () => {
+  test('get an allowed status when JSON values are replaced, removed or duplicated', async () => {
     await check('application/json', mutatedJson(CALLS));
   });
 
-  test('in protobuf: bytes changed, cut and put in', async () => {
+  test('get an allowed status when protobuf bytes are changed, removed or inserted', async () => {
     const bytes = CALLS.map((call) => OPERATOR_CALL_CODEC.toProto(call));
     await check('application/x-protobuf', mutatedBytes(bytes));
   });

@@ -58,7 +58,7 @@ class Recorder {
 }
 
 describe('applyWrites', () => {
-  test('reviews every right, tries every write, then makes them, as the caller', async () => {
+  test('checks all permissions, dry-runs all writes, then applies them as the caller', async () => {
     const recorder = new Recorder();
     expect(await applyWrites(WRITES, recorder.writer(true))).toBeUndefined();
     expect(recorder.asked).toEqual([
@@ -78,7 +78,7 @@ describe('applyWrites', () => {
     for (const user of recorder.users) expect(user).toEqual({ user: 'alice', groups: ['ops'] });
   });
 
-  test('or as the operator itself', async () => {
+  test('writes as the operator when impersonation is off', async () => {
     const recorder = new Recorder();
     await applyWrites(WRITES, recorder.writer(false));
     expect([...recorder.users]).toEqual([undefined]);
@@ -108,7 +108,7 @@ describe('applyWrites', () => {
     expect(refusal?.message).toContain('2 change(s) of this call were made before it');
   });
 
-  test('nothing to write is nothing to ask', async () => {
+  test('checks no permissions when there is nothing to write', async () => {
     const recorder = new Recorder();
     const view = {
       agents: [],

@@ -18,9 +18,9 @@ export interface Writer {
 }
 
 /**
- * Makes the writes of a call if the caller could do all of them with kubectl: reviews all permissions, then tries all
- * writes as a dry run, and then makes them.
- * Output: undefined when everything was written, else the reason.
+ * Applies a call's writes if the caller could make all of them with kubectl. Checks all permissions
+ * first, then dry-runs all writes, and then applies them.
+ * Output: undefined if everything was written, otherwise the reason for the failure.
  */
 export async function applyWrites(
   writes: readonly PlannedWrite[],
@@ -48,7 +48,10 @@ export async function applyWrites(
   return undefined;
 }
 
-/** The caller gave only an id, and may have no right to know the object's name and namespace. */
+/**
+ * Describes the missing permission. For a namespaced delete it omits the object's name and
+ * namespace, which the caller may not be allowed to know.
+ */
 const missingText = (write: PlannedWrite, missing: string): string =>
   write.verb === 'delete' && write.namespace !== undefined
     ? `delete ${write.ref.plural}.${write.ref.group} in the namespace of this ${write.ref.kind}`

@@ -17,7 +17,10 @@ const CALL = {
   body: { weight_infos: [{ role: 'eng', weight: 2 }] },
 } as unknown as WriteCall;
 
-/** Makes the call while somebody else changes the same objects so many times; returns how it ended and what was checked. */
+/**
+ * Makes the call while another writer causes `conflicts` conflicts. Returns the outcome and the
+ * recorded reads, writes and calls.
+ */
 async function callThrough(conflicts: number) {
   const clock = new FakeClock();
   let left = conflicts;
@@ -54,7 +57,7 @@ test('a call with a stale plan is planned again', async () => {
   });
 });
 
-test('and refused when that never ends', async () => {
+test('a call fails with a conflict when its plan is stale on every attempt', async () => {
   const { refusal, reads, written, calls } = await callThrough(1_000);
   expect(refusal).toMatchObject({ kind: 'conflict' });
   expect([reads, written, calls]).toEqual([5, 0, []]);

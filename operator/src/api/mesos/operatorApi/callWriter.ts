@@ -13,7 +13,10 @@ export type CallWriter = (
   principal: Principal,
 ) => Promise<CallRefusal | undefined>;
 
-/** Most attempts with a stale plan: controllers update the objects that a call has just changed, so the next call may conflict. */
+/**
+ * Maximum attempts when a plan is stale. Controllers update the objects that a call has just
+ * changed, so the next call may conflict.
+ */
 const MAX_TRIES = 5;
 const PAUSE: BackOff = { firstMs: 50, longestMs: 400 };
 
@@ -31,14 +34,14 @@ export function createCallWriter(context: RouteContext): CallWriter {
         onWritten?.({ kind: call.kind, principal: principal.name, writes: plan.value });
       return refusal;
     };
-    const persist = async (): Promise<CallRefusal | undefined> => {
+    const performWithRetry = async (): Promise<CallRefusal | undefined> => {
       for (let tries = 1; ; tries += 1) {
         const refusal = await perform();
         if (refusal?.isStale !== true || tries === MAX_TRIES) return refusal;
         await sleep(context.clock, backOffMs(PAUSE, tries));
       }
     };
-    const turn = last.then(persist);
+    const turn = last.then(performWithRetry);
     last = turn.catch(() => undefined);
     const refusal = await turn;
     context.log.info('operator call', {

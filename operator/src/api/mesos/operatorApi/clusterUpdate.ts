@@ -65,7 +65,7 @@ export class ClusterUpdate {
   /** The events the caller may see, in order. Rejects as `snapshot` does. */
   async records(principal: Principal, type: WireType): Promise<readonly StoredRecord[]> {
     const { view, events, departed } = this.#change;
-    // Departed tasks need the same permissions as present ones.
+    // Removed tasks need the same permissions as current tasks.
     const judged = departed.length === 0 ? view : { ...view, tasks: [...view.tasks, ...departed] };
     const visibility = await this.#visibility('events', judged, principal);
     return await this.#once(`events ${type} ${visibility.key}`, () => {
@@ -79,7 +79,9 @@ export class ClusterUpdate {
             : event,
         );
       return Promise.resolve(
-        visibleEvents.map((event) => storedAsIs(recordOf(written(event, visible, nowMs), type))),
+        visibleEvents.map((event) =>
+          storedAsIs(recordOf(toWireEvent(event, visible, nowMs), type)),
+        ),
       );
     });
   }
@@ -133,13 +135,13 @@ function isVisible(event: ClusterEvent, visibility: Visibility, visible: Cluster
     case 'FRAMEWORK_REMOVED':
       return visibility.framework(event.framework);
     case 'AGENT_ADDED':
-      return visible.agents.some((one) => one.id === event.agent.id);
+      return visible.agents.some((agent) => agent.id === event.agent.id);
     case 'AGENT_REMOVED':
       return visibility.allAgents;
   }
 }
 
-function written(event: ClusterEvent, view: ClusterView, nowMs: number): WireObject {
+function toWireEvent(event: ClusterEvent, view: ClusterView, nowMs: number): WireObject {
   switch (event.kind) {
     case 'TASK_ADDED':
       return { type: event.kind, task_added: { task: v1Task(event.task) } };

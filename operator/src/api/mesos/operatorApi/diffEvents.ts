@@ -18,18 +18,19 @@ export type ClusterEvent =
     };
 
 /**
- * Order: agents and frameworks are added before their tasks and removed after them. `departed`: tasks that left between
- * the two views, in their final state.
+ * Returns the events between two views. Agents and frameworks are added before their tasks and
+ * removed after them. `departed` lists the tasks that disappeared between the views, in their final
+ * state.
  */
 export function diffEvents(
   before: ClusterView,
   after: ClusterView,
   departed: readonly ViewedTask[] = [],
 ): readonly ClusterEvent[] {
-  const agents = compare(before.agents, after.agents, (one) => one.id);
+  const agents = compare(before.agents, after.agents, (agent) => agent.id);
   const registered = (view: ClusterView): readonly ViewedFramework[] =>
-    view.frameworks.filter((one) => !one.completed);
-  const frameworks = compare(registered(before), registered(after), (one) => one.id);
+    view.frameworks.filter((framework) => !framework.completed);
+  const frameworks = compare(registered(before), registered(after), (framework) => framework.id);
   const tasks = compare(before.tasks, after.tasks, keyOfTask);
   return [
     ...agents.added.map((agent) => ({ kind: 'AGENT_ADDED', agent }) as const),
@@ -47,11 +48,11 @@ export function diffEvents(
   ];
 }
 
-const keyOfTask = (one: ViewedTask): string => `${one.podUid} ${one.id}`;
+const keyOfTask = (task: ViewedTask): string => `${task.podUid} ${task.id}`;
 
 /** Final states that were not reported yet; a task that started and ended between the two views gets both events. */
 function departures(
-  { added, kept, removed }: Compared<ViewedTask>,
+  { added, kept, removed }: Comparison<ViewedTask>,
   departed: readonly ViewedTask[],
 ): readonly ClusterEvent[] {
   if (departed.length === 0) return [];
@@ -66,7 +67,10 @@ function departures(
   });
 }
 
-/** The fields whose change is an update: not the resources, which change all the time. */
+/**
+ * Returns the fields whose change triggers FRAMEWORK_UPDATED. Resources are excluded, because they
+ * change constantly.
+ */
 function registrationOf(framework: ViewedFramework): object {
   const {
     allocated: _allocated,
@@ -78,7 +82,7 @@ function registrationOf(framework: ViewedFramework): object {
   return rest;
 }
 
-interface Compared<T> {
+interface Comparison<T> {
   readonly added: readonly T[];
   readonly kept: readonly (readonly [T, T])[];
   readonly removed: readonly T[];
@@ -87,16 +91,16 @@ interface Compared<T> {
 function compare<T>(
   before: readonly T[],
   after: readonly T[],
-  keyOf: (one: T) => string,
-): Compared<T> {
-  const known = new Map(before.map((one) => [keyOf(one), one]));
+  keyOf: (item: T) => string,
+): Comparison<T> {
+  const known = new Map(before.map((item) => [keyOf(item), item]));
   const added: T[] = [];
   const kept: (readonly [T, T])[] = [];
-  for (const one of after) {
-    const key = keyOf(one);
+  for (const item of after) {
+    const key = keyOf(item);
     const was = known.get(key);
-    if (was === undefined) added.push(one);
-    else kept.push([was, one]);
+    if (was === undefined) added.push(item);
+    else kept.push([was, item]);
     known.delete(key);
   }
   return { added, kept, removed: [...known.values()] };

@@ -8,7 +8,7 @@ import type { ClusterView } from '../../../mesos/state/types.ts';
 import { getExecutors } from './v1.ts';
 import { visibilityFor, visiblePart } from './visibility.ts';
 
-/** Executors whose Pods name no task: theirs have ended, and they live. */
+/** Builds the Pod of an executor that is still running after its tasks have ended. */
 const executorPod = (id: string, more: object = {}, status: Pod['status'] = RUNNING): Pod => ({
   ...taskPod({
     agent: 'node-1',
@@ -44,7 +44,7 @@ test('every live executor is listed once, with or without tasks', () => {
   });
 });
 
-test('and visible to those who may list Pods of its namespace', async () => {
+test('an executor is visible to callers who may list Pods in its namespace', async () => {
   const access = (namespace: string): AccessReviewer => ({
     may: (_principal, question) =>
       Promise.resolve(

@@ -1,7 +1,7 @@
 import { asciiJson } from '../../../../../common/http/recordIo.ts';
 
-/** List elements per text. */
-const AT_ONCE = 64;
+/** Number of list elements per chunk. */
+const ELEMENTS_PER_CHUNK = 64;
 
 /** JSON whose long lists are created only when they are written. */
 export interface Parts {
@@ -9,7 +9,7 @@ export interface Parts {
 }
 type Lists = { readonly [field: string]: unknown };
 
-/** Encodes JSON in ASCII, as a sequence of short texts, so that the event loop is not blocked. */
+/** Encodes JSON as ASCII in a sequence of short strings, so that the event loop is not blocked. */
 export function* jsonTexts(value: Parts): Generator<string> {
   yield '{';
   for (const [index, [name, part]] of Object.entries(value).entries()) {
@@ -33,8 +33,8 @@ function* listsIn(lists: Lists): Generator<string> {
 
 function* elementsOf(list: readonly unknown[]): Generator<string> {
   yield '[';
-  for (let at = 0; at < list.length; at += AT_ONCE) {
-    const some = list.slice(at, at + AT_ONCE).map(asciiJson);
+  for (let at = 0; at < list.length; at += ELEMENTS_PER_CHUNK) {
+    const some = list.slice(at, at + ELEMENTS_PER_CHUNK).map(asciiJson);
     yield `${at === 0 ? '' : ','}${some.join(',')}`;
   }
   yield ']';
