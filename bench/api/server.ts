@@ -1,20 +1,14 @@
-import type { RequestListener } from 'node:http';
-import { startServer } from '../../common/http/server.ts';
 import { LABEL } from '../../common/model/labels.ts';
 import { NODES } from '../../common/schema/kubeKinds.ts';
 import { createSystemClock } from '../../common/system/systemClock.ts';
 import { createSystemIds } from '../../common/system/systemIds.ts';
 import { createSystemRng } from '../../common/system/systemRng.ts';
-import { createAuthenticator } from '../../operator/src/api/auth/authenticator.ts';
-import { DEFAULT_LIMITS, type RouteContext } from '../../operator/src/api/context.ts';
-import { schedulerEndpoint } from '../../operator/src/api/mesos/scheduler.ts';
-import { createOperator } from '../../operator/src/manager/operator.ts';
-import { DEFAULT_CONFIG } from '../../operator/src/manager/operatorConfig.ts';
 import { directClient } from '../../test/support/fakeApi/directTransport.ts';
 import { MEZZO_KINDS } from '../../test/support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../../test/support/fakeApiServer.ts';
-import { silentLog } from '../../test/support/frameworkHarness.ts';
-import { NO_METRICS, nodeOf } from '../../test/support/operatorWorld.ts';
+import { nodeOf } from '../../test/support/operatorWorld.ts';
+import { createTestOperator } from '../../test/support/testOperator.ts';
+import { serveOperator } from '../../test/support/wholeOperator.ts';
 import { PodStore } from './podStore.ts';
 
 // Runs the whole operator with a real listener against an in-memory API server, whose nodes run and
@@ -45,59 +39,19 @@ async function main(agents: number): Promise<void> {
   const pods = new PodStore(directClient(api, 'operator'));
   runPods(pods);
   setInterval(() => api.compact(), FORGET_MS).unref();
-  const operator = createOperator({
+  const operator = createTestOperator({
     kube: pods,
     clock,
     rng: createSystemRng(),
     ids: createSystemIds(),
-    log: silentLog,
-    metrics: NO_METRICS,
-    authorizer: {
-      mayOffer: () => Promise.resolve({ kind: 'allowed' }),
-      mayCreatePods: () => Promise.resolve({ kind: 'allowed' }),
-      mayUse: () => Promise.resolve({ kind: 'denied', missing: 'no task needs a privilege' }),
-    },
-    config: {
-      ...DEFAULT_CONFIG,
-      identity: 'bench',
-      namespace: 'mezzo-system',
-      frameworks: {
-        defaultNamespace: 'tenants',
-        forbiddenNamespaces: ['mezzo-system'],
-        defaultImage: 'busybox:1',
-        runAsUser: 65_534,
-        impersonate: false,
-        advertised: { hostname: '127.0.0.1', ip: '127.0.0.1', port: 5050 },
-        heartbeatMs: 5_000,
-        recoveryGraceMs: 60_000,
-        reconcileQuietMs: 10_000,
-      },
-    },
   });
   await operator.start();
   while (operator.hub() === undefined) await new Promise((resolve) => setTimeout(resolve, 20));
   await agentsReady(api);
-  const unlimited = 1e9;
-  const context: Partial<RouteContext> = {
-    clock,
-    log: silentLog,
-    leadership: () => ({ kind: 'self', hub: operator.hub() }),
-    authenticator: createAuthenticator({
-      bearer: { check: () => Promise.resolve({ kind: 'rejected', message: 'none is known' }) },
-      basic: undefined,
-      anonymousPrincipal: 'bench',
-    }),
-    advertisedAddress: '127.0.0.1:5050',
-    // All frameworks share one principal here, so lift the rate limit. With a principal each, they
-    // would stay far below it.
-    limits: { ...DEFAULT_LIMITS, callsPerSecond: unlimited, burst: unlimited },
-  };
-  // The scheduler's endpoint uses only these fields of the context.
-  const endpoint = schedulerEndpoint(context as RouteContext);
-  const app: RequestListener = (request, response) => {
-    if (!endpoint(request, response)) response.destroy();
-  };
-  const server = await startServer({ app, host: '127.0.0.1', port: 0, clock, log: silentLog });
+  // All frameworks share one principal here, so lift the rate limit. With a principal each, they
+  // would stay far below it.
+  const limits = { callsPerSecond: 1e9, burst: 1e9 };
+  const server = await serveOperator(operator, clock, { anonymousPrincipal: 'bench', limits });
   process.send?.({ kind: 'listening', port: server.port } satisfies FromServer);
   process.on('message', () => {
     const { user, system } = process.cpuUsage();

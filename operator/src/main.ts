@@ -22,8 +22,6 @@ import { createAuthenticator } from './api/auth/authenticator.ts';
 import { createBasicCheck } from './api/auth/basic.ts';
 import { createTokenReview } from './api/auth/tokenReview.ts';
 import type { Authenticator } from './api/auth/types.ts';
-import type { Leadership, ProbeResult } from './api/context.ts';
-import { MASTER_CAPABILITIES, type MasterFacts } from './api/mesos/operatorApi/masterFacts.ts';
 import { journalCommand } from './commands/journal/command.ts';
 import { serveJournal } from './commands/journal/serve.ts';
 import { uninstallCommand } from './commands/uninstall/command.ts';
@@ -32,6 +30,7 @@ import { type Flags, OPERATOR_COMMAND, parseFlags, shownFlags } from './flags.ts
 import { JournalBuffer } from './journal/journalBuffer.ts';
 import { startJournalRetention } from './journal/journalRetention.ts';
 import { createThreadJournal } from './journal/store/threadJournal.ts';
+import { appOptions } from './manager/appOptions.ts';
 import { createOperator, type Operator } from './manager/operator.ts';
 import { DEFAULT_CONFIG, leaseOf, type OperatorConfig } from './manager/operatorConfig.ts';
 import type { FetcherConfig } from './mesos/frameworks/pod/podConfig.ts';
@@ -232,51 +231,28 @@ async function listen(
   flags: Flags,
   { operator, metrics, kube, access, clock, log, journal }: ServerDependencies,
 ): Promise<Awaited<ReturnType<typeof startServer>>[]> {
-  const probes = {
-    live: () => probe(operator.liveness()),
-    ready: () => probe(operator.readiness()),
-  };
-  const render = async () => ({
-    contentType: metrics.contentType,
-    body: await metrics.render(operator.views),
-  });
-  const metricsAccess = flags.protectMetrics ? access : undefined;
-  const served = { clock, log, probes, metrics: render, metricsAccess };
-  const appFor = (anonymousPrincipal: string | undefined) =>
-    createApp({
-      ...served,
-      leadership: () => leadershipOf(operator),
+  const optionsFor = (anonymousPrincipal: string | undefined) =>
+    appOptions(operator, {
+      clock,
+      log,
+      metrics,
+      access,
+      journal,
       authenticator: authenticatorOf(flags, { kube, clock, log }, anonymousPrincipal),
+      metricsAccess: flags.protectMetrics ? access : undefined,
       version: programVersion(),
-      advertisedAddress: `${flags.advertiseIp}:${flags.httpPort}`,
-      onStream: (reader, change) => metrics.stream(reader, change),
+      advertised: { ip: flags.advertiseIp, port: flags.httpPort },
       limits: flags.limits,
-      views: operator.views,
-      ...(journal === undefined ? {} : { journal }),
-      whatIf: operator.whatIf,
-      usage: operator.usage,
-      feed: operator.feed,
-      operatorApi: {
-        cluster: () => operator.cluster(),
-        access,
-        kube: operator.kube,
-        impersonate: flags.impersonate && !flags.insecureLoopback,
-        facts: masterFacts(flags, operator, clock.nowMs()),
-        flags: shownFlags(flags),
-        logLevel: flags.logLevel,
-        onChange: (listener) => operator.onChange(listener),
-        onWritten: (call) => operator.onWritten(call),
-      },
+      impersonate: flags.impersonate && !flags.insecureLoopback,
+      flags: shownFlags(flags),
+      logLevel: flags.logLevel,
       agents: {
         serviceAccount:
           flags.agentServiceAccount ?? `system:serviceaccount:${flags.namespace}:mezzo-agent`,
         allowAnonymous: flags.insecureLoopback,
-        onReport: ({ node, pods, nodeUsage }) =>
-          operator.usage.report(node, pods, nodeUsage.cpuMillis),
-        onLending: (report) => operator.onLending(report),
-        memoryOn: (node) => operator.memoryOn(node),
       },
     });
+  const appFor = (principal: string | undefined) => createApp(optionsFor(principal));
   const { httpHost: host, httpPort: port, tlsDir, anonymousListen, anonymousPrincipal } = flags;
   const app = appFor(anonymousListen === undefined ? anonymousPrincipal : undefined);
   const servers = [await startServer({ app, host, port, tlsDir, clock, log })];
@@ -285,8 +261,7 @@ async function listen(
       await startServer({ app: appFor(anonymousPrincipal), ...anonymousListen, clock, log }),
     );
   if (flags.metricsPort !== 0) {
-    const authenticator = authenticatorOf(flags, { kube, clock, log }, undefined);
-    const probeApp = createProbeApp({ ...served, authenticator });
+    const probeApp = createProbeApp(optionsFor(undefined));
     servers.push(await startServer({ app: probeApp, host, port: flags.metricsPort, clock, log }));
   }
   return servers;
@@ -305,39 +280,6 @@ const authenticatorOf = (
         : createBasicCheck(() => readSecrets(basicSecretsDir)),
     anonymousPrincipal,
   });
-
-function masterFacts(flags: Flags, operator: Operator, startMs: number): () => MasterFacts {
-  const { advertiseIp: ip, httpPort: port } = flags;
-  return () => {
-    const term = operator.term();
-    return {
-      id: `mezzo-${term?.epoch ?? 0}`,
-      pid: `master@${ip}:${port}`,
-      hostname: ip,
-      ip,
-      port,
-      startMs,
-      electedMs: term?.sinceMs,
-      buildUser: 'mezzo',
-      capabilities: MASTER_CAPABILITIES,
-    };
-  };
-}
-
-function probe(faults: readonly string[]): ProbeResult {
-  return faults.length === 0
-    ? { ok: true, detail: { status: 'ok' } }
-    : {
-        ok: false,
-        detail: Object.fromEntries(faults.map((fault, index) => [`fault${index + 1}`, fault])),
-      };
-}
-
-function leadershipOf(operator: Operator): Leadership {
-  if (operator.isLeader()) return { kind: 'self', hub: operator.hub() };
-  const address = operator.leaderAddress();
-  return address === undefined ? { kind: 'unknown' } : { kind: 'other', address };
-}
 
 /**
  * Reads one file per principal. Called at each check, so a changed Secret takes effect immediately.

@@ -21,10 +21,9 @@ import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../support/fakeApiServer.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { silentLog } from '../support/frameworkHarness.ts';
-import { startOperatorIn } from '../support/operatorInMemory.ts';
 import { NO_METRICS, nodeOf } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
-import { WHOLE_CONFIG } from '../support/wholeOperator.ts';
+import { startOperatorIn, WHOLE_CONFIG } from '../support/testOperator.ts';
 
 /** Kinds whose objects Mezzo creates, owns or follows. */
 export const STORED_KINDS: readonly ResourceRef[] = [

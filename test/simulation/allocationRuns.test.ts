@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../support/fakeApiServer.ts';
 import { FakeClock } from '../support/fakeClock.ts';
-import { startOperatorIn } from '../support/operatorInMemory.ts';
+import { startOperatorIn } from '../support/testOperator.ts';
 
 test('the leader counts its allocation runs in a Mesos-compatible metric', async () => {
   const clock = new FakeClock();

@@ -11,9 +11,9 @@ import {
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../support/fakeApiServer.ts';
 import { FakeClock } from '../support/fakeClock.ts';
-import { startOperatorIn } from '../support/operatorInMemory.ts';
 import { nodeOf } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
+import { startOperatorIn } from '../support/testOperator.ts';
 
 const KEY = { namespace: 'shop', name: 'web' };
 const WEB: ObjectSpec = [ROLES, 'web', { path: 'web' }];

@@ -12,9 +12,9 @@ import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../support/fakeApiServer.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { silentLog } from '../support/frameworkHarness.ts';
-import { startOperatorIn } from '../support/operatorInMemory.ts';
 import { nodeOf } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
+import { startOperatorIn } from '../support/testOperator.ts';
 
 let folder: string;
 let clock: FakeClock;

@@ -12,10 +12,10 @@ import { BUILT_IN_KINDS } from '../support/fakeApi/kinds.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../support/fakeApiServer.ts';
 import { FakeClock } from '../support/fakeClock.ts';
-import { startOperatorIn } from '../support/operatorInMemory.ts';
 import { nodeOf } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
 import { pretendScheduler } from '../support/pretendScheduler.ts';
+import { startOperatorIn } from '../support/testOperator.ts';
 
 /** Jobs in a cluster whose webhooks change each new Pod. */
 

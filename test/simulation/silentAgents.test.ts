@@ -12,9 +12,9 @@ import type { Operator } from '../../operator/src/manager/operator.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../support/fakeApiServer.ts';
 import { FakeClock } from '../support/fakeClock.ts';
-import { startOperatorIn } from '../support/operatorInMemory.ts';
 import { nodeOf } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
+import { startOperatorIn } from '../support/testOperator.ts';
 
 /** Node names. Each node has capacity for four instances. */
 const NAMES = ['node-1', 'node-2', 'node-3'];

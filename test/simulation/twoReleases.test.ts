@@ -1,14 +1,19 @@
 import { expect, test } from '@jest/globals';
+import { directClient } from '../support/fakeApi/directTransport.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../support/fakeApiServer.ts';
 import { FakeClock } from '../support/fakeClock.ts';
-import { operatorInMemory } from '../support/operatorInMemory.ts';
+import { createTestOperator } from '../support/testOperator.ts';
 
 test('a second Mezzo installation reports that it is on standby, and leads while the first is gone', async () => {
   const clock = new FakeClock();
   const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
   const start = (identity: string, namespace: string) => {
-    const operator = operatorInMemory(api, clock, { config: { identity, namespace } });
+    const operator = createTestOperator({
+      kube: directClient(api, 'operator'),
+      clock,
+      config: { identity, namespace },
+    });
     void operator.start();
     return operator;
   };

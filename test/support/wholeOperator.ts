@@ -5,14 +5,14 @@ import type { Journal } from '../../common/ports/journal.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import { NODES } from '../../common/schema/kubeKinds.ts';
 import { API_VERSION } from '../../common/schema/mezzoKinds.ts';
-import { createSystemIds } from '../../common/system/systemIds.ts';
-import { createSystemRng } from '../../common/system/systemRng.ts';
+import { programVersion } from '../../common/system/programVersion.ts';
 import { createApp } from '../../operator/src/api/app.ts';
 import { createAuthenticator } from '../../operator/src/api/auth/authenticator.ts';
+import type { CredentialCheck } from '../../operator/src/api/auth/types.ts';
 import type { AppOptions } from '../../operator/src/api/context.ts';
 import { JournalBuffer } from '../../operator/src/journal/journalBuffer.ts';
-import { createOperator, type Operator } from '../../operator/src/manager/operator.ts';
-import { DEFAULT_CONFIG } from '../../operator/src/manager/operatorConfig.ts';
+import { appOptions } from '../../operator/src/manager/appOptions.ts';
+import type { Operator } from '../../operator/src/manager/operator.ts';
 import { createMetrics } from '../../operator/src/views/metrics.ts';
 import { directClient } from './fakeApi/directTransport.ts';
 import { GarbageCollector } from './fakeApi/garbageCollector.ts';
@@ -20,9 +20,10 @@ import { MEZZO_KINDS } from './fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from './fakeApiServer.ts';
 import { silentLog } from './frameworkHarness.ts';
 import { createLooseClock } from './looseClock.ts';
-import { NO_METRICS, nodeOf } from './operatorWorld.ts';
+import { nodeOf } from './operatorWorld.ts';
 import { executorProcess, startAgentRelays } from './pretendAgents.ts';
 import { type PretendKubeletOptions, pretendKubelet } from './pretendKubelet.ts';
+import { createTestOperator, WHOLE_CONFIG } from './testOperator.ts';
 
 export interface WholeOperator {
   readonly api: FakeApiServer;
@@ -32,7 +33,7 @@ export interface WholeOperator {
   stop(): Promise<void>;
 }
 
-export interface ServeOptions extends Pick<AppOptions, 'metricsAccess'> {
+export interface ServeOptions extends Pick<AppOptions, 'metricsAccess' | 'limits'> {
   /** If absent, every caller has all permissions. */
   readonly access?: AccessReviewer | undefined;
   /** If absent, the journal is disabled. */
@@ -55,6 +56,7 @@ export async function startWholeOperator({
   access,
   metricsAccess,
   journal,
+  limits,
   ...kubelet
 }: WholeOperatorOptions = {}): Promise<WholeOperator> {
   const clock = createLooseClock();
@@ -67,24 +69,15 @@ export async function startWholeOperator({
   const buffer =
     journal &&
     new JournalBuffer({ journal, clock, log: silentLog, scheduler: 'whole', onLost: () => {} });
-  const operator = createOperator({
+  const operator = createTestOperator({
     ...(buffer === undefined ? {} : { journal: buffer }),
     kube: directClient(api, 'operator'),
     clock,
-    rng: createSystemRng(),
-    ids: createSystemIds(),
-    log: silentLog,
-    metrics: NO_METRICS,
-    authorizer: {
-      mayOffer: () => Promise.resolve({ kind: 'allowed' }),
-      mayCreatePods: () => Promise.resolve({ kind: 'allowed' }),
-      mayUse: () => Promise.resolve({ kind: 'denied', missing: 'no task needs a privilege' }),
-    },
-    config: WHOLE_CONFIG,
+    config: { frameworks: { recoveryGraceMs: 0, reconcileQuietMs: 0 } },
   });
   await operator.start();
   while (operator.hub() === undefined) await new Promise((resolve) => setTimeout(resolve, 10));
-  const server = await serveOperator(operator, clock, { access, metricsAccess, journal });
+  const server = await serveOperator(operator, clock, { access, metricsAccess, journal, limits });
   const url = `http://127.0.0.1:${server.port}`;
   const names = Array.from({ length: nodes }, (_, index) => `node-${index + 1}`);
   const stopAgents = await startAgentRelays(url, names);
@@ -115,21 +108,13 @@ const readyNode = (name: string, index: number): KubeObject => {
   return { ...node, status: { ...node.status, addresses } } as KubeObject;
 };
 
-export const WHOLE_CONFIG = {
-  ...DEFAULT_CONFIG,
-  identity: 'whole',
-  namespace: 'mezzo-system',
-  frameworks: {
-    defaultNamespace: 'tenants',
-    forbiddenNamespaces: ['mezzo-system'],
-    defaultImage: 'busybox:1',
-    runAsUser: 65_534,
-    impersonate: false,
-    advertised: { hostname: '127.0.0.1', ip: '127.0.0.1', port: 5050 },
-    heartbeatMs: 5_000,
-    recoveryGraceMs: 0,
-    reconcileQuietMs: 0,
-  },
+const ANY_TOKEN: CredentialCheck = {
+  check: (token) =>
+    Promise.resolve(
+      token === 'not-a-token'
+        ? { kind: 'rejected', message: 'bad token' }
+        : { kind: 'principal', principal: { name: token, groups: [] } },
+    ),
 };
 
 /** Serves the operator's HTTP API on a free loopback port. */
@@ -138,70 +123,26 @@ export async function serveOperator(
   clock: Clock,
   {
     access,
-    metricsAccess,
-    journal,
     anonymousPrincipal,
+    ...others
   }: ServeOptions & { readonly anonymousPrincipal?: string } = {},
 ): Promise<RunningServer & Pick<WholeOperator, 'app'>> {
-  const { ip, port } = WHOLE_CONFIG.frameworks.advertised;
-  const fine = () => ({ ok: true, detail: {} });
-  const metrics = createMetrics();
-  const app = createApp({
+  const { advertised } = WHOLE_CONFIG.frameworks;
+  const options = appOptions(operator, {
+    ...others,
     clock,
     log: silentLog,
-    leadership: () => ({ kind: 'self', hub: operator.hub() }),
-    authenticator: createAuthenticator({
-      bearer: {
-        check: (token) =>
-          Promise.resolve(
-            token === 'not-a-token'
-              ? { kind: 'rejected', message: 'bad token' }
-              : { kind: 'principal', principal: { name: token, groups: [] } },
-          ),
-      },
-      basic: undefined,
-      anonymousPrincipal,
-    }),
-    advertisedAddress: `${ip}:${port}`,
-    probes: { live: fine, ready: fine },
-    metrics: async () => ({
-      contentType: metrics.contentType,
-      body: await metrics.render(operator.views),
-    }),
-    views: operator.views,
-    metricsAccess,
-    ...(journal === undefined ? {} : { journal }),
-    whatIf: operator.whatIf,
-    usage: operator.usage,
-    feed: operator.feed,
-    operatorApi: {
-      cluster: () => operator.cluster(),
-      access: access ?? { may: () => Promise.resolve({ kind: 'allowed' }) },
-      kube: operator.kube,
-      impersonate: false,
-      facts: () => ({
-        id: 'whole-1',
-        pid: `master@${ip}:${port}`,
-        hostname: ip,
-        ip,
-        port,
-        startMs: clock.nowMs(),
-        electedMs: operator.term()?.sinceMs,
-        buildUser: 'mezzo',
-        capabilities: [],
-      }),
-      flags: { http_port: String(port) },
-      logLevel: 'info',
-      onChange: (listener) => operator.onChange(listener),
-    },
-    agents: {
-      serviceAccount: 'agent',
-      allowAnonymous: true,
-      onReport: ({ node, pods }) => operator.usage.report(node, pods),
-      onLending: (report) => operator.onLending(report),
-      memoryOn: (node) => operator.memoryOn(node),
-    },
+    metrics: createMetrics(),
+    authenticator: createAuthenticator({ bearer: ANY_TOKEN, basic: undefined, anonymousPrincipal }),
+    access: access ?? { may: () => Promise.resolve({ kind: 'allowed' }) },
+    version: programVersion(),
+    advertised,
+    impersonate: false,
+    flags: { http_port: String(advertised.port) },
+    logLevel: 'info',
+    agents: { serviceAccount: 'agent', allowAnonymous: true },
   });
+  const app = createApp(options);
   const server = await startServer({ app, host: '127.0.0.1', port: 0, clock, log: silentLog });
   return Object.assign(server, { app });
 }

@@ -85,7 +85,7 @@ export interface AppOptions {
   readonly onStream?: (reader: StreamedTo, change: 1 | -1) => void;
   readonly views: Views;
   /** Absent if the journal is disabled. */
-  readonly journal?: Pick<Journal, 'read'>;
+  readonly journal?: Pick<Journal, 'read'> | undefined;
   /** Evaluates a hypothetical job. If absent, what-if requests are not supported. */
   readonly whatIf?: (imagined: ImaginedJob) => Promise<WhatIf>;
   /** Absent if usage data is not available. */
@@ -106,7 +106,7 @@ export interface AppOptions {
      */
     readonly memoryOn?: (node: string) => MemoryShares | undefined;
   };
-  readonly limits?: Partial<ApiLimits>;
+  readonly limits?: Partial<ApiLimits> | undefined;
 }
 
 /** Options of the routes, with a value for every limit. */

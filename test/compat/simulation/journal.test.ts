@@ -8,7 +8,7 @@ import { SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { journalCommand } from '../../../operator/src/commands/journal/command.ts';
 import type { SqlPlace } from '../../../operator/src/journal/store/journalPlace.ts';
 import { createSqlJournal } from '../../../operator/src/journal/store/sqlJournal.ts';
-import { WHOLE_CONFIG } from '../../support/wholeOperator.ts';
+import { WHOLE_CONFIG } from '../../support/testOperator.ts';
 import { releasedFile, writeStoredJournal } from '../release.ts';
 import { runCommand } from '../runCommand.ts';
 import { type ServedCluster, serveStoredCluster } from '../servedCluster.ts';

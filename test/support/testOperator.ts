@@ -1,0 +1,82 @@
+import { createSeededRng } from '../../common/model/seededRng.ts';
+import {
+  createOperator,
+  type Operator,
+  type OperatorOptions,
+} from '../../operator/src/manager/operator.ts';
+import { DEFAULT_CONFIG, type OperatorConfig } from '../../operator/src/manager/operatorConfig.ts';
+import { seededIds } from '../simulation/process.ts';
+import { directClient } from './fakeApi/directTransport.ts';
+import type { FakeApiServer } from './fakeApiServer.ts';
+import type { FakeClock } from './fakeClock.ts';
+import { silentLog } from './frameworkHarness.ts';
+import { NO_METRICS } from './operatorWorld.ts';
+
+export const WHOLE_CONFIG: OperatorConfig = {
+  ...DEFAULT_CONFIG,
+  identity: 'whole',
+  namespace: 'mezzo-system',
+  frameworks: {
+    defaultNamespace: 'tenants',
+    forbiddenNamespaces: ['mezzo-system'],
+    defaultImage: 'busybox:1',
+    runAsUser: 65_534,
+    impersonate: false,
+    advertised: { hostname: '127.0.0.1', ip: '127.0.0.1', port: 5050 },
+    heartbeatMs: 5_000,
+    recoveryGraceMs: 60_000,
+    reconcileQuietMs: 10_000,
+  },
+};
+
+/** Settings that differ from `WHOLE_CONFIG`. */
+export interface ConfigChanges extends Partial<Omit<OperatorConfig, 'frameworks'>> {
+  readonly frameworks?: Partial<OperatorConfig['frameworks']>;
+}
+
+export interface TestOperatorOptions extends Partial<Omit<OperatorOptions, 'config'>> {
+  readonly config?: ConfigChanges;
+}
+
+/**
+ * Composes the whole operator for tests, simulations and benchmarks. By default its randomness is
+ * seeded, it logs and counts nothing, and frameworks may do everything that needs no privilege.
+ */
+export function createTestOperator({
+  config,
+  ...ports
+}: TestOperatorOptions & Pick<OperatorOptions, 'kube' | 'clock'>): Operator {
+  const name = config?.identity ?? 'operator';
+  return createOperator({
+    rng: createSeededRng(name),
+    ids: seededIds(createSeededRng(`ids of ${name}`)),
+    log: silentLog,
+    metrics: NO_METRICS,
+    authorizer: {
+      mayOffer: () => Promise.resolve({ kind: 'allowed' }),
+      mayCreatePods: () => Promise.resolve({ kind: 'allowed' }),
+      mayUse: () => Promise.resolve({ kind: 'denied', missing: 'no task needs a privilege' }),
+    },
+    config: {
+      ...WHOLE_CONFIG,
+      ...config,
+      frameworks: { ...WHOLE_CONFIG.frameworks, ...config?.frameworks },
+    },
+    ...ports,
+  });
+}
+
+const LEADS_WITHIN_MS = 60_000;
+
+/** Starts an operator on an API server in memory, and advances the clock until it leads. */
+export async function startOperatorIn(
+  api: FakeApiServer,
+  clock: FakeClock,
+  options: TestOperatorOptions = {},
+): Promise<Operator> {
+  const operator = createTestOperator({ kube: directClient(api, 'operator'), clock, ...options });
+  await operator.start();
+  if (!(await clock.runUntil(() => operator.hub() !== undefined, LEADS_WITHIN_MS)))
+    throw new Error('the operator does not lead though no other one is there');
+  return operator;
+}
