@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { FeedRows } from '../common/schema/http/feed.ts';
-import { dominantOf, fairSharesOf, waitsByRole } from './roleShares.ts';
+import { fairSharesOf, waitsByRole } from './roleShares.ts';
 
 const JOBS = [
   { role: 'eng/web', counts: { pending: 14 } },
@@ -23,10 +23,4 @@ test("a role with no tasks and no pending instances does not reduce its siblings
     ['eng', 0.25],
     ['ml', 0.75],
   ]);
-});
-
-test('the dominant share is the largest fraction of any resource', () => {
-  const total = { cpus: 100, mem: 10 };
-  expect(dominantOf({ cpus: 20, mem: 5 }, total)).toEqual({ resource: 'mem', share: 0.5 });
-  expect(dominantOf({}, total)).toEqual({ resource: 'cpus', share: 0 });
 });

@@ -1,21 +1,5 @@
-import { amountOf, type Resources } from '../common/model/resources.ts';
 import { pathAndAncestors } from '../common/model/rolePaths.ts';
 import type { FeedRows } from '../common/schema/http/feed.ts';
-import { orderedResources } from './words/amounts.ts';
-
-/** Returns the dominant resource: the resource with the largest allocated fraction. */
-export function dominantOf(
-  allocated: Resources,
-  total: Resources,
-): { readonly resource: string; readonly share: number } {
-  let dominant = { resource: 'cpus', share: 0 };
-  for (const resource of orderedResources(allocated)) {
-    const all = amountOf(total, resource);
-    const share = all === 0 ? 0 : amountOf(allocated, resource) / all;
-    if (share > dominant.share) dominant = { resource, share };
-  }
-  return dominant;
-}
 
 /** Counts pending instances per role. A parent's count includes its children. */
 export function waitsByRole(

@@ -145,7 +145,7 @@ export const OPERATOR_METRICS = {
     ROLE,
   ),
   mezzo_role_dominant_share_ratio: gauge(
-    'Dominant share of a role, sub-roles included, before its weight.',
+    'Dominant share of the live tasks of a role and its sub-roles, before its weight.',
     ROLE,
   ),
   mezzo_role_saves_cpu_cores: gauge(

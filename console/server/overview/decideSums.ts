@@ -1,7 +1,8 @@
+import { dominantShare } from '../../../common/model/dominantShare.ts';
 import { amountOf, type Resources, sumOf } from '../../../common/model/resources.ts';
 import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import { usedOf, usedTogether } from '../../resources.ts';
-import { dominantOf, fairSharesOf, waitsByRole } from '../../roleShares.ts';
+import { fairSharesOf, waitsByRole } from '../../roleShares.ts';
 import type { Capacity, RoleShare } from '../../wire.ts';
 import { orderedResources } from '../../words/amounts.ts';
 
@@ -40,7 +41,7 @@ export function decideShares({ roles, jobs, total }: ShareFacts): readonly RoleS
   const dues = fairSharesOf(top, waits);
   return top
     .map((row): RoleShare => {
-      const { resource, share } = dominantOf(row.allocated, total);
+      const { resource, share } = dominantShare(row.allocated, total);
       return {
         role: row.role,
         share,

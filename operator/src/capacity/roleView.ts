@@ -1,18 +1,11 @@
 import type { Resources } from '../../../common/model/resources.ts';
-
-/** Allocated, offered, used and revocable amounts are separate; `used` is undefined while no task is measured. */
-export interface Amounts {
-  readonly allocated: Resources;
-  readonly offered: Resources;
-  readonly used: Resources | undefined;
-  readonly revocable: Resources;
-}
+import type { Sums } from './sums.ts';
 
 /**
- * One role. Reserved and consumed amounts include all sub-roles; the other amounts cover only the
- * role itself.
+ * One role. Its share and its reserved and consumed amounts include all sub-roles; the other
+ * amounts cover only the role itself.
  */
-export interface RoleView extends Amounts {
+export interface RoleView extends Sums {
   readonly role: string;
   readonly weight: number;
   readonly dominantSharePpm: number;
@@ -26,5 +19,4 @@ export interface RoleView extends Amounts {
   readonly consumed: Resources;
   /** Resources that the role's jobs would free if they requested only as much as they need. */
   readonly saves: Resources;
-  readonly tasks: number;
 }

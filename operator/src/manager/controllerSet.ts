@@ -135,10 +135,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     windowMs: config.sizingWindowMs,
     onChange: (kind, key) => jobChanges.send(`${kind}/${key}`),
   });
-  const viewInput = (): ViewInput => {
-    const [gathered, plan] = [allocation.snapshot(), allocation.lastPlan()];
-    return { world, gathered, plan, usage, sizing };
-  };
+  const viewInput = (): ViewInput => ({ world, gathered: allocation.snapshot(), usage, sizing });
   const lateCreates = {
     coming: () => launcher.coming(),
     previousLeaderWritesUntilMs: options.previousLeaderWritesUntilMs,

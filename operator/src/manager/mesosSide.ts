@@ -66,6 +66,7 @@ export class MesosSide {
     const { loop } = controllers;
     return gatherClusterView({
       ...controllers.viewInput(),
+      plan: loop.state.lastPlan(),
       summaries: this.#hub?.frameworks() ?? [],
       outstanding: (framework) => loop.scheduling.outstanding(framework),
       nowMs: clock.nowMs(),

@@ -89,6 +89,11 @@ describe('roles', () => {
     const web = roleViews(operator.set.viewInput()).find((view) => view.role === 'web');
     expect(web).toMatchObject({ offered: offer.resources, consumed: { cpus: 2000 } });
   });
+  test('that only have an offer are shown, with a share of zero', async () => {
+    const offer = await operator.hoard(clock, 'idle');
+    const idle = roleViews(operator.set.viewInput()).find((view) => view.role === 'idle');
+    expect(idle).toMatchObject({ offered: offer.resources, dominantSharePpm: 0 });
+  });
   test('without tasks use nothing', () => {
     expect(roleViews(input).find((view) => view.role === '*')).toMatchObject({
       tasks: 0,

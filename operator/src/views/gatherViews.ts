@@ -1,14 +1,16 @@
+import { dominantShare } from '../../../common/model/dominantShare.ts';
 import { JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
 import { NO_RESOURCES, type Resources, sumOf, times } from '../../../common/model/resources.ts';
 import type { AccessScope } from '../../../common/ports/access.ts';
 import { AGENTS, FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
 import { RoleSums } from '../allocator/roleSums.ts';
-import type { AllocationPlan, AllocatorSnapshot, RoleShare } from '../allocator/types.ts';
+import type { AllocatorSnapshot } from '../allocator/types.ts';
 import { nodeCapacity } from '../capacity/agents.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import type { RoleView } from '../capacity/roleView.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
+import { countSums, withSubRoles } from '../capacity/sums.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import type { JobSizing, SizingBook } from '../jobs/sizing/sizingBook.ts';
 import type { World } from '../runtime/world.ts';
@@ -18,43 +20,28 @@ import type { AgentView, JobView, TaskRow } from './types.ts';
 export interface ViewInput {
   readonly world: World;
   readonly gathered: GatheredSnapshot;
-  readonly plan: AllocationPlan | undefined;
   readonly usage: UsageBoard;
   /** If omitted, the usage of jobs is not measured. */
   readonly sizing?: Pick<SizingBook, 'of' | 'savesOf'>;
 }
 
-/**
- * Sums the measured usage of tasks. Returns undefined rather than zero if none of them was
- * measured.
- */
-function usedBy(tasks: readonly TaskView[], usage: UsageBoard): Resources | undefined {
-  const measured = tasks
-    .map((task) => usage.usedBy(task.pod.metadata.uid ?? ''))
-    .filter((amounts) => amounts !== undefined);
-  return tasks.length > 0 && measured.length === 0 ? undefined : sumOf(measured);
-}
+const offersIn = ({ allocations }: AllocatorSnapshot) =>
+  allocations.filter((allocation) => allocation.kind === 'offer');
 
 /**
- * Returns one row for each role with an object, a quota or live tasks, and for each role in `more`.
- * Reserved and consumed amounts include descendant roles; the other amounts are the role's own.
+ * Returns one row for each role with an object, a quota, live tasks or offers, and for each role
+ * in `more`.
  */
 export function roleViews(
-  { world, gathered, plan, usage, sizing }: ViewInput,
+  { world, gathered, usage, sizing }: ViewInput,
   more: Iterable<string> = [],
 ): readonly RoleView[] {
   const table = roleTableOf(world.roles.list(), world.quotas.list());
   const tasksOf = Map.groupBy(gathered.ledger.tasks, (task): string => task.role);
-  const shares = new Map<string, RoleShare>(
-    (plan?.shares ?? []).map((share) => [share.role, share]),
-  );
-  const offersTo = Map.groupBy(
-    gathered.snapshot.allocations.filter((allocation) => allocation.kind === 'offer'),
-    (offer): string => offer.role,
-  );
+  const offersTo = Map.groupBy(offersIn(gathered.snapshot), (offer): string => offer.role);
   const reserved = reservedByRole(gathered.snapshot);
   const { consumed } = consumptionWithoutOffers(gathered.snapshot);
-  const unlisted = new Set<string>([...tasksOf.keys(), ...more]);
+  const unlisted = new Set<string>([...tasksOf.keys(), ...offersTo.keys(), ...more]);
   for (const spec of table.specs) unlisted.delete(spec.path);
   const bare = [...unlisted].map((path) => ({
     path,
@@ -62,24 +49,25 @@ export function roleViews(
     guarantees: NO_RESOURCES,
     limits: NO_RESOURCES,
   }));
-  return [...table.specs, ...bare].map((spec) => {
+  const rows = [...table.specs, ...bare].map((spec) => {
     const tasks = tasksOf.get(spec.path) ?? [];
     return {
       role: spec.path,
       weight: spec.weightMilli / 1000,
-      dominantSharePpm: shares.get(spec.path)?.dominantSharePpm ?? 0,
       guaranteed: spec.guarantees,
       limit: spec.limits,
       reserved: reserved.get(spec.path) ?? NO_RESOURCES,
       consumed: consumed.get(spec.path) ?? NO_RESOURCES,
-      allocated: sumOf(tasks.map((task) => task.resources)),
-      offered: sumOf((offersTo.get(spec.path) ?? []).map((offer) => offer.resources)),
-      used: usedBy(tasks, usage),
-      revocable: sumOf(tasks.map((task) => task.revocable)),
+      ...countSums(tasks, offersTo.get(spec.path) ?? [], usage),
       saves: savesOf(tasks, sizing),
-      tasks: tasks.length,
     };
   });
+  const treeSums = withSubRoles(rows);
+  const total = sumOf(gathered.snapshot.agents.map((agent) => agent.total));
+  return rows.map((row) => ({
+    ...row,
+    dominantSharePpm: Math.round(1e6 * dominantShare(treeSums(row.role).allocated, total).share),
+  }));
 }
 
 function savesOf(tasks: readonly TaskView[], sizing: ViewInput['sizing']): Resources {
@@ -107,11 +95,7 @@ export function jobViews({ gathered, usage, sizing }: ViewInput): readonly JobVi
       namespace,
       job: name.join('/'),
       role: tasks[0]?.role ?? '',
-      allocated: sumOf(tasks.map((task) => task.resources)),
-      offered: NO_RESOURCES,
-      used: usedBy(tasks, usage),
-      revocable: sumOf(tasks.map((task) => task.revocable)),
-      tasks: tasks.length,
+      ...countSums(tasks, [], usage),
       ...sizingOf(sizing?.of(key)),
     };
   });
@@ -122,26 +106,17 @@ const sizingOf = (sizing: JobSizing | undefined): Pick<JobView, 'sizing'> =>
 
 export function agentViews({ world, gathered, usage }: ViewInput): readonly AgentView[] {
   const tasksOf = Map.groupBy(gathered.ledger.tasks, (task) => task.agent);
-  const offersOn = Map.groupBy(
-    gathered.snapshot.allocations.filter((allocation) => allocation.kind === 'offer'),
-    (offer) => offer.agent,
-  );
+  const offersOn = Map.groupBy(offersIn(gathered.snapshot), (offer) => offer.agent);
   return gathered.snapshot.agents.map((agent) => {
-    const tasks = tasksOf.get(agent.id) ?? [];
     const node = world.nodes.get({ name: agent.id });
-    const offers = offersOn.get(agent.id) ?? [];
     return {
       agent: agent.id,
       capacity: node === undefined ? NO_RESOURCES : nodeCapacity(node),
       foreign: gathered.ledger.foreign.get(agent.id) ?? NO_RESOURCES,
-      allocated: sumOf(tasks.map((task) => task.resources)),
-      offered: sumOf(offers.map((offer) => offer.resources)),
-      used: usedBy(tasks, usage),
-      revocable: sumOf(tasks.map((task) => task.revocable)),
+      ...countSums(tasksOf.get(agent.id) ?? [], offersOn.get(agent.id) ?? [], usage),
       revocableCapacity: agent.revocable,
       schedulable: agent.schedulable,
       reason: agent.unschedulableReason,
-      tasks: tasks.length,
     };
   });
 }

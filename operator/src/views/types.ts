@@ -1,32 +1,31 @@
 import type { Resources } from '../../../common/model/resources.ts';
 import type { AccessScope } from '../../../common/ports/access.ts';
-import type { Amounts, RoleView } from '../capacity/roleView.ts';
+import type { RoleView } from '../capacity/roleView.ts';
+import type { Sums } from '../capacity/sums.ts';
 import type { JobSizing } from '../jobs/sizing/sizingBook.ts';
 import type { RoleReasons } from '../offers/decideOfferReasons.ts';
 import type { FoundDrifts } from '../offers/ledgerAudit.ts';
 import type { ClusterHealth } from './gatherHealth.ts';
 
-export interface JobView extends Amounts {
+export interface JobView extends Sums {
   readonly namespace: string;
   readonly job: string;
   readonly kind: string;
   readonly role: string;
-  readonly tasks: number;
   /** Absent while nothing was measured. */
   readonly sizing?: JobSizing;
 }
 
-export interface AgentView extends Amounts {
+export interface AgentView extends Sums {
   readonly agent: string;
   readonly capacity: Resources;
   readonly foreign: Resources;
   readonly revocableCapacity: Resources;
   readonly schedulable: boolean;
   readonly reason: string | undefined;
-  readonly tasks: number;
 }
 
-export interface TaskRow extends Omit<Amounts, 'offered'> {
+export interface TaskRow extends Omit<Sums, 'tasks' | 'offered'> {
   readonly namespace: string;
   readonly name: string;
   readonly framework: string;

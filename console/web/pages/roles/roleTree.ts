@@ -1,7 +1,8 @@
+import { dominantShare } from '../../../../common/model/dominantShare.ts';
 import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
-import { dominantOf, fairSharesOf, waitsByRole } from '../../../roleShares.ts';
+import { fairSharesOf, waitsByRole } from '../../../roleShares.ts';
 
 type RoleRow = FeedRows['roles'];
 
@@ -44,7 +45,7 @@ export interface RoleTreeInput {
 
 /** Returns the dominant share, or undefined while the cluster's capacity is unknown. */
 export const shareOf = (allocated: Resources, total: Resources): number | undefined =>
-  isEmpty(total) ? undefined : dominantOf(allocated, total).share;
+  isEmpty(total) ? undefined : dominantShare(allocated, total).share;
 
 /**
  * Limits above this multiple of the largest allocation are ignored for the scale, because they

@@ -2,7 +2,8 @@ import { type RequestHandler, Router } from 'express';
 import { times } from '../../../../common/model/resources.ts';
 import { AGENTS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
-import type { Amounts, RoleView } from '../../capacity/roleView.ts';
+import type { RoleView } from '../../capacity/roleView.ts';
+import type { Sums } from '../../capacity/sums.ts';
 import type { JobSizing } from '../../jobs/sizing/sizingBook.ts';
 import type { AgentView, JobView, TaskRow } from '../../views/types.ts';
 import type { RouteContext } from '../context.ts';
@@ -110,13 +111,13 @@ function sizingText(
 
 type AmountsText = { readonly [name: string]: string };
 
-const amounts = (of: Amounts): { readonly [name in keyof Amounts]?: AmountsText } => ({
+const amounts = (of: Sums): object => ({
   ...held(of),
   offered: formatResources(of.offered),
 });
 
 /** Formats the amounts, omitting `used` if there is no measurement. */
-function held(of: Omit<Amounts, 'offered'>): { readonly [name in keyof Amounts]?: AmountsText } {
+function held(of: Omit<Sums, 'tasks' | 'offered'>): object {
   return {
     allocated: formatResources(of.allocated),
     ...(of.used === undefined ? {} : { used: formatResources(of.used) }),

@@ -27,6 +27,7 @@ beforeEach(() => {
 const view = (): ClusterView =>
   gatherClusterView({
     ...operator.set.viewInput(),
+    plan: operator.set.allocation.lastPlan(),
     summaries: [],
     outstanding: (framework) => operator.set.scheduling.outstanding(framework),
     nowMs: clock.nowMs(),

@@ -32,6 +32,7 @@ const CHANGED_LATER = [
 function gather(summaries: readonly FrameworkSummary[] = []): ClusterView {
   return gatherClusterView({
     ...operator.set.viewInput(),
+    plan: operator.set.allocation.lastPlan(),
     summaries,
     outstanding: (framework) => operator.set.scheduling.outstanding(framework),
     nowMs: clock.nowMs(),
@@ -410,4 +411,9 @@ test('a quota shows its latest spec, or the values in effect once that spec is r
     limits: { cpus: 2000 },
     quotaAsked: { limits: { cpus: 3000, mem: 2 ** 30 } },
   });
+});
+
+test("the sorter's share of a role includes its offers, as in Mesos", async () => {
+  await operator.hoard(clock, 'idle');
+  expect(gather().roles.find(({ role }) => role === 'idle')?.sorterSharePpm).toBeGreaterThan(0);
 });

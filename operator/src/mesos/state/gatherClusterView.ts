@@ -4,6 +4,7 @@ import { type Resources, sumOf } from '../../../../common/model/resources.ts';
 import type { FrameworkObject, ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
 import { frameworkIdOf } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
+import type { AllocationPlan } from '../../allocator/types.ts';
 import { attributesOf } from '../../capacity/agents.ts';
 import type { Offer } from '../../offers/types.ts';
 import { reservesResources } from '../../reservations/operationRecords.ts';
@@ -34,6 +35,8 @@ export interface ClusterViewInput extends ViewInput {
   /** The hub's frameworks; empty while this process is not the leader. */
   readonly summaries: readonly FrameworkSummary[];
   readonly outstanding: (framework: ReturnType<typeof frameworkId>) => readonly Offer[];
+  /** The allocator's last plan; undefined before its first cycle. */
+  readonly plan: AllocationPlan | undefined;
   readonly nowMs: number;
   /** Port of the agents' HTTP endpoints for legacy clients. Default: 5051. */
   readonly agentPort?: number | undefined;
@@ -70,7 +73,7 @@ export function gatherClusterView(input: ClusterViewInput): ClusterView {
     frameworks,
     tasks,
     executors: viewedExecutors(world.pods.list()),
-    roles: viewedRoles(input, frameworks),
+    roles: viewedRoles(input, frameworks, input.plan?.shares ?? []),
     windows: windows.toSorted((left, right) => left.startMs - right.startMs),
     inverseAnswers: input.inverseAnswers,
     ...(input.counts === undefined ? {} : { counts: input.counts }),

@@ -1,10 +1,10 @@
 import { rolePath } from '../../../../common/model/ids.ts';
-import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
+import { NO_RESOURCES } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
-import { RoleSums } from '../../allocator/roleSums.ts';
+import type { RoleShare } from '../../allocator/types.ts';
 import { quotaAsked, quotaShown, roleTableOf } from '../../capacity/roleTable.ts';
-import type { RoleView } from '../../capacity/roleView.ts';
+import { withSubRoles } from '../../capacity/sums.ts';
 import { roleViews, type ViewInput } from '../../views/gatherViews.ts';
 import type { ViewedFramework, ViewedRole } from './types.ts';
 
@@ -16,6 +16,7 @@ import type { ViewedFramework, ViewedRole } from './types.ts';
 export function viewedRoles(
   input: ViewInput,
   frameworks: readonly ViewedFramework[],
+  shares: readonly RoleShare[],
 ): readonly ViewedRole[] {
   const { world, gathered } = input;
   const table = roleTableOf(world.roles.list(), world.quotas.list());
@@ -32,35 +33,28 @@ export function viewedRoles(
     input,
     [...named].flatMap((role) => pathAndAncestors(role)),
   );
-  const allocated = withSubRoles(rows, (row) => row.allocated);
-  const offered = withSubRoles(rows, (row) => row.offered);
+  const treeSums = withSubRoles(rows);
+  const sorterShares = new Map<string, number>(
+    shares.map((share) => [share.role, share.dominantSharePpm]),
+  );
   const members = Map.groupBy(
     live.flatMap(({ id, roles }) => [...new Set(roles)].map((role) => ({ id, role }))),
     ({ role }): string => role,
   );
   return rows
-    .map(({ role, weight, consumed, reserved, dominantSharePpm }) => ({
+    .map(({ role, weight, consumed, reserved }) => ({
       role,
       weight,
       roleObject: table.roleOf.get(rolePath(role))?.metadata.name,
       ...viewedQuota(table.quotaOf.get(rolePath(role))),
       consumed,
-      allocated: allocated.get(role) ?? NO_RESOURCES,
-      offered: offered.get(role) ?? NO_RESOURCES,
+      allocated: treeSums(role).allocated,
+      offered: treeSums(role).offered,
       reserved,
-      dominantSharePpm,
+      sorterSharePpm: sorterShares.get(role) ?? 0,
       frameworks: (members.get(role) ?? []).map(({ id }) => id),
     }))
     .toSorted((left, right) => (left.role < right.role ? -1 : 1));
-}
-
-function withSubRoles(
-  rows: readonly RoleView[],
-  amountsOf: (row: RoleView) => Resources,
-): ReadonlyMap<string, Resources> {
-  const sums = new RoleSums();
-  for (const row of rows) sums.add(row.role, amountsOf(row));
-  return sums.withSubRoles();
 }
 
 /** The quota from the object, so that a write can be read back before the allocator has applied it. */

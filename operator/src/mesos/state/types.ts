@@ -192,7 +192,8 @@ export interface ViewedRole {
   readonly allocated: Resources;
   readonly offered: Resources;
   readonly reserved: Resources;
-  readonly dominantSharePpm: number;
+  /** The share by which the allocator orders roles. As in Mesos, it includes offers. */
+  readonly sorterSharePpm: number;
   readonly frameworks: readonly string[];
 }
 

@@ -5,7 +5,6 @@ import {
   NO_RESOURCES,
   type Resources,
   resources,
-  sumOf,
 } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
@@ -22,6 +21,7 @@ import {
 import { isCapacityChange } from '../../capacity/changes.ts';
 import { hardwareLabels } from '../../capacity/hardwareLabels.ts';
 import type { AgentFigures } from '../../capacity/snapshot.ts';
+import { countSums } from '../../capacity/sums.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import { type Controller, ownKey, type Source, watch } from '../../runtime/controller.ts';
 import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
@@ -153,7 +153,7 @@ function agentStatus(
   const nowIso = isoTime(nowMs);
   const fault = nodeFault(node, agent) ?? known.unschedulableReason;
   const ready = readyCondition(fault ?? silent);
-  const borrowed = sumOf(ledger.tasks.map((task) => task.revocable));
+  const { tasks, allocated, offered, revocable: borrowed } = countSums(ledger.tasks, offers);
   const lending = lendingCondition({ node, agent, borrowed, nowMs });
   const conditions = [ready, lending].reduce(
     (before, next) => withCondition(before, next, generation, nowIso),
@@ -164,10 +164,10 @@ function agentStatus(
     observedGeneration: generation,
     capacity: formatResources(known.total),
     foreign: formatResources(ledger.foreign.get(id) ?? NO_RESOURCES),
-    allocated: formatResources(sumOf(ledger.tasks.map((task) => task.resources))),
-    offered: formatResources(sumOf(offers.map((offer) => offer.resources))),
+    allocated: formatResources(allocated),
+    offered: formatResources(offered),
     revocablePublished: formatResources(revocableOf(options, node, agent)),
-    tasks: ledger.tasks.length,
+    tasks,
     conditions:
       agent.spec?.mode === 'Dedicated'
         ? withCondition(
@@ -265,7 +265,7 @@ function revocableOf(
   agent: AgentObject,
 ): Resources {
   const { cpuMillis, memoryBytes } = revocableTarget(node, agent, clock.nowMs());
-  const granted = sumOf(figuresOf(node).ledger.tasks.map((task) => task.revocable));
+  const granted = countSums(figuresOf(node).ledger.tasks, []).revocable;
   return max(resources({ cpus: cpuMillis, mem: memoryBytes }), granted);
 }
 

@@ -64,6 +64,7 @@ describe('a Role', () => {
         tasks: 1,
         dominantSharePpm: 125_000,
         limit: { cpus: 4000 },
+        consumed: { cpus: 1500 },
       }),
       view('eng/web', {
         allocated: { cpus: 500 },
@@ -73,7 +74,6 @@ describe('a Role', () => {
       }),
       view('engine', { allocated: { cpus: 9000 }, tasks: 9 }),
     ];
-    consumed.set('eng', { cpus: 1500 });
     await reconcile('Role/eng');
     expect(roleStatus('eng')).toMatchObject({
       observedGeneration: 1,

@@ -90,7 +90,6 @@ async function writeRole(options: Context, role: RoleObject): Promise<void> {
   const { shadowed } = roleTableOf(options.world.roles.list(), options.world.quotas.list());
   const figures = {
     views: options.roleViews(),
-    consumed: options.consumed(),
     winner: shadowed.get(`Role/${role.metadata.name}`),
   };
   const status = roleStatus(role, figures, isoTime(options.clock.nowMs()));

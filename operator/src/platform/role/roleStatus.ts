@@ -1,3 +1,4 @@
+import { formatShare } from '../../../../common/model/dominantShare.ts';
 import {
   amountOf,
   isEmpty,
@@ -9,7 +10,8 @@ import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { formatWithZeros, shadowedBy } from '../../capacity/amountsInStatus.ts';
-import type { Amounts, RoleView } from '../../capacity/roleView.ts';
+import type { RoleView } from '../../capacity/roleView.ts';
+import { withSubRoles } from '../../capacity/sums.ts';
 import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
 
 type RoleStatus = NonNullable<RoleObject['status']>;
@@ -22,8 +24,6 @@ export function roleStatus(
   role: RoleObject,
   figures: {
     readonly views: readonly RoleView[];
-    /** Usage as quotas count it, by role. */
-    readonly consumed: ReadonlyMap<string, Resources>;
     readonly winner: string | undefined;
   },
   nowIso: string,
@@ -40,21 +40,22 @@ export function roleStatus(
   };
   const view = views.find((candidate) => candidate.role === role.spec.path);
   if (view === undefined || winner !== undefined) return base;
-  const tree = sumsOf(views, role.spec.path);
-  const consumed = figures.consumed.get(role.spec.path) ?? {};
+  const subtree = views.filter((candidate) => isWithin(candidate.role, view.role));
+  const tree = withSubRoles(subtree)(view.role);
+  const saves = sumOf(subtree.map((member) => member.saves));
   return {
     ...base,
-    dominantShare: `${(view.dominantSharePpm / 10_000).toFixed(1)}%`,
+    dominantShare: formatShare(view.dominantSharePpm / 1e6),
     guaranteed: formatResources(view.guaranteed),
     limit: formatWithZeros(view.limit, view.limit),
-    consumed: formatWithZeros({ ...ALWAYS_SHOWN, ...view.limit }, consumed),
-    headroom: formatWithZeros(view.limit, subtract(view.limit, consumed)),
+    consumed: formatWithZeros({ ...ALWAYS_SHOWN, ...view.limit }, view.consumed),
+    headroom: formatWithZeros(view.limit, subtract(view.limit, view.consumed)),
     reserved: formatResources(view.reserved),
     allocated: formatWithZeros(ALWAYS_SHOWN, tree.allocated),
     offered: formatWithZeros(ALWAYS_SHOWN, tree.offered),
     ...(tree.used === undefined ? {} : { used: formatWithZeros(ALWAYS_SHOWN, coarse(tree.used)) }),
     revocable: formatResources(tree.revocable),
-    ...(isEmpty(tree.saves) ? {} : { saves: formatResources(tree.saves) }),
+    ...(isEmpty(saves) ? {} : { saves: formatResources(saves) }),
     tasks: tree.tasks,
   };
 }
@@ -64,26 +65,6 @@ function inEffectCondition({ spec }: RoleObject): ConditionValue {
   const turns =
     spec.sorter === 'random' ? '; its sub-roles and frameworks take turns at random by weight' : '';
   return { ...ready, reason: 'InEffect', message: `the role takes part in allocation${turns}` };
-}
-
-/** Amounts of a role and all roles below it, as its limits count them. */
-function sumsOf(
-  views: readonly RoleView[],
-  path: string,
-): Amounts & Pick<RoleView, 'saves' | 'tasks'> {
-  const tree = views.filter((view) => isWithin(view.role, path));
-  const used = tree
-    .map((view) => (view.tasks === 0 ? undefined : view.used))
-    .filter((amounts) => amounts !== undefined);
-  const tasks = tree.reduce((total, view) => total + view.tasks, 0);
-  return {
-    allocated: sumOf(tree.map((view) => view.allocated)),
-    offered: sumOf(tree.map((view) => view.offered)),
-    used: tasks > 0 && used.length === 0 ? undefined : sumOf(used),
-    revocable: sumOf(tree.map((view) => view.revocable)),
-    saves: sumOf(tree.map((view) => view.saves)),
-    tasks,
-  };
 }
 
 /** Rounds usage so that small changes cause no status writes. Metrics have the exact figures. */

@@ -1,4 +1,5 @@
-import { amountOf, type Resources, sumOf } from '../../../../common/model/resources.ts';
+import { dominantShare, formatShare } from '../../../../common/model/dominantShare.ts';
+import { type Resources, sumOf } from '../../../../common/model/resources.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 
 interface Holding {
@@ -18,7 +19,5 @@ export function taskShareOf(
   const held = sumOf(
     tasks.filter((task) => isWithin(task.role, role)).map((task) => task.resources),
   );
-  const whole = sumOf(agents.map((agent) => agent.total));
-  const shares = Object.keys(whole).map((name) => amountOf(held, name) / amountOf(whole, name));
-  return `${(100 * Math.max(0, ...shares)).toFixed(1)}%`;
+  return formatShare(dominantShare(held, sumOf(agents.map((agent) => agent.total))).share);
 }

@@ -1,23 +1,23 @@
 import { type AgentId, JOBS_FRAMEWORK, type OfferId } from '../../../../common/model/ids.ts';
-import { sumOf } from '../../../../common/model/resources.ts';
 import type { AccessScope } from '../../../../common/ports/access.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { AGENTS, FRAMEWORKS } from '../../../../common/schema/mezzoKinds.ts';
+import { countSums, offerSums } from '../../capacity/sums.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { Offer } from '../../offers/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { agentRow, offerRow } from './decideRows.ts';
+import { agentRow, offerRow, roundedSums } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
 import type { FrameworkRows } from './frameworkRows.ts';
-import type { Part, Sums } from './sums.ts';
+import type { RunningSums } from './runningSums.ts';
 
 interface AgentRowsOptions {
   readonly allocation: Pick<AllocationState, 'followAgents' | 'lastFigures'>;
   readonly clock: Clock;
   readonly usage: Pick<UsageBoard, 'usedBy'>;
   readonly tables: FeedTables;
-  readonly sums: Sums;
+  readonly sums: RunningSums;
   readonly frameworks: Pick<FrameworkRows, 'object'>;
   /** Returns the time at which the tasks of an unreachable agent will be replaced. */
   readonly lostAt: (agent: AgentId) => number | undefined;
@@ -69,7 +69,7 @@ export class AgentRows {
   }
 
   #read(agent: AgentId): void {
-    const { allocation, tables, lostAt } = this.#options;
+    const { allocation, usage, tables, lostAt } = this.#options;
     const figures = allocation.lastFigures(agent);
     this.#readOffers(agent, figures?.offers ?? []);
     if (figures === undefined) {
@@ -77,32 +77,23 @@ export class AgentRows {
       tables.delete('agents', agent);
       return;
     }
-    const used = this.#usedBy(figures.ledger.tasks);
-    const row = { ...agentRow(figures, used), lostAt: lostAt(agent) };
+    const sums = countSums(figures.ledger.tasks, figures.offers, usage);
+    const row = { ...agentRow(figures.agent, roundedSums(sums)), lostAt: lostAt(agent) };
     tables.set('agents', agent, { row, access: { ref: AGENTS } });
   }
 
-  /** Sums the usage of the tasks; undefined if none of them has been measured. */
-  #usedBy(tasks: readonly TaskView[]): Part['used'] {
-    const { usage } = this.#options;
-    const measured = tasks
-      .map(({ pod }) => usage.usedBy(pod.metadata.uid ?? ''))
-      .filter((used) => used !== undefined);
-    return tasks.length > 0 && measured.length === 0 ? undefined : sumOf(measured);
-  }
-
   #readOffers(agent: AgentId, offers: readonly Offer[]): void {
-    const { clock, tables } = this.#options;
+    const { clock, tables, sums } = this.#options;
     const former = this.#offers.get(agent) ?? new Map<OfferId, Offer>();
     const now = new Map(offers.map((offer) => [offer.id, offer] as const));
     for (const [id, offer] of former) {
       if (now.has(id)) continue;
-      this.#add(offer, -1);
+      sums.add(offer, offerSums(offer), -1);
       tables.delete('offers', id);
     }
     for (const [id, offer] of now) {
       if (former.has(id)) continue;
-      this.#add(offer, 1);
+      sums.add(offer, offerSums(offer), 1);
       // Convert the offer's monotonic timestamp to wall-clock time.
       const since = clock.nowMs() - Math.round(clock.monotonicMs() - offer.issuedAtMs);
       tables.set('offers', id, { row: offerRow(offer, since), access: this.#accessTo(offer) });
@@ -118,11 +109,4 @@ export class AgentRows {
     const { metadata, spec } = this.#options.frameworks.object(framework) ?? {};
     return { ref: FRAMEWORKS, namespace: metadata?.namespace, owner: spec?.principal };
   }
-
-  #add(offer: Offer, sign: 1 | -1): void {
-    const part = { ...NO_TASK, offered: offer.resources };
-    this.#options.sums.add(offer, part, sign);
-  }
 }
-
-const NO_TASK = { tasks: 0, allocated: {}, revocable: {}, used: undefined } as const;

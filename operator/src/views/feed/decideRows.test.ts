@@ -28,19 +28,15 @@ const cronSpec = { schedule: '0 * * * *', jobTemplate: { spec } };
 const agentIn = (attributes: { readonly [name: string]: string }) =>
   agentRow(
     {
-      agent: {
-        id: agentId('node-1'),
-        total: {},
-        revocable: {},
-        reservations: [],
-        attributes,
-        schedulable: true,
-        hasGpus: false,
-      },
-      ledger: { tasks: [], foreign: new Map(), podCount: new Map() },
-      offers: [],
+      id: agentId('node-1'),
+      total: {},
+      revocable: {},
+      reservations: [],
+      attributes,
+      schedulable: true,
+      hasGpus: false,
     },
-    undefined,
+    SUMS,
   );
 
 test.each<[FeedTable, string, object]>([

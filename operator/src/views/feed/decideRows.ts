@@ -1,4 +1,4 @@
-import { type Resources, resources, sumOf } from '../../../../common/model/resources.ts';
+import { type Resources, resources } from '../../../../common/model/resources.ts';
 import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts';
 import type {
   AdhocJobObject,
@@ -9,8 +9,8 @@ import type {
   ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
-import type { RoleSpec } from '../../allocator/types.ts';
-import type { AgentFigures } from '../../capacity/snapshot.ts';
+import type { AllocatorAgent, RoleSpec } from '../../allocator/types.ts';
+import type { Sums } from '../../capacity/sums.ts';
 import type { Offer } from '../../offers/types.ts';
 import { ZONE } from '../../placement/jobPlaces.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
@@ -34,6 +34,11 @@ export function roundedUse(used: Resources): Resources {
   }
   return resources(rounded);
 }
+
+export const roundedSums = (sums: Sums): Sums => ({
+  ...sums,
+  used: sums.used && roundedUse(sums.used),
+});
 
 export const taskRow = (task: TaskView): FeedRows['tasks'] => ({
   task: task.key,
@@ -66,10 +71,7 @@ export const offerRow = (offer: Offer, since: number): FeedRows['offers'] => ({
   since,
 });
 
-export function agentRow(
-  { agent, ledger: { tasks }, offers }: AgentFigures,
-  used: FeedSums['used'],
-): FeedRows['agents'] {
+export function agentRow(agent: AllocatorAgent, sums: FeedSums): FeedRows['agents'] {
   return {
     agent: agent.id,
     zone: agent.attributes[ZONE] ?? agent.attributes['zone'],
@@ -77,11 +79,7 @@ export function agentRow(
     capacity: agent.total,
     lent: agent.revocable,
     closed: agent.unschedulableReason,
-    tasks: tasks.length,
-    allocated: sumOf(tasks.map((task) => task.resources)),
-    revocable: sumOf(tasks.map((task) => task.revocable)),
-    used: used && roundedUse(used),
-    offered: sumOf(offers.map((offer) => offer.resources)),
+    ...sums,
   };
 }
 

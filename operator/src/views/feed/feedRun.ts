@@ -11,7 +11,7 @@ import { FeedTables } from './feedTables.ts';
 import { FrameworkRows } from './frameworkRows.ts';
 import { JobRows } from './jobRows.ts';
 import { RoleRows } from './roleRows.ts';
-import { Sums } from './sums.ts';
+import { RunningSums } from './runningSums.ts';
 import { TaskRows } from './taskRows.ts';
 
 export interface FeedOptions {
@@ -65,7 +65,7 @@ export class FeedRun {
   constructor(options: FeedOptions, onChanges: (changes: FeedChanges) => void) {
     const { world, allocation, usage, clock, config, epoch } = options;
     const { tables } = this;
-    const sums = new Sums();
+    const sums = new RunningSums();
     const frameworks = new FrameworkRows({ frameworks: world.frameworks, tables, sums });
     const ownerOf = (id: string) => frameworks.object(id)?.spec.principal;
     this.#options = options;

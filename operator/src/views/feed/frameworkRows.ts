@@ -8,12 +8,12 @@ import {
 import type { World } from '../../runtime/world.ts';
 import { frameworkRow } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
-import type { Sums } from './sums.ts';
+import type { RunningSums } from './runningSums.ts';
 
 interface FrameworkRowsOptions {
   readonly frameworks: World['frameworks'];
   readonly tables: FeedTables;
-  readonly sums: Sums;
+  readonly sums: RunningSums;
 }
 
 /** Updates the rows of frameworks, and finds their objects by framework id. */

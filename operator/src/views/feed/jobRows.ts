@@ -6,12 +6,12 @@ import type { CacheReader } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
 import { adhocJobRow, cronJobRow, serviceJobRow } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
-import type { Sums } from './sums.ts';
+import type { RunningSums } from './runningSums.ts';
 
 interface JobRowsOptions {
   readonly world: Pick<World, 'serviceJobs' | 'adhocJobs' | 'cronJobs'>;
   readonly tables: FeedTables;
-  readonly sums: Sums;
+  readonly sums: RunningSums;
 }
 
 interface JobKind {

@@ -5,12 +5,12 @@ import { DEFAULT_ROLE, type RoleTable, roleTableOf } from '../../capacity/roleTa
 import type { World } from '../../runtime/world.ts';
 import { roleRow } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
-import type { Sums } from './sums.ts';
+import type { RunningSums } from './runningSums.ts';
 
 interface RoleRowsOptions {
   readonly world: Pick<World, 'roles' | 'quotas'>;
   readonly tables: FeedTables;
-  readonly sums: Sums;
+  readonly sums: RunningSums;
 }
 
 /** Updates the rows of roles that have an object, a quota, tasks or offers. */

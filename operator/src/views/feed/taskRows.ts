@@ -2,19 +2,20 @@ import type { ObjectKey } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
+import { type Sums, taskSums } from '../../capacity/sums.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
 import { chargedTaskOf, type TaskView } from '../../tasks/taskView.ts';
 import { taskRow } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
-import type { Part, Sums } from './sums.ts';
+import type { RunningSums } from './runningSums.ts';
 
 interface TaskRowsOptions {
   readonly pods: World['pods'];
   readonly usage: Pick<UsageBoard, 'usedBy'>;
   readonly tables: FeedTables;
-  readonly sums: Sums;
+  readonly sums: RunningSums;
   /** The principal of a framework. */
   readonly ownerOf: (framework: string) => string | undefined;
 }
@@ -28,7 +29,7 @@ export class TaskRows {
   #unread: Iterable<Pod> = [];
   /** The tasks in the sums, by the key of their Pod, and the usage with which each is counted. */
   readonly #counted = new Map<string, TaskView>();
-  readonly #used = new Map<TaskView, Part['used']>();
+  readonly #used = new Map<TaskView, Sums['used']>();
 
   constructor(options: TaskRowsOptions) {
     this.#options = options;
@@ -54,12 +55,11 @@ export class TaskRows {
   }
 
   #measure(task: TaskView): void {
-    const { usage, sums } = this.#options;
-    const former = this.#used.get(task);
-    const used = usage.usedBy(task.pod.metadata.uid ?? '');
-    if (former === used || hasEnded(task.pod)) return;
+    const used = this.#options.usage.usedBy(task.pod.metadata.uid ?? '');
+    if (used === this.#used.get(task)) return;
+    this.#add(task, -1);
     this.#used.set(task, used);
-    sums.measure(task, former, used);
+    this.#add(task, 1);
   }
 
   #mark(pod: Pod): void {
@@ -108,8 +108,6 @@ export class TaskRows {
 
   #add(task: TaskView, sign: 1 | -1): void {
     if (hasEnded(task.pod)) return;
-    const { resources: allocated, revocable } = task;
-    const used = this.#used.get(task);
-    this.#options.sums.add(task, { tasks: 1, allocated, revocable, used, offered: {} }, sign);
+    this.#options.sums.add(task, taskSums(task, this.#used.get(task)), sign);
   }
 }

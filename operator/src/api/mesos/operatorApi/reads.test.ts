@@ -125,7 +125,7 @@ const VIEW: ClusterView = {
       allocated: { cpus: 500 },
       offered: { cpus: 250 },
       reserved: { cpus: 1000 },
-      dominantSharePpm: 125_000,
+      sorterSharePpm: 125_000,
       frameworks: ['fw-1'],
     },
     {
@@ -139,7 +139,7 @@ const VIEW: ClusterView = {
       allocated: {},
       offered: {},
       reserved: {},
-      dominantSharePpm: 0,
+      sorterSharePpm: 0,
       frameworks: ['fw-2'],
     },
   ],

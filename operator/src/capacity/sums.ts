@@ -1,0 +1,111 @@
+import { NO_RESOURCES, type Resources, resources } from '../../../common/model/resources.ts';
+import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import type { TaskView } from '../tasks/taskView.ts';
+import type { UsageBoard } from './usage.ts';
+
+// The one definition of the sums of a role, job, framework or agent. Statuses, metrics and the API
+// add them up on demand; the console's feed keeps a `Tally` for each row while it has a reader.
+
+/** Sums over live tasks and outstanding offers. Sums of sums are again `Sums`. */
+export interface Sums {
+  readonly tasks: number;
+  /** Non-revocable resources of the tasks. */
+  readonly allocated: Resources;
+  readonly revocable: Resources;
+  /** Measured usage. Undefined, not zero, if there are tasks and none of them was measured. */
+  readonly used: Resources | undefined;
+  /** Non-revocable resources of the offers. */
+  readonly offered: Resources;
+}
+
+export const NO_SUMS: Sums = {
+  tasks: 0,
+  allocated: NO_RESOURCES,
+  revocable: NO_RESOURCES,
+  used: NO_RESOURCES,
+  offered: NO_RESOURCES,
+};
+
+/** The contribution of one live task. */
+export const taskSums = (task: TaskView, used: Sums['used']): Sums => ({
+  tasks: 1,
+  allocated: task.resources,
+  revocable: task.revocable,
+  used,
+  offered: NO_RESOURCES,
+});
+
+/** The contribution of one offer. */
+export const offerSums = (offer: { readonly resources: Resources }): Sums => ({
+  ...NO_SUMS,
+  offered: offer.resources,
+});
+
+type Amounts = { [name: string]: number };
+
+/** A running total. Amounts are integers, so removing a part restores the total exactly. */
+export class Tally {
+  #parts = 0;
+  #measuredParts = 0;
+  #tasks = 0;
+  readonly #allocated: Amounts = {};
+  readonly #revocable: Amounts = {};
+  readonly #used: Amounts = {};
+  readonly #offered: Amounts = {};
+
+  get isEmpty(): boolean {
+    return this.#parts === 0;
+  }
+
+  /** A `sign` of -1 removes a part that was added before. */
+  add(part: Sums, sign: 1 | -1 = 1): void {
+    this.#parts += sign;
+    this.#tasks += sign * part.tasks;
+    addTo(this.#allocated, part.allocated, sign);
+    addTo(this.#revocable, part.revocable, sign);
+    addTo(this.#offered, part.offered, sign);
+    if (part.tasks === 0 || part.used === undefined) return;
+    this.#measuredParts += sign;
+    addTo(this.#used, part.used, sign);
+  }
+
+  sums(): Sums {
+    return {
+      tasks: this.#tasks,
+      allocated: resources(this.#allocated),
+      revocable: resources(this.#revocable),
+      used: this.#tasks > 0 && this.#measuredParts === 0 ? undefined : resources(this.#used),
+      offered: resources(this.#offered),
+    };
+  }
+}
+
+function addTo(total: Amounts, amounts: Resources, sign: 1 | -1): void {
+  for (const name in amounts) total[name] = (total[name] ?? 0) + sign * (amounts[name] ?? 0);
+}
+
+/** Adds up live tasks and offers. Without `usage`, no task counts as measured. */
+export function countSums(
+  tasks: readonly TaskView[],
+  offers: readonly { readonly resources: Resources }[],
+  usage?: Pick<UsageBoard, 'usedBy'>,
+): Sums {
+  const tally = new Tally();
+  for (const task of tasks) tally.add(taskSums(task, usage?.usedBy(task.pod.metadata.uid ?? '')));
+  for (const offer of offers) tally.add(offerSums(offer));
+  return tally.sums();
+}
+
+/** Takes the roles' own sums, and returns a function that gives a role's with its sub-roles. */
+export function withSubRoles(
+  roles: readonly (Sums & { readonly role: string })[],
+): (role: string) => Sums {
+  const tallies = new Map<string, Tally>();
+  for (const own of roles)
+    for (const path of pathAndAncestors(own.role)) {
+      const tally = tallies.get(path) ?? new Tally();
+      tallies.set(path, tally);
+      tally.add(own);
+    }
+  return (role) => tallies.get(role)?.sums() ?? NO_SUMS;
+}
