@@ -1,3 +1,4 @@
+import { BoundedMap } from '../model/boundedMap.ts';
 import type { Clock } from '../ports/clock.ts';
 
 export interface RateLimitOptions {
@@ -20,10 +21,11 @@ interface Bucket {
 /** Rate limiter with one token bucket per client. */
 export class RateLimit {
   readonly #options: RateLimitOptions;
-  readonly #buckets = new Map<string, Bucket>();
+  readonly #buckets: BoundedMap<string, Bucket>;
 
   constructor(options: RateLimitOptions) {
     this.#options = options;
+    this.#buckets = new BoundedMap(options.maxKeys);
   }
 
   /** Takes one token; false when there is none. */
@@ -47,13 +49,7 @@ export class RateLimit {
     bucket.tokens = Math.min(burst, bucket.tokens + ((nowMs - bucket.atMs) / 1000) * perSecond);
     bucket.atMs = nowMs;
     // The order of use matters only when the table gets full.
-    if (known !== undefined && this.#buckets.size < maxKeys / 2) return bucket;
-    this.#buckets.delete(key);
-    this.#buckets.set(key, bucket);
-    if (this.#buckets.size > maxKeys) {
-      const oldest = this.#buckets.keys().next();
-      if (!oldest.done) this.#buckets.delete(oldest.value);
-    }
+    if (known === undefined || this.#buckets.size >= maxKeys / 2) this.#buckets.set(key, bucket);
     return bucket;
   }
 }

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import type { KubeApi, KubeObject, ObjectKey } from '../../../common/ports/kubeApi.ts';
 import { GROUP } from '../../../common/schema/apiGroup.ts';
 
@@ -15,7 +16,7 @@ const nameOf = (kind: string, { namespace = '', name }: ObjectKey): string =>
  * show who deleted an object.
  */
 export class OwnDeletions {
-  readonly #names = new Set<string>();
+  readonly #names = new BoundedMap<string, true>(MAX_ENTRIES);
 
   /** Wraps the API so that deletions made through it are remembered. */
   through(api: KubeApi): KubeApi {
@@ -29,7 +30,7 @@ export class OwnDeletions {
         const name = nameOf(ref.kind, key);
         // Record it before sending the request, because the object may be gone before the response
         // arrives.
-        this.#add(name);
+        this.#names.set(name, true);
         try {
           await api.delete(ref, key, options);
         } catch (error) {
@@ -43,11 +44,5 @@ export class OwnDeletions {
   /** Returns whether this process deleted the object, and forgets the entry. */
   take({ kind = '', metadata }: KubeObject): boolean {
     return this.#names.delete(nameOf(kind, metadata));
-  }
-
-  #add(name: string): void {
-    const [oldest] = this.#names;
-    if (this.#names.size >= MAX_ENTRIES && oldest !== undefined) this.#names.delete(oldest);
-    this.#names.add(name);
   }
 }

@@ -1,3 +1,4 @@
+import { BoundedMap } from '../../../../../common/model/boundedMap.ts';
 import type { FrameworkId } from '../../../../../common/model/ids.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
 import { uuidToBase64 } from '../../../../../common/schema/mesos/call.ts';
@@ -64,7 +65,7 @@ export class OperationStatuses {
   readonly #options: OperationStatusesOptions;
   /** Tracked operations by framework, then by uuid. */
   readonly #frameworks = new Map<FrameworkId, Map<string, TrackedOperation>>();
-  readonly #over = new Set<string>();
+  readonly #over = new BoundedMap<string, true>(MAX_ACKNOWLEDGED);
   #underWay = 0;
 
   constructor(options: OperationStatusesOptions) {
@@ -211,9 +212,7 @@ export class OperationStatuses {
     stopResending(tracked);
     if (tracked.end === undefined) this.#underWay -= 1;
     this.#frameworks.get(framework)?.delete(tracked.uuid);
-    this.#over.add(tracked.uuid);
-    const [oldest] = this.#over;
-    if (this.#over.size > MAX_ACKNOWLEDGED && oldest !== undefined) this.#over.delete(oldest);
+    this.#over.set(tracked.uuid, true);
     this.#options.onOver(tracked.uuid);
     if (tracked.end?.state === 'OPERATION_FAILED') this.#options.store(framework);
   }
