@@ -1,15 +1,20 @@
-import { parseArgs } from 'node:util';
 import { API_VERSION, ROLES } from '../common/schema/mezzoKinds.ts';
-import { endWithReader } from '../common/system/endWithReader.ts';
+import type { FlagValues } from '../common/system/commandLine.ts';
 import type { WhatIf } from '../operator/src/jobs/whatIf/types.ts';
 import { ControllersByHand } from '../test/support/controllers.ts';
 import { FakeClock } from '../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../test/support/operatorWorld.ts';
+import { COUNT, runBenchmark } from './harness.ts';
+import { median, round } from './statistics.ts';
 
 // Measures how long the leader takes to answer a what-if request for a job, in a cluster that is
 // three quarters full.
 
-const USAGE = 'usage: npm run bench:what-if -- [--agents N] [--tasks PER_AGENT] [--rounds R]\n';
+const FLAGS = {
+  agents: { type: COUNT, default: 5000, help: 'Agents.' },
+  tasks: { type: COUNT, default: 6, help: 'Tasks per agent.' },
+  rounds: { type: COUNT, default: 30, help: 'How often each question is asked.' },
+} as const;
 
 /** Every agent has 16 CPUs, and 4 of them free. */
 const QUESTIONS = {
@@ -21,44 +26,29 @@ const QUESTIONS = {
 
 const WARM_UP = 5;
 
-async function main(): Promise<number> {
-  const { values } = parseArgs({
-    args: process.argv.slice(2),
-    options: {
-      agents: { type: 'string', default: '5000' },
-      tasks: { type: 'string', default: '6' },
-      rounds: { type: 'string', default: '30' },
-    },
-  });
-  const sizes = [values.agents, values.tasks, values.rounds].map(Number);
-  const [agents = 0, tasks = 0, rounds = 0] = sizes;
-  if (!sizes.every((size) => Number.isSafeInteger(size) && size > 0)) {
-    process.stderr.write(`sizes must be whole numbers above 0\n${USAGE}`);
-    return 2;
-  }
+async function measure({ agents, tasks, rounds }: FlagValues<typeof FLAGS>): Promise<object[]> {
+  const results: object[] = [];
   const operator = clusterOf(agents, tasks);
   for (const [name, question] of Object.entries(QUESTIONS)) {
     const wall: number[] = [];
     let answer: WhatIf | undefined;
     const before = process.threadCpuUsage();
-    for (let round = -WARM_UP; round < rounds; round += 1) {
+    for (let index = -WARM_UP; index < rounds; index += 1) {
       const startedMs = performance.now();
       answer = await ask(operator, question);
-      if (round >= 0) wall.push(performance.now() - startedMs);
+      if (index >= 0) wall.push(performance.now() - startedMs);
     }
     const { user, system } = process.threadCpuUsage(before);
-    const sorted = wall.toSorted((left, right) => left - right);
-    const figures = {
+    results.push({
       question: name,
-      medianMs: round1(sorted[Math.floor(rounds / 2)] ?? 0),
-      mostMs: round1(sorted.at(-1) ?? 0),
-      processorMs: round1((user + system) / 1000 / (rounds + WARM_UP)),
+      medianMs: round(median(wall), 1),
+      mostMs: round(Math.max(...wall), 1),
+      processorMs: round((user + system) / 1000 / (rounds + WARM_UP), 1),
       started: answer?.starts.reduce((sum, { instances }) => sum + instances, 0),
       victims: answer?.preempts?.victims.length ?? 0,
-    };
-    process.stdout.write(`${JSON.stringify(figures)}\n`);
+    });
   }
-  return 0;
+  return results;
 }
 
 function clusterOf(agents: number, tasks: number): ControllersByHand {
@@ -97,8 +87,9 @@ const ask = (
     },
   });
 
-const round1 = (ms: number): number => Math.round(ms * 10) / 10;
-
-endWithReader();
-process.exitCode = await main();
-process.exit();
+await runBenchmark({
+  name: 'what-if',
+  description: 'Measures how long the operator takes to answer one `mezzo what-if`.',
+  flags: FLAGS,
+  measure,
+});

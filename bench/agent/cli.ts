@@ -7,26 +7,20 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { parseArgs } from 'node:util';
 import { AGENT_REPORT_PATH } from '../../common/schema/http/agentReport.ts';
 import { LENDING_REPORT_PATH } from '../../common/schema/http/lendingReport.ts';
-import { endWithReader } from '../../common/system/endWithReader.ts';
+import type { FlagValues } from '../../common/system/commandLine.ts';
+import { SWITCH } from '../../common/system/flagTypes.ts';
 import { bundle, PROGRAMS } from '../../images/bundle.ts';
 import { type PodFixture, procFiles, v2Files } from '../../test/support/agent/cgroupTrees.ts';
+import { COUNT_OR_ZERO, decimal, runBenchmark } from '../harness.ts';
+import { round } from '../statistics.ts';
 
-endWithReader();
-
-const HELP = `npm run bench:agent -- [flags]      measure the node agent's overhead on a steady node
-
-  --pods N       Pods on the node (110)
-  --actuator     with the actuator; every tenth Pod is revocable
-  --seconds N    duration of the measurement, after a 20 s warm-up (60)
-  --json         one line of JSON
-
-cores is mean CPU usage, rssMb is peak memory (including the binary), writesPer10s counts API server writes. The agent is the
-bundle of the image, started as the chart does; Pods are files in a folder, API server and operator are two small servers. The
-actuator's own overhead is reported as actuatorCores and actuatorRssMb.
-`;
+const FLAGS = {
+  pods: { type: COUNT_OR_ZERO, default: 110, help: 'Pods on the node.' },
+  actuator: { type: SWITCH, help: 'Also run the actuator. Every tenth Pod is revocable.' },
+  seconds: { type: decimal(1), default: 60, help: 'Duration, after 20 s of warm-up.' },
+} as const;
 
 const START_MS = 20_000;
 const TICKS_PER_SECOND = 100;
@@ -98,13 +92,11 @@ function usageOf({ pid }: ChildProcess): { readonly cpuSeconds: number; readonly
   };
 }
 
-interface Plan {
-  readonly pods: number;
-  readonly seconds: number;
-  readonly hasActuator: boolean;
-}
-
-async function measure({ pods, seconds, hasActuator }: Plan): Promise<object> {
+async function measure({
+  pods,
+  seconds,
+  actuator: hasActuator,
+}: FlagValues<typeof FLAGS>): Promise<object> {
   const folder = await mkdtemp(join(tmpdir(), 'mezzo-bench-agent-'));
   const revocable = await nodeOf(pods, folder);
   const borrowers = revocable.map((uid) => ({ uid, terminating: false }));
@@ -135,14 +127,14 @@ async function measure({ pods, seconds, hasActuator }: Plan): Promise<object> {
     const weights = started.map((child, index) => {
       const { cpuSeconds, peakMb } = usageOf(child);
       const cores = (cpuSeconds - (before[index]?.cpuSeconds ?? 0)) / seconds;
-      return { cores: Number(cores.toFixed(4)), rssMb: Math.round(peakMb) };
+      return { cores: round(cores, 4), rssMb: Math.round(peakMb) };
     });
     if (operator.calls === 0) throw new Error('the agent reported no usage');
     const [agent, actuator] = weights;
     return {
       pods,
       ...agent,
-      writesPer10s: Number((((kube.calls - callsBefore) * 10) / seconds).toFixed(2)),
+      writesPer10s: round(((kube.calls - callsBefore) * 10) / seconds),
       ...(actuator && { actuatorCores: actuator.cores, actuatorRssMb: actuator.rssMb }),
     };
   } finally {
@@ -166,23 +158,9 @@ async function kubeconfigFor(server: string, folder: string): Promise<string> {
   return path;
 }
 
-const { values } = parseArgs({
-  options: {
-    pods: { type: 'string', default: '110' },
-    seconds: { type: 'string', default: '60' },
-    actuator: { type: 'boolean', default: false },
-    json: { type: 'boolean', default: false },
-    help: { type: 'boolean', default: false },
-  },
+await runBenchmark({
+  name: 'agent',
+  description: 'Measures what the node agent costs on a node where nothing changes.',
+  flags: FLAGS,
+  measure,
 });
-const pods = Number(values.pods);
-const seconds = Number(values.seconds);
-if (values.help || !Number.isSafeInteger(pods) || pods < 0 || !(seconds >= 1)) {
-  process.stdout.write(HELP);
-  process.exitCode = values.help ? 0 : 2;
-} else {
-  const result = await measure({ pods, seconds, hasActuator: values.actuator });
-  if (values.json) console.log(JSON.stringify(result));
-  else
-    for (const [name, value] of Object.entries(result)) console.log(`${name.padEnd(13)} ${value}`);
-}

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { endWithReader } from '../../common/system/endWithReader.ts';
+import { NODE_FLAGS } from '../harness.ts';
 
 /**
  * Runs the benchmark as a single bundled module, as the image does. Otherwise the type-stripping
@@ -25,8 +26,7 @@ async function main(): Promise<number> {
       format: 'esm',
       logLevel: 'warning',
     });
-    const flags = (process.env['BENCH_NODE_FLAGS'] ?? '').split(' ').filter((flag) => flag !== '');
-    return await run([...flags, outfile, ...process.argv.slice(2)]);
+    return await run([...NODE_FLAGS, outfile, ...process.argv.slice(2)]);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

@@ -135,9 +135,3 @@ export function timed(work: () => void): number {
   work();
   return stopwatch.now() - startedMs;
 }
-
-/** Nearest-rank quantile. */
-export function quantile(of: readonly number[], part: number): number {
-  const sorted = of.toSorted((left, right) => left - right);
-  return sorted[Math.max(0, Math.ceil(part * sorted.length) - 1)] ?? 0;
-}

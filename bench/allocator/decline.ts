@@ -1,7 +1,8 @@
 import { frameworkId, rolePath } from '../../common/model/ids.ts';
-import { amounts, BenchCluster, quantile, stopwatch, timed } from './cluster.ts';
+import { median, quantile, round } from '../statistics.ts';
+import { amounts, BenchCluster, stopwatch, timed } from './cluster.ts';
 import { ExplainMeter } from './explain.ts';
-import { type BenchResult, emptyResult, round, rssMb, spread } from './result.ts';
+import { type BenchResult, emptyResult, rssMb, spread } from './result.ts';
 
 /** Filter duration that outlasts any run, as in the Mesos benchmark. */
 const FOREVER_MS = 31_536_000_000;
@@ -64,7 +65,7 @@ export function runDecline(
     addAgentsMs: round(addAgentsMs),
     addFrameworksMs: round(addFrameworksMs),
     cycleMs: spread(cycles),
-    declinesMs: round(quantile(declines, 0.5)),
+    declinesMs: round(median(declines)),
     refusedCycleMs: isSmall ? round(refusedRounds(cluster, size)) : null,
     offers,
     explain: meter?.result() ?? null,
@@ -119,7 +120,7 @@ function refusedRounds(cluster: BenchCluster, size: Size): number {
   if (cluster.offers.length > 0) throw new Error('a framework is still receiving offers');
   const cycles: number[] = [];
   for (let at = 0; at < 20; at++) cycles.push(round_(cluster));
-  return quantile(cycles, 0.5);
+  return median(cycles);
 }
 
 /**

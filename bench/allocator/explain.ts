@@ -1,6 +1,7 @@
 import { frameworkId } from '../../common/model/ids.ts';
-import { type BenchCluster, quantile, timed } from './cluster.ts';
-import { type ExplainCost, round } from './result.ts';
+import { median, round } from '../statistics.ts';
+import { type BenchCluster, timed } from './cluster.ts';
+import { type ExplainCost } from './result.ts';
 
 /**
  * Measures the cost of `whyNot` explanations. Rounds with and without explanations alternate, so
@@ -39,12 +40,12 @@ export class ExplainMeter {
   }
 
   result(): ExplainCost {
-    const off = quantile(this.#off, 0.5);
+    const off = median(this.#off);
     return {
       every: this.#every,
-      runRatio: round(quantile(this.#on, 0.5) / off),
-      withAsksRatio: round(quantile(this.#sums, 0.5) / off),
-      askMs: round(quantile(this.#asks, 0.5)),
+      runRatio: round(median(this.#on) / off),
+      withAsksRatio: round(median(this.#sums) / off),
+      askMs: round(median(this.#asks)),
     };
   }
 }

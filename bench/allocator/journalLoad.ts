@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Clock } from '../../common/ports/clock.ts';
 import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { JournalBuffer } from '../../operator/src/journal/journalBuffer.ts';
@@ -69,8 +70,7 @@ export function startJournalLoad(
     unfollow();
     const waiting = buffer.waiting();
     const endedMs = performance.now();
-    while (buffer.waiting() > 0 && performance.now() - endedMs < DRAIN_MS)
-      await new Promise((resolve) => setTimeout(resolve, EVERY_MS));
+    while (buffer.waiting() > 0 && performance.now() - endedMs < DRAIN_MS) await sleep(EVERY_MS);
     const drainMs = Math.round(performance.now() - endedMs);
     await buffer.stop();
     await journal.close();

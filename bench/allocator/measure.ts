@@ -1,96 +1,63 @@
-import { parseArgs } from 'node:util';
+import { oneOf } from '../../common/system/flagTypes.ts';
+import { COUNT, runBenchmark } from '../harness.ts';
 import { stopwatch } from './cluster.ts';
 import { runDecline, runRelease } from './decline.ts';
 import { runMulti } from './multi.ts';
 import { runQuota } from './quota.ts';
 import type { BenchResult } from './result.ts';
 
-const USAGE = `usage: npm run bench:allocator -- --recipe decline|quota|multi|suppress|release
-  --agents N --frameworks M [--roles R] [--json] [--clock wall|cpu] [--explain K]
+interface Size {
+  readonly agents: number;
+  readonly frameworks: number;
+  readonly roles: number;
+  readonly explain?: number | undefined;
+}
+
+const RECIPES = {
+  decline: ({ agents, frameworks, explain }) =>
+    runDecline('decline', { agents, frameworks, suppressed: 0 }, explain),
+  suppress: ({ agents, frameworks, explain }) =>
+    runDecline(
+      'suppress',
+      { agents, frameworks, suppressed: Math.floor(frameworks * 0.99) },
+      explain,
+    ),
+  quota: ({ agents, roles }) => runQuota({ agents, roles }),
+  multi: () => runMulti(),
+  release: ({ agents, frameworks }) => runRelease({ agents, frameworks }),
+} satisfies Record<string, (size: Size) => BenchResult>;
+
+const WARM_UP: Size = { agents: 300, frameworks: 150, roles: 150 };
+
+await runBenchmark({
+  name: 'allocator',
+  description: `Measures the allocator alone, with one of these recipes:
 
   decline   every offer is declined for ever
   suppress  as decline, with 99 % of the frameworks suppressed
-  quota     LargeAndSmallQuota: one framework per role, R roles (default: M)
+  quota     LargeAndSmallQuota: one framework per role
   multi     MultiFrameworkAllocations: sizes are the recipe's own
   release   one agent's resources are freed at a time
-
-  --explain K   decline and suppress: before every second round every K-th framework is explained
-`;
-
-const WARM_UP = { agents: 300, frameworks: 150 };
-
-function main(): number {
-  const { values } = parseArgs({
-    args: process.argv.slice(2),
-    options: {
-      recipe: { type: 'string' },
-      agents: { type: 'string', default: '1000' },
-      frameworks: { type: 'string', default: '100' },
-      roles: { type: 'string' },
-      json: { type: 'boolean', default: false },
-      clock: { type: 'string', default: 'wall' },
-      explain: { type: 'string' },
+`,
+  flags: {
+    recipe: {
+      type: oneOf('NAME', Object.keys(RECIPES) as (keyof typeof RECIPES)[]),
+      required: true,
+      help: 'Recipe to run.',
     },
-  });
-  const agents = Number(values.agents);
-  const frameworks = Number(values.frameworks);
-  const roles = Number(values.roles ?? values.frameworks);
-  const every = values.explain === undefined ? undefined : Number(values.explain);
-  if (
-    ![agents, frameworks, roles, every ?? 1].every((size) => Number.isSafeInteger(size) && size > 0)
-  ) {
-    process.stderr.write(`sizes must be whole numbers above 0\n${USAGE}`);
-    return 2;
-  }
-  stopwatch.kind = values.clock === 'cpu' ? 'cpu' : 'wall';
-  const recipe = values.recipe ?? '';
-  // Warms up with a small run of the same recipe: the operator runs for weeks, so compiled code is measured.
-  measure(recipe, WARM_UP.agents, WARM_UP.frameworks, WARM_UP.frameworks);
-  const result = measure(recipe, agents, frameworks, roles, every);
-  if (result === undefined) {
-    process.stderr.write(USAGE);
-    return 2;
-  }
-  process.stdout.write(values.json ? `${JSON.stringify(result)}\n` : formatResult(result));
-  return 0;
-}
-
-function measure(
-  recipe: string,
-  agents: number,
-  frameworks: number,
-  roles: number,
-  explainEvery?: number,
-): BenchResult | undefined {
-  switch (recipe) {
-    case 'decline':
-      return runDecline(recipe, { agents, frameworks, suppressed: 0 }, explainEvery);
-    case 'suppress':
-      return runDecline(
-        recipe,
-        { agents, frameworks, suppressed: mostOf(frameworks) },
-        explainEvery,
-      );
-    case 'quota':
-      return runQuota({ agents, roles });
-    case 'multi':
-      return runMulti();
-    case 'release':
-      return runRelease({ agents, frameworks });
-    default:
-      return undefined;
-  }
-}
-
-/** Returns 99 % of the frameworks, always leaving at least one. */
-const mostOf = (frameworks: number): number =>
-  Math.min(frameworks - 1, Math.floor(frameworks * 0.99));
-
-function formatResult(result: BenchResult): string {
-  return Object.entries(result)
-    .filter(([, value]) => value !== null)
-    .map(([name, value]) => `${name.padEnd(16)} ${JSON.stringify(value)}\n`)
-    .join('');
-}
-
-process.exitCode = main();
+    agents: { type: COUNT, default: 1000, help: 'Agents.' },
+    frameworks: { type: COUNT, default: 100, help: 'Frameworks.' },
+    roles: { type: COUNT, fallback: 'as many as frameworks', help: 'Roles of the recipe quota.' },
+    clock: { type: oneOf('CLOCK', ['wall', 'cpu']), default: 'wall', help: 'Time to measure.' },
+    explain: {
+      type: COUNT,
+      help: 'With decline and suppress: explain every N-th framework before every second round.',
+    },
+  },
+  measure({ recipe, clock, agents, frameworks, roles = frameworks, explain }) {
+    stopwatch.kind = clock;
+    // The operator runs for weeks, so a small run warms up and compiled code is measured.
+    RECIPES[recipe](WARM_UP);
+    return RECIPES[recipe]({ agents, frameworks, roles, explain });
+  },
+});

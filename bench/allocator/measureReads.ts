@@ -11,6 +11,7 @@ import {
 import { createMetrics, type ScrapedViews } from '../../operator/src/views/metrics.ts';
 import { ControllersByHand } from '../../test/support/controllers.ts';
 import type { OperatorWorld } from '../../test/support/operatorWorld.ts';
+import { median } from '../statistics.ts';
 
 /** Median CPU time, in milliseconds, of operations that read the whole cluster. */
 export interface ReadTimes {
@@ -76,5 +77,5 @@ async function medianMs(clock: Clock, work: () => Promise<unknown>): Promise<num
     const { user, system } = process.threadCpuUsage(before);
     samples.push(Math.round((user + system) / 1000));
   }
-  return samples.toSorted((left, right) => left - right)[Math.floor(SAMPLES / 2)] ?? 0;
+  return median(samples);
 }

@@ -1,7 +1,8 @@
 import { type FrameworkId, frameworkId, rolePath } from '../../common/model/ids.ts';
 import type { PlannedOffer } from '../../operator/src/allocator/types.ts';
+import { round } from '../statistics.ts';
 import { amounts, BenchCluster, timed } from './cluster.ts';
-import { type BenchResult, emptyResult, round, rssMb, spread } from './result.ts';
+import { type BenchResult, emptyResult, rssMb, spread } from './result.ts';
 
 /** The tasks that a framework still wants to launch. */
 interface Demand {

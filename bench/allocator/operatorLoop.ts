@@ -1,10 +1,10 @@
-import { parseArgs } from 'node:util';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { frameworkId, rolePath, taskId } from '../../common/model/ids.ts';
 import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
 import type { Clock } from '../../common/ports/clock.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
-import { endWithReader } from '../../common/system/endWithReader.ts';
+import type { FlagValues } from '../../common/system/commandLine.ts';
 import { createSystemClock } from '../../common/system/systemClock.ts';
 import { DEFAULT_CONFIG } from '../../operator/src/manager/operatorConfig.ts';
 import { AllocationLoop } from '../../operator/src/offers/allocationLoop.ts';
@@ -14,6 +14,8 @@ import { AssumedPods } from '../../operator/src/tasks/assumedPods.ts';
 import type { LaunchQueue } from '../../operator/src/tasks/launcher.ts';
 import { silentLog } from '../../test/support/frameworkHarness.ts';
 import { NO_METRICS, OperatorWorld } from '../../test/support/operatorWorld.ts';
+import { COUNT, runBenchmark } from '../harness.ts';
+import { median, quantile, round } from '../statistics.ts';
 import { type JournalLoadResult, startJournalLoad } from './journalLoad.ts';
 import { measureReads, type ReadTimes } from './measureReads.ts';
 
@@ -22,10 +24,17 @@ import { measureReads, type ReadTimes } from './measureReads.ts';
 // benchmark measures how long the loop blocks the event loop, and finally times a Quota status
 // refresh and a metrics scrape.
 
-const USAGE = `usage: npm run bench:operator -- [--agents N] [--tasks-per-agent T] [--frameworks M] [--rounds R] [--pause MS] [--journal ENTRIES] [--json]
-
---journal repeats the rounds twice, alternating between no journal and a journal that receives ENTRIES entries per minute.
-`;
+const FLAGS = {
+  agents: { type: COUNT, default: 2000, help: 'Agents.' },
+  'tasks-per-agent': { type: COUNT, default: 4, help: 'Tasks that fill an agent.' },
+  frameworks: { type: COUNT, default: 200, help: 'Frameworks.' },
+  rounds: { type: COUNT, default: 300, help: 'Rounds. One task ends in each.' },
+  pause: { type: COUNT, default: 15, help: 'Milliseconds between rounds.' },
+  journal: {
+    type: COUNT,
+    help: 'Run the rounds twice more: without a journal, and with one that gets N entries a minute.',
+  },
+} as const;
 
 /** Size of every task. An agent's capacity equals the sum of its tasks. */
 const TASK_CPUS = 4;
@@ -90,39 +99,14 @@ interface Result {
   };
 }
 
-async function main(): Promise<number> {
-  const { values } = parseArgs({
-    args: process.argv.slice(2),
-    options: {
-      agents: { type: 'string', default: '2000' },
-      'tasks-per-agent': { type: 'string', default: '4' },
-      frameworks: { type: 'string', default: '200' },
-      rounds: { type: 'string', default: '300' },
-      pause: { type: 'string', default: '15' },
-      journal: { type: 'string' },
-      json: { type: 'boolean', default: false },
-    },
-  });
-  const names = ['agents', 'tasks-per-agent', 'frameworks', 'rounds', 'pause'] as const;
-  const sizes = names.map((name) => Number(values[name]));
-  const [agents = 0, tasksPerAgent = 0, frameworks = 0, rounds = 0, pauseMs = 0] = sizes;
-  if (!sizes.every((size) => Number.isSafeInteger(size) && size > 0)) {
-    process.stderr.write(`sizes must be whole numbers above 0\n${USAGE}`);
-    return 2;
-  }
-  const entries = values.journal === undefined ? undefined : Number(values.journal);
-  if (entries !== undefined && !(Number.isSafeInteger(entries) && entries > 0)) {
-    process.stderr.write(`--journal must be a whole number above 0\n${USAGE}`);
-    return 2;
-  }
-  const bench = new Bench(agents, tasksPerAgent, frameworks);
-  const figures = await bench.measure(rounds, pauseMs);
-  const journal =
-    entries === undefined ? {} : { journal: await bench.compare(rounds, pauseMs, entries) };
-  const result = { ...figures, ...journal, processorMs: await bench.reads() };
-  const text = values.json ? JSON.stringify(result) : JSON.stringify(result, undefined, 2);
-  process.stdout.write(`${text}\n`);
-  return 0;
+async function measure(flags: FlagValues<typeof FLAGS>): Promise<object> {
+  const { rounds, pause, journal } = flags;
+  const bench = new Bench(flags.agents, flags.tasksPerAgent, flags.frameworks);
+  return {
+    ...(await bench.measure(rounds, pause)),
+    ...(journal !== undefined && { journal: await bench.compare(rounds, pause, journal) }),
+    processorMs: await bench.reads(),
+  };
 }
 
 class Bench {
@@ -168,10 +152,10 @@ class Bench {
       agents: this.#agents,
       tasks,
       frameworks: this.#frameworks,
-      firstCycleMs: round2(firstCycleMs),
-      cycleMs: { median: quantile(cycles, 0.5), p95: quantile(cycles, 0.95) },
+      firstCycleMs: round(firstCycleMs),
+      cycleMs: { median: round(median(cycles)), p95: round(quantile(cycles, 0.95)) },
       longestBlockMs: { start, rounds: longest(blocks) },
-      nextOfferMs: { median: quantile(waits, 0.5), p99: quantile(waits, 0.99) },
+      nextOfferMs: { median: round(median(waits)), p99: round(quantile(waits, 0.99)) },
       rssMb: Math.round(process.memoryUsage.rss() / 2 ** 20),
     };
   }
@@ -194,7 +178,7 @@ class Bench {
         ? startJournalLoad(entriesPerMinute, this.#all.world, createSystemClock())
         : undefined;
       // Exclude the initial entries, one for each running task.
-      if (stop !== undefined) await pause(FIRST_ENTRIES_MS);
+      if (stop !== undefined) await sleep(FIRST_ENTRIES_MS);
       this.#figures = isWith ? journaled : without;
       await this.#play(Math.ceil((rounds * 2) / TURNS), pauseMs);
       if (stop !== undefined) written.push(await stop());
@@ -212,16 +196,16 @@ class Bench {
   }
 
   async #play(rounds: number, pauseMs: number): Promise<void> {
-    for (let round = 0; round < rounds; round += 1) {
-      this.#endOne(round);
+    for (let index = 0; index < rounds; index += 1) {
+      this.#endOne(index);
       await until(() => this.#freed === undefined);
-      await pause(pauseMs);
+      await sleep(pauseMs);
     }
   }
 
   /** Waits until no cycle has run for a second. */
   async #waitUntilIdle(): Promise<void> {
-    for (let seen = -1; seen !== this.#figures.cycles.length; await pause(1_000))
+    for (let seen = -1; seen !== this.#figures.cycles.length; await sleep(1_000))
       seen = this.#figures.cycles.length;
   }
 
@@ -311,8 +295,8 @@ class Bench {
     this.#loop.scheduling.perform(offer.framework, [offer.id], operations, 0);
   }
 
-  #endOne(round: number): void {
-    const agent = `node-${(round * 7_919) % this.#agents}`;
+  #endOne(index: number): void {
+    const agent = `node-${(index * 7_919) % this.#agents}`;
     const [pod] = this.#all.world.pods.byIndex('node', agent);
     if (pod === undefined) return;
     const { name, namespace = '' } = pod.metadata;
@@ -355,38 +339,32 @@ function podOf(name: string, { framework, role }: Offer): Pod {
   };
 }
 
-const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
-
 async function until(isReached: () => boolean): Promise<void> {
-  while (!isReached()) await pause(1);
+  while (!isReached()) await sleep(1);
 }
 
 const longest = (blocks: readonly Block[]): Block => ({
-  wall: round2(Math.max(0, ...blocks.map((block) => block.wall))),
-  processor: round2(Math.max(0, ...blocks.map((block) => block.processor))),
+  wall: round(Math.max(0, ...blocks.map((block) => block.wall))),
+  processor: round(Math.max(0, ...blocks.map((block) => block.processor))),
 });
 
 const summaryOf = ({ blocks, cycles, waits }: Figures): RoundSummary => ({
   cycleMs: quantiles(cycles),
   nextOfferMs: quantiles(waits),
-  processorMsPerRound: round2(
+  processorMsPerRound: round(
     blocks.reduce((sum, block) => sum + block.processor, 0) / Math.max(1, waits.length),
   ),
 });
 
 const quantiles = (values: readonly number[]): Quantiles => ({
-  median: quantile(values, 0.5),
-  p95: quantile(values, 0.95),
-  p99: quantile(values, 0.99),
+  median: round(median(values)),
+  p95: round(quantile(values, 0.95)),
+  p99: round(quantile(values, 0.99)),
 });
 
-const round2 = (ms: number): number => Math.round(ms * 100) / 100;
-
-function quantile(values: readonly number[], part: number): number {
-  const sorted = values.toSorted((left, right) => left - right);
-  return round2(sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * part))] ?? 0);
-}
-
-endWithReader();
-process.exitCode = await main();
-process.exit();
+await runBenchmark({
+  name: 'operator',
+  description: 'Measures the allocation loop, from the end of a task to the next offer.',
+  flags: FLAGS,
+  measure,
+});

@@ -1,6 +1,7 @@
 import { rolePath } from '../../common/model/ids.ts';
-import { amounts, BenchCluster, quantile, timed } from './cluster.ts';
-import { type BenchResult, emptyResult, round, rssMb, spread } from './result.ts';
+import { median, round } from '../statistics.ts';
+import { amounts, BenchCluster, timed } from './cluster.ts';
+import { type BenchResult, emptyResult, rssMb, spread } from './result.ts';
 
 /**
  * LargeAndSmallQuota: one framework per role; five roles of six have quota 1 cpu, 1024 MB, 1024 MB disk, the sixth four
@@ -40,7 +41,7 @@ export function runQuota(size: { readonly agents: number; readonly roles: number
     addAgentsMs: round(addAgentsMs),
     addFrameworksMs: round(addFrameworksMs),
     cycleMs: spread([full]),
-    idleCycleMs: round(quantile(idle, 0.5)),
+    idleCycleMs: round(median(idle)),
     offers,
     rssMb: memoryMb,
   };

@@ -1,4 +1,4 @@
-import { quantile } from './cluster.ts';
+import { median, quantile, round } from '../statistics.ts';
 
 /** The cost of explanations: see `ExplainMeter` in `explain.ts`. */
 export interface ExplainCost {
@@ -58,15 +58,10 @@ export function emptyResult(
 
 export function spread(of: readonly number[]): NonNullable<BenchResult['cycleMs']> {
   return {
-    median: round(quantile(of, 0.5)),
+    median: round(median(of)),
     p95: round(quantile(of, 0.95)),
     max: round(Math.max(...of)),
   };
-}
-
-/** Rounds to hundredths of a millisecond. */
-export function round(ms: number): number {
-  return Math.round(ms * 100) / 100;
 }
 
 /** Resident memory of the process now, garbage included, in MB. */

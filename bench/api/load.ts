@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Offer, SchedulerEvent } from '../../client/index.ts';
 import { CallPool, openStream, postText, type Stream, type Target } from './rawHttp.ts';
 
@@ -63,7 +64,7 @@ export class Load {
       stream.destroy();
       if (stream.status !== 503 || turn === SUBSCRIBE_TRIES)
         throw new Error(`SUBSCRIBE: ${stream.status} ${stream.body}`);
-      await new Promise((resolve) => setTimeout(resolve, 500));
+      await sleep(500);
     }
   }
 
@@ -114,8 +115,7 @@ export class Load {
   async drain(): Promise<void> {
     clearInterval(this.#timer);
     const untilMs = performance.now() + DRAIN_LIMIT_MS;
-    while (this.#inFlight > 0 && performance.now() < untilMs)
-      await new Promise((resolve) => setTimeout(resolve, 20));
+    while (this.#inFlight > 0 && performance.now() < untilMs) await sleep(20);
     if (this.#inFlight > 0) this.#fail(`${this.#inFlight} tasks did not end`);
   }
 

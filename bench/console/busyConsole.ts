@@ -8,6 +8,7 @@ import { type ManagedProcess, startProcess } from '../../local-cluster/support/m
 import { waitForStart } from '../../local-cluster/support/waitForStart.ts';
 import { type HttpFront, startHttpFront } from '../../test/support/fakeApi/httpFront.ts';
 import { BusyFeed, type BusySize } from '../feed/busyFeed.ts';
+import { NODE_FLAGS } from '../harness.ts';
 
 /**
  * The heap size that Node picks in the chart's 768 MiB container. On a large machine it would pick
@@ -58,7 +59,7 @@ export class BusyConsole {
       args: [
         CONTAINER_HEAP,
         ...CHART_FLAGS,
-        ...(process.env['BENCH_NODE_FLAGS']?.split(' ') ?? []),
+        ...NODE_FLAGS,
         program?.path ?? '',
         '--operator-url',
         feed.url,

@@ -4,8 +4,8 @@ import { describeEnd } from '../../local-cluster/support/managedProcess.ts';
 import { launchBrowser } from '../../test/console/browser.ts';
 import type { BusySize } from '../feed/busyFeed.ts';
 import { memoryOf } from '../jobs/phase.ts';
+import { round } from '../statistics.ts';
 import { BusyConsole } from './busyConsole.ts';
-import type { Figures } from './goals.ts';
 import {
   heapOf,
   measureMap,
@@ -26,7 +26,7 @@ export interface ConsoleBench extends BusySize {
   readonly say: (line: string) => void;
 }
 
-type ConsoleFigures = Omit<Figures, 'feedPercent'>;
+type ConsoleFigures = Readonly<Record<string, number>>;
 
 /**
  * Measures the console against a busy in-memory cluster. If the console exits, throws an error with
@@ -49,7 +49,7 @@ export async function measureConsole(bench: ConsoleBench): Promise<ConsoleFigure
 }
 
 const kibOf = (files: BusyConsole['files']): number =>
-  Math.round(files.reduce((sum, { gzipBytes }) => sum + gzipBytes, 0) / 102.4) / 10;
+  round(files.reduce((sum, { gzipBytes }) => sum + gzipBytes, 0) / 1024, 1);
 
 async function measure(
   { url, files, process }: BusyConsole,

@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
+import { median, quantile, round } from '../statistics.ts';
 import { loginOf } from './busyConsole.ts';
-import type { Figures } from './goals.ts';
 
 /** Script that defines `bench` in each page. */
 const IN_PAGE = fileURLToPath(new URL('inPage.mjs', import.meta.url));
@@ -48,7 +48,7 @@ export async function measureOverview(browser: Browser, url: string): Promise<nu
     visits.push(await waitFor('the capacity on the overview', usefulMs, SLOW_POLLING));
     await context.close();
   }
-  return Math.round(quantile(visits, 0.5));
+  return Math.round(median(visits));
 }
 
 interface Cells {
@@ -88,9 +88,12 @@ export async function openTasks(browser: Browser, url: string, tasks: number): P
 
 export async function measureScrolling(
   page: Page,
-): Promise<Pick<Figures, 'frameP95Ms' | 'frameLongestMs'>> {
+): Promise<{ readonly frameP95Ms: number; readonly frameLongestMs: number }> {
   const frames = await page.evaluate<readonly number[]>(`bench.scrollThrough(${FRAMES})`);
-  return { frameP95Ms: round(quantile(frames, 0.95)), frameLongestMs: round(Math.max(...frames)) };
+  return {
+    frameP95Ms: round(quantile(frames, 0.95), 1),
+    frameLongestMs: round(Math.max(...frames), 1),
+  };
 }
 
 /** The heap of a page in MB, after a garbage collection. */
@@ -101,8 +104,3 @@ export async function heapOf(page: Page): Promise<number> {
   await devtools.detach();
   return Math.round(usedSize / 1e6);
 }
-
-const quantile = (values: readonly number[], part: number): number =>
-  values.toSorted((left, right) => left - right)[Math.floor(values.length * part)] ?? Number.NaN;
-
-const round = (value: number): number => Math.round(value * 10) / 10;

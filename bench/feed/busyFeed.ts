@@ -5,6 +5,7 @@ import { DEFAULT_LIMITS } from '../../operator/src/api/context.ts';
 import { FeedReaders } from '../../operator/src/api/feed/feedReaders.ts';
 import { silentLog } from '../../test/support/frameworkHarness.ts';
 import { createLooseClock } from '../../test/support/looseClock.ts';
+import { COUNT } from '../harness.ts';
 import { BenchCluster, type ClusterSize } from './cluster.ts';
 
 /** Interval between an agent's usage reports. */
@@ -15,6 +16,13 @@ const TICK_MS = 5;
  * within an hour.
  */
 const FORGET_MS = 10_000;
+
+/** The flags that set a `BusySize`. */
+export const SIZE_FLAGS = {
+  agents: { type: COUNT, default: 5000, help: 'Agents.' },
+  tasks: { type: COUNT, default: 50_000, help: 'Tasks.' },
+  changes: { type: COUNT, default: 200, help: 'Changes of tasks per second.' },
+} as const;
 
 export interface BusySize extends ClusterSize {
   /** Task changes per second. */

@@ -9,6 +9,7 @@ import {
   type OperatorProcess,
   template,
 } from '../../test/integration/operator/operatorCluster.ts';
+import { report } from '../harness.ts';
 import {
   type ApiConnection,
   countOf,
@@ -19,7 +20,7 @@ import {
   podsOf,
 } from '../launch/benchPods.ts';
 import { readRequests, requestsWhenIdle } from '../launch/operatorRequests.ts';
-import { report, until, untilNone } from '../launch/until.ts';
+import { until, untilNone } from '../launch/until.ts';
 
 export interface FleetSize {
   readonly jobs: number;

@@ -1,10 +1,11 @@
 import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
+import { report } from '../harness.ts';
 import { cpuMsOf } from '../launch/cpuClock.ts';
 import { readRequests, requestsWhenIdle } from '../launch/operatorRequests.ts';
-import { report } from '../launch/until.ts';
+import { round } from '../statistics.ts';
 import type { JobFleet } from './jobFleet.ts';
 import { MAX_RESTS } from './measureJob.ts';
-import { measured, memoryOf, round } from './phase.ts';
+import { measured, memoryOf } from './phase.ts';
 import { measureRaw, prepareRaw } from './rawPods.ts';
 
 /** Starts the jobs, replaces their Pods, restarts the operator, deletes the jobs; then creates and deletes the same Pods directly. */

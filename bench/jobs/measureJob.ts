@@ -1,7 +1,8 @@
 import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { requestsWhenIdle } from '../launch/operatorRequests.ts';
+import { round } from '../statistics.ts';
 import type { JobFleet } from './jobFleet.ts';
-import { measured, memoryOf, round } from './phase.ts';
+import { measured, memoryOf } from './phase.ts';
 import { measureRaw, prepareRaw } from './rawPods.ts';
 
 /**

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
+import { report } from '../harness.ts';
 import { type CpuMs, cpuMsOf, cpuPerTask, readCpu } from '../launch/cpuClock.ts';
 import { readRequests, requestsPerTask } from '../launch/operatorRequests.ts';
-import { report } from '../launch/until.ts';
+import { median, round } from '../statistics.ts';
 import type { JobFleet } from './jobFleet.ts';
 import { readServerRequests } from './serverRequests.ts';
 
@@ -65,8 +66,7 @@ class CoresInUse {
   }
 
   median(): number {
-    const sorted = this.#samples.toSorted((left, right) => left - right);
-    return round(sorted[Math.floor(sorted.length / 2)] ?? 0);
+    return this.#samples.length === 0 ? 0 : round(median(this.#samples));
   }
 }
 
@@ -79,5 +79,3 @@ export function memoryOf(pid: number): { readonly rssMb: number; readonly peakMb
     );
   return { rssMb: mb('VmRSS'), peakMb: mb('VmHWM') };
 }
-
-export const round = (value: number): number => Math.round(value * 100) / 100;

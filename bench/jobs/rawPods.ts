@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { LABEL } from '../../common/model/labels.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import { createAll } from '../../local-cluster/apiProbe.ts';
@@ -5,12 +6,14 @@ import { tryEach } from '../../operator/src/runtime/tryEach.ts';
 import { CONCURRENT_CREATIONS } from '../../operator/src/tasks/launcher.ts';
 import { MAX_DELETE_BATCH } from '../../operator/src/tasks/stopOrphans.ts';
 import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
+import { report } from '../harness.ts';
 import { copyOf, countOf, firstPending, type PodObject, podPath } from '../launch/benchPods.ts';
 import { cpuPerTask, readCpu } from '../launch/cpuClock.ts';
 import { REST_MS } from '../launch/operatorRequests.ts';
-import { report, rest, until, untilNone } from '../launch/until.ts';
+import { until, untilNone } from '../launch/until.ts';
+import { round } from '../statistics.ts';
 import type { JobFleet } from './jobFleet.ts';
-import { type Phase, round } from './phase.ts';
+import { type Phase } from './phase.ts';
 
 const RAW = 'raw';
 
@@ -34,7 +37,7 @@ export async function measureRaw(
   pods: readonly PodObject[],
 ): Promise<{ readonly start: RawPhase; readonly deletion: RawPhase }> {
   const timed = async (what: string, work: () => Promise<void>): Promise<RawPhase> => {
-    await rest(REST_MS);
+    await sleep(REST_MS);
     const cpu = readCpu(all.cluster.dir);
     const startedMs = performance.now();
     await work();

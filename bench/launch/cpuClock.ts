@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { round } from '../statistics.ts';
 
 /** Ticks of /proc/<pid>/stat per second; 100 on every Linux that Node runs on. */
 const TICKS_PER_SECOND = 100;
@@ -35,9 +36,9 @@ export function cpuPerTask(before: CpuMs, after: CpuMs, tasks: number): CpuMs {
   for (const [name, ms] of Object.entries(after)) {
     const usedMs = ms - (before[name] ?? 0);
     totalMs += usedMs;
-    perTask[name] = Math.round((usedMs * 100) / tasks) / 100;
+    perTask[name] = round(usedMs / tasks);
   }
-  return { ...perTask, total: Math.round((totalMs * 100) / tasks) / 100 };
+  return { ...perTask, total: round(totalMs / tasks) };
 }
 
 /** Milliseconds of processor time that a process has used; undefined when it has ended. */

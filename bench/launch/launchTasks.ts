@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type Dispatcher, errors, Pool } from 'undici';
 import {
   type Offer,
@@ -96,7 +97,7 @@ export class LaunchingFramework {
       if (reply.statusCode === 200) return reply;
       const message = `SUBSCRIBE: ${reply.statusCode} ${await reply.body.text()}`;
       if (reply.statusCode !== 503 || tries === SUBSCRIBE_TRIES) throw new Error(message);
-      await new Promise((resolve) => setTimeout(resolve, 500));
+      await sleep(500);
     }
   }
 

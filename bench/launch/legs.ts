@@ -1,10 +1,12 @@
 import { writeFile } from 'node:fs/promises';
 import { Agent } from 'node:https';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { adminAccess, createAll } from '../../local-cluster/apiProbe.ts';
 import { ensureAssets } from '../../local-cluster/assets/ensure.ts';
 import { describeEnd, startProcess } from '../../local-cluster/support/managedProcess.ts';
 import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
+import { NODE_FLAGS } from '../harness.ts';
 import {
   type ApiConnection,
   copyOf,
@@ -18,7 +20,7 @@ import {
 import { type CpuMs, cpuPerTask, readCpu } from './cpuClock.ts';
 import { LaunchingFramework } from './launchTasks.ts';
 import { REST_MS, readRequests, requestsPerTask, requestsWhenIdle } from './operatorRequests.ts';
-import { rest, until, untilNone } from './until.ts';
+import { until, untilNone } from './until.ts';
 
 /**
  * Number of Pods in a measurement. The warm-up Pods are created before timing starts, so that code
@@ -71,7 +73,7 @@ export class Legs {
     const operator = await this.#all.startOperator(
       'operator',
       ['--framework-namespace', namespace],
-      { flags: process.env['BENCH_NODE_FLAGS']?.split(' ') ?? [] },
+      { flags: NODE_FLAGS },
     );
     const check = async (): Promise<void> => {
       if (operator.process.ended() !== undefined)
@@ -81,7 +83,7 @@ export class Legs {
     await requestsWhenIdle(operator.metricsUrl, MAX_RESTS_AT_FIRST);
     const framework = new LaunchingFramework(operator.url);
     await framework.subscribed;
-    await rest(REST_MS);
+    await sleep(REST_MS);
     framework.launch(warmUp);
     await until('warm-up', warmUp, async () => {
       await check();
@@ -131,7 +133,7 @@ export class Legs {
     await this.#all.cluster.emptyEtcd(`/registry/pods/${namespace}/`);
     await untilNone(`empty ${namespace}`, () => firstOf(this.#asking, namespace));
     await this.#all.cluster.compactEtcd();
-    await rest(REST_MS);
+    await sleep(REST_MS);
   }
 
   async #posted(
@@ -142,7 +144,7 @@ export class Legs {
     const { access } = this.#asking;
     await createAll(access, podPath(namespace), copies.slice(0, this.#size.warmUp));
     await finish();
-    await rest(REST_MS);
+    await sleep(REST_MS);
     return await this.#measured(async () => {
       await createAll(access, podPath(namespace), copies.slice(this.#size.warmUp));
       await finish();
@@ -180,6 +182,6 @@ async function startScheduler(all: OperatorCluster) {
     lifetime: 'parent',
   });
   // Let the scheduler's caches fill before timing starts.
-  await rest(5_000);
+  await sleep(5_000);
   return child;
 }

@@ -1,4 +1,5 @@
-import { rest } from './until.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { round } from '../statistics.ts';
 
 /** Watches and status writes of earlier Pods end within this time. */
 export const REST_MS = 3_000;
@@ -29,7 +30,7 @@ export function requestsPerTask(
   const perTask: Record<string, number> = {};
   for (const [name, count] of after) {
     const sent = count - (before.get(name) ?? 0);
-    if (sent > 0) perTask[name] = Math.round((sent * 1_000) / tasks) / 1_000;
+    if (sent > 0) perTask[name] = round(sent / tasks, 3);
   }
   return perTask;
 }
@@ -49,7 +50,7 @@ export function writesIn(requests: Requests): number {
 export async function requestsWhenIdle(metricsUrl: string, maxWaits: number): Promise<Requests> {
   let before = await readRequests(metricsUrl);
   for (let rests = 0; rests < maxWaits; rests += 1) {
-    await rest(REST_MS);
+    await sleep(REST_MS);
     const after = await readRequests(metricsUrl);
     if (writesIn(after) === writesIn(before)) return after;
     before = after;

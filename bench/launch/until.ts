@@ -1,17 +1,11 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { report } from '../harness.ts';
 import { Progress } from './progress.ts';
 
 const MIN_POLL_MS = 20;
 const MAX_POLL_MS = 1_000;
 /** Poll interval when the amount of remaining work is unknown. */
 const BLIND_POLL_MS = 200;
-
-export const rest = (ms: number): Promise<void> =>
-  new Promise((resolve) => setTimeout(resolve, ms));
-
-/** Prints a line to stderr, because stdout is reserved for the results. */
-export function report(line: string | undefined): void {
-  if (line !== undefined) process.stderr.write(`${line}\n`);
-}
 
 /**
  * Polls until `first`, which names a remaining item, returns undefined. Throws if it returns the
@@ -24,7 +18,7 @@ export async function untilNone(
   const progress = new Progress(what, performance.now());
   for (let left = await first(); left !== undefined; left = await first()) {
     report(progress.note(`waits for ${left}`, performance.now()));
-    await rest(BLIND_POLL_MS);
+    await sleep(BLIND_POLL_MS);
   }
 }
 
@@ -45,6 +39,6 @@ export async function until(
     const nowMs = performance.now();
     report(progress.note(`${current} of ${wanted}`, nowMs));
     const leftMs = current <= 0 ? 0 : ((nowMs - startedMs) * (wanted - current)) / current;
-    await rest(Math.min(MAX_POLL_MS, Math.max(MIN_POLL_MS, leftMs / 3)));
+    await sleep(Math.min(MAX_POLL_MS, Math.max(MIN_POLL_MS, leftMs / 3)));
   }
 }

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { waitFor } from '../../local-cluster/support/waitFor.ts';
+import { median, round } from '../statistics.ts';
 import type { LendingNode } from './lendingNode.ts';
 import { type Eviction, type Loan, Tenants } from './tenants.ts';
 
@@ -68,7 +69,7 @@ export async function measureLending(
     ...loan,
     alone: aloneMedian,
     beside: besideMedian,
-    ratio: Math.round((besideMedian / aloneMedian) * 1000) / 1000,
+    ratio: round(besideMedian / aloneMedian, 3),
     reactionMs,
     evicted: await eviction(stage),
   };
@@ -136,9 +137,4 @@ async function reactionTo(tenants: Tenants, burst: Promise<unknown>): Promise<nu
     await sleep(CHECK_MS);
   }
   return null;
-}
-
-function median(values: readonly number[]): number {
-  const sorted = values.toSorted((left, right) => left - right);
-  return sorted[Math.floor(sorted.length / 2)] ?? 0;
 }

@@ -1,0 +1,101 @@
+/** The command line and the output that all benchmarks share. */
+import {
+  type FlagTable,
+  type FlagValues,
+  parserOf,
+  runCommand,
+} from '../common/system/commandLine.ts';
+import { endWithReader } from '../common/system/endWithReader.ts';
+import { type FlagType, SWITCH } from '../common/system/flagTypes.ts';
+
+interface Benchmark<Table extends FlagTable, Figures> {
+  /** The npm script without `bench:`. */
+  readonly name: string;
+  readonly description: string;
+  readonly flags: Table;
+  /** Returns one record of figures, or a list of records that are printed one after another. */
+  readonly measure: (flags: FlagValues<Table>) => Figures | Promise<Figures>;
+  /** Whether the figures show a failure, which makes the exit code 1. */
+  readonly hasFailed?: (figures: Figures) => boolean;
+}
+
+const JSON_FLAG = { json: { type: SWITCH, help: 'Print the figures as JSON.' } } as const;
+
+/** Parses the command line, measures, prints the figures and ends the process. */
+export async function runBenchmark<const Table extends FlagTable, Figures extends object>(
+  benchmark: Benchmark<Table, Figures>,
+): Promise<never> {
+  endWithReader();
+  const command = {
+    name: `npm run bench:${benchmark.name}`,
+    synopsis: ['-- [flags]'],
+    description: `${benchmark.description}\nbench/README.md explains the method and the figures.`,
+    flags: { ...benchmark.flags, ...JSON_FLAG },
+  };
+  const code = await runCommand(command, process.argv.slice(2), {
+    parse: parserOf<typeof JSON_FLAG, FlagValues<typeof JSON_FLAG>>(command, (value) => ({
+      ok: true,
+      value,
+    })),
+    async run({ json, ...flags }) {
+      const figures = await benchmark.measure(flags as FlagValues<Table>);
+      const records: object[] = Array.isArray(figures) ? figures : [figures];
+      const texts = records.map((record) => (json ? JSON.stringify(record) : tableOf(record)));
+      process.stdout.write(`${texts.join(json ? '\n' : '\n\n')}\n`);
+      return benchmark.hasFailed?.(figures) ? 1 : 0;
+    },
+  });
+  // The timers of an operator in memory would keep the process running.
+  process.exit(code);
+}
+
+/** One line per figure. Nested figures have dotted names; absent figures are left out. */
+function tableOf(figures: object): string {
+  const rows = rowsOf(figures, '');
+  const width = Math.max(...rows.map(([name]) => name.length));
+  return rows.map(([name, value]) => `${name.padEnd(width)}  ${value}`).join('\n');
+}
+
+const rowsOf = (figures: object, prefix: string): (readonly [string, string])[] =>
+  Object.entries(figures).flatMap(([name, value]) => {
+    if (value === null || value === undefined) return [];
+    if (typeof value === 'object' && !Array.isArray(value))
+      return rowsOf(value, `${prefix}${name}.`);
+    return [[`${prefix}${name}`, JSON.stringify(value)]];
+  });
+
+/** Prints progress to stderr, because stdout is for the figures. */
+export function report(line: string | undefined): void {
+  if (line !== undefined) process.stderr.write(`${line}\n`);
+}
+
+const numberType = (expected: string, isValid: (value: number) => boolean): FlagType<number> => ({
+  placeholder: 'N',
+  expected,
+  parse: (given) => (isValid(Number(given)) ? Number(given) : undefined),
+});
+
+const wholeNumber = (min: number): FlagType<number> =>
+  numberType(
+    `a whole number of at least ${min}`,
+    (value) => Number.isSafeInteger(value) && value >= min,
+  );
+
+export const decimal = (min: number): FlagType<number> =>
+  numberType(`a number of at least ${min}`, (value) => Number.isFinite(value) && value >= min);
+
+export const COUNT = wholeNumber(1);
+export const COUNT_OR_ZERO = wholeNumber(0);
+
+/** A number of kwok nodes. */
+export const FAKE_NODES: FlagType<number> = {
+  placeholder: 'fake:N',
+  expected: 'fake:N with N of at least 1',
+  parse: (given) => (given.startsWith('fake:') ? COUNT.parse(given.slice(5)) : undefined),
+};
+
+/** The heap limit that Node chooses in the chart's container of 1 GiB. */
+export const CONTAINER_HEAP = '--max-old-space-size=512';
+
+/** The user's Node flags for the measured process, such as `--cpu-prof`. */
+export const NODE_FLAGS = process.env['BENCH_NODE_FLAGS']?.split(' ').filter(Boolean) ?? [];
