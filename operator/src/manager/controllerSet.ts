@@ -6,26 +6,19 @@ import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Webhook } from '../../../common/ports/webhook.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
-import type { CapacityHold } from '../capacity/capacityHold.ts';
-import { keptForUpdates } from '../capacity/keptRoom.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
-import { createAdhocJobController } from '../jobs/adhoc/adhocJobController.ts';
-import { createCronJobController } from '../jobs/cron/cronJobController.ts';
-import { createServiceJobController } from '../jobs/service/serviceJobController.ts';
-import { type JobContext } from '../jobs/shared/jobController.ts';
+import { createJobControllers } from '../jobs/jobControllers.ts';
 import { watchOpenPreemptions } from '../jobs/shared/jobWatches.ts';
 import { JobWorkloads } from '../jobs/shared/jobWorkloads.ts';
-import { PodTrials } from '../jobs/shared/podTrials.ts';
-import { StatusPace } from '../jobs/shared/statusPace.ts';
 import { SizingBook } from '../jobs/sizing/sizingBook.ts';
 import type { ImaginedJob, WhatIf } from '../jobs/whatIf/types.ts';
 import { whatIf } from '../jobs/whatIf/whatIf.ts';
 import { AllocationLoop } from '../offers/allocationLoop.ts';
-import { type AllocationState } from '../offers/allocationState.ts';
+import type { AllocationState } from '../offers/allocationState.ts';
 import { createLedgerAudit, type LedgerAudit } from '../offers/ledgerAudit.ts';
 import { reportBackOff } from '../offers/reportBackOff.ts';
-import { type Scheduling } from '../offers/types.ts';
+import type { Scheduling } from '../offers/types.ts';
 import { createAgentController } from '../platform/agent/agentController.ts';
 import { SuspectAgents } from '../platform/agent/suspectAgents.ts';
 import { createMaintenanceController } from '../platform/maintenance/maintenanceController.ts';
@@ -38,7 +31,6 @@ import { createVolumeController } from '../reservations/volumes/volumeController
 import type { ChangeCauses } from '../runtime/changeCauses.ts';
 import { Channel, type Controller } from '../runtime/controller.ts';
 import type { Recorder } from '../runtime/recorder.ts';
-import { rememberFor } from '../runtime/rememberFor.ts';
 import type { World } from '../runtime/world.ts';
 import {
   createPreemptionController,
@@ -47,8 +39,8 @@ import {
 import { holdsOf } from '../scheduler/preemption/records.ts';
 import { Revoker } from '../scheduler/preemption/revoker.ts';
 import { TransientHolds } from '../scheduler/preemption/transientHolds.ts';
-import { StartTimes } from '../scheduler/startTimes.ts';
-import { createWorkloadScheduler, type WorkloadScheduler } from '../scheduler/workloadScheduler.ts';
+import { wireScheduler } from '../scheduler/wireScheduler.ts';
+import type { WorkloadScheduler } from '../scheduler/workloadScheduler.ts';
 import { createEndRecorder } from '../tasks/endRecorder.ts';
 import { createLauncher, type LaunchQueue } from '../tasks/launcher.ts';
 import { Feed } from '../views/feed/feed.ts';
@@ -100,20 +92,18 @@ export interface ControllerSet {
   readonly launcher: LaunchQueue;
 }
 
-/** Maximum age of the snapshot from which jobs report why their instances wait. */
-const REPORT_SNAPSHOT_MS = 500;
-
 /** Mesos's default: an offer has at least a hundredth of a CPU or 32 MB. */
 const MIN_ALLOCATABLE = [resources({ cpus: 10 }), resources({ mem: 32 * 2 ** 20 })];
 
 /** Builds the controllers. They know each other only through the values passed here. */
 export function createControllerSet(options: ControllerSetOptions): ControllerSet {
-  const { world, kube, clock, log, metrics, recorder, usage, config, epoch } = options;
+  const { world, kube, clock, log, metrics, recorder, causes, usage, webhook, config, epoch } =
+    options;
   const jobChanges = new Channel();
   const workloads = new JobWorkloads({ world, kube, enqueue: jobChanges.send });
   const { loop, launcher, suspects, holds, transientHolds } = createAllocation(options, workloads);
   const { scheduling, state: allocation } = loop;
-  const scheduler = workloadScheduler(options, loop, workloads, holds);
+  const scheduler = wireScheduler({ world, clock, log, metrics, loop, workloads, holds });
   const preemption = createPreemptionController({
     world,
     kube,
@@ -146,13 +136,22 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     loop,
     scheduling,
     controllers: [
-      ...jobControllers(options, {
+      ...createJobControllers({
+        world,
+        kube,
+        clock,
+        log,
+        recorder,
+        causes,
+        webhook,
         allocation,
         scheduler,
         workloads,
         sizing,
         lateCreates,
         jobChanges,
+        retentionMs: config.retentionMs,
+        updateWebhooks: config.updateWebhooks,
       }),
       ...platformControllers(options, parts),
       preemption,
@@ -214,66 +213,6 @@ function createAllocation(options: ControllerSetOptions, workloads: JobWorkloads
   });
   suspects.changes.subscribe(() => loop.trigger());
   return { loop, launcher, suspects, holds, transientHolds };
-}
-
-function workloadScheduler(
-  { world, clock, log, metrics }: ControllerSetOptions,
-  { scheduling, state: allocation }: AllocationLoop,
-  workloads: JobWorkloads,
-  holds: () => readonly CapacityHold[],
-): WorkloadScheduler {
-  const starts = new StartTimes({ clock, metrics });
-  world.pods.subscribe((event) => starts.see(event));
-  return createWorkloadScheduler({
-    scheduling,
-    world,
-    clock,
-    log,
-    starts,
-    // A hold whose instance was placed is used up, even if its record has not been updated yet.
-    holds: () => allocation.unspent(holds()),
-    kept: () => {
-      const kept = keptForUpdates(world);
-      return kept.length === 0
-        ? undefined
-        : { ...consumptionWithoutOffers(allocation.snapshot().snapshot), kept };
-    },
-    workloads,
-  });
-}
-
-function jobControllers(
-  { world, kube, clock, log, recorder, causes, webhook, config }: ControllerSetOptions,
-  {
-    allocation,
-    scheduler,
-    workloads,
-    sizing,
-    lateCreates,
-    jobChanges,
-  }: Pick<ControllerSet, 'allocation' | 'sizing'> &
-    Pick<JobContext, 'scheduler' | 'workloads' | 'lateCreates' | 'jobChanges'>,
-): readonly Controller[] {
-  const { retentionMs, updateWebhooks } = config;
-  const context: JobContext = {
-    world,
-    kube,
-    clock,
-    recorder,
-    scheduler,
-    workloads,
-    jobChanges,
-    lateCreates,
-    retentionMs,
-    snapshot: rememberFor(clock, REPORT_SNAPSHOT_MS, () => allocation.snapshot()),
-    pace: new StatusPace(clock),
-    trials: new PodTrials({ kube, clock }),
-  };
-  return [
-    createServiceJobController(context, { log, causes, sizing, webhook, updateWebhooks }),
-    createAdhocJobController(context),
-    createCronJobController({ world, kube, clock, recorder, sizing, jobChanges }),
-  ];
 }
 
 function platformControllers(

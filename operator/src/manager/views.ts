@@ -16,7 +16,7 @@ import {
 } from '../views/gatherViews.ts';
 import { podScope } from '../views/podScope.ts';
 import type { ProcessHealth, Views } from '../views/types.ts';
-import { type ControllerQueues } from './controllerQueues.ts';
+import type { ControllerQueues } from './controllerQueues.ts';
 import type { ControllerSet } from './controllerSet.ts';
 import type { Watches } from './watches.ts';
 

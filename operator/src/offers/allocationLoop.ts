@@ -1,4 +1,4 @@
-import { type OfferId } from '../../../common/model/ids.ts';
+import type { OfferId } from '../../../common/model/ids.ts';
 import { inSlices } from '../runtime/inSlices.ts';
 import { AllocationCycle } from './allocationCycle.ts';
 import { AllocationState } from './allocationState.ts';

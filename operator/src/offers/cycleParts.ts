@@ -1,7 +1,7 @@
-import { type FrameworkId } from '../../../common/model/ids.ts';
+import type { FrameworkId } from '../../../common/model/ids.ts';
 import type { AllocatorFramework } from '../allocator/types.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
-import { type GatheredSnapshot } from '../capacity/snapshot.ts';
+import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 import { TierGate } from '../capacity/tierGate.ts';
 import { AgentCache } from './agents/agentCache.ts';
 import { SnapshotCache } from './agents/snapshotCache.ts';

@@ -1,4 +1,4 @@
-import { type FrameworkId, type OfferId, type RolePath } from '../../../common/model/ids.ts';
+import type { FrameworkId, OfferId, RolePath } from '../../../common/model/ids.ts';
 import { isEmpty, type Resources } from '../../../common/model/resources.ts';
 import type { Toleration } from '../../../common/model/taints.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';

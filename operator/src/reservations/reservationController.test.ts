@@ -4,7 +4,7 @@ import { RESERVATIONS, type ReservationObject, ROLES } from '../../../common/sch
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
-import { type Controller } from '../runtime/controller.ts';
+import type { Controller } from '../runtime/controller.ts';
 import { createReservationController } from './reservationController.ts';
 import { reservedByAgent } from './reservedByAgent.ts';
 

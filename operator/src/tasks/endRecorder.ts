@@ -3,7 +3,7 @@ import { ANNOTATION, TASK_FINALIZER } from '../../../common/model/labels.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { type CacheEvent } from '../runtime/cache.ts';
+import type { CacheEvent } from '../runtime/cache.ts';
 import { type Controller, ownKey, watch } from '../runtime/controller.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
 import type { World } from '../runtime/world.ts';

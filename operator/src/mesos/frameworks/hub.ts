@@ -50,7 +50,7 @@ export interface FrameworkHub {
 }
 
 export function createFrameworkHub(options: FrameworkHubOptions): FrameworkHub {
-  const { clock, counts, world } = options;
+  const { kube, clock, rng, log, counts, world } = options;
   const registry = new Registry(counts);
   const operations: OperationStatuses = new OperationStatuses({
     clock,
@@ -63,7 +63,10 @@ export function createFrameworkHub(options: FrameworkHubOptions): FrameworkHub {
   const { executors, tasks } = work;
   const registration = wireRegistration(options, { registry, tasks, operations });
   const recorded = new RecordedOperations({
-    ...options,
+    kube,
+    clock,
+    rng,
+    log,
     reservations: world.reservations,
     statuses: operations,
     isAwaited: (record) => isAwaited(record, registry, world),
@@ -107,18 +110,28 @@ interface HubParts {
 
 function subscriptionsOf(options: FrameworkHubOptions, parts: HubParts): Subscriptions {
   const { registry, operations, registration, work } = parts;
-  const { lifecycle, saves } = registration;
+  const { authorizer, clock, config, ids, log, scheduling, world } = options;
+  const { lifecycle, saves, openRoles, places } = registration;
   const events = {
-    ...options,
-    ...work,
-    nodes: options.world.nodes,
+    config,
+    scheduling,
+    ports: work.ports,
+    launches: work.launches,
+    nodes: world.nodes,
     executorsOn: (...asked) => work.executors.updates.executorsOn(...asked),
     send: (id, event) => registry.send(id, event),
     onCounted: (id) => saves.soon(id),
   } satisfies OfferEventsOptions;
   return new Subscriptions({
-    ...options,
-    ...registration,
+    authorizer,
+    clock,
+    config,
+    ids,
+    log,
+    scheduling,
+    openRoles,
+    places,
+    saves,
     registry,
     resume(id) {
       work.tasks.resume(id);
@@ -130,27 +143,41 @@ function subscriptionsOf(options: FrameworkHubOptions, parts: HubParts): Subscri
 }
 
 function callsOf(options: FrameworkHubOptions, parts: HubParts): Calls {
-  const { clock, config, world } = options;
+  const { authorizer, clock, config, counts, log, onAction, scheduling, world } = options;
   const { registry, operations, registration, work } = parts;
+  const { launches, executors, tasks, pods, masterUpdates } = work;
   const startedMs = clock.monotonicMs();
   const isQuiet = (): boolean => clock.monotonicMs() - startedMs < config.reconcileQuietMs;
   const onCounted = (id: FrameworkId): void => registration.saves.soon(id);
   const frameworkOf = (id: FrameworkId) => registry.live(id);
   return new Calls({
-    ...options,
+    counts,
+    log,
+    onAction,
     registry,
     lifecycle: registration.lifecycle,
-    executors: work.executors,
-    offers: new OfferCalls({ ...options, ...work, frameworkOf, onCounted }),
+    executors,
+    offers: new OfferCalls({
+      authorizer,
+      log,
+      scheduling,
+      launches,
+      executors,
+      frameworkOf,
+      onCounted,
+    }),
     tasks: new TaskCalls({
-      ...options,
-      ...work,
+      counts,
+      tasks,
+      executors,
+      pods,
+      masterUpdates,
       isThere: (agent) => world.nodes.get({ name: agent }) !== undefined,
       isQuiet,
       onCounted,
     }),
     operations: new OperationCalls({
-      ...options,
+      counts,
       operations,
       send: (id, event) => registry.send(id, event),
       isQuiet,

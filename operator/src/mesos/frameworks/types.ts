@@ -141,9 +141,9 @@ export interface FrameworkHubOptions {
   readonly log: Logger;
   readonly config: FrameworkHubConfig;
   /** Receiver of call metrics. If unset, nothing is counted. */
-  readonly counts?: CallCounts;
+  readonly counts?: CallCounts | undefined;
   /** Called after each action of a framework. Must not throw or block. */
-  readonly onAction?: (framework: ActingFramework, action: FrameworkAction) => void;
+  readonly onAction?: ((framework: ActingFramework, action: FrameworkAction) => void) | undefined;
   /**
    * Returns true while launches are waiting for the API server. Non-urgent writes are then delayed.
    * Default: never busy.

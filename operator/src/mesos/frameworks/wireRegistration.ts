@@ -26,16 +26,22 @@ export function wireRegistration(
     readonly operations: OperationStatuses;
   },
 ): RegistrationParts {
-  const { config, scheduling, world } = options;
-  const { registry } = known;
-  const objects = new FrameworkObjects({ ...options, frameworks: world.frameworks });
-  const saves = new FrameworkSaves({ ...options, ...known, objects });
-  const completed = new CompletedFrameworks({
-    frameworks: world.frameworks,
-    objects,
-    log: options.log,
+  const { kube, clock, rng, log, config, scheduling, world } = options;
+  const { registry, tasks, operations } = known;
+  const objects = new FrameworkObjects({ kube, clock, rng, log, frameworks: world.frameworks });
+  const saves = new FrameworkSaves({ clock, scheduling, registry, tasks, operations, objects });
+  const completed = new CompletedFrameworks({ frameworks: world.frameworks, objects, log });
+  const lifecycle = new Lifecycle({
+    clock,
+    config,
+    log,
+    scheduling,
+    registry,
+    tasks,
+    operations,
+    saves,
+    completed,
   });
-  const lifecycle = new Lifecycle({ ...options, ...known, saves, completed });
   const places = new Places({ epoch: config.epoch, registry, objects, lifecycle });
   const openRoles = new OpenRoles({
     roles: world.roles,

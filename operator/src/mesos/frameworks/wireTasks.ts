@@ -29,8 +29,8 @@ export function wireTasks(
   registry: Registry,
   operations: OperationStatuses,
 ): TaskParts {
-  const { clock, config, scheduling, world } = options;
-  const writer = new PodWriter({ ...options, pods: world.pods });
+  const { kube, clock, ids, rng, log, config, counts, isBusy, scheduling, world } = options;
+  const writer = new PodWriter({ kube, clock, rng, log, isBusy, pods: world.pods });
   const reach: ReachabilityOptions = {
     clock,
     writer,
@@ -45,7 +45,11 @@ export function wireTasks(
   };
   const pods = new StatusUpdates({ ...reach, reachability, onTaskSeen });
   const executors = new Executors({
-    ...options,
+    clock,
+    ids,
+    kube,
+    log,
+    world,
     podWriter: writer,
     reachability,
     audience: reach.audience,
@@ -54,7 +58,8 @@ export function wireTasks(
     profileOf: (id) => registry.live(id)?.profile,
   });
   const masterUpdates = new MasterUpdates({
-    ...options,
+    clock,
+    counts,
     send: (id, event) => registry.send(id, event),
     isPartitionAware: (id) =>
       registry.find(id)?.profile.capabilities.has('PARTITION_AWARE') === true,

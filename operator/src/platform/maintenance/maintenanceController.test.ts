@@ -16,7 +16,7 @@ import {
   taskPod,
 } from '../../../../test/support/operatorWorld.ts';
 import type { InverseAnswerRow } from '../../allocator/inverseOfferBook.ts';
-import { type Controller } from '../../runtime/controller.ts';
+import type { Controller } from '../../runtime/controller.ts';
 import { createMaintenanceController } from './maintenanceController.ts';
 import { unavailableAgents } from './windows.ts';
 

@@ -211,9 +211,9 @@ describe('a Quota', () => {
   });
   test('is checked against current consumption, not cached figures', async () => {
     all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '2' } });
-    all.make(ROLES, 'web', { path: 'web' });
+    all.make(QUOTAS, 'ops', { role: 'ops', limits: { cpus: '1' }, force: true });
     const caching = controller();
-    await caching.reconcile('Role/web');
+    await caching.reconcile('Quota/ops');
     consumed = new Map([['web', { cpus: 3000 }]]);
     await caching.reconcile('Quota/web');
     expect(quotaStatus('web')?.inEffect).toEqual({ generation: 0 });

@@ -13,7 +13,7 @@ import { nodeCapacity } from '../../capacity/agents.ts';
 import { ledgerOf } from '../../capacity/ledger.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
-import { type CacheReader } from '../../runtime/cache.ts';
+import type { CacheReader } from '../../runtime/cache.ts';
 import { type Controller, isSpecChange, type Watch, watch } from '../../runtime/controller.ts';
 import { rememberFor } from '../../runtime/rememberFor.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';

@@ -11,7 +11,7 @@ import { RESERVATIONS, type ReservationObject } from '../../../../common/schema/
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { type Controller } from '../../runtime/controller.ts';
+import type { Controller } from '../../runtime/controller.ts';
 import { UNACKNOWLEDGED } from '../operationRecords.ts';
 import { volumeObject } from '../planVolume.ts';
 import { DESTROYED, FOLDER_MADE } from '../volumeObjects.ts';

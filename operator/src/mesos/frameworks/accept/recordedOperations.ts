@@ -46,8 +46,11 @@ export class RecordedOperations {
 
   constructor(options: RecordedOperationsOptions) {
     this.#options = options;
+    const { clock, rng, log } = options;
     this.#queue = writeQueue({
-      ...options,
+      clock,
+      rng,
+      log,
       name: 'recordedOperations',
       concurrency: CONCURRENT_WRITES,
       write: (name) => this.#clean(name),

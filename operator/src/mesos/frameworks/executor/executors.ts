@@ -75,7 +75,11 @@ export class Executors {
       onMissing: (entry, limitMs) => this.#giveUp(entry, limitMs),
     });
     this.updates = new ExecutorUpdates({
-      ...options,
+      clock,
+      reachability: options.reachability,
+      audience: options.audience,
+      send: options.send,
+      onTaskSeen: options.onTaskSeen,
       records,
       pods: options.podWriter,
       onTaskForgotten: (entry, task) => {

@@ -66,8 +66,11 @@ export class FrameworkObjects {
 
   constructor(options: FrameworkObjectsOptions) {
     this.#options = options;
+    const { clock, rng, log } = options;
     this.#queue = writeQueue({
-      ...options,
+      clock,
+      rng,
+      log,
       name: 'frameworkObjects',
       concurrency: CONCURRENT_WRITES,
       write: (key) => this.#write(key),

@@ -9,7 +9,7 @@ export interface MasterUpdatesOptions {
   readonly clock: Clock;
   readonly send: (framework: FrameworkId, event: SchedulerEvent) => boolean;
   readonly isPartitionAware: (framework: FrameworkId) => boolean;
-  readonly counts?: Pick<CallCounts, 'refused'>;
+  readonly counts?: Pick<CallCounts, 'refused'> | undefined;
 }
 
 /**

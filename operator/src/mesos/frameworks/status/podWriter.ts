@@ -139,8 +139,11 @@ export class PodWriter {
 
   constructor(options: PodWriterOptions) {
     this.#options = options;
+    const { clock, rng, log } = options;
     this.#queue = writeQueue({
-      ...options,
+      clock,
+      rng,
+      log,
       name: 'podWriter',
       concurrency: CONCURRENT_WRITES,
       write: (key) => this.#write(key),

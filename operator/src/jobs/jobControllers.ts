@@ -1,0 +1,34 @@
+import type { AllocationState } from '../offers/allocationState.ts';
+import type { Controller } from '../runtime/controller.ts';
+import { rememberFor } from '../runtime/rememberFor.ts';
+import { createAdhocJobController } from './adhoc/adhocJobController.ts';
+import { createCronJobController } from './cron/cronJobController.ts';
+import type { PreparationOptions } from './service/prepareServiceJobs.ts';
+import { createServiceJobController } from './service/serviceJobController.ts';
+import type { JobContext } from './shared/jobController.ts';
+import { PodTrials } from './shared/podTrials.ts';
+import { StatusPace } from './shared/statusPace.ts';
+
+interface Options extends Omit<JobContext, 'snapshot' | 'pace' | 'trials'>, PreparationOptions {
+  readonly allocation: Pick<AllocationState, 'snapshot'>;
+}
+
+/** Maximum age of the snapshot from which jobs report why their instances wait. */
+const REPORT_SNAPSHOT_MS = 500;
+
+/** Builds the controllers of ServiceJobs, AdhocJobs and CronJobs. */
+export function createJobControllers(options: Options): readonly Controller[] {
+  const { allocation, log, causes, sizing, webhook, updateWebhooks, ...shared } = options;
+  const { world, kube, clock, recorder, jobChanges } = shared;
+  const context: JobContext = {
+    ...shared,
+    snapshot: rememberFor(clock, REPORT_SNAPSHOT_MS, () => allocation.snapshot()),
+    pace: new StatusPace(clock),
+    trials: new PodTrials({ kube, clock }),
+  };
+  return [
+    createServiceJobController(context, { log, causes, sizing, webhook, updateWebhooks }),
+    createAdhocJobController(context),
+    createCronJobController({ world, kube, clock, recorder, sizing, jobChanges }),
+  ];
+}

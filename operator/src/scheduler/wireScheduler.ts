@@ -1,0 +1,40 @@
+import type { Metrics } from '../../../common/ports/metrics.ts';
+import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
+import { keptForUpdates } from '../capacity/keptRoom.ts';
+import type { AllocationLoop } from '../offers/allocationLoop.ts';
+import { StartTimes } from './startTimes.ts';
+import {
+  createWorkloadScheduler,
+  type WorkloadScheduler,
+  type WorkloadSchedulerOptions,
+} from './workloadScheduler.ts';
+
+interface Options
+  extends Pick<WorkloadSchedulerOptions, 'world' | 'clock' | 'log' | 'workloads' | 'holds'> {
+  readonly metrics: Metrics;
+  readonly loop: Pick<AllocationLoop, 'scheduling' | 'state'>;
+}
+
+/** Connects the scheduler to the allocation cycle, and measures how long its tasks take to start. */
+export function wireScheduler(options: Options): WorkloadScheduler {
+  const { world, clock, log, metrics, workloads, holds } = options;
+  const { scheduling, state: allocation } = options.loop;
+  const starts = new StartTimes({ clock, metrics });
+  world.pods.subscribe((event) => starts.see(event));
+  return createWorkloadScheduler({
+    scheduling,
+    world,
+    clock,
+    log,
+    starts,
+    // A hold whose instance was placed is used up, even if its record has not been updated yet.
+    holds: () => allocation.unspent(holds()),
+    kept: () => {
+      const kept = keptForUpdates(world);
+      return kept.length === 0
+        ? undefined
+        : { ...consumptionWithoutOffers(allocation.snapshot().snapshot), kept };
+    },
+    workloads,
+  });
+}
