@@ -3,8 +3,9 @@ import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
 import { timestamp } from '../support/fakeApi/objectRules.ts';
 import type { FakeApiServer } from '../support/fakeApiServer.ts';
+import { tolerant } from '../support/fakeApiServer.ts';
 import type { FakeClock } from '../support/fakeClock.ts';
-import { type Kubelets, tolerant } from './kubelet.ts';
+import type { Kubelets } from './kubelet.ts';
 import { isTerminal } from './podFacts.ts';
 
 /** Time that kube-controller-manager waits before marking an unresponsive node as Unknown. */

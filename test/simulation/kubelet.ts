@@ -1,9 +1,9 @@
-import { isKubeError } from '../../common/ports/kubeApi.ts';
 import type { Rng } from '../../common/ports/rng.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
 import { timestamp } from '../support/fakeApi/objectRules.ts';
 import type { FakeApiServer } from '../support/fakeApiServer.ts';
+import { tolerant } from '../support/fakeApiServer.ts';
 import type { FakeClock } from '../support/fakeClock.ts';
 import {
   type Amounts,
@@ -264,16 +264,4 @@ function scriptOf(pod: Pod): Script {
     durationMs: given === undefined ? undefined : Number(given) * 1000,
     exitCode: Number(annotations?.['sim.mezzo.dev/exit-code'] ?? env.get('SIM_EXIT_CODE') ?? 0),
   };
-}
-
-/**
- * Runs an API call, and ignores errors caused by the object being deleted or changed in the
- * meantime.
- */
-export function tolerant(call: () => unknown): void {
-  try {
-    call();
-  } catch (error) {
-    if (!isKubeError(error, 'notFound', 'conflict')) throw error;
-  }
 }

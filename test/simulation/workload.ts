@@ -16,6 +16,7 @@ import {
   type ServiceJobObject,
 } from '../../common/schema/mezzoKinds.ts';
 import type { FakeApiServer } from '../support/fakeApiServer.ts';
+import { tolerant } from '../support/fakeApiServer.ts';
 import type { FakeClock } from '../support/fakeClock.ts';
 import {
   CAPPED,
@@ -28,7 +29,6 @@ import {
   waitingClaim,
   withClaim,
 } from './jobs.ts';
-import { tolerant } from './kubelet.ts';
 import { isMezzo, isTerminal } from './podFacts.ts';
 
 const USER = 'user';

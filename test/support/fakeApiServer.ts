@@ -1,15 +1,16 @@
 import type { Clock } from '../../common/ports/clock.ts';
-import type {
-  DeleteOptions,
-  KubeObject,
-  ListOptions,
-  ListPage,
-  ObjectKey,
-  PatchOptions,
-  PatchType,
-  ResourceRef,
-  WatchEvent,
-  WatchOptions,
+import {
+  type DeleteOptions,
+  isKubeError,
+  type KubeObject,
+  type ListOptions,
+  type ListPage,
+  type ObjectKey,
+  type PatchOptions,
+  type PatchType,
+  type ResourceRef,
+  type WatchEvent,
+  type WatchOptions,
 } from '../../common/ports/kubeApi.ts';
 import { applyPatch, type Owners, ownersAfterWrite } from './fakeApi/apply.ts';
 import { kubeError } from './fakeApi/errors.ts';
@@ -370,5 +371,17 @@ export class FakeApiServer {
     if (object === undefined)
       throw kubeError('notFound', `${store.options.ref.plural} "${name}" not found`);
     return object;
+  }
+}
+
+/**
+ * Runs an API call, and ignores errors caused by the object being deleted or changed in the
+ * meantime.
+ */
+export function tolerant(call: () => unknown): void {
+  try {
+    call();
+  } catch (error) {
+    if (!isKubeError(error, 'notFound', 'conflict')) throw error;
   }
 }

@@ -1,3 +1,5 @@
+import { RecordReader } from '../../common/http/recordReader.ts';
+
 /** One status as it came over the wire. */
 export interface WireStatus {
   readonly task_id: { readonly value: string };
@@ -16,21 +18,35 @@ export interface WireStatus {
 
 /** The parts of an offer that tests check. */
 export interface WireOfferView {
-  readonly id: object;
+  readonly id: { readonly value: string };
   readonly agent_id: { readonly value: string };
   readonly hostname: string;
   readonly resources: readonly {
     readonly name: string;
+    readonly scalar?: { readonly value: number };
+    readonly reservations?: readonly { readonly role: string }[];
     readonly ranges?: {
       readonly range: readonly { readonly begin: number; readonly end: number }[];
     };
   }[];
+  readonly unavailability?: object;
+}
+
+/** An offer that the client did not answer by itself. */
+interface ReceivedOffer {
+  readonly id: string;
+  readonly agent: string;
+  /** CPUs by the role they are reserved for; `*` is unreserved. */
+  readonly cpus: Readonly<Record<string, number>>;
+  readonly unavailability: object | undefined;
+  readonly atMs: number;
 }
 
 interface WireEvent {
   readonly type: string;
   readonly subscribed?: { readonly framework_id: { readonly value: string } };
   readonly offers?: { readonly offers: readonly WireOfferView[] };
+  readonly rescind?: { readonly offer_id: { readonly value: string } };
   readonly update?: { readonly status: WireStatus };
   readonly error?: { readonly message: string };
   /** A message from an executor, with its data in base64. */
@@ -43,6 +59,10 @@ export interface MesosHttpClientOptions {
   readonly role?: string;
   /** Whole value of the Authorization header. */
   readonly authorization?: string;
+  /** Additional fields of the FrameworkInfo. */
+  readonly frameworkInfo?: object;
+  /** Whether to leave offers unanswered and record them in `offers`. */
+  readonly holdsOffers?: boolean;
 }
 
 /** Builds a task for a given offer. */
@@ -56,9 +76,12 @@ interface PlannedGroup {
 /**
  * A minimal Mesos v1 scheduler based on fetch, for testing a master. It launches all requested
  * tasks on the first offer it gets, declines all other offers, and acknowledges updates unless
- * `acknowledges` is false.
+ * `acknowledges` is false. With `holdsOffers`, the test answers the offers.
  */
 export class MesosHttpClient {
+  /** The type of every event received. */
+  readonly events: string[] = [];
+  readonly offers: ReceivedOffer[] = [];
   readonly statuses: WireStatus[] = [];
   /** Messages received from executors. */
   readonly messages: NonNullable<WireEvent['message']>[] = [];
@@ -71,6 +94,8 @@ export class MesosHttpClient {
   /** Whether the master ended the stream, gracefully or not. */
   ended = false;
   readonly #options: MesosHttpClientOptions;
+  /** Ids of the offers that were rescinded or declined. */
+  readonly #closedOffers = new Set<string>();
   #streamId = '';
   #planned: PlannedTask[] = [];
   #groups: PlannedGroup[] = [];
@@ -104,6 +129,7 @@ export class MesosHttpClient {
             failover_timeout: this.#options.failoverTimeoutSeconds,
             ...(this.#options.role === undefined ? {} : { role: this.#options.role }),
             ...(this.id === undefined ? {} : { id }),
+            ...this.#options.frameworkInfo,
           },
         },
       }),
@@ -117,6 +143,17 @@ export class MesosHttpClient {
         () => reject(new Error('the stream broke before SUBSCRIBED')),
       );
     });
+  }
+
+  /** The offers that the framework currently holds. */
+  get held(): readonly ReceivedOffer[] {
+    return this.offers.filter(({ id }) => !this.#closedOffers.has(id));
+  }
+
+  /** Declines a held offer without a filter. */
+  async decline(id: string): Promise<void> {
+    await this.call('DECLINE', { offer_ids: [{ value: id }], filters: { refuse_seconds: 0 } });
+    this.#closedOffers.add(id);
   }
 
   statusesOf(taskId: string): readonly WireStatus[] {
@@ -171,17 +208,11 @@ export class MesosHttpClient {
   }
 
   async #read(body: ReadableStream<Uint8Array>, onSubscribed: () => void): Promise<void> {
-    const decoder = new TextDecoder();
-    let text = '';
+    const reader = new RecordReader();
     try {
       for await (const bytes of body) {
-        text += decoder.decode(bytes, { stream: true });
-        for (;;) {
-          const lineEnd = text.indexOf('\n');
-          const length = Number(text.slice(0, lineEnd));
-          if (lineEnd < 0 || text.length < lineEnd + 1 + length) break;
-          const event = JSON.parse(text.slice(lineEnd + 1, lineEnd + 1 + length)) as WireEvent;
-          text = text.slice(lineEnd + 1 + length);
+        for (const record of reader.push(bytes)) {
+          const event = JSON.parse(Buffer.from(record).toString()) as WireEvent;
           if (event.subscribed) {
             this.id = event.subscribed.framework_id.value;
             onSubscribed();
@@ -198,13 +229,14 @@ export class MesosHttpClient {
   }
 
   async #onEvent(event: WireEvent): Promise<void> {
+    this.events.push(event.type);
+    if (event.rescind) this.#closedOffers.add(event.rescind.offer_id.value);
     if (event.error) this.errors.push(event.error.message);
     if (event.message) this.messages.push(event.message);
     if (event.failure) this.failures.push(event.failure);
     for (const offer of event.offers?.offers ?? []) {
-      const operations = this.#operationsOn(offer);
-      if (operations.length === 0) await this.call('DECLINE', { offer_ids: [offer.id] });
-      else await this.call('ACCEPT', { offer_ids: [offer.id], operations });
+      if (this.#options.holdsOffers) this.offers.push(summarize(offer));
+      else await this.#answer(offer);
     }
     const status = event.update?.status;
     if (status === undefined) return;
@@ -212,6 +244,12 @@ export class MesosHttpClient {
     if (status.uuid === undefined || !this.acknowledges) return;
     const { agent_id, task_id, uuid } = status;
     await this.call('ACKNOWLEDGE', { agent_id, task_id, uuid });
+  }
+
+  async #answer(offer: WireOfferView): Promise<void> {
+    const operations = this.#operationsOn(offer);
+    if (operations.length === 0) await this.call('DECLINE', { offer_ids: [offer.id] });
+    else await this.call('ACCEPT', { offer_ids: [offer.id], operations });
   }
 
   #operationsOn(offer: WireOfferView): readonly object[] {
@@ -227,4 +265,13 @@ export class MesosHttpClient {
       ...groups,
     ];
   }
+}
+
+function summarize({ id, agent_id, resources, unavailability }: WireOfferView): ReceivedOffer {
+  const cpus: Record<string, number> = {};
+  for (const { name, scalar, reservations } of resources) {
+    const role = reservations?.at(-1)?.role ?? '*';
+    if (name === 'cpus') cpus[role] = (cpus[role] ?? 0) + (scalar?.value ?? 0);
+  }
+  return { id: id.value, agent: agent_id.value, cpus, unavailability, atMs: performance.now() };
 }

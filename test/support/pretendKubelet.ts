@@ -1,8 +1,8 @@
-import { isKubeError } from '../../common/ports/kubeApi.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { ContainerState, Pod } from '../../common/schema/kubeObjects.ts';
 import { timestamp } from './fakeApi/objectRules.ts';
 import type { FakeApiServer } from './fakeApiServer.ts';
+import { tolerant } from './fakeApiServer.ts';
 
 /** A scripted event in a Pod's life, some time after its containers started. */
 export type PodStep =
@@ -198,17 +198,5 @@ class PretendRun {
     tolerant(() =>
       this.#api.patch(PODS, { name, namespace }, 'merge', { status }, { subresource: 'status' }),
     );
-  }
-}
-
-/**
- * Runs an API call, and ignores errors caused by the object being deleted or changed in the
- * meantime.
- */
-function tolerant(call: () => unknown): void {
-  try {
-    call();
-  } catch (error) {
-    if (!isKubeError(error, 'notFound', 'conflict')) throw error;
   }
 }

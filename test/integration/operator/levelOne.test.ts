@@ -11,6 +11,7 @@ import {
   SERVICE_JOBS,
 } from '../../../common/schema/mezzoKinds.ts';
 import { parseQuantity } from '../../../common/schema/quantity.ts';
+import { MesosHttpClient } from '../../support/mesosHttpClient.ts';
 import {
   eventually,
   NAMESPACE,
@@ -18,11 +19,10 @@ import {
   type OperatorProcess,
   template,
 } from './operatorCluster.ts';
-import { PlainFramework } from './plainFramework.ts';
 
 let all: OperatorCluster;
 let operator: OperatorProcess;
-let frameworks: PlainFramework[] = [];
+let frameworks: MesosHttpClient[] = [];
 
 /** Two nodes of 2 CPUs each. */
 beforeAll(async () => {
@@ -58,12 +58,17 @@ async function lead(name: string, flags: readonly string[] = []): Promise<void> 
   );
 }
 
-async function join(role: string): Promise<PlainFramework> {
-  const framework = new PlainFramework(operator.url);
+async function join(role: string): Promise<MesosHttpClient> {
+  const capabilities = [{ type: 'MULTI_ROLE' }, { type: 'RESERVATION_REFINEMENT' }];
+  const framework = new MesosHttpClient(operator.url, {
+    failoverTimeoutSeconds: 0,
+    frameworkInfo: { name: role, roles: [role], capabilities },
+    holdsOffers: true,
+  });
   frameworks.push(framework);
   // A new leader returns 503 until its caches are synced.
   await eventually(`${role} to subscribe`, async () => {
-    await framework.subscribe(role);
+    await framework.subscribe();
     return true;
   });
   return framework;
