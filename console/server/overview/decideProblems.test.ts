@@ -82,11 +82,17 @@ test('reports an operator that does not respond', () => {
 test.each([
   ['FAILED', 'Update failed'],
   ['ERROR', 'Update failed'],
-  ['ROLLED_BACK', 'Update rolled back'],
 ])('reports an update that ended as %s', (update, title) => {
   const jobs = [job('web', { update, counts: { updated: 3, desired: 40 } })];
   expect(shown({ jobs })).toEqual([
     [title, 'shop/web', expect.stringMatching(/^3 of 40 instances/), 'jobs/ServiceJob/shop/web'],
+  ]);
+});
+
+test('does not claim that instances have the new template after a rollback', () => {
+  const jobs = [job('web', { update: 'ROLLED_BACK', counts: { updated: 6, desired: 6 } })];
+  expect(shown({ jobs })).toEqual([
+    ['Update rolled back', 'shop/web', 'the former template runs again', expect.any(String)],
   ]);
 });
 

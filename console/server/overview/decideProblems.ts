@@ -64,7 +64,11 @@ const failedUpdates: Rule = ({ jobs }) =>
     const [title, text] = UPDATE_FAULTS[job.update ?? ''] ?? [];
     if (title === undefined || text === undefined) return [];
     const { updated = 0, desired = 0 } = job.counts ?? {};
-    const so = `${updated} of ${desired} instances have the new template; ${text}`;
+    // After a rollback, `updated` counts the instances of the former template.
+    const so =
+      job.update === 'ROLLED_BACK'
+        ? text
+        : `${updated} of ${desired} instances have the new template; ${text}`;
     return [
       { mark: 'failed', title, about: nameOf(job), text: so, since: null, link: linkTo(job) },
     ];
