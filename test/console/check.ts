@@ -1,10 +1,10 @@
 import type { Browser, Page } from 'playwright-core';
 import { faultsOf, launchBrowser } from './browser.ts';
-import { buildOwnPages } from './ownPages.ts';
+import { type Demo, startDemo } from './demo/demo.ts';
+import { SHORT_STORY } from './demo/story.ts';
 import { judgeView, pageForViews } from './rules.ts';
-import { startDevServer } from './server.ts';
 import { TASK_WALKS } from './taskWalks.ts';
-import { seeViews, VIEWS, type View } from './views.ts';
+import { logIn, seeViews, VIEWS, type View } from './views.ts';
 import { WALKS, type Walk } from './walks.ts';
 
 /**
@@ -23,18 +23,20 @@ function report(name: string, faults: readonly string[]): void {
   console.log(`${faults.length === 0 ? 'ok  ' : 'FAIL'}  ${name}${lines.join('')}`);
 }
 
-async function walk(browser: Browser, { name, of = {}, go }: Walk): Promise<void> {
-  const served = await startDevServer(of);
+async function walk(browser: Browser, demo: Demo, scenario: Walk): Promise<void> {
+  const { name, scene = 'normal', go } = scenario;
   const page = await browser.newPage({ viewport: { width: 1_440, height: 900 } });
   page.setDefaultTimeout(TIMEOUT_MS);
   const faults = faultsOf(page);
-  const ends = await go(page, served).then(
-    () => [],
-    (error: unknown) => [String(error)],
-  );
-  report(name, [...ends, ...faults]);
-  await page.close();
-  await served.stop();
+  await logIn(page, scenario);
+  await demo.show(scene, async (served) => {
+    const ends = await go(page, { ...served, cluster: demo.cluster }).then(
+      () => [],
+      (error: unknown) => [String(error)],
+    );
+    report(name, [...ends, ...faults]);
+    await page.close();
+  });
 }
 
 async function judge(page: Page, url: string, view: View): Promise<void> {
@@ -50,14 +52,23 @@ const names = process.argv.slice(2);
 const isChosen = (scenario: Walk | View): boolean =>
   names.length === 0 || names.some((name) => scenario.name.includes(name));
 /** Large views are skipped, because their extra rows add no new kinds of elements. */
-const isLarge = ({ of }: View): boolean => of?.size === 'large';
+const isLarge = ({ scene }: View): boolean => scene === 'large';
 
-await buildOwnPages();
+const demo = await startDemo(SHORT_STORY);
 const browser = await launchBrowser();
-for (const scenario of [...WALKS, ...TASK_WALKS].filter(isChosen)) await walk(browser, scenario);
 const views = VIEWS.filter((view) => isChosen(view) && !isLarge(view));
-const page = await pageForViews(browser);
-await seeViews(views, (view, url) => judge(page, url, view));
+// Views come first, because walks change the cluster. One page works while the other one waits.
+await Promise.all(
+  [0, 1].map(async (half) => {
+    const page = await pageForViews(browser);
+    const own = views.filter((_, index) => index % 2 === half);
+    await seeViews(demo, own, (view, url) => judge(page, url, view));
+    await page.close();
+  }),
+);
+for (const scenario of [...WALKS, ...TASK_WALKS].filter(isChosen))
+  await walk(browser, demo, scenario);
 await browser.close();
+await demo.stop();
 console.log(`${counts.passed} passed, ${counts.failed} failed`);
 process.exitCode = counts.failed === 0 && counts.passed > 0 ? 0 : 1;

@@ -2,7 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { launchBrowser } from './browser.ts';
-import { buildOwnPages } from './ownPages.ts';
+import { startDemo } from './demo/demo.ts';
 import { openView, seeViews, VIEWS } from './views.ts';
 
 /** Takes the screenshots of the guide: `npm run console:shots`. */
@@ -13,7 +13,7 @@ const SHOWN = ['overview', 'job', 'task', 'roles', 'agents', 'activity'];
 const QUALITY = 82;
 
 await mkdir(FOLDER, { recursive: true });
-await buildOwnPages();
+const demo = await startDemo();
 const browser = await launchBrowser();
 const context = await browser.newContext({
   viewport: { width: 1_280, height: 800 },
@@ -23,6 +23,7 @@ const context = await browser.newContext({
   locale: 'en-GB',
 });
 await seeViews(
+  demo,
   VIEWS.filter(({ name }) => SHOWN.includes(name)),
   async (view, url) => {
     const page = await context.newPage();
@@ -39,3 +40,4 @@ await seeViews(
   },
 );
 await browser.close();
+await demo.stop();

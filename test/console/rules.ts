@@ -15,7 +15,7 @@ const brokenOn = (page: Page): Promise<readonly string[]> =>
     );
   });
 
-/** Creates one page for all views, because opening a page costs more than checking a view. */
+/** Creates one page for many views, because opening a page costs more than checking a view. */
 export const pageForViews = (browser: Browser): Promise<Page> =>
   browser.newPage({ viewport: { width: 1_440, height: 900 }, reducedMotion: 'reduce' });
 

@@ -2,7 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { faultsOf, launchBrowser } from './browser.ts';
-import { buildOwnPages } from './ownPages.ts';
+import { startDemo } from './demo/demo.ts';
 import { openView, seeViews, VIEWS, type View } from './views.ts';
 
 /** Takes pictures of the pages: `node test/console/shots.ts OUT [--quick] [NAME …]`. Errors of the pages are printed. */
@@ -33,10 +33,11 @@ async function take(browser: Browser, url: string, view: View): Promise<void> {
 }
 
 await mkdir(out, { recursive: true });
-await buildOwnPages();
+const demo = await startDemo();
 const browser = await launchBrowser();
 const chosen = VIEWS.filter(({ name }) => names.length === 0 || names.includes(name));
-await seeViews(chosen, (view, url) =>
+await seeViews(demo, chosen, (view, url) =>
   take(browser, url, view).catch((error: unknown) => console.log(`${view.name}: ${String(error)}`)),
 );
 await browser.close();
+await demo.stop();

@@ -1,15 +1,14 @@
 import { strict as assert } from 'node:assert';
-import { JOB } from './views.ts';
+import { GUEST } from './demo/cluster.ts';
+import { JOB, runningTask } from './views.ts';
 import type { Walk } from './walks.ts';
-
-const RUNNING_TASK = 'tasks/shop/checkout-7c1f-0-0';
 
 /** User scenarios for single tasks and their templates. */
 export const TASK_WALKS: readonly Walk[] = [
   {
     name: 'a command runs in a task, and its output is text',
-    go: async (page, { url }) => {
-      await page.goto(`${url}${RUNNING_TASK}`);
+    go: async (page, { url, cluster }) => {
+      await page.goto(`${url}${runningTask(cluster)}`);
       await page.click('button:has-text("Run a command")');
       assert.match(page.url(), /run=yes$/);
       await page.getByLabel('Command', { exact: true }).fill('ls <b>here</b>');
@@ -21,9 +20,9 @@ export const TASK_WALKS: readonly Walk[] = [
   },
   {
     name: 'a user who may not run commands is told which permission is missing',
-    of: { mood: 'forbidden' },
-    go: async (page, { url }) => {
-      await page.goto(`${url}${RUNNING_TASK}`);
+    user: GUEST,
+    go: async (page, { url, cluster }) => {
+      await page.goto(`${url}${runningTask(cluster)}`);
       await page.waitForSelector('button[aria-disabled=true]:has-text("Run a command")');
       await page.click('button:has-text("Run a command")', { force: true });
       await page.waitForSelector('.toast:has-text("create pods/exec")');
@@ -31,8 +30,8 @@ export const TASK_WALKS: readonly Walk[] = [
   },
   {
     name: 'logs of other tasks can be added to the log of a task',
-    go: async (page, { url }) => {
-      await page.goto(`${url}${RUNNING_TASK}`);
+    go: async (page, { url, cluster }) => {
+      await page.goto(`${url}${runningTask(cluster)}`);
       await page.click('button:has-text("Add tasks")');
       await page.locator('.panel input[type=checkbox]').first().check();
       await page.waitForSelector('.log-names li:nth-child(2)');

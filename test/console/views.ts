@@ -1,13 +1,22 @@
 import type { Page } from 'playwright-core';
 import type { Page as PageName } from '../../console/web/route/route.ts';
-import type { DevOptions } from './options.ts';
-import { startDevServer } from './server.ts';
+import { type DemoCluster, GUEST } from './demo/cluster.ts';
+import type { Demo, Scene } from './demo/demo.ts';
+
+/** The conditions under which a page is opened. */
+export interface Setting {
+  /** Default: `normal`. */
+  readonly scene?: Scene;
+  /** The user who is logged in, or null for none. Default: a user who may do everything. */
+  readonly user?: string | null;
+}
 
 /** A page in one of its states, for screenshots and checks. */
-export interface View {
+export interface View extends Setting {
   readonly name: string;
-  readonly path: string;
-  readonly of?: DevOptions;
+  readonly path: string | ((cluster: DemoCluster) => string);
+  /** Selector of an element that proves that the page is in the intended state. */
+  readonly shows?: string;
   /** Selector of the element to click once the page has loaded. */
   readonly press?: string;
   /** Text to type after the click. */
@@ -15,44 +24,58 @@ export interface View {
 }
 
 export const JOB = 'jobs/ServiceJob/shop/checkout';
+export const failedTask = (cluster: DemoCluster): string =>
+  `tasks/${cluster.tasksOf('checkout', 'Failed')[0]}`;
+export const runningTask = (cluster: DemoCluster): string =>
+  `tasks/${cluster.tasksOf('checkout', 'Running').at(-1)}`;
+/** A task of the job, with the logs of four others. */
+export function fiveLogs(cluster: DemoCluster, job: string): string {
+  const [first, ...others] = cluster.tasksOf(job, 'Running').slice(0, 5);
+  return `tasks/${first}?with=${others.join(',')}`;
+}
 
 /** Views per page. Adding a page without a view is a compile error. */
 const OF_PAGES: { readonly [Name in PageName]: readonly View[] } = {
   overview: [
     { name: 'overview', path: '' },
     { name: 'search', path: '', press: '[data-key="search"]', type: 'check' },
-    { name: 'empty', path: '', of: { size: 'empty' } },
-    { name: 'small', path: '', of: { size: 'small' } },
-    { name: 'broken', path: '', of: { mood: 'broken' } },
+    { name: 'empty', path: '', scene: 'empty' },
+    { name: 'calm', path: '', scene: 'calm' },
+    { name: 'broken', path: '', scene: 'broken' },
   ],
   jobs: [
     { name: 'jobs', path: 'jobs' },
     { name: 'calendar', path: 'jobs?view=calendar' },
-    { name: 'empty-jobs', path: 'jobs', of: { size: 'empty' } },
-    { name: 'away', path: 'jobs', of: { mood: 'away' } },
+    { name: 'empty-jobs', path: 'jobs', scene: 'empty' },
+    { name: 'away', path: 'jobs', scene: 'away', shows: '[role=alert]:has-text("operator")' },
   ],
   job: [
     { name: 'job', path: JOB },
     { name: 'job-timeline', path: `${JOB}?tab=timeline` },
-    { name: 'job-revisions', path: `${JOB}?tab=revisions&revision=14` },
+    { name: 'job-revisions', path: `${JOB}?tab=revisions&revision=3` },
     { name: 'job-size', path: `${JOB}?tab=size` },
     { name: 'job-yaml', path: `${JOB}?tab=yaml` },
     { name: 'job-scale', path: JOB, press: 'button:text("Scale")' },
     { name: 'job-rollback', path: JOB, press: 'button:text("Roll back")' },
     { name: 'job-edit', path: JOB, press: '[data-key="edit"]' },
     { name: 'job-waits', path: 'jobs/AdhocJob/ml/train-large' },
-    { name: 'job-ends', path: 'jobs/AdhocJob/data/nightly-29967930' },
+    { name: 'job-ends', path: 'jobs/AdhocJob/data/reindex' },
+    {
+      name: 'job-preempted',
+      path: 'jobs/AdhocJob/ml/finetune',
+      shows: 'main a:has-text("ml/chat")',
+    },
     { name: 'job-cron', path: 'jobs/CronJob/data/nightly' },
     { name: 'job-missing', path: 'jobs/ServiceJob/shop/none' },
-    { name: 'forbidden', path: JOB, of: { mood: 'forbidden' } },
+    { name: 'forbidden', path: JOB, user: GUEST },
   ],
   tasks: [{ name: 'tasks', path: 'tasks' }],
   task: [
-    { name: 'task', path: 'tasks/shop/checkout-7c1f-131-4' },
-    { name: 'task-runs', path: 'tasks/shop/checkout-7c1f-0-0' },
-    { name: 'task-command', path: 'tasks/shop/checkout-7c1f-0-0?run=yes' },
-    { name: 'task-add', path: 'tasks/shop/checkout-7c1f-0-0', press: 'button:text("Add tasks")' },
-    { name: 'task-logs', path: 'tasks/shop/checkout-7c1f-131-4?with=shop/a,shop/b' },
+    { name: 'task', path: failedTask, shows: '.log .line' },
+    { name: 'task-runs', path: runningTask },
+    { name: 'task-command', path: (cluster) => `${runningTask(cluster)}?run=yes` },
+    { name: 'task-add', path: runningTask, press: 'button:text("Add tasks")' },
+    { name: 'task-logs', path: (cluster) => fiveLogs(cluster, 'checkout') },
     { name: 'task-missing', path: 'tasks/shop/none' },
   ],
   roles: [
@@ -61,17 +84,19 @@ const OF_PAGES: { readonly [Name in PageName]: readonly View[] } = {
   ],
   role: [{ name: 'role', path: 'roles/eng/web' }],
   agents: [
-    { name: 'agents', path: 'agents?agent=node-0040' },
+    { name: 'agents', path: 'agents?agent=node-12' },
     { name: 'agents-table', path: 'agents?view=table' },
-    { name: 'agents-5000', path: 'agents', of: { size: 'large' } },
+    { name: 'agents-large', path: 'agents', scene: 'large' },
   ],
   agent: [
-    { name: 'agent', path: 'agents/gpu-0083?tab=hardware' },
-    { name: 'agent-silent', path: 'agents/gpu-0272' },
+    { name: 'agent', path: 'agents/gpu-30?tab=hardware' },
+    { name: 'agent-silent', path: 'agents/node-07' },
   ],
   frameworks: [{ name: 'frameworks', path: 'frameworks' }],
-  framework: [{ name: 'framework', path: 'frameworks/data/spark' }],
-  activity: [{ name: 'activity', path: 'activity?span=24h' }],
+  framework: [
+    { name: 'framework', path: 'frameworks/data/mezzo-1-0000', shows: 'h1:has-text("spark")' },
+  ],
+  activity: [{ name: 'activity', path: 'activity?span=1h' }],
   waste: [
     { name: 'waste', path: 'waste' },
     { name: 'waste-week', path: 'waste?days=7' },
@@ -83,37 +108,40 @@ const OF_PAGES: { readonly [Name in PageName]: readonly View[] } = {
 export const VIEWS: readonly View[] = [
   ...Object.values(OF_PAGES).flat(),
   { name: 'unknown', path: 'nowhere' },
-  { name: 'login', path: '', of: { mood: 'nobody' } },
+  { name: 'login', path: '', user: null },
 ];
 
 /** Time to wait for charts to be drawn and panels to open. */
 const DRAW_MS = 500;
 
+/** Logs in as a proxy in front of the console does, so that the login survives a restart. */
+export const logIn = (page: Page, { user = 'ana' }: Setting): Promise<void> =>
+  page.setExtraHTTPHeaders(user === null ? {} : { authorization: `Bearer ${user}` });
+
 /** Opens a page, and waits until it has loaded. */
-export async function openView(
-  page: Page,
-  url: string,
-  { path, press, type }: View,
-): Promise<void> {
-  await page.goto(`${url}${path}`);
+export async function openView(page: Page, url: string, view: View): Promise<void> {
+  const { shows, press, type } = view;
+  await logIn(page, view);
+  await page.goto(url);
   await page.waitForSelector('h1', { state: 'attached' });
   await page.waitForSelector('.loading', { state: 'detached' });
+  if (shows !== undefined) await page.waitForSelector(shows);
   if (press !== undefined) await page.click(press);
   if (type !== undefined) await page.keyboard.type(type);
   await page.waitForTimeout(DRAW_MS);
 }
 
-/**
- * Visits the views in turn, sharing one server among views with the same options. The data are
- * static.
- */
+/** Calls `see` with each view and its URL. Views of the same scene share one console. */
 export async function seeViews(
+  demo: Demo,
   views: readonly View[],
   see: (view: View, url: string) => Promise<void>,
 ): Promise<void> {
-  for (const [key, alike] of Map.groupBy(views, ({ of = {} }) => JSON.stringify(of))) {
-    const { url, stop } = await startDevServer({ ...(JSON.parse(key) as DevOptions), changes: 0 });
-    for (const view of alike) await see(view, url);
-    await stop();
-  }
+  for (const [name, group] of Map.groupBy(views, ({ scene = 'normal' }) => scene))
+    await demo.show(name, async ({ url }) => {
+      for (const view of group) {
+        const { path } = view;
+        await see(view, `${url}${typeof path === 'string' ? path : path(demo.cluster)}`);
+      }
+    });
 }

@@ -1,27 +1,25 @@
 import { strict as assert } from 'node:assert';
 import type { Page } from 'playwright-core';
-import type { DevOptions } from './options.ts';
-import { type DevServer, startDevServer } from './server.ts';
-import { JOB } from './views.ts';
+import { GUEST } from './demo/cluster.ts';
+import type { Demo, DemoConsole } from './demo/demo.ts';
+import { failedTask, fiveLogs, JOB, type Setting } from './views.ts';
 
 /** An end-to-end user scenario. */
-export interface Walk {
+export interface Walk extends Setting {
   readonly name: string;
-  readonly of?: DevOptions;
-  readonly go: (page: Page, served: DevServer) => Promise<void>;
+  readonly go: (page: Page, served: DemoConsole & Pick<Demo, 'cluster'>) => Promise<void>;
 }
 
-const FAILED_TASK = 'tasks/shop/checkout-7c1f-131-4';
 const text = (page: Page, selector: string): Promise<string> =>
   page.locator(selector).first().innerText();
 
 const LOGINS: readonly Walk[] = [
   {
     name: 'a wrong token shows an error, a good one opens the requested page',
-    of: { mood: 'nobody' },
+    user: null,
     go: async (page, { url }) => {
       await page.goto(`${url}${JOB}`);
-      await page.fill('input[type=password]', 'wrong');
+      await page.fill('input[type=password]', 'bad');
       await page.click('button[type=submit]');
       assert.match(await text(page, '[role=alert]'), /does not accept this token/);
       await page.fill('input[type=password]', 'good');
@@ -31,8 +29,11 @@ const LOGINS: readonly Walk[] = [
   },
   {
     name: 'the page keeps its state when the user has to log in again',
+    user: null,
     go: async (page, { url }) => {
       await page.goto(`${url}${JOB}`);
+      await page.fill('input[type=password]', 'good');
+      await page.click('button[type=submit]');
       await page.waitForSelector('h1:has-text("checkout")');
       await page.evaluate(async () => {
         await fetch('/console/api/session', { method: 'DELETE' });
@@ -49,7 +50,7 @@ const LOGINS: readonly Walk[] = [
   },
   {
     name: 'the keyboard alone leads from the login to the log of a failed task',
-    of: { mood: 'nobody' },
+    user: null,
     go: async (page, { url }) => {
       await page.goto(url);
       await page.waitForSelector('input[type=password]:focus');
@@ -74,13 +75,13 @@ const CHANGES: readonly Walk[] = [
     name: 'scale, then undo',
     go: async (page, { url }) => {
       await page.goto(`${url}${JOB}`);
-      await page.click('button:has-text("Scale 240")');
-      await page.fill('.panel input', '250');
-      assert.match(await text(page, '.changes'), /240 → 250/);
+      await page.click('button:has-text("Scale 40")');
+      await page.fill('.panel input', '50');
+      assert.match(await text(page, '.changes'), /40 → 50/);
       await page.press('.panel input', 'Enter');
-      await page.waitForSelector('button:has-text("Scale 250")');
+      await page.waitForSelector('button:has-text("Scale 50")');
       await page.click('.toast button:has-text("Undo")');
-      await page.waitForSelector('button:has-text("Scale 240")');
+      await page.waitForSelector('button:has-text("Scale 40")');
     },
   },
   {
@@ -94,7 +95,8 @@ const CHANGES: readonly Walk[] = [
       await page.evaluate(async () => {
         const body = JSON.stringify({ spec: { guarantees: { cpus: '4' } } });
         const path = '/console/api/kube/apis/mezzo.dev/v1alpha1/quotas/ops';
-        await fetch(path, { method: 'PATCH', body });
+        const headers = { 'content-type': 'application/merge-patch+json' };
+        await fetch(path, { method: 'PATCH', headers, body });
       });
       await page.click('.toast button:has-text("Undo")');
       await page.waitForSelector('.toast:has-text("Not undone")');
@@ -104,7 +106,7 @@ const CHANGES: readonly Walk[] = [
     name: 'a large scale-down requires typing the new instance count',
     go: async (page, { url }) => {
       await page.goto(`${url}${JOB}`);
-      await page.click('button:has-text("Scale 240")');
+      await page.click('button:has-text("Scale 40")');
       await page.fill('.panel input', '2');
       const button = page.locator('.panel button[type=submit]');
       assert.equal(await button.isDisabled(), true);
@@ -152,12 +154,12 @@ const CHANGES: readonly Walk[] = [
   },
   {
     name: 'a forbidden action names the missing permission',
-    of: { mood: 'forbidden' },
+    user: GUEST,
     go: async (page, { url }) => {
       await page.goto(`${url}${JOB}`);
       await page.waitForSelector('button[aria-disabled=true]:has-text("Scale")');
       // The button is marked aria-disabled but can still be clicked.
-      await page.click('button:has-text("Scale 240")', { force: true });
+      await page.click('button:has-text("Scale 40")', { force: true });
       assert.match(
         await text(page, '.toast'),
         /patch servicejobs\/scale.mezzo.dev "checkout" in namespace "shop"/,
@@ -183,28 +185,25 @@ const READING: readonly Walk[] = [
   },
   {
     name: 'the page reports an unreachable console and reconnects automatically',
-    go: async (page, { url, port, stop }) => {
+    scene: 'calm',
+    go: async (page, { url, interrupt }) => {
       await page.goto(`${url}jobs`);
       await page.waitForSelector('main tbody tr.target');
-      await stop();
+      const restart = await interrupt();
       await page.waitForSelector('[role=alert]:has-text("has not answered")');
-      const again = await startDevServer({ port });
-      try {
-        await page.waitForSelector('[role=alert]', { state: 'detached' });
-      } finally {
-        await again.stop();
-      }
+      await restart();
+      await page.waitForSelector('[role=alert]', { state: 'detached' });
     },
   },
   {
     name: 'markup and control characters in a log are shown as text',
-    go: async (page, { url }) => {
-      await page.goto(`${url}${FAILED_TASK}`);
+    go: async (page, { url, cluster }) => {
+      await page.goto(`${url}${failedTask(cluster)}`);
       await page.waitForSelector('.log .line:has-text("<b>not bold</b>")');
       await page.waitForSelector('.log .control:has-text("U+202E")');
       assert.equal(await page.locator('.log b').count(), 0);
       await page.click('summary:has-text("Last output")');
-      await page.waitForSelector('.words .ansi1:has-text("connection refused")');
+      await page.waitForSelector('.words .ansi1:has-text("ERROR")');
     },
   },
   {
@@ -234,9 +233,8 @@ const READING: readonly Walk[] = [
   },
   {
     name: 'five logs with 10,000 lines a second can be searched and stopped',
-    of: { logLines: 10_000 },
-    go: async (page, { url }) => {
-      await page.goto(`${url}${FAILED_TASK}?with=shop/a,shop/b,shop/c,shop/d`);
+    go: async (page, { url, cluster }) => {
+      await page.goto(`${url}${fiveLogs(cluster, 'gateway')}`);
       await page.waitForSelector('.filter span:text-matches("^[0-9]{2},[0-9]{3} lines")');
       await page.getByLabel('Find in the log').fill('refused');
       await page.waitForSelector('.log .line:has-text("accepted")', { state: 'detached' });
@@ -246,8 +244,8 @@ const READING: readonly Walk[] = [
     },
   },
   {
-    name: '50,000 tasks scroll to their end',
-    of: { size: 'large' },
+    name: '12,000 tasks scroll to their end',
+    scene: 'large',
     go: async (page, { url }) => {
       await page.goto(`${url}tasks`);
       await page.waitForSelector('main tbody tr.target');

@@ -1,10 +1,15 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type RunningServer, startServer } from '../../common/http/server.ts';
+import { startServer } from '../../common/http/server.ts';
 import { KubeConfig } from '../../common/kube/kubeConfig.ts';
+import type { Clock } from '../../common/ports/clock.ts';
 import { createSystemIds } from '../../common/system/systemIds.ts';
-import { type Console, createConsole } from '../../console/server/createConsole.ts';
+import {
+  type Console,
+  type ConsoleOptions,
+  createConsole,
+} from '../../console/server/createConsole.ts';
 import { createClusterClient } from '../../console/server/kube/clusterClient.ts';
 import type { LiveEvents, LogEvents, Session } from '../../console/wire.ts';
 import { until } from './apiHarness.ts';
@@ -13,16 +18,81 @@ import { silentLog } from './frameworkHarness.ts';
 import { createLooseClock } from './looseClock.ts';
 import { type ServeOptions, startWholeOperator, type WholeOperator } from './wholeOperator.ts';
 
+export interface ServedConsole {
+  readonly app: Console['app'];
+  readonly url: string;
+  readonly port: number;
+  /** Resolves when the console has the first snapshot of the operator's feed. */
+  untilSynced(): Promise<void>;
+  stop(): Promise<void>;
+}
+
+export interface ServeConsoleOptions
+  extends Partial<Pick<ConsoleOptions, 'assets' | 'clusterName' | 'publishCode'>> {
+  readonly operatorUrl: string;
+  /** Its user `owner` must be allowed to see everything. */
+  readonly apiServerUrl: string;
+  readonly clock?: Clock;
+  readonly port?: number;
+}
+
+/** The console's server as `main.ts` composes it, on loopback. */
+export async function serveConsole({
+  operatorUrl,
+  apiServerUrl,
+  clock = createLooseClock(),
+  port = 0,
+  ...options
+}: ServeConsoleOptions): Promise<ServedConsole> {
+  const folder = await mkdtemp(join(tmpdir(), 'mezzo-console-'));
+  const tokenFile = join(folder, 'token');
+  await writeFile(tokenFile, 'console');
+  const kubeConfig = new KubeConfig();
+  kubeConfig.loadFromClusterAndUser(
+    { name: 'hand', server: apiServerUrl, skipTLSVerify: true },
+    { name: 'owner', token: 'owner' },
+  );
+  const cluster = createClusterClient({ source: { kind: 'kubeConfig', kubeConfig }, clock });
+  const { app, stop } = createConsole({
+    clock,
+    log: silentLog,
+    ids: createSystemIds(),
+    cluster,
+    operator: { url: operatorUrl, tokenFile },
+    assets: new Map(),
+    clusterName: 'hand',
+    allowsActions: true,
+    ...options,
+  });
+  const server = await startServer({ app, host: '127.0.0.1', port, clock, log: silentLog });
+  const url = `http://127.0.0.1:${server.port}`;
+  const hasRows = async (): Promise<boolean> => {
+    const headers = { authorization: 'Bearer owner' };
+    const response = await fetch(`${url}/console/api/snapshot?of=roles`, { headers });
+    await response.text();
+    return response.ok;
+  };
+  return {
+    app,
+    url,
+    port: server.port,
+    untilSynced: () => until('the first rows of the feed', hasRows, 60_000),
+    async stop() {
+      stop();
+      await server.close(100);
+      await cluster.close();
+      await rm(folder, { recursive: true });
+    },
+  };
+}
+
 /** The console server on a real socket, with a real operator and an in-memory API server. */
 export class ConsoleHarness {
   readonly operator: WholeOperator;
   readonly front: HttpFront;
   /** Single-use code for logging in as the user of the kubeconfig. */
   code = '';
-  #server!: RunningServer;
-  #console!: Console;
-  #close!: () => Promise<void>;
-  #folder = '';
+  #console!: ServedConsole;
   readonly #streams: AbortController[] = [];
 
   private constructor(operator: WholeOperator, front: HttpFront) {
@@ -37,44 +107,15 @@ export class ConsoleHarness {
     const operator = await startWholeOperator({ nodes: 2, ...served });
     const front = await startHttpFront({ ...options, api: operator.api });
     const harness = new ConsoleHarness(operator, front);
-    await harness.#open();
-    const hasRows = async (): Promise<boolean> => {
-      const headers = { authorization: 'Bearer owner' };
-      const response = await harness.fetch('overview', { headers });
-      await response.text();
-      return response.ok;
-    };
-    await until('the first rows of the feed', hasRows, 30_000);
-    return harness;
-  }
-
-  async #open(): Promise<void> {
-    const clock = createLooseClock();
-    this.#folder = await mkdtemp(join(tmpdir(), 'mezzo-console-'));
-    const tokenFile = join(this.#folder, 'token');
-    await writeFile(tokenFile, 'console');
-    const kubeConfig = new KubeConfig();
-    kubeConfig.loadFromClusterAndUser(
-      { name: 'hand', server: this.front.url, skipTLSVerify: true },
-      { name: 'owner', token: 'owner' },
-    );
-    const cluster = createClusterClient({ source: { kind: 'kubeConfig', kubeConfig }, clock });
-    this.#close = cluster.close;
-    this.#console = createConsole({
-      clock,
-      log: silentLog,
-      ids: createSystemIds(),
-      cluster,
-      operator: { url: this.operator.url, tokenFile },
-      assets: new Map(),
-      clusterName: 'hand',
-      allowsActions: true,
+    harness.#console = await serveConsole({
+      operatorUrl: operator.url,
+      apiServerUrl: front.url,
       publishCode: (code) => {
-        this.code = code;
+        harness.code = code;
       },
     });
-    const { app } = this.#console;
-    this.#server = await startServer({ app, host: '127.0.0.1', port: 0, clock, log: silentLog });
+    await harness.#console.untilSynced();
+    return harness;
   }
 
   get app(): Console['app'] {
@@ -82,7 +123,7 @@ export class ConsoleHarness {
   }
 
   get url(): string {
-    return `http://127.0.0.1:${this.#server.port}`;
+    return this.#console.url;
   }
 
   /** Calls the console API as the web page does. */
@@ -115,12 +156,9 @@ export class ConsoleHarness {
 
   async stop(): Promise<void> {
     for (const stream of this.#streams) stream.abort();
-    this.#console.stop();
-    await this.#server.close(100);
-    await this.#close();
+    await this.#console.stop();
     await this.front.stop();
     await this.operator.stop();
-    await rm(this.#folder, { recursive: true });
   }
 }
 

@@ -17,6 +17,8 @@ export type PodStep =
       /** The termination reason of the container. `podReason` is the reason of the whole Pod. */
       readonly reason?: string;
       readonly podReason?: string;
+      /** The last output of the container. */
+      readonly message?: string;
     }
   /**
    * The first init container, or else the first container, enters a crash loop. The Pod does not
@@ -162,9 +164,10 @@ class PretendRun {
   }
 
   #ends(end: Omit<Extract<PodStep, { readonly exitCode: number }>, 'afterMs'>): void {
-    const { exitCode, reason = exitCode === 0 ? 'Completed' : 'Error', podReason } = end;
+    const { exitCode, reason = exitCode === 0 ? 'Completed' : 'Error', podReason, message } = end;
     const startedAt = this.#startedAt || this.#now();
-    const terminated = { exitCode, reason, startedAt, finishedAt: this.#now() };
+    const finishedAt = this.#now();
+    const terminated = { exitCode, reason, startedAt, finishedAt, ...(message && { message }) };
     this.#report(exitCode === 0 ? 'Succeeded' : 'Failed', false, { terminated }, podReason);
   }
 

@@ -13,6 +13,7 @@ import type { AppOptions } from '../../operator/src/api/context.ts';
 import { JournalBuffer } from '../../operator/src/journal/journalBuffer.ts';
 import { appOptions } from '../../operator/src/manager/appOptions.ts';
 import type { Operator } from '../../operator/src/manager/operator.ts';
+import type { OperatorConfig } from '../../operator/src/manager/operatorConfig.ts';
 import { createMetrics } from '../../operator/src/views/metrics.ts';
 import { directClient } from './fakeApi/directTransport.ts';
 import { GarbageCollector } from './fakeApi/garbageCollector.ts';
@@ -27,6 +28,7 @@ import { createTestOperator, WHOLE_CONFIG } from './testOperator.ts';
 
 export interface WholeOperator {
   readonly api: FakeApiServer;
+  readonly usage: Operator['usage'];
   readonly url: string;
   readonly app: ReturnType<typeof createApp>;
   make(ref: ResourceRef, name: string, spec: object): void;
@@ -42,6 +44,8 @@ export interface ServeOptions extends Pick<AppOptions, 'metricsAccess' | 'limits
 
 export interface WholeOperatorOptions extends Omit<PretendKubeletOptions, 'api'>, ServeOptions {
   readonly nodes?: number;
+  readonly clock?: Clock;
+  readonly config?: Partial<Omit<OperatorConfig, 'frameworks'>>;
 }
 
 const NODE = { cpu: '4', memory: '8Gi', 'ephemeral-storage': '20Gi', pods: '110' };
@@ -53,13 +57,14 @@ const NODE = { cpu: '4', memory: '8Gi', 'ephemeral-storage': '20Gi', pods: '110'
  */
 export async function startWholeOperator({
   nodes = 3,
+  clock = createLooseClock(),
+  config,
   access,
   metricsAccess,
   journal,
   limits,
   ...kubelet
 }: WholeOperatorOptions = {}): Promise<WholeOperator> {
-  const clock = createLooseClock();
   const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
   pretendKubelet({ processOf: executorProcess, ...kubelet, api });
   // The garbage collector runs through its commit listener for the lifetime of the server.
@@ -73,7 +78,7 @@ export async function startWholeOperator({
     ...(buffer === undefined ? {} : { journal: buffer }),
     kube: directClient(api, 'operator'),
     clock,
-    config: { frameworks: { recoveryGraceMs: 0, reconcileQuietMs: 0 } },
+    config: { ...config, frameworks: { recoveryGraceMs: 0, reconcileQuietMs: 0 } },
   });
   await operator.start();
   while (operator.hub() === undefined) await new Promise((resolve) => setTimeout(resolve, 10));
@@ -83,6 +88,7 @@ export async function startWholeOperator({
   const stopAgents = await startAgentRelays(url, names);
   return {
     api,
+    usage: operator.usage,
     url,
     app: server.app,
     make: (ref, name, spec) => {

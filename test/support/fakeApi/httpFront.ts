@@ -1,8 +1,10 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
+import { pipeline, Readable } from 'node:stream';
+import { type WebSocket, WebSocketServer } from 'ws';
+import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { isKubeError, type PatchType } from '../../../common/ports/kubeApi.ts';
-import { PODS } from '../../../common/schema/kubeKinds.ts';
+import { CONTROLLER_REVISIONS, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { FakeApiServer } from '../fakeApiServer.ts';
 import { MEZZO_KINDS } from './mezzoKinds.ts';
 
@@ -16,7 +18,18 @@ export interface HttpFrontOptions {
   /** Whether the user's token has expired. */
   readonly isExpired?: (user: string) => boolean;
   /** Returns a Pod's log, or undefined if the Pod does not exist. */
-  readonly log?: (pod: string, query: URLSearchParams) => string | undefined;
+  readonly log?: (
+    pod: string,
+    query: URLSearchParams,
+  ) => string | AsyncIterable<string> | undefined;
+  /** The result of a command in a Pod. If omitted, no command can be run. */
+  readonly exec?: (command: readonly string[]) => CommandResult;
+}
+
+interface CommandResult {
+  readonly stdout: string;
+  readonly stderr: string;
+  readonly exitCode: number;
 }
 
 export interface HttpFront {
@@ -36,17 +49,26 @@ interface ParsedRequest {
 }
 type Reply = readonly [status: number, body: unknown];
 
-const KINDS: readonly ResourceRef[] = [PODS, ...MEZZO_KINDS.map(({ ref }) => ref)];
+const KINDS: readonly ResourceRef[] = [
+  PODS,
+  CONTROLLER_REVISIONS,
+  ...MEZZO_KINDS.map(({ ref }) => ref),
+];
 const PATCHES: { readonly [type: string]: PatchType } = {
   'application/merge-patch+json': 'merge',
   'application/json-patch+json': 'json',
   'application/apply-patch+yaml': 'apply',
 };
-const CODES: { readonly [code: string]: number } = { notFound: 404, conflict: 409, invalid: 422 };
+const CODES: { readonly [code: string]: number } = {
+  notFound: 404,
+  alreadyExists: 409,
+  conflict: 409,
+  invalid: 422,
+};
 
 /**
- * Serves the fake API server over HTTP with token authentication. Supports access reviews, single
- * objects and logs.
+ * Serves the fake API server over HTTP with token authentication. Supports access reviews, objects,
+ * logs and exec.
  */
 export async function startHttpFront(options: HttpFrontOptions): Promise<HttpFront> {
   const seen: string[] = [];
@@ -58,6 +80,11 @@ export async function startHttpFront(options: HttpFrontOptions): Promise<HttpFro
     };
     void serve();
   });
+  const { exec } = options;
+  if (exec !== undefined)
+    new WebSocketServer({ server }).on('connection', (socket, { url = '' }) =>
+      sendResult(socket, exec(new URL(url, 'http://api').searchParams.getAll('command'))),
+    );
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
@@ -90,13 +117,24 @@ function answer(response: ServerResponse, asked: ParsedRequest, options: HttpFro
     const log = options.log?.(pod.replace('/pods/', '/'), asked.query);
     if (log !== undefined) {
       response.writeHead(200, { 'content-type': 'text/plain' });
-      response.end(log);
+      // A reader that leaves ends the log; that is no error.
+      pipeline(Readable.from(log), response, () => undefined);
       return;
     }
   }
   const [status, body] = replyTo(asked, options);
   response.writeHead(status, { 'content-type': 'application/json' });
   response.end(JSON.stringify(body));
+}
+
+/** In the exec protocol of Kubernetes, each message begins with the number of its channel. */
+function sendResult(socket: WebSocket, { stdout, stderr, exitCode }: CommandResult): void {
+  const causes = [{ reason: 'ExitCode', message: String(exitCode) }];
+  const status =
+    exitCode === 0 ? { status: 'Success' } : { status: 'Failure', details: { causes } };
+  for (const [index, text] of [stdout, stderr, JSON.stringify(status)].entries())
+    socket.send(Buffer.from([index + 1, ...Buffer.from(text)]));
+  socket.close();
 }
 
 function replyTo(asked: ParsedRequest, { api, may, isExpired }: HttpFrontOptions): Reply {
@@ -125,29 +163,47 @@ interface Attributes {
 const describe = ({ verb, resource, namespace }: Attributes): string =>
   `${verb} ${resource}${namespace === undefined ? '' : ` in ${namespace}`}`;
 
-const PATH = /^\/apis?\/(?:[^/]+\/)?[^/]+\/(?:namespaces\/([^/]+)\/)?([^/]+)\/([^/]+)$/;
+const PATH =
+  /^\/(?:api|apis\/[^/]+)\/[^/]+\/(?:namespaces\/([^/]+)\/)?([^/]+)(?:\/([^/]+))?(\/scale)?$/;
 const VERBS: { readonly [method: string]: string } = {
   GET: 'get',
+  POST: 'create',
+  PUT: 'update',
   PATCH: 'patch',
   DELETE: 'delete',
 };
 
 function objectReply(
   api: FakeApiServer,
-  { method, path, type, body }: ParsedRequest,
+  { user, method, path, query, type, body }: ParsedRequest,
   may: (what: string) => boolean,
 ): Reply {
-  const [, namespace, plural = '', name = ''] = PATH.exec(path) ?? [];
+  const [, namespace, plural = '', name = '', scale] = PATH.exec(path) ?? [];
   const ref = KINDS.find((kind) => kind.plural === plural);
-  const verb = VERBS[method];
+  const verb = method === 'GET' && name === '' ? 'list' : VERBS[method];
   if (ref === undefined || verb === undefined) return refusal(404, `no ${method} ${path}`);
-  const what = describe({ verb, resource: plural, ...(namespace && { namespace }) });
+  const scope = namespace === undefined ? {} : { namespace };
+  const what = describe({ verb, resource: plural, ...scope });
   if (!may(what)) return refusal(403, `cannot ${what}`);
-  const key = { name, ...(namespace && { namespace }) };
-  if (method === 'PATCH') return [200, api.patch(ref, key, PATCHES[type] ?? 'merge', body)];
-  const object = api.get(ref, key);
-  if (method === 'DELETE') api.delete(ref, key);
-  return [200, object];
+  const key = { name, ...scope };
+  const sent = { by: user, dryRun: query.has('dryRun') };
+  switch (verb) {
+    case 'list':
+      return [200, api.list(ref, { ...Object.fromEntries(query), ...scope })];
+    case 'create':
+      return [201, api.create(ref, body as KubeObject, sent)];
+    case 'update':
+      return [200, api.update(ref, body as KubeObject, sent)];
+    case 'patch': {
+      const options = { ...sent, ...(scale && { subresource: 'scale' as const }) };
+      return [200, api.patch(ref, key, PATCHES[type] ?? 'merge', body, options)];
+    }
+    default: {
+      const object = api.get(ref, key);
+      if (verb === 'delete') api.delete(ref, key, sent);
+      return [200, object];
+    }
+  }
 }
 
 const refusal = (code: number, message: string): Reply => [

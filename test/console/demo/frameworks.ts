@@ -1,0 +1,52 @@
+import { SchedulerClient, shellTask, take } from '../../../client/index.ts';
+
+const TASK = { cpus: 2, mem: 6_144 };
+
+export interface OperatorAddress {
+  readonly url: string;
+  /** Aborts when the operator stops. */
+  readonly stopped: AbortSignal;
+}
+
+/** A Mesos framework of the namespace `data`. It launches its tasks, then declines offers. */
+export async function startFramework(
+  { url, stopped }: OperatorAddress,
+  name: string,
+  tasks: number,
+): Promise<SchedulerClient> {
+  const running = Promise.withResolvers<void>();
+  let launched = 0;
+  const client: SchedulerClient = new SchedulerClient({
+    url,
+    credentials: { kind: 'bearer', token: `system:serviceaccount:data:${name}` },
+    framework: {
+      name,
+      user: 'nobody',
+      roles: ['data/lake'],
+      capabilities: [{ type: 'MULTI_ROLE' }],
+      failover_timeout: 86_400,
+      webui_url: `https://${name}.example.com`,
+    },
+    handlers: {
+      async onOffers(offers) {
+        const unused = [];
+        for (const offer of offers) {
+          const resources = launched < tasks ? take(TASK, offer.resources ?? [])?.taken : undefined;
+          if (resources === undefined) {
+            // One offer stays unanswered, for the pages to show.
+            if (offer.hostname !== 'node-00') unused.push(offer);
+            continue;
+          }
+          launched += 1;
+          const task = shellTask({ id: `${name}-${launched}`, offer, resources, command: name });
+          await client.launch([offer], [task], { refuse_seconds: 0 });
+        }
+        if (unused.length > 0) await client.decline(unused, { refuse_seconds: 600 });
+        if (launched === tasks) running.resolve();
+      },
+    },
+  });
+  stopped.addEventListener('abort', () => client.stop());
+  await Promise.race([running.promise, client.run()]);
+  return client;
+}

@@ -1,0 +1,79 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { LABEL } from '../../../common/model/labels.ts';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { podRequests } from '../../../operator/src/tasks/podRequests.ts';
+import type { HttpFrontOptions } from '../../support/fakeApi/httpFront.ts';
+import type { PodStep } from '../../support/pretendKubelet.ts';
+import type { WholeOperator } from '../../support/wholeOperator.ts';
+
+/** What the programs in the demo's containers do: how they end, what they use and what they log. */
+
+const REFUSED = '\u001b[1;31mERROR\u001b[0m cannot reach payments:8443: connection refused';
+
+/** One instance of the new `checkout` fails, as do all of the new `landing`; batch tasks end. */
+export function stepsOf({ metadata, spec }: Pod): readonly PodStep[] {
+  const image = spec.containers[0]?.image ?? '';
+  const instance = Number(metadata.labels?.[LABEL.instance]);
+  if (image.endsWith('/checkout:4.14.0') && instance === 31)
+    return [{ afterMs: 20_000, exitCode: 1, message: `connecting to payments:8443\n${REFUSED}` }];
+  if (image.endsWith('/landing:2.1.0'))
+    return [{ afterMs: 5_000, exitCode: 2, message: 'unknown option --theme' }];
+  if (/\/(reindex|settle):/.test(image)) return [{ afterMs: (4 + instance) * 60_000, exitCode: 0 }];
+  return [];
+}
+
+/** Reports usage as the node agents do: each job uses its own part of its request, in waves. */
+export function reportUsage({ api, usage }: WholeOperator): void {
+  const running = [...(api.all(PODS) as Iterable<Pod>)].filter(
+    ({ status }) => status?.phase === 'Running',
+  );
+  const usageOf = (pod: Pod) => {
+    const rng = createSeededRng(pod.metadata.labels?.[LABEL.job] ?? '');
+    const wave = Math.sin(api.clock.nowMs() / 400_000 + rng.next() * 6);
+    const part = 0.25 + rng.next() * 0.45;
+    const { cpus = 0, mem = 0 } = podRequests(pod);
+    return {
+      uid: pod.metadata.uid ?? '',
+      cpuMillis: Math.round(cpus * part * (1 + wave / 4)),
+      memoryBytes: Math.round(mem * part),
+    };
+  };
+  for (const [node, pods] of Map.groupBy(running, ({ spec }) => spec.nodeName ?? ''))
+    usage.report(node, pods.map(usageOf));
+}
+
+/** With colours, markup that must stay text, and a character that reverses the text after it. */
+const LINES = [
+  'listening on :8080',
+  '\u001b[32mINFO\u001b[0m order 48113 accepted',
+  '\u001b[32mINFO\u001b[0m order 48114 accepted',
+  'GET /healthz 200 1 ms',
+  'no invoice named \u202efdp.exe',
+  '\u001b[33mWARN\u001b[0m payments:8443 is slow: 1,912 ms',
+  'retrying in 500 ms <b>not bold</b>',
+  REFUSED,
+];
+
+const linesAt = (timeMs: number): string =>
+  LINES.map((line) => `${new Date(timeMs).toISOString()} ${line}\n`).join('');
+
+/** A running task goes on logging: one of `gateway` 2,000 lines a second, any other one 8. */
+export async function* logOf({ metadata, status }: Pod): AsyncIterable<string> {
+  const startedMs = Date.parse(status?.startTime ?? '');
+  for (let second = 0; second < 20; second += 4) yield linesAt(startedMs + second * 1_000);
+  const [everyMs, times] = metadata.labels?.[LABEL.job] === 'gateway' ? [100, 25] : [1_000, 1];
+  if (status?.phase !== 'Running') return;
+  for (;;) {
+    await pause(everyMs);
+    yield linesAt(Date.now()).repeat(times);
+  }
+}
+
+/** A shell that echoes its command and finds no program. */
+export const exec: NonNullable<HttpFrontOptions['exec']> = (command) => ({
+  stdout: `${command.at(-1)}\n`,
+  stderr: '\u001b[31mnot found\u001b[0m\n',
+  exitCode: 127,
+});
