@@ -91,7 +91,10 @@ export function countSums(
   usage?: Pick<UsageBoard, 'usedBy'>,
 ): Sums {
   const tally = new Tally();
-  for (const task of tasks) tally.add(taskSums(task, usage?.usedBy(task.pod.metadata.uid ?? '')));
+  // Separate short passes are faster than one long pass, because their cache misses overlap.
+  const uids = tasks.map((task) => task.pod.metadata.uid ?? '');
+  const used = uids.map((uid) => usage?.usedBy(uid));
+  for (const part of tasks.map((task, index) => taskSums(task, used[index]))) tally.add(part);
   for (const offer of offers) tally.add(offerSums(offer));
   return tally.sums();
 }
