@@ -140,7 +140,7 @@ function statusOf(
     );
   if (state === 'TASK_STAGING')
     return refuse(`Received TASK_STAGING from executor ${executor} which is not allowed`);
-  if (JSON.stringify(status).length > MAX_STATUS_BYTES)
+  if (Buffer.byteLength(JSON.stringify(status)) > MAX_STATUS_BYTES)
     return refuse(`'status' is longer than ${MAX_STATUS_BYTES} bytes of JSON`);
   return ok({ ...status, uuid });
 }

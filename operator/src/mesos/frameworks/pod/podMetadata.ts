@@ -15,8 +15,8 @@ import type { PodContext } from './podContext.ts';
 const TASK_LABEL_PREFIX = 'task.mezzo.dev/';
 const LABEL_NAME = /^[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
 const MAX_LABELS = 64;
-/** Maximum length of the JSON for labels and discovery information on a Pod. */
-const MAX_TASK_INFO = 65_536;
+/** Maximum size of the JSON for labels and discovery information on a Pod. */
+const MAX_TASK_INFO_BYTES = 65_536;
 
 /** Metadata that identify a Pod: its framework, and the exact ids of its tasks. */
 export function metadataOf(
@@ -91,7 +91,7 @@ function taskInfoOf({ labels, discovery }: TaskInfo): object {
     ...(labels === undefined || labels.labels.length === 0 ? {} : { labels: labels.labels }),
     ...(discovery === undefined ? {} : { discovery }),
   };
-  return JSON.stringify(taskInfo).length > MAX_TASK_INFO ? {} : taskInfo;
+  return Buffer.byteLength(JSON.stringify(taskInfo)) > MAX_TASK_INFO_BYTES ? {} : taskInfo;
 }
 
 /** The tasks of a Pod; empty when it has no such annotations. */

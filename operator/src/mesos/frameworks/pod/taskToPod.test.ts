@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { frameworkId, taskId } from '../../../../../common/model/ids.ts';
+import { ANNOTATION } from '../../../../../common/model/labels.ts';
 import { withoutNulls } from '../../../../../common/schema/mesos/lenient.ts';
 import { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { anyCodePoint } from '../../../../../test/support/anyCodePoint.ts';
@@ -343,4 +344,12 @@ describe('names', () => {
       /^[0-9a-f]{8}-[0-9a-f]{4}-8[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/,
     );
   });
+});
+
+test('limits the labels that a Pod stores in bytes, not characters', () => {
+  const stored = (letter: string): boolean => {
+    const labels = { labels: [{ key: 'note', value: letter.repeat(40_000) }] };
+    return podOf({ labels }).metadata.annotations?.[ANNOTATION.taskInfo] !== undefined;
+  };
+  expect([stored('e'), stored('é')]).toEqual([true, false]);
 });
