@@ -247,3 +247,18 @@ jobs = [Service(name = 'a', task = task, ${more})]`,
     );
   });
 });
+
+test.each([
+  ['CountSlaPolicy(count = 2)', false],
+  ['CountSlaPolicy(count = 3)', true],
+  ['PercentageSlaPolicy(percentage = 95)', true],
+])(
+  '%s of 3 instances keeps 2 available; a note says that it is lowered: %s',
+  (policy, isLowered) => {
+    const [converted] = read(
+      `${HELLO}jobs = [Service(name = 'web', task = task, instances = 3, sla_policy = ${policy})]`,
+    );
+    expect(converted?.object?.spec).toMatchObject({ sla: { minAvailable: 2 } });
+    expect(converted?.notes.some((note) => note.includes('lowered from 3 to 2'))).toBe(isLowered);
+  },
+);

@@ -147,15 +147,18 @@ function slaOf(policy: Fields, instances: number, findings: Findings): object | 
   if (type === 'CoordinatorSlaPolicy') {
     findings.note('CoordinatorSlaPolicy is not supported; set a fixed sla.minAvailable instead');
     policy.skip();
-  } else if (type !== undefined)
-    findings.note('the instance count of the SLA policy is imported, but its duration is ignored');
+  } else if (type !== undefined) findings.note('the duration of the SLA policy is ignored');
   const percentage = policy.number('percentage');
   const minimum =
     policy.number('count') ??
     (percentage === undefined ? undefined : Math.ceil((instances * percentage) / 100));
-  return minimum === undefined
-    ? undefined
-    : { minAvailable: Math.min(minimum, Math.max(0, instances - 1)) };
+  if (minimum === undefined) return undefined;
+  const minAvailable = Math.min(minimum, Math.max(0, instances - 1));
+  if (minAvailable < minimum)
+    findings.note(
+      `sla.minAvailable is lowered from ${minimum} to ${minAvailable}, so that a drain can move an instance`,
+    );
+  return { minAvailable };
 }
 
 function updateOf(config: Fields, instances: number, findings: Findings): object {
