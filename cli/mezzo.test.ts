@@ -1,4 +1,4 @@
-import { copyFile, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { copyFile, cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
@@ -7,16 +7,44 @@ import { type CheckoutManifest, publishedManifest } from '../package/manifest.mj
 
 const MEZZO = join(import.meta.dirname, 'mezzo.mjs');
 
-/** Runs `mezzo --version` with `process.version` faked as `version`. */
-function runWith(version: string, mezzo = MEZZO): Promise<ExecResult> {
+/** Runs `mezzo --version` with `process.version` faked as `version`, and these flags of Node. */
+function runWith(version: string, mezzo = MEZZO, flags: string[] = []): Promise<ExecResult> {
   const pretend = `Object.defineProperty(process, 'version', { value: '${version}' })`;
   const preload = `data:text/javascript,${encodeURIComponent(pretend)}`;
-  return tryExec(process.execPath, ['--import', preload, mezzo, '--version']);
+  return tryExec(process.execPath, [...flags, '--import', preload, mezzo, '--version']);
 }
 
-test.each(['v18.20.8', 'v20.20.0', 'v22.19.0'])('a checkout runs with Node %s', async (version) => {
+test('a checkout runs with Node 22.19', async () => {
   const stdout = expect.stringMatching(/^\d+\.\d+\.\d+\n$/);
-  expect(await runWith(version)).toEqual({ code: 0, stdout, stderr: '' });
+  expect(await runWith('v22.19.0')).toEqual({ code: 0, stdout, stderr: '' });
+});
+
+test('a checkout switches to the packaged Node if the running one cannot strip types', async () => {
+  // A small checkout, so that the test never reinstalls the dependencies of the real one.
+  const folder = await mkdtemp(join(tmpdir(), 'mezzo-checkout-'));
+  const bin = join(folder, 'node_modules', `node-${process.platform}-${process.arch}`, 'bin');
+  const files = {
+    'package.json': '{"type":"module"}',
+    'package-lock.json': '{"packages":{}}',
+    'node_modules/.package-lock.json': '{"packages":{}}',
+    'cli/main.ts': 'export const main = (argv: string[]) => console.log(...argv.slice(2));',
+  };
+  try {
+    for (const path of ['cli/mezzo.mjs', 'local-cluster/bootstrap.mjs'])
+      await cp(join(import.meta.dirname, '..', path), join(folder, path));
+    await mkdir(bin, { recursive: true });
+    await symlink(process.execPath, join(bin, 'node'));
+    for (const [path, text] of Object.entries(files)) await writeFile(join(folder, path), text);
+    const mezzo = join(folder, 'cli', 'mezzo.mjs');
+    for (const version of ['v18.20.8', 'v20.20.0', 'v22.17.0'])
+      expect(await runWith(version, mezzo, ['--no-experimental-strip-types'])).toEqual({
+        code: 0,
+        stdout: '--version\n',
+        stderr: '',
+      });
+  } finally {
+    await rm(folder, { recursive: true });
+  }
 });
 
 test('an installed package reports its minimum Node version, and runs on that version', async () => {
