@@ -150,7 +150,7 @@ async function measure({
 async function kubeconfigFor(server: string, folder: string): Promise<string> {
   const path = join(folder, 'kubeconfig');
   const config = {
-    clusters: [{ name: 'c', cluster: { server, 'insecure-skip-tls-verify': true } }],
+    clusters: [{ name: 'c', cluster: { server } }],
     contexts: [{ name: 'x', context: { cluster: 'c', user: 'u' } }],
     'current-context': 'x',
   };

@@ -27,6 +27,8 @@ const DEFAULTS = {
   maxReplyBytes: 16 * 1024 * 1024,
   /** Whether later requests go directly to the target of a redirect, until one of them fails. */
   cachesLeader: false,
+  /** If false, a redirect is an error, so the token goes only to the configured address. */
+  followsRedirects: true,
 };
 
 export interface OperatorRequest {
@@ -105,7 +107,7 @@ export class OperatorClient {
   }
 
   async #follow(path: string, request: OperatorRequest): Promise<IncomingMessage> {
-    const { url, name, cachesLeader } = this.#options;
+    const { url, name, cachesLeader, followsRedirects } = this.#options;
     let target = this.#leader.get(path) ?? new URL(path, url);
     for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects += 1) {
       const reply = await this.#send(target, request);
@@ -114,7 +116,8 @@ export class OperatorClient {
         if (cachesLeader && redirects > 0) this.#leader.set(path, target);
         return reply;
       }
-      if ((statusCode !== 307 && statusCode !== 308) || headers.location === undefined)
+      const isRedirect = statusCode === 307 || statusCode === 308;
+      if (!followsRedirects || !isRedirect || headers.location === undefined)
         throw await refusalOf(reply, name);
       reply.on('error', () => undefined).resume();
       target = redirectTarget(headers.location, target);

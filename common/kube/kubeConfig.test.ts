@@ -102,6 +102,17 @@ describe('a kubeconfig', () => {
     );
   });
 
+  test('describes the request to an exec plug-in in KUBERNETES_EXEC_INFO', async () => {
+    const apiVersion = 'client.authentication.k8s.io/v1';
+    const script = 'JSON.stringify({ status: { token: process.env.KUBERNETES_EXEC_INFO } })';
+    const exec = { apiVersion, command: process.execPath, args: ['-p', script] };
+    const config = new KubeConfig();
+    config.loadFromString(configOf('info', {}, { exec }));
+    const info = { apiVersion, kind: 'ExecCredential', spec: { interactive: false } };
+    const { headers } = await config.credential();
+    expect(headers).toEqual({ authorization: `Bearer ${JSON.stringify(info)}` });
+  });
+
   test('supports the OpenID Connect auth provider', async () => {
     const part = (content: object): string =>
       Buffer.from(JSON.stringify(content)).toString('base64url');

@@ -12,8 +12,8 @@ import {
   newUsers,
   type User,
 } from '@kubernetes/client-node/dist/config_types.js';
-import { ExecAuth } from '@kubernetes/client-node/dist/exec_auth.js';
 import { load } from 'js-yaml';
+import { type ExecPlugin, ExecPlugins } from './execPlugins.ts';
 
 export interface TlsMaterial {
   readonly ca?: string | Buffer;
@@ -51,15 +51,10 @@ interface WrittenConfig {
   readonly 'current-context'?: string;
 }
 
-/** The `users[].user.exec` section of a kubeconfig. */
-interface LoginProgram {
-  command?: string;
-}
-
 const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 /**
- * Ignores invalid contexts. Only the current context needs a cluster, and
- * `kubectl config set-context` can create contexts without one.
+ * Ignores invalid contexts and clusters. Only the current ones must be complete, and
+ * `kubectl config` can create contexts without a cluster, and clusters without a server.
  */
 const LENIENT = { onInvalidEntry: 'filter' } as const;
 
@@ -81,8 +76,7 @@ function defaultFiles(): readonly string[] {
  */
 export class KubeConfig {
   #contents: Contents = { clusters: [], users: [], contexts: [], currentContext: '' };
-  /** Runs exec plug-ins and caches their credentials until they expire. */
-  readonly #plugins = new ExecAuth();
+  readonly #plugins = new ExecPlugins();
 
   getClusters(): Cluster[] {
     return this.#contents.clusters;
@@ -122,11 +116,11 @@ export class KubeConfig {
   loadFromString(text: string, folder = '.'): void {
     const written = (load(text) ?? {}) as WrittenConfig;
     this.#contents = {
-      clusters: newClusters(written.clusters),
+      clusters: newClusters(written.clusters, LENIENT),
       users: newUsers(written.users).map((user, index) => {
         // client-node ignores `tokenFile`.
         const file = written.users?.[index]?.user?.tokenFile;
-        return file === undefined ? user : withTokenFile(user, resolve(folder, file));
+        return file ? withTokenFile(user, resolve(folder, file)) : user;
       }),
       contexts: newContexts(written.contexts, LENIENT),
       currentContext: written['current-context'] ?? '',
@@ -142,7 +136,7 @@ export class KubeConfig {
       if (user.certFile) user.certFile = resolve(folder, user.certFile);
       if (user.keyFile) user.keyFile = resolve(folder, user.keyFile);
       // A command without a slash is looked up in PATH.
-      const login = user.exec as LoginProgram | null | undefined;
+      const login = user.exec as ExecPlugin | null | undefined;
       if (login?.command?.includes('/') === true) login.command = resolve(folder, login.command);
     }
   }
@@ -184,22 +178,22 @@ export class KubeConfig {
       throw new Error(
         `cluster "${cluster.name}" has the address ${cluster.server}, and without TLS no credentials are sent; use https, or set insecure-skip-tls-verify: true for the cluster`,
       );
+    const provider = await providers?.get(user.authProvider?.name)?.();
+    const plugin = provider === undefined ? await this.#plugins.statusFor(user) : {};
     const headers: Record<string, string> = {};
     if (user.impersonateUser) headers['Impersonate-User'] = user.impersonateUser;
     const options: RequestOptions = {
       headers,
       ca: contentOf(cluster?.caFile, cluster?.caData),
-      cert: contentOf(user.certFile, user.certData),
-      key: contentOf(user.keyFile, user.keyData),
+      cert: plugin.clientCertificateData || contentOf(user.certFile, user.certData),
+      key: plugin.clientKeyData || contentOf(user.keyFile, user.keyData),
       ...(cluster?.skipTLSVerify === true && { rejectUnauthorized: false }),
       ...(cluster?.tlsServerName && { servername: cluster.tlsServerName }),
-      ...(user.username && { auth: `${user.username}:${user.password}` }),
+      ...(user.username && { auth: `${user.username}:${user.password ?? ''}` }),
     };
-    const provider = await providers?.get(user.authProvider?.name)?.();
-    if (provider !== undefined) await provider.applyAuthentication(user, options);
-    else if (this.#plugins.isAuthProvider(user))
-      await this.#plugins.applyAuthentication(user, options);
-    if (user.token) headers['Authorization'] = `Bearer ${user.token}`;
+    await provider?.applyAuthentication(user, options);
+    const token = user.token || plugin.token;
+    if (token) headers['Authorization'] = `Bearer ${token}`;
     return options;
   }
 

@@ -40,7 +40,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true });
 });
 
-async function configure(user: object): Promise<void> {
+async function configure(user: object, cluster: object = {}): Promise<void> {
   const config = {
     'current-context': 'here',
     contexts: [{ name: 'here', context: { cluster: 'c', user: 'u' } }],
@@ -49,9 +49,10 @@ async function configure(user: object): Promise<void> {
         name: 'c',
         cluster: {
           server: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
-          'insecure-skip-tls-verify': true,
+          ...cluster,
         },
       },
+      { name: 'unused', cluster: { server: '' } },
     ],
     users: [{ name: 'u', user }],
   };
@@ -107,6 +108,26 @@ test('gets the token from an exec credential plugin', async () => {
   await chmod(plugin, 0o755);
   await configure({ exec: { command: './plugin', env: [{ name: 'WHO', value: 'me' }] } });
   expect((await readAccess(kubeconfig)).headers).toEqual({ authorization: 'Bearer of me' });
+});
+
+test('connects directly and as its own user, ignoring proxy-url and impersonation', async () => {
+  await configure({ token: 'abc', as: 'other' }, { 'proxy-url': 'http://proxy.invalid' });
+  await apply();
+  expect(asked[0]?.headers).toMatchObject({ authorization: 'Bearer abc' });
+  expect(asked[0]?.headers).not.toHaveProperty('impersonate-user');
+});
+
+test('ignores an empty tokenFile', async () => {
+  await configure({ token: 'abc', tokenFile: '' });
+  expect((await readAccess(kubeconfig)).headers).toEqual({ authorization: 'Bearer abc' });
+});
+
+test('prefers inline certificates over files', async () => {
+  const both = (name: string): object => ({ [name]: 'missing', [`${name}-data`]: btoa(name) });
+  const cluster = { server: 'https://api.test', ...both('certificate-authority') };
+  await configure({ ...both('client-certificate'), ...both('client-key') }, cluster);
+  const { tls } = await readAccess(kubeconfig);
+  expect(Object.values(tls).join()).toBe('certificate-authority,client-certificate,client-key');
 });
 
 test('rejects a kubeconfig without a cluster with a clear error', async () => {

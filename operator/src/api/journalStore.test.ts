@@ -1,4 +1,6 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
@@ -55,6 +57,24 @@ describe('a journal served by another process', () => {
       },
     };
   });
+});
+
+test('the client of a journal server does not follow a redirect', async () => {
+  const paths: unknown[] = [];
+  const server = createServer((request, response) => {
+    paths.push(request.url);
+    response.writeHead(307, { location: '/elsewhere' }).end();
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const journal = createHttpJournal({ kind: 'http', url });
+  try {
+    await expect(journal.prune(0, 1)).rejects.toThrow('answered 307');
+    expect(paths).toEqual([JOURNAL_CALL_PATH]);
+  } finally {
+    await journal.close();
+    server.close();
+  }
 });
 
 describe("the journal store's HTTP API", () => {

@@ -6,12 +6,21 @@ import {
   parserOf,
   runCommand,
 } from '../../../../common/system/commandLine.ts';
-import { integer, NAME, oneOf, text } from '../../../../common/system/flagTypes.ts';
+import { type FlagType, NAME, oneOf, text } from '../../../../common/system/flagTypes.ts';
 import { ignoreMissing } from './objects.ts';
 import type { UninstallOptions, UninstallTools } from './types.ts';
 import { uninstall } from './uninstall.ts';
 
-const SECONDS = integer(0, 999_999_999);
+/** Accepts every notation of a whole number, such as 1e+06. */
+const SECONDS: FlagType<number> = {
+  placeholder: 'N',
+  expected: 'a whole number of seconds, at least 0',
+  bounds: 'at least 0',
+  parse: (given) => {
+    const seconds = Number(given);
+    return Number.isInteger(seconds) && seconds >= 0 ? seconds : undefined;
+  },
+};
 
 const FLAGS = {
   namespace: { type: NAME, required: true, help: 'Namespace of the operator.' },

@@ -43,6 +43,18 @@ test('reads from environment variables the options for which older images have n
   });
 });
 
+test.each([
+  ['1e+06', 1_000_000],
+  ['120.0', 120],
+  ['1000000000', 1_000_000_000],
+  ['1.5', undefined],
+  ['-1', undefined],
+])('reads %s seconds as %s', (given, seconds) => {
+  const args = ['--namespace=ns', '--deployment=d', '--job=j', `--job-seconds=${given}`];
+  const parsed = parseUninstallFlags([...args, `--stop-timeout-seconds=${given}`]);
+  expect(parsed.ok ? parsed.value.job?.seconds : undefined).toBe(seconds);
+});
+
 test("removes Mezzo's scheduling gate from task Pods and keeps other gates", async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);

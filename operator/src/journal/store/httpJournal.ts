@@ -29,6 +29,7 @@ class HttpJournal implements Journal {
       connections: CONNECTIONS,
       timeoutMs: TIMEOUT_MS,
       maxReplyBytes: MAX_REPLY_BYTES,
+      followsRedirects: false,
     });
   }
 
