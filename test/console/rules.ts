@@ -2,18 +2,22 @@ import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { openView, type View } from './views.ts';
 
-const THEMES = ['light', 'dark'] as const;
+/** The themes differ only in colours, so the second one needs only the rules about colours. */
+const THEMES: readonly (readonly ['light' | 'dark', axe.RunOptions])[] = [
+  ['light', {}],
+  ['dark', { runOnly: ['color-contrast', 'link-in-text-block'] }],
+];
 
 /** Returns each violated axe rule, with the offending elements. */
-const brokenOn = (page: Page): Promise<readonly string[]> =>
-  page.evaluate(async () => {
+const brokenOn = (page: Page, rules: axe.RunOptions): Promise<readonly string[]> =>
+  page.evaluate(async (options) => {
     const judge = (globalThis as unknown as { readonly axe: typeof axe }).axe;
-    const { violations } = await judge.run({ resultTypes: ['violations'] });
+    const { violations } = await judge.run({ ...options, resultTypes: ['violations'] });
     return violations.map(
       ({ id, help, nodes }) =>
         `${id}, ${help}: ${nodes.map(({ target }) => target.join(' ')).join('; ')}`,
     );
-  });
+  }, rules);
 
 /** Creates one page for many views, because opening a page costs more than checking a view. */
 export const pageForViews = (browser: Browser): Promise<Page> =>
@@ -28,9 +32,9 @@ export async function judgeView(
   const broken = new Map<string, readonly string[]>();
   await openView(page, url, view);
   await page.evaluate(axe.source);
-  for (const colorScheme of THEMES) {
+  for (const [colorScheme, rules] of THEMES) {
     await page.emulateMedia({ colorScheme });
-    broken.set(colorScheme, await brokenOn(page));
+    broken.set(colorScheme, await brokenOn(page, rules));
   }
   return broken;
 }
