@@ -1,4 +1,4 @@
-import { globSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
@@ -20,4 +20,15 @@ test('docs/README.md lists every page of docs', () => {
   const docs = join(REPOSITORY, 'docs');
   const listed = new Set(linksIn(join(docs, 'README.md')));
   expect(pagesIn(docs).filter((page) => !listed.has(page))).toEqual(['README.md']);
+});
+
+test('every room has a README of at most ten lines, which ARCHITECTURE.md links to', () => {
+  const linked = linksIn(join(REPOSITORY, 'ARCHITECTURE.md'));
+  const rooms = globSync(['common/*/', 'operator/src/*/'], { cwd: REPOSITORY });
+  expect(rooms).toContain('operator/src/jobs');
+  for (const page of rooms.map((room) => `${room}/README.md`)) {
+    expect(linked).toContain(page);
+    const lines = readFileSync(join(REPOSITORY, page), 'utf8').trimEnd().split('\n');
+    expect({ page, excess: lines.slice(10) }).toEqual({ page, excess: [] });
+  }
 });
