@@ -1,5 +1,5 @@
 import { isWithin } from '../common/model/rolePaths.ts';
-import { amountIn } from './amountIn.ts';
+import { parseQuantity } from '../common/schema/quantity.ts';
 
 /**
  * A table filter: terms that a row must all match, such as
@@ -157,4 +157,14 @@ function* wordsOf(text: string): Generator<readonly [string, string | undefined,
 function alternativesOf(text: string): readonly string[] {
   const parts = text.match(/(?:"[^"]*"?|[^",])+/g) ?? [];
   return parts.map((part) => part.replaceAll('"', '').toLowerCase()).filter((part) => part !== '');
+}
+
+const BYTES: ReadonlySet<string> = new Set(['mem', 'disk']);
+
+/** Parses an amount in a filter, ignoring case: `4`, `0.5`, `500m`; `64Gi`, `64g`. Undefined for anything else. */
+function amountIn(resource: string, text: string): number | undefined {
+  const written = BYTES.has(resource)
+    ? text.replace(/([kmgtp])i?b?$/i, (_, unit: string) => `${unit.toUpperCase()}i`)
+    : text.toLowerCase();
+  return parseQuantity(resource, written);
 }

@@ -4,13 +4,14 @@ import { startApiServer } from './apiServer.ts';
 import { ensureAssets } from './assets/ensure.ts';
 import type { AssetOptions } from './assets/types.ts';
 import { type ClusterPki, createClusterPki } from './clusterPki.ts';
+import type { ServedCluster } from './controllerManager.ts';
 import { startControllerManager } from './controllerManager.ts';
 import { type Etcd, restoreBackup, startEtcd } from './etcd.ts';
 import { kubeconfig } from './kubeconfig.ts';
 import { createNodeNetwork, type NodeNetwork } from './nodes/nodeNetwork.ts';
-import { startScheduler } from './scheduler.ts';
 import { freePorts } from './support/freePorts.ts';
 import type { Lifetime, ManagedProcess } from './support/managedProcess.ts';
+import { startProcess } from './support/managedProcess.ts';
 
 export interface ControlPlaneOptions {
   /** State folder: certificates, kubeconfig, etcd's data, logs, pid files. Files of an earlier cluster are deleted. */
@@ -175,4 +176,34 @@ function apiHosts(advertiseAddress: string, serviceCidr: string): readonly strin
   const full = 'kubernetes.default.svc.cluster.local';
   const serviceAddress = serviceCidr.replace(/\.\d+\/\d+$/, '.1');
   return ['localhost', ...names, full, LOOPBACK, serviceAddress, advertiseAddress];
+}
+
+/**
+ * Starts kube-scheduler. Mezzo creates tasks with their node already set, except tasks whose volume
+ * claims kube-scheduler must bind.
+ */
+async function startScheduler({
+  dir,
+  url,
+  pki,
+  lifetime,
+  assets,
+}: ServedCluster): Promise<ManagedProcess> {
+  const { 'kube-scheduler': command } = await ensureAssets(['kube-scheduler'], assets);
+  const user = 'system:kube-scheduler';
+  const credentials = await pki.issueTo('scheduler', { commonName: user });
+  const path = join(dir, 'scheduler.kubeconfig');
+  const access = { url, authority: pki.authority.certificate };
+  await writeFile(path, kubeconfig({ ...access, user, credentials }), { mode: 0o600 });
+  return startProcess({
+    name: 'kube-scheduler',
+    command,
+    dir,
+    lifetime,
+    args: [
+      `--kubeconfig=${path}`,
+      '--leader-elect=false',
+      '--secure-port=0', // disable the listener, which has no clients
+    ],
+  });
 }

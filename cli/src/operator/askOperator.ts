@@ -1,12 +1,12 @@
+import { spawn } from 'node:child_process';
 import { type IncomingMessage, request as requestPlain } from 'node:http';
 import { request as requestTls } from 'node:https';
 import { text as textOf } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '../cluster.ts';
 import type { Call, OptionEntry } from '../command.ts';
-import { kubectl } from '../kubectl.ts';
+import { explain, kubectl } from '../kubectl.ts';
 import { findOperator } from './findOperator.ts';
-import { throughTunnel } from './tunnel.ts';
 
 export const OPERATOR_NAMESPACE: OptionEntry = [
   '--operator-namespace <name>',
@@ -161,4 +161,36 @@ async function send(
       .end(body === undefined ? undefined : JSON.stringify(body));
   });
   return { status: response.statusCode ?? 0, text: await textOf(response) };
+}
+
+/** Forwards a free port of this machine to a port of a Pod until `use` has ended. */
+async function throughTunnel<T>(
+  cluster: Cluster,
+  { pod, port }: { readonly pod: string; readonly port: number },
+  use: (port: number) => Promise<T>,
+): Promise<T> {
+  const args = cluster.argsOf('port-forward', `pod/${pod}`, `:${port}`, '--address=127.0.0.1');
+  const child = spawn('kubectl', args, { stdio: ['ignore', 'pipe', 'pipe'] });
+  let stderr = '';
+  child.stderr.on('data', (data: Buffer) => {
+    stderr += data.toString();
+  });
+  const ended = new Promise<never>((_, reject) => {
+    child.once('error', (error) => reject(new Error(explain(error), { cause: error })));
+    child.once('close', () => reject(new Error(explain({ stderr }))));
+  });
+  // The output must be read to the end: kubectl exits if its pipe is closed.
+  const opened = new Promise<number>((resolve) => {
+    let stdout = '';
+    child.stdout.on('data', (data: Buffer) => {
+      stdout += data.toString();
+      const found = /^Forwarding from 127\.0\.0\.1:(\d+)/m.exec(stdout)?.[1];
+      if (found !== undefined) resolve(Number(found));
+    });
+  });
+  try {
+    return await use(await Promise.race([opened, ended]));
+  } finally {
+    child.kill();
+  }
 }

@@ -6,6 +6,8 @@ import { loginFault, session } from '../data/api.ts';
 import { operatorState } from '../data/live.ts';
 import { useLoaded } from '../data/loaded.ts';
 import { OverviewContext } from '../data/overview.ts';
+import { KEY_HELP } from '../keys/decideKey.ts';
+import { isHelpOpen } from '../keys/keys.ts';
 import { AboutPage } from '../pages/about/aboutPage.tsx';
 import { ActivityPage } from '../pages/activity/activityPage.tsx';
 import { AgentPage } from '../pages/agents/agentPage.tsx';
@@ -24,7 +26,6 @@ import { WastePage } from '../pages/waste/wastePage.tsx';
 import { Empty, Failure } from '../parts/states.tsx';
 import { route } from '../route/navigation.ts';
 import { hrefOf, type PageProps, type Route } from '../route/route.ts';
-import { Help } from './help.tsx';
 import { Login } from './login.tsx';
 import { Rail } from './rail.tsx';
 import { Top, useLive } from './top.tsx';
@@ -128,5 +129,34 @@ export function App() {
         </div>
       ) : null}
     </>
+  );
+}
+
+function Help() {
+  if (!isHelpOpen.value) return null;
+  const close = (): void => {
+    isHelpOpen.value = false;
+  };
+  return (
+    <div class="cover" onClick={close}>
+      <div class="help" role="dialog" aria-label="Keys">
+        <h2>Keys</h2>
+        <dl>
+          {KEY_HELP.map(([keys, what]) => (
+            <div key={keys}>
+              <dt>
+                {keys.split(' ').map((key) => (
+                  <kbd key={key}>{key}</kbd>
+                ))}
+              </dt>
+              <dd>{what}</dd>
+            </div>
+          ))}
+        </dl>
+        <button type="button" class="button" autofocus onClick={close}>
+          Close
+        </button>
+      </div>
+    </div>
   );
 }

@@ -1,18 +1,25 @@
 import type { ComponentChildren } from 'preact';
-import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { AgentObject, ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
-import { amountText, orderedResources, resourceName } from '../../../words/amounts.ts';
-import { numberText } from '../../../words/numbers.ts';
-import { timeOf } from '../../../words/times.ts';
+import {
+  amountText,
+  orderedResources,
+  resourceName,
+  resourcesText,
+} from '../../../words/amounts.ts';
+import { countText, numberText } from '../../../words/numbers.ts';
+import { durationText, timeOf } from '../../../words/times.ts';
 import { ActionButtons } from '../../actions/actionButton.tsx';
 import { agentActions } from '../../actions/agentActions.ts';
-import { useObject } from '../../data/kube.ts';
+import { keptOnEach } from '../../data/keptOnEach.ts';
+import { useObject, useObjects } from '../../data/kube.ts';
 import { useRows } from '../../data/live.ts';
+import { now } from '../../data/now.ts';
 import { jobsOf, type OwnTasks, useOwnTasks } from '../../data/ownTasks.ts';
 import { Bar, BarLegend } from '../../parts/bar.tsx';
 import { HistoryChart } from '../../parts/chart/historyChart.tsx';
 import { barAmounts } from '../../parts/decideBar.ts';
-import { Fact, Facts, Head } from '../../parts/layout.tsx';
+import { Block, Fact, Facts, Head } from '../../parts/layout.tsx';
 import { LoadingRows } from '../../parts/loadingRows.tsx';
 import { State } from '../../parts/mark.tsx';
 import { Answer, Empty, Loading } from '../../parts/states.tsx';
@@ -24,8 +31,6 @@ import { TASK_COLUMNS } from '../tasks/taskColumns.tsx';
 import { TaskGrid } from '../tasks/taskGrid.tsx';
 import { type AgentRow, agentShown } from './agentState.ts';
 import { Hardware } from './hardware.tsx';
-import { ReplacedIn } from './replacedIn.tsx';
-import { ReservedHere } from './reservedHere.tsx';
 
 /** Task columns without the agent column, which would be the same in every row. */
 const COLUMNS = TASK_COLUMNS.filter(({ name }) => name !== 'agent');
@@ -201,5 +206,43 @@ export function AgentPage({ params }: PageProps) {
       <ReservedHere agent={name} />
       <Tabs of={partsOf(row, own)} />
     </>
+  );
+}
+
+/** Time left until the tasks on an unresponsive agent are replaced. */
+function ReplacedIn({ row: { lostAt, tasks } }: { readonly row: AgentRow }) {
+  if (lostAt === undefined || tasks === 0) return null;
+  const left = lostAt - now.value;
+  return (
+    <>
+      ; its {countText(tasks, 'task')} {tasks === 1 ? 'is' : 'are'} replaced
+      {left > 0 ? ` in ${durationText(left)}` : ' now'}
+    </>
+  );
+}
+
+/** Reservations on an agent. Renders nothing for users who may not list them. */
+function ReservedHere({ agent }: { readonly agent: string }) {
+  const { data } = useObjects<ReservationObject>({ kind: 'Reservation' }, { everyMs: 60_000 });
+  const here = data?.items.filter(({ status }) => status?.agents?.includes(agent)) ?? [];
+  return here.length === 0 ? null : (
+    <Block title="Reserved here">
+      <table>
+        <tbody>
+          {here.map((reservation) => (
+            <tr key={reservation.metadata.name}>
+              <td class="strong">{reservation.metadata.name}</td>
+              <td>
+                <a href={hrefOf(`roles/${reservation.spec.role}`)}>{reservation.spec.role}</a>
+              </td>
+              <td>{resourcesText(keptOnEach(reservation))}</td>
+              <td class="fill muted">
+                {reservation.spec.volume === undefined ? '' : 'includes a volume'}
+              </td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </Block>
   );
 }

@@ -1,18 +1,19 @@
 import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
 import { usedOf } from '../../../resources.ts';
+import type { OfferReasons } from '../../../wire.ts';
 import { partText, resourcesText } from '../../../words/amounts.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
 import { taskShown } from '../../../words/states.ts';
 import { durationText, timeOf } from '../../../words/times.ts';
 import { useObject } from '../../data/kube.ts';
 import { useRows } from '../../data/live.ts';
+import { useLoaded } from '../../data/loaded.ts';
 import { Block, Fact, Facts, Head } from '../../parts/layout.tsx';
 import { State } from '../../parts/mark.tsx';
 import { Answer, Empty } from '../../parts/states.tsx';
 import { Age, Clock } from '../../parts/time.tsx';
 import { hrefOf, type PageProps } from '../../route/route.ts';
 import { type FrameworkRow, frameworkShown } from './frameworksPage.tsx';
-import { NoOffers } from './noOffers.tsx';
 import { OutcomeTable } from './outcomes.tsx';
 
 /** The web address of a framework, if it is http or https; others are not linked. */
@@ -173,6 +174,35 @@ export function FrameworkPage({ params }: PageProps) {
       }
     >
       {(object) => <View object={object} row={row} />}
+    </Answer>
+  );
+}
+
+/** Why a framework gets no more offers, by role; the same as `mezzo framework why`. */
+function NoOffers({ framework }: { readonly framework: string }) {
+  const path = `api/why-no-offers?framework=${encodeURIComponent(framework)}`;
+  const answer = useLoaded<OfferReasons>(path, { everyMs: 15_000 });
+  return (
+    // A 404 means that the framework is gone, or the operator is too old.
+    <Answer of={answer} what="Loading why it gets no offers" missing={null}>
+      {({ roles }) =>
+        roles.length === 0 ? null : (
+          <Block title="Why it gets no more offers">
+            <ul class="notes">
+              {roles.map(({ role, why }) => (
+                <li key={role}>
+                  <span>
+                    <a class="link" href={hrefOf(`roles/${role}`)}>
+                      {role}
+                    </a>
+                    : {why}.
+                  </span>
+                </li>
+              ))}
+            </ul>
+          </Block>
+        )
+      }
     </Answer>
   );
 }

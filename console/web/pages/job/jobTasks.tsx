@@ -3,11 +3,12 @@ import type { OwnTasks } from '../../data/ownTasks.ts';
 import type { TaskRow } from '../../data/taskList.ts';
 import { Empty, Loading } from '../../parts/states.tsx';
 import type { Part } from '../../parts/tabs.tsx';
+import { drawnText } from '../../parts/text/drawnText.tsx';
+import { Clock } from '../../parts/time.tsx';
 import { hrefOf } from '../../route/route.ts';
 import { MAX_LOGS } from '../task/log/mostLogs.ts';
 import { INSTANCE_COLUMNS, usualTaskOrder } from '../tasks/taskColumns.tsx';
 import { TaskGrid } from '../tasks/taskGrid.tsx';
-import { type Failure, Failures } from './failures.tsx';
 
 /** Link to a task page that shows the logs of several tasks, failing ones first. */
 function logsHref(tasks: Iterable<TaskRow>): string {
@@ -57,3 +58,34 @@ export const tasksPart = (
     </>
   ),
 });
+
+export interface Failure {
+  readonly pod: string;
+  readonly agent: string;
+  readonly at: string;
+  readonly message: string;
+  readonly lastWords?: string | undefined;
+}
+
+/** Recently failed tasks, whose Pods may be deleted already. */
+const Failures = (props: {
+  readonly of: readonly Failure[] | undefined;
+  readonly namespace: string;
+}) =>
+  props.of === undefined || props.of.length === 0 ? null : (
+    <div class="failures">
+      <h2>Recent failures</h2>
+      {props.of.map(({ pod, agent, at, message, lastWords }) => (
+        <details key={`${pod} ${at}`}>
+          <summary>
+            <Clock at={Date.parse(at)} /> <span class="mono">{pod}</span> on {agent}:{' '}
+            {drawnText(message)}
+          </summary>
+          <pre class="words">{drawnText(lastWords ?? 'It wrote no output.')}</pre>
+          <a class="link" href={hrefOf(`tasks/${props.namespace}/${pod}`)}>
+            Log and other attempts
+          </a>
+        </details>
+      ))}
+    </div>
+  );

@@ -1,14 +1,18 @@
 import { useRef } from 'preact/hooks';
-import { parseKey } from '../../../../common/model/keys.ts';
+import { parseJobKey, parseKey } from '../../../../common/model/keys.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { TaskDetails } from '../../../wire.ts';
 import { amountText, orderedResources, resourceName } from '../../../words/amounts.ts';
 import { jobName } from '../../../words/jobKey.ts';
 import { taskShown } from '../../../words/states.ts';
 import { durationText } from '../../../words/times.ts';
+import { ActionButton } from '../../actions/actionButton.tsx';
+import { replaceAction } from '../../actions/taskActions.ts';
 import { podPath } from '../../data/kinds.ts';
-import { useKube } from '../../data/kube.ts';
+import { useKube, useObject } from '../../data/kube.ts';
 import { useLoaded } from '../../data/loaded.ts';
+import type { TaskRow } from '../../data/taskList.ts';
 import { CopyButton } from '../../parts/copyButton.tsx';
 import { Block, Fact, Facts, Head } from '../../parts/layout.tsx';
 import { Mark } from '../../parts/mark.tsx';
@@ -19,7 +23,7 @@ import { inQuery } from '../../route/navigation.ts';
 import { hrefOf, type PageProps } from '../../route/route.ts';
 import { AttemptLinks, Attempts } from './attempts.tsx';
 import { containersOf } from './containersOf.ts';
-import { ReplaceButton } from './replaceButton.tsx';
+import { missingWithout } from './missing.ts';
 import { RunBlock } from './run/runBlock.tsx';
 import { isRunOpen, RunButton } from './run/runButton.tsx';
 import { LastWords, Log } from './taskLog.tsx';
@@ -169,4 +173,19 @@ export function TaskPage({ params }: PageProps) {
       {(details) => <TaskView task={task} details={details} />}
     </Answer>
   );
+}
+
+function ReplaceButton(props: {
+  readonly row: TaskRow;
+  /** UID of the task's Pod. */
+  readonly uid: string | undefined;
+}) {
+  const { row, uid } = props;
+  const { kind, namespace, name } = parseJobKey(row.job ?? '');
+  const place = { kind: 'ServiceJob', namespace, name } as const;
+  const { data } = useObject<ServiceJobObject>(kind === place.kind ? place : undefined, {
+    everyMs: 15_000,
+  });
+  const warnings = data === undefined ? [] : missingWithout(data);
+  return <ActionButton action={replaceAction(row, uid, warnings)} />;
 }

@@ -1,13 +1,14 @@
+import { amountText, partText } from '../../../words/amounts.ts';
 import { jobName } from '../../../words/jobKey.ts';
 import { taskRank, taskShown } from '../../../words/states.ts';
 import type { TaskRow } from '../../data/taskList.ts';
+import { useTaskUsage } from '../../data/taskUsage.ts';
 import type { Column } from '../../parts/grid/grid.tsx';
 import { State } from '../../parts/mark.tsx';
 import { RowLink } from '../../parts/rowLink.tsx';
 import { drawnText } from '../../parts/text/drawnText.tsx';
 import { Age } from '../../parts/time.tsx';
 import { hrefOf } from '../../route/route.ts';
-import { heldOf, UsedCell } from './usedCell.tsx';
 
 /** Best estimate, from its row, of when a task entered its current state. */
 export const sinceOf = ({ ended, started, created }: TaskRow): number =>
@@ -120,3 +121,29 @@ export const TASK_COLUMNS: readonly Column<TaskRow>[] = [
   amount('mem', 'Memory used', 124),
   { ...MESSAGE, from: 600 },
 ];
+
+interface CellProps {
+  readonly task: TaskRow;
+  readonly resource: string;
+}
+
+const heldOf = ({ resources, revocable }: TaskRow, resource: string): number =>
+  (resources[resource] ?? 0) + (revocable[resource] ?? 0);
+
+function Running({ task, resource }: CellProps) {
+  const used = useTaskUsage(task.task);
+  const held = heldOf(task, resource);
+  return used === undefined ? (
+    <span title="not measured">– of {amountText(resource, held)}</span>
+  ) : (
+    <>{partText(resource, used[resource] ?? 0, held)}</>
+  );
+}
+
+/** Shows `0.41 of 2` while the task runs, and `– of 2` otherwise. */
+const UsedCell = ({ task, resource }: CellProps) =>
+  task.started !== undefined && task.ended === undefined && heldOf(task, resource) > 0 ? (
+    <Running task={task} resource={resource} />
+  ) : (
+    <span class="muted">– of {amountText(resource, heldOf(task, resource))}</span>
+  );

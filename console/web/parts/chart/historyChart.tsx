@@ -12,9 +12,8 @@ import { Block } from '../layout.tsx';
 import { Answer, Empty } from '../states.tsx';
 import { suggestReload } from '../suggestReload.ts';
 import { Clock } from '../time.tsx';
-import { Figures } from './figures.tsx';
+import { figuresOf } from './figuresOf.ts';
 import { knownFrom } from './knownFrom.ts';
-import { lastOf } from './lastOf.ts';
 
 const RANGE_WORDS = { '1h': 'hour', '24h': 'day', '7d': 'week', '30d': 'month' } as const;
 /** Range that needs Prometheus, because the console stores at most a week itself. */
@@ -135,3 +134,42 @@ export function HistoryChart(props: {
     </Block>
   );
 }
+
+/** The data of a chart as a table, for screen readers and for copying. */
+const Figures = (props: { readonly history: History; readonly resource: string }) => {
+  const text = (amount: number | undefined): string =>
+    amount === undefined ? 'not measured' : amountText(props.resource, Math.round(amount));
+  return (
+    <details>
+      <summary>Figures</summary>
+      <table>
+        <thead>
+          <tr>
+            <th scope="col">From</th>
+            <th scope="col" class="right">
+              Used
+            </th>
+            <th scope="col" class="right">
+              Allocated
+            </th>
+          </tr>
+        </thead>
+        <tbody>
+          {figuresOf(props.history, props.resource).map(({ fromMs, used, allocated }) => (
+            <tr key={fromMs}>
+              <td>
+                <Clock at={fromMs} short />
+              </td>
+              <td class="right">{text(used)}</td>
+              <td class="right">{text(allocated)}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </details>
+  );
+};
+
+/** The newest value that was measured. */
+const lastOf = (values: readonly (number | null)[] | undefined): number | undefined =>
+  values?.findLast((value) => value !== null) ?? undefined;

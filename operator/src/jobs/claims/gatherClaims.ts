@@ -2,10 +2,12 @@ import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import {
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
+  STORAGE_CLASSES,
 } from '../../../../common/schema/kubeKinds.ts';
 import type {
   PersistentVolume,
   PersistentVolumeClaim,
+  StorageClass,
 } from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import { findObject } from '../../runtime/findObject.ts';
@@ -21,7 +23,6 @@ import { bothClaims, type ClaimsVerdict, decideClaims } from './decideClaims.ts'
 import { whyNoExtendedResource } from './extendedDevices.ts';
 import { freeVolumes } from './freeVolumes.ts';
 import { gatherDevices } from './gatherDevices.ts';
-import { findStorageClass } from './storageClasses.ts';
 import { isReachedFrom, isReachedFromAll } from './volumeReach.ts';
 
 interface GatherClaimsOptions {
@@ -164,3 +165,29 @@ const usersOf = (world: World, claim: string): ClaimUse['users'] =>
         ? []
         : [{ pod: pod.metadata.name, agent: hostnameOf(world, agent) }];
     });
+
+const IS_DEFAULT = 'storageclass.kubernetes.io/is-default-class';
+
+/**
+ * Returns the storage class of a claim. An undefined `name` means the default class, and an empty
+ * name means no class.
+ */
+async function findStorageClass(
+  kube: Pick<KubeApi, 'get' | 'list'>,
+  name: string | undefined,
+): Promise<StorageClass | undefined> {
+  if (name === '') return undefined;
+  return name === undefined
+    ? await defaultClass(kube)
+    : await findObject(kube.get<StorageClass>(STORAGE_CLASSES, { name }));
+}
+
+/** Returns the default storage class. If there are several, the newest wins, as in Kubernetes. */
+async function defaultClass(kube: Pick<KubeApi, 'list'>): Promise<StorageClass | undefined> {
+  const { items } = await kube.list<StorageClass>(STORAGE_CLASSES, {});
+  const bornAt = ({ metadata }: StorageClass): string => metadata.creationTimestamp ?? '';
+  return items
+    .filter(({ metadata }) => metadata.annotations?.[IS_DEFAULT] === 'true')
+    .toSorted((left, right) => (bornAt(left) < bornAt(right) ? -1 : 1))
+    .at(-1);
+}

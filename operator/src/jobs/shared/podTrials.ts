@@ -4,9 +4,9 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type KubeApiError } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { parseQuantity } from '../../../../common/schema/quantity.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import { podRefusal } from '../../tasks/podRefusal.ts';
-import { exceedsQuotaAlone } from './exceedsQuotaAlone.ts';
 
 /** The answer of the API server to a dry run of a Pod. */
 export type Trial =
@@ -116,3 +116,30 @@ const TTL_MS = {
   refused: REFUSED_MS,
   undecided: UNDECIDED_MS,
 } as const satisfies Record<Trial['kind'], number>;
+
+/**
+ * Source: Kubernetes `apiserver/pkg/admission/plugin/resourcequota/controller.go`, CheckRequest.
+ */
+const EXCEEDED = /requested: (?<requested>\S+), used: \S+, limited: (?<limited>\S+)/;
+
+/**
+ * Parses `pods=1,requests.cpu=500m`. All amounts get the same unit, since they are only compared.
+ */
+const amountsOf = (list: string): ReadonlyMap<string, number> =>
+  new Map(
+    list.split(',').map((entry) => {
+      const [name = '', text = ''] = entry.split('=');
+      return [name, parseQuantity(name, text) ?? Number.POSITIVE_INFINITY];
+    }),
+  );
+
+/**
+ * True if a ResourceQuota refusal shows that the Pod would exceed the quota even in an empty
+ * namespace.
+ */
+function exceedsQuotaAlone(message: string): boolean {
+  const { requested, limited } = EXCEEDED.exec(message)?.groups ?? {};
+  if (requested === undefined || limited === undefined) return false;
+  const limits = amountsOf(limited);
+  return [...amountsOf(requested)].some(([name, amount]) => amount > (limits.get(name) ?? amount));
+}

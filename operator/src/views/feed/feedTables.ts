@@ -5,8 +5,37 @@ import {
   type FeedRows,
   type FeedTable,
 } from '../../../../common/schema/http/feed.ts';
-import { FeedAccesses } from './feedAccess.ts';
 import { FeedChanges } from './feedChanges.ts';
+
+/** The access rules in use. Rows with equal rules share one object, so that only a few rules must be evaluated. */
+class FeedAccesses {
+  readonly #known = new Map<string, { readonly access: AccessScope; rows: number }>();
+
+  all(): readonly AccessScope[] {
+    return [...this.#known.values()].map((entry) => entry.access);
+  }
+
+  /** Returns the shared rule of a new row. */
+  share(access: AccessScope): AccessScope {
+    const key = keyOf(access);
+    const known = this.#known.get(key) ?? { access, rows: 0 };
+    known.rows += 1;
+    this.#known.set(key, known);
+    return known.access;
+  }
+
+  /** Must be called when a row with this rule was removed. */
+  release(access: AccessScope): void {
+    const key = keyOf(access);
+    const known = this.#known.get(key);
+    if (known === undefined) return;
+    known.rows -= 1;
+    if (known.rows === 0) this.#known.delete(key);
+  }
+}
+
+const keyOf = ({ ref, namespace = '', owner = '' }: AccessScope): string =>
+  `${ref.plural}/${namespace}/${owner}`;
 
 export interface FeedRow {
   /** The row's values as JSON, in column order. */
