@@ -2,7 +2,10 @@ import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** The text that the chart's CRD template replaces to add labels and annotations; each CRD must contain it exactly once. */
+/**
+ * The text that the chart's CRD template replaces to add labels and annotations; each CRD must
+ * contain it exactly once.
+ */
 export const CRD_ANCHOR = '\n  labels:\n    app.kubernetes.io/part-of: mezzo\nspec:\n';
 
 const CRDS = fileURLToPath(new URL('../crds/', import.meta.url));
@@ -53,7 +56,10 @@ async function readYaml(folder: string): Promise<Map<string, string>> {
   return files;
 }
 
-/** `node charts/sync.ts` copies the CRDs; with `--check` it only reports stale copies, and then exits 1. */
+/**
+ * `node charts/sync.ts` copies the CRDs; with `--check` it only reports stale copies, and then
+ * exits 1.
+ */
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   if (!process.argv.includes('--check')) await syncCrds();
   const problems = await staleCrds();

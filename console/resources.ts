@@ -3,8 +3,8 @@ import { type Resources, sumOf } from '../common/model/resources.ts';
 const MEASURED: ReadonlySet<string> = new Set(['cpus', 'mem']);
 
 /**
- * The used amount of a resource; undefined if it is not measured. Rows omit amounts of 0, so a missing name in `used` means
- * that nothing is used.
+ * The used amount of a resource; undefined if it is not measured. Rows omit amounts of 0, so a
+ * missing name in `used` means that nothing is used.
  */
 export const usedOf = (
   { used }: { readonly used?: Resources | undefined },

@@ -8,15 +8,18 @@ import type { OperatorHealth } from '../common/schema/http/operatorHealth.ts';
  */
 
 /**
- * Body of every error of the console itself. Below `api/kube/`, errors of the API server are its unchanged `Status`
- * objects.
+ * Body of every error of the console itself. Below `api/kube/`, errors of the API server are its
+ * unchanged `Status` objects.
  */
 export interface Refusal {
   /** Error message: what is wrong, where, and what to do. */
   readonly error: string;
 }
 
-/** Reply of `GET api/session` (401 without one) and `POST api/session`; `DELETE api/session` replies 204. */
+/**
+ * Reply of `GET api/session` (401 without one) and `POST api/session`; `DELETE api/session` replies
+ * 204.
+ */
 export interface Session {
   readonly user: string;
   readonly groups: readonly string[];
@@ -56,8 +59,9 @@ export interface TableRows {
 export type Row = readonly unknown[];
 
 /**
- * `GET api/live?of=TABLE,TABLE&since=POSITION`: server-sent events. With `of=tasks` also `&q=FILTER`: a task that no longer
- * matches counts as gone. A browser that reconnects sends `Last-Event-ID`, which takes precedence over `since`.
+ * `GET api/live?of=TABLE,TABLE&since=POSITION`: server-sent events. With `of=tasks` also
+ * `&q=FILTER`: a task that no longer matches counts as gone. A browser that reconnects sends
+ * `Last-Event-ID`, which takes precedence over `since`.
  */
 export interface LiveEvents {
   /**
@@ -65,7 +69,10 @@ export interface LiveEvents {
    * position.
    */
   readonly change: readonly TableChange[];
-  /** The data of the page are too old, or the permissions have changed: fetch a new snapshot, then reconnect. */
+  /**
+   * The data of the page are too old, or the permissions have changed: fetch a new snapshot, then
+   * reconnect.
+   */
   readonly reset: Record<string, never>;
   /** State of the operator; sent first, and whenever it changes. */
   readonly state: OperatorState;
@@ -175,7 +182,10 @@ export type Counts = {
   readonly [Table in Exclude<FeedTable, 'offers'>]: number | null;
 };
 
-/** `GET api/tasks?q=FILTER&after=NEXT`: newest first; filtered before it is cut into pages of 5,000 rows. */
+/**
+ * `GET api/tasks?q=FILTER&after=NEXT`: newest first; filtered before it is cut into pages of 5,000
+ * rows.
+ */
 export interface TasksPage {
   /** Position to pass to `api/live?of=tasks&q=FILTER&since=`. */
   readonly position: string;
@@ -232,13 +242,15 @@ export interface OfferReasons {
 }
 
 /**
- * `GET api/logs?pod=NAMESPACE/NAME[/CONTAINER]&pod=…&since=MS&tail=LINES&follow=false`: server-sent events, at most 20 Pods.
- * The stream stays open after all logs have ended, as the browser would reconnect otherwise: the page must close it.
+ * `GET api/logs?pod=NAMESPACE/NAME[/CONTAINER]&pod=…&since=MS&tail=LINES&follow=false`: server-sent
+ * events, at most 20 Pods.
+ * The stream stays open after all logs have ended, as the browser would reconnect otherwise: the
+ * page must close it.
  */
 export interface LogEvents {
   /**
-   * Lines in the order of arrival; those above 16 KiB are cut and marked. A browser that reconnects continues with the
-   * next line.
+   * Lines in the order of arrival; those above 16 KiB are cut and marked. A browser that reconnects
+   * continues with the next line.
    */
   readonly lines: readonly LogLine[];
   /** Number of lines that were dropped because the browser had too much unread data. */
@@ -317,8 +329,8 @@ export const RANGE_MS: { readonly [Range in HistoryRange]: number } = {
   '30d': 30 * 24 * HOUR,
 };
 /**
- * `GET api/history?of=cluster|role:eng/web|job:ServiceJob/shop/checkout|agent:node-7&range=1h|24h|7d|30d`. Series are named
- * `used.cpus`, `allocated.mem` and the like; in `lastHour` of the overview `used` and `allocated`.
+ * `GET
+ * api/history?of=cluster|role:eng/web|job:ServiceJob/shop/checkout|agent:node-7&range=1h|24h|7d|30d`. Series are named `used.cpus`, `allocated.mem` and the like; in `lastHour` of the overview `used` and `allocated`.
  */
 export interface History {
   /** Time of the first value. */
@@ -340,7 +352,10 @@ export interface About {
   readonly operator: OperatorHealth | null;
 }
 
-/** `GET api/usage?pod=UID`, as Kubernetes quantities; without `used` if the Pod is not measured or is hidden. */
+/**
+ * `GET api/usage?pod=UID`, as Kubernetes quantities; without `used` if the Pod is not measured or
+ * is hidden.
+ */
 export interface PodUsage {
   readonly used?: { readonly [resource: string]: string };
 }

@@ -31,8 +31,9 @@ export interface BuiltImage {
 }
 
 /**
- * Builds the image from files of this machine, without a container engine or a registry: the running Node with its
- * libraries, certificates, the programs, and the pages of the console. All other builds use the Dockerfile.
+ * Builds the image from files of this machine, without a container engine or a registry: the
+ * running Node with its libraries, certificates, the programs, and the pages of the console. All
+ * other builds use the Dockerfile.
  *
  * Guarantees: the same sources on the same machine give the same bytes.
  */

@@ -35,7 +35,8 @@ const DROP_UNUSED_IMPORTS = {
 };
 
 /**
- * Writes each program with all its dependencies as one ES module, `outDir/<name>.mjs`, for Node 22 and later.
+ * Writes each program with all its dependencies as one ES module, `outDir/<name>.mjs`, for Node 22
+ * and later.
  * The same sources give the same bytes: the output contains no paths or times.
  * Returns the source files of each program.
  */

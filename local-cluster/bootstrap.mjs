@@ -1,6 +1,8 @@
-// Runs a TypeScript entry point of this repository on a fresh clone: `node bootstrap.mjs <script.ts> [args…]`.
-// Works on Node >= 18 with nothing installed: it installs the dependencies when they are missing or stale,
-// and re-executes the script with the Node that the dependencies bring when the system's Node is too old.
+// Runs a TypeScript entry point of this repository on a fresh clone:
+// `node bootstrap.mjs <script.ts> [args…]`.
+// Works on Node >= 18 with nothing installed: it installs the dependencies when they are missing or
+// stale, and re-executes the script with the Node that the dependencies bring when the system's
+// Node is too old.
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
@@ -212,7 +214,9 @@ function atLeast(version, [requiredMajor, requiredMinor]) {
   return major > requiredMajor || (major === requiredMajor && minor >= requiredMinor);
 }
 
-/** The Node to run with: the packaged Node 24 when it is there, else this one when it is new enough. */
+/**
+ * The Node to run with: the packaged Node 24 when it is there, else this one when it is new enough.
+ */
 function chooseNode() {
   const packaged = join(MODULES, `node-${process.platform}-${process.arch}`, 'bin', 'node');
   if (existsSync(packaged)) return packaged;

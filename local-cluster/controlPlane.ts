@@ -14,9 +14,15 @@ import type { Lifetime, ManagedProcess } from './support/managedProcess.ts';
 import { startProcess } from './support/managedProcess.ts';
 
 export interface ControlPlaneOptions {
-  /** State folder: certificates, kubeconfig, etcd's data, logs, pid files. Files of an earlier cluster are deleted. */
+  /**
+   * State folder: certificates, kubeconfig, etcd's data, logs, pid files. Files of an earlier
+   * cluster are deleted.
+   */
   readonly dir: string;
-  /** Whether to run kube-controller-manager: service accounts, garbage collection, node health (default: yes). */
+  /**
+   * Whether to run kube-controller-manager: service accounts, garbage collection, node health
+   * (default: yes).
+   */
   readonly controllerManager?: boolean;
   /**
    * Whether to run kube-scheduler, which is needed for Pods that Mezzo does not schedule (default:
@@ -49,7 +55,9 @@ export interface ControlPlane {
   pids(): Readonly<Record<string, number>>;
   /** Kills the API server with SIGKILL; its port stays reserved for the restart. */
   killApiServer(): Promise<void>;
-  /** Starts the API server again on the same port (killing it first if it runs); waits until ready. */
+  /**
+   * Starts the API server again on the same port (killing it first if it runs); waits until ready.
+   */
   restartApiServer(extraArgs?: readonly string[]): Promise<void>;
   /** Compacts etcd: deletes all old revisions. */
   compactEtcd(): Promise<void>;

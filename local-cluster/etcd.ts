@@ -22,7 +22,10 @@ export interface EtcdOptions {
   readonly lifetime: Lifetime;
 }
 
-/** Starts a single etcd on loopback. It does not sync to disk, since local clusters do not survive a reboot. */
+/**
+ * Starts a single etcd on loopback. It does not sync to disk, since local clusters do not survive a
+ * reboot.
+ */
 export async function startEtcd(options: EtcdOptions): Promise<Etcd> {
   const url = `http://127.0.0.1:${options.clientPort}`;
   const peer = `http://127.0.0.1:${options.peerPort}`;

@@ -25,7 +25,10 @@ const AS_NOBODY: readonly string[] = [
   '--',
 ];
 
-/** Starts a PostgreSQL on loopback that ends with this process, with its data in `dir`. It does not sync to disk. */
+/**
+ * Starts a PostgreSQL on loopback that ends with this process, with its data in `dir`. It does not
+ * sync to disk.
+ */
 export async function startPostgres(dir: string): Promise<Postgres> {
   const isRoot = process.getuid?.() === 0;
   const { initdb } = await ensureAssets(['initdb', 'postgres']);

@@ -24,8 +24,8 @@ type Point = readonly [number, string];
 const REQUEST_TIMEOUT_MS = 10_000;
 
 /**
- * A Prometheus on loopback that scrapes and evaluates its rules every second. It ends with this process; its files are in
- * `dir`.
+ * A Prometheus on loopback that scrapes and evaluates its rules every second. It ends with this
+ * process; its files are in `dir`.
  */
 export class Prometheus {
   readonly #dir: string;

@@ -12,7 +12,8 @@ import { runSteps } from './gates/runSteps.ts';
 import { STEPS, type Step, TIERS, type Tier } from './gates/steps.ts';
 
 /**
- * `npm test` runs every tier, `npm test -- unit` or `npm run test:unit` one of them, `npm run check` the cheap ones.
+ * `npm test` runs every tier, `npm test -- unit` or `npm run test:unit` one of them,
+ * `npm run check` the cheap ones.
  * With `--versions` the steps that use Kubernetes run on its oldest and its newest version.
  * Exit code 0 only when nothing failed and something ran.
  */

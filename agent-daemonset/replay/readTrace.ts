@@ -41,7 +41,10 @@ const isCounter = (metric: string): boolean =>
   /seconds_total/i.test(metric) &&
   !/(^|[^a-z])(i?rate|increase|i?delta|deriv)(?![a-z])/i.test(metric);
 
-/** Reads an export: one row per Pod and time, or one column per Pod (Grafana's "series joined by time"). */
+/**
+ * Reads an export: one row per Pod and time, or one column per Pod (Grafana's "series joined by
+ * time").
+ */
 export function readTrace(text: string, cpus: number): Result<Trace, string> {
   const lines = text.replace(/^\uFEFF/, '').split(/\r\n|\r|\n/);
   while (lines[0]?.trim() === '' || /^(#|sep=)/.test(lines[0] ?? 'end')) lines.shift();

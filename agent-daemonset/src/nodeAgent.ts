@@ -163,7 +163,8 @@ export class NodeAgent implements AgentViews {
     const newest = sample ?? this.#newest?.sample;
     if (newest === undefined) return;
     this.#newest = { sample: newest, estimate, memory };
-    // Not awaited, so that a slow receiver does not delay the next sample. Both have deadlines and never reject.
+    // Not awaited, so that a slow receiver does not delay the next sample. Both have deadlines and
+    // never reject.
     void this.#options.publisher.offer(
       {
         hardware: this.#hardware,

@@ -27,8 +27,9 @@ interface Size {
 }
 
 /**
- * DeclineOffers: all frameworks in `*`; agents of 24 cpus, 4096 MB and 4096 MB disk, of which 16 cpus, 2014 MB and 1024 MB
- * are in use, round-robin over the frameworks; every offer is declined for ever. `suppressed` > 0 makes it SuppressOffers.
+ * DeclineOffers: all frameworks in `*`; agents of 24 cpus, 4096 MB and 4096 MB disk, of which 16
+ * cpus, 2014 MB and 1024 MB are in use, round-robin over the frameworks; every offer is declined
+ * for ever. `suppressed` > 0 makes it SuppressOffers.
  * The ports of the original are left out: the operator gives them out when a task starts.
  * Source: Mesos `src/tests/hierarchical_allocator_tests.cpp`.
  */

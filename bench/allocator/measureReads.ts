@@ -43,7 +43,9 @@ export async function measureReads(
   return { quotaRefresh, scrape };
 }
 
-/** The views of the cluster as in the operator. The process has no watches, queues or lease here. */
+/**
+ * The views of the cluster as in the operator. The process has no watches, queues or lease here.
+ */
 function scrapedViews({ set }: ControllersByHand, clock: Clock): ScrapedViews {
   const { world } = set.viewInput();
   const consumption = () => consumptionWithoutOffers(set.allocation.snapshot().snapshot);

@@ -16,11 +16,13 @@ const BATCH_MS = 10;
 const LIMIT_MS = 30_000;
 
 /**
- * MultiFrameworkAllocations: 80 agents of 64 cpus and 488,000 MB; 4 roles "Marathon" of 4,000 tasks of 0.07 cpus and
- * 400 MB, at most 100 per offer; 500 "Jenkins" frameworks in one role, each 5 tasks of 0.1 cpus and 4,000 MB, one per
- * offer; 50 roles "Spark" of 20 tasks of 1 cpu and 1,000 MB, 5 per offer. Everything left of an offer goes back without a
- * filter, also by frameworks that want nothing more. Ends when all 19,500 tasks run, or after 30 s.
- * Source: Mesos `src/tests/hierarchical_allocator_benchmarks.cpp`; its bug (one offer swallowed per round) is not copied.
+ * MultiFrameworkAllocations: 80 agents of 64 cpus and 488,000 MB; 4 roles "Marathon" of 4,000 tasks
+ * of 0.07 cpus and 400 MB, at most 100 per offer; 500 "Jenkins" frameworks in one role, each 5
+ * tasks of 0.1 cpus and 4,000 MB, one per offer; 50 roles "Spark" of 20 tasks of 1 cpu and 1,000
+ * MB, 5 per offer. Everything left of an offer goes back without a filter, also by frameworks that
+ * want nothing more. Ends when all 19,500 tasks run, or after 30 s.
+ * Source: Mesos `src/tests/hierarchical_allocator_benchmarks.cpp`; its bug (one offer swallowed per
+ * round) is not copied.
  */
 export function runMulti(): BenchResult {
   const cluster = new BenchCluster();

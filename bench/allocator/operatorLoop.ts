@@ -88,7 +88,10 @@ interface Result {
   readonly frameworks: number;
   readonly firstCycleMs: number;
   readonly cycleMs: { readonly median: number; readonly p95: number };
-  /** The longest time the event loop was blocked: while all agents were first offered, and in the rounds after that. */
+  /**
+   * The longest time the event loop was blocked: while all agents were first offered, and in the
+   * rounds after that.
+   */
   readonly longestBlockMs: { readonly start: Block; readonly rounds: Block };
   readonly nextOfferMs: { readonly median: number; readonly p99: number };
   readonly rssMb: number;

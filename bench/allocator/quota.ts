@@ -4,8 +4,9 @@ import { amounts, BenchCluster, timed } from './cluster.ts';
 import { type BenchResult, emptyResult, rssMb, spread } from './result.ts';
 
 /**
- * LargeAndSmallQuota: one framework per role; five roles of six have quota 1 cpu, 1024 MB, 1024 MB disk, the sixth four
- * times that; agents of 2 cpus, 2048 MB, 2048 MB. A full run, then runs in which nothing is left to give.
+ * LargeAndSmallQuota: one framework per role; five roles of six have quota 1 cpu, 1024 MB, 1024 MB
+ * disk, the sixth four times that; agents of 2 cpus, 2048 MB, 2048 MB. A full run, then runs in
+ * which nothing is left to give.
  * Source: Mesos `src/tests/hierarchical_allocator_benchmarks.cpp`.
  */
 export function runQuota(size: { readonly agents: number; readonly roles: number }): BenchResult {

@@ -11,7 +11,10 @@ interface Subscriber {
   readonly streamId: string;
 }
 
-/** Frameworks that use every offer for one small task and acknowledge its updates. Counts and times their calls. */
+/**
+ * Frameworks that use every offer for one small task and acknowledge its updates. Counts and times
+ * their calls.
+ */
 export class Load {
   /** Latencies of calls since the last `reset`, in ms. */
   latenciesMs: number[] = [];

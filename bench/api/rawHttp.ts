@@ -1,8 +1,8 @@
 import { connect, type Socket } from 'node:net';
 
 /**
- * HTTP/1.1 over plain sockets, as far as the load needs it: a client library would use too much of the second core. One
- * request at a time on each connection, which stays open.
+ * HTTP/1.1 over plain sockets, as far as the load needs it: a client library would use too much of
+ * the second core. One request at a time on each connection, which stays open.
  */
 
 interface PendingRequest {

@@ -21,7 +21,10 @@ const TEMPLATE = { image: 'app:1', resources: { cpus: '1', mem: `${TASK_MB}Mi` }
 const ANSWER_MS = 500;
 const REFUSE_MS = 5_000;
 
-/** A cluster in memory that is full of tasks and changes all the time, with the operator's allocation loop. */
+/**
+ * A cluster in memory that is full of tasks and changes all the time, with the operator's
+ * allocation loop.
+ */
 export class BenchCluster {
   readonly operator: ControllersByHand;
   readonly #all: OperatorWorld;

@@ -20,8 +20,8 @@ const FLAGS = {
 type Flags = FlagValues<typeof FLAGS>;
 
 /**
- * Kubelets renew their leases every 10 s, which for 1,000 nodes is 100 writes a second. The API server shares its cores
- * with everything else here, so these nodes do so a tenth as often.
+ * Kubelets renew their leases every 10 s, which for 1,000 nodes is 100 writes a second. The API
+ * server shares its cores with everything else here, so these nodes do so a tenth as often.
  */
 const NODE_LEASE_SECONDS = 400;
 const QUIET_NODES = {

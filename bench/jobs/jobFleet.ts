@@ -70,7 +70,9 @@ export class JobFleet {
     this.asking = { access: adminAccess(all.cluster), agent };
   }
 
-  /** Starts the operator, waits until it knows its nodes, and starts and deletes one job to warm up. */
+  /**
+   * Starts the operator, waits until it knows its nodes, and starts and deletes one job to warm up.
+   */
   static async on(
     all: OperatorCluster,
     size: FleetSize,

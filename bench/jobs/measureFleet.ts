@@ -8,7 +8,10 @@ import { MAX_RESTS } from './measureJob.ts';
 import { measured, memoryOf } from './phase.ts';
 import { measureRaw, prepareRaw } from './rawPods.ts';
 
-/** Starts the jobs, replaces their Pods, restarts the operator, deletes the jobs; then creates and deletes the same Pods directly. */
+/**
+ * Starts the jobs, replaces their Pods, restarts the operator, deletes the jobs; then creates and
+ * deletes the same Pods directly.
+ */
 export async function measureFleet(fleet: JobFleet, all: OperatorCluster) {
   const { dir } = all.cluster;
   const rested = () => requestsWhenIdle(fleet.operator.metricsUrl, MAX_RESTS);

@@ -128,7 +128,9 @@ export class Legs {
     return leg;
   }
 
-  /** Deletes the Pods in etcd: with finalizers, deletion through the API takes longer than creation. */
+  /**
+   * Deletes the Pods in etcd: with finalizers, deletion through the API takes longer than creation.
+   */
   async empty(namespace: string): Promise<void> {
     await this.#all.cluster.emptyEtcd(`/registry/pods/${namespace}/`);
     await untilNone(`empty ${namespace}`, () => firstOf(this.#asking, namespace));

@@ -17,7 +17,9 @@ export class Progress {
     this.#changedMs = nowMs;
   }
 
-  /** Returns a line to print from time to time. Throws when `state` has been the same for too long. */
+  /**
+   * Returns a line to print from time to time. Throws when `state` has been the same for too long.
+   */
   note(state: string, nowMs: number): string | undefined {
     if (state !== this.#last) {
       this.#last = state;

@@ -106,7 +106,10 @@ export class LendingNode {
     await this.#operator.process.kill('SIGKILL');
   }
 
-  /** Starts the next operator at the same address. Does not wait until the lease of the killed one has expired. */
+  /**
+   * Starts the next operator at the same address. Does not wait until the lease of the killed one
+   * has expired.
+   */
   async reviveOperator(): Promise<void> {
     await this.cluster.kubectl(['delete', 'lease', '--all', '-n', OPERATOR_NAMESPACE]);
     this.#operator = await startOperator(this.#parts.host);

@@ -75,8 +75,8 @@ const BORROWER = {
 };
 
 /**
- * Counts for `$1` seconds in more loops than there are CPUs, so that one always waits, and prints each count. The
- * clock is read after every thousand steps.
+ * Counts for `$1` seconds in more loops than there are CPUs, so that one always waits, and prints
+ * each count. The clock is read after every thousand steps.
  */
 const COUNT = `
 clock() { IFS='. ' read seconds hundredths rest </proc/uptime; now=$((seconds * 100 + 1$hundredths - 100)); }

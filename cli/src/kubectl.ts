@@ -62,7 +62,10 @@ export function explain(error: unknown): string {
   return advice === undefined ? said : `${said}\n${advice}`;
 }
 
-/** The message without the log lines that client-go writes before it, such as `E1223 10:00:00.000000 …`. */
+/**
+ * The message without the log lines that client-go writes before it, such as
+ * `E1223 10:00:00.000000 …`.
+ */
 function lastSentences(stderr: string): string {
   const lines = stderr.split('\n').filter((line) => !/^[EWI]\d{4} /.test(line));
   return lines

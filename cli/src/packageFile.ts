@@ -1,6 +1,8 @@
 import { existsSync } from 'node:fs';
 
-/** The nearest package.json in a parent folder: sources and compiled files are at different depths. */
+/**
+ * The nearest package.json in a parent folder: sources and compiled files are at different depths.
+ */
 function manifest(): URL {
   let file = new URL('../package.json', import.meta.url);
   while (!existsSync(file)) {

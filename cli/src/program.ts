@@ -7,7 +7,10 @@ import { COMMANDS, GROUPS } from './commands.ts';
 type Format = 'json' | 'yaml' | undefined;
 export type OnAnswer = (answer: Answer, format: Format) => void;
 
-/** Creates the command line from the table of commands. Options of kubectl may precede or follow the name of a command. */
+/**
+ * Creates the command line from the table of commands. Options of kubectl may precede or follow the
+ * name of a command.
+ */
 export function createProgram(onAnswer: OnAnswer): Command {
   const mezzo = new Command('mezzo')
     .description('Jobs, roles and agents of a Mezzo cluster')

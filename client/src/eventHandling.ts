@@ -9,8 +9,9 @@ import type {
 } from './wire.ts';
 
 /**
- * The framework's event handlers. Called one at a time, in the order of the stream. The client awaits a returned
- * promise, so a handler must not wait for a later event. Errors go to `onFault`, and the update is then not acknowledged.
+ * The framework's event handlers. Called one at a time, in the order of the stream. The client
+ * awaits a returned promise, so a handler must not wait for a later event. Errors go to `onFault`,
+ * and the update is then not acknowledged.
  */
 export interface SchedulerHandlers {
   /**
@@ -23,7 +24,10 @@ export interface SchedulerHandlers {
   onRescind?(offerId: string): unknown;
   onInverseOffers?(offers: readonly InverseOffer[]): unknown;
   onRescindInverseOffer?(inverseOfferId: string): unknown;
-  /** The update is acknowledged when this returns, so store its data first. The same update may come twice. */
+  /**
+   * The update is acknowledged when this returns, so store its data first. The same update may come
+   * twice.
+   */
   onUpdate?(status: TaskStatus): unknown;
   onOperationUpdate?(status: OperationStatus): unknown;
   onMessage?(message: EventOf<'MESSAGE'>['message']): unknown;
@@ -43,7 +47,9 @@ interface EventHandlingOptions {
   readonly call: (type: string, body: object) => Promise<void>;
 }
 
-/** Passes events to the framework's handlers, and acknowledges the updates that they have processed. */
+/**
+ * Passes events to the framework's handlers, and acknowledges the updates that they have processed.
+ */
 export class EventHandling {
   readonly #options: EventHandlingOptions;
 

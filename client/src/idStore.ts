@@ -7,7 +7,10 @@ export interface FrameworkIdStore {
   clear(): Promise<void>;
 }
 
-/** Stores the id in a file and replaces it atomically: after a crash it contains the old or the new id. */
+/**
+ * Stores the id in a file and replaces it atomically: after a crash it contains the old or the new
+ * id.
+ */
 export function createFileIdStore(path: string): FrameworkIdStore {
   return {
     async load() {

@@ -3,7 +3,10 @@ import type { Codec } from './codec.ts';
 import { SchedulerError } from './schedulerError.ts';
 import type { SchedulerEvent, Unavailability } from './wire.ts';
 
-/** `application/x-protobuf`: smaller and faster to parse than JSON. The framework sees the same messages. */
+/**
+ * `application/x-protobuf`: smaller and faster to parse than JSON. The framework sees the same
+ * messages.
+ */
 export const protobufCodec: Codec = {
   contentType: 'application/x-protobuf',
   encodeCall(call) {

@@ -16,8 +16,8 @@ interface Question {
 }
 
 /**
- * Reconciles tasks: repeats the call with growing delays until each task has an answer, since the master may not answer
- * for some.
+ * Reconciles tasks: repeats the call with growing delays until each task has an answer, since the
+ * master may not answer for some.
  */
 export class Reconciliation {
   readonly #clock: ClientClock;

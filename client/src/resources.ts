@@ -5,7 +5,9 @@ export function scalar(name: string, value: number): Resource {
   return { name, type: 'SCALAR', scalar: { value } };
 }
 
-/** The same resource, reserved for a role (the newer, stacked form: needs RESERVATION_REFINEMENT). */
+/**
+ * The same resource, reserved for a role (the newer, stacked form: needs RESERVATION_REFINEMENT).
+ */
 export function reserved(resource: Resource, reservation: ReservationInfo): Resource {
   return { ...resource, reservations: [...(resource.reservations ?? []), reservation] };
 }
@@ -14,7 +16,10 @@ const isReserved = (resource: Resource): boolean =>
   (resource.reservations?.length ?? 0) > 0 ||
   (resource.role !== undefined && resource.role !== '*');
 
-/** Sum of a scalar over resources that a task may use: by default neither revocable ones nor volumes. */
+/**
+ * Sum of a scalar over resources that a task may use: by default neither revocable ones nor
+ * volumes.
+ */
 export function scalarOf(
   of: readonly Resource[] | undefined,
   name: string,

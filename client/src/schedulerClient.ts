@@ -121,7 +121,9 @@ export class SchedulerClient {
     this.stop();
   }
 
-  /** Accepts offers of one agent and role. Unused resources are offered again, by default after 5 s. */
+  /**
+   * Accepts offers of one agent and role. Unused resources are offered again, by default after 5 s.
+   */
   async accept(
     offers: readonly (Offer | Id)[],
     operations: readonly Operation[],
@@ -191,14 +193,17 @@ export class SchedulerClient {
     await this.#call('SUPPRESS', { roles });
   }
 
-  /** Requests the state of these tasks once, or of all tasks when none is named. The answers are updates. */
+  /**
+   * Requests the state of these tasks once, or of all tasks when none is named. The answers are
+   * updates.
+   */
   async reconcile(tasks: readonly TaskRef[] = []): Promise<void> {
     await this.#call('RECONCILE', { tasks });
   }
 
   /**
-   * Repeats the request until every task has an answer, or `signal` aborts. Do not await it inside a handler: answers
-   * are events.
+   * Repeats the request until every task has an answer, or `signal` aborts. Do not await it inside
+   * a handler: answers are events.
    */
   async reconcileUntilAnswered(
     tasks: Iterable<TaskRef>,

@@ -6,13 +6,18 @@ export type SchedulerErrorCode =
   | 'overloaded'
   /** 401. */
   | 'unauthenticated'
-  /** 400, 405, 406, 409, 413, 415, 501: the call itself is wrong; sending it again changes nothing. */
+  /**
+   * 400, 405, 406, 409, 413, 415, 501: the call itself is wrong; sending it again changes nothing.
+   */
   | 'badCall'
   /** The call needs an open stream, but there is none or the master has another one. */
   | 'notSubscribed'
   /** ERROR event: another scheduler subscribed with this framework's id. */
   | 'failedOver'
-  /** ERROR event: the framework was torn down or its failover time-out has passed; its id cannot be used again. */
+  /**
+   * ERROR event: the framework was torn down or its failover time-out has passed; its id cannot be
+   * used again.
+   */
   | 'removed'
   /** ERROR event or 403 at SUBSCRIBE: the master refuses this framework. */
   | 'refused'

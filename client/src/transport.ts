@@ -58,7 +58,10 @@ export class Transport {
     return { streamId, body: response.body };
   }
 
-  /** Sends a call other than SUBSCRIBE. Resolves when the master has accepted it. Errors: `SchedulerError`. */
+  /**
+   * Sends a call other than SUBSCRIBE. Resolves when the master has accepted it. Errors:
+   * `SchedulerError`.
+   */
   async call(call: object, streamId: string): Promise<void> {
     const deadline = new AbortController();
     const cancel = (this.#options.clock ?? machineClock).setTimer(CALL_TIMEOUT_MS, () =>

@@ -1,7 +1,10 @@
 import type { ClientClock } from './clientClock.ts';
 import { SchedulerError } from './schedulerError.ts';
 
-/** Missed heartbeats after which the connection counts as dead. Source: Mesos `docs/scheduler-http-api.md`. */
+/**
+ * Missed heartbeats after which the connection counts as dead. Source: Mesos
+ * `docs/scheduler-http-api.md`.
+ */
 const MISSED_HEARTBEATS = 5;
 /**
  * Heartbeat interval used until SUBSCRIBED specifies one.

@@ -125,7 +125,10 @@ export interface KillPolicy {
   readonly grace_period?: { readonly nanoseconds: number };
 }
 
-/** One operation of an ACCEPT. With `id`, UPDATE_OPERATION_STATUS reports its outcome, if the agent supports that. */
+/**
+ * One operation of an ACCEPT. With `id`, UPDATE_OPERATION_STATUS reports its outcome, if the agent
+ * supports that.
+ */
 export type Operation = { readonly id?: Id } & (
   | { readonly type: 'LAUNCH'; readonly launch: { readonly task_infos: readonly TaskInfo[] } }
   | {

@@ -37,7 +37,10 @@ export interface AccessReviewOptions {
   readonly log: Logger;
 }
 
-/** Checks the permissions of frameworks with the cluster's own authorizer, so that normal RBAC applies. */
+/**
+ * Checks the permissions of frameworks with the cluster's own authorizer, so that normal RBAC
+ * applies.
+ */
 export function createAccessReview(
   options: AccessReviewOptions,
 ): FrameworkAuthorizer & AccessReviewer {

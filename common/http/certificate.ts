@@ -24,7 +24,10 @@ export interface CertificateOptions {
  */
 const CHECK_MS = 10_000;
 
-/** Reads a certificate. Rejects with the folder in the message if a file is missing or key and certificate do not match. */
+/**
+ * Reads a certificate. Rejects with the folder in the message if a file is missing or key and
+ * certificate do not match.
+ */
 export async function readCertificate(dir: string): Promise<KeyPair> {
   try {
     const [cert, key] = await Promise.all([

@@ -22,7 +22,8 @@ const BACKSLASH = 0x5c;
 const MAX_JSON_BRACKETS = 400_000;
 
 /**
- * True when the brackets in `bytes` are neither nested deeper than `limit` nor too many. The bytes need not be valid JSON.
+ * True when the brackets in `bytes` are neither nested deeper than `limit` nor too many. The bytes
+ * need not be valid JSON.
  */
 export function isShallow(bytes: Uint8Array, limit = MAX_JSON_DEPTH): boolean {
   let depth = 0;
@@ -44,7 +45,8 @@ export function isShallow(bytes: Uint8Array, limit = MAX_JSON_DEPTH): boolean {
 }
 
 /**
- * Reads a request body of at most `limitBytes`. Compressed bodies are refused, since their real size is unknown.
+ * Reads a request body of at most `limitBytes`. Compressed bodies are refused, since their real
+ * size is unknown.
  * Bodies that are complete in the same turn of the event loop are returned together.
  */
 export async function readBody(
@@ -61,8 +63,9 @@ export async function readBody(
 let turn: Promise<void> | undefined;
 
 /**
- * Resolves when all sockets of this turn of the event loop have been read. All calls of a turn are then parsed together,
- * processed together, and so on, which is faster: the processor's caches are not emptied by system calls in between.
+ * Resolves when all sockets of this turn of the event loop have been read. All calls of a turn are
+ * then parsed together, processed together, and so on, which is faster: the processor's caches are
+ * not emptied by system calls in between.
  */
 function endOfTurn(): Promise<void> {
   turn ??= new Promise((resolve) =>

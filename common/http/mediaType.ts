@@ -2,7 +2,10 @@ export const JSON_TYPE = 'application/json';
 export const PROTOBUF_TYPE = 'application/x-protobuf';
 export type WireType = typeof JSON_TYPE | typeof PROTOBUF_TYPE;
 
-/** The wire type of a header. As in Mesos, the value must match exactly: case-sensitive and without parameters. */
+/**
+ * The wire type of a header. As in Mesos, the value must match exactly: case-sensitive and without
+ * parameters.
+ */
 export function wireTypeOf(contentType: string): WireType | undefined {
   return contentType === JSON_TYPE || contentType === PROTOBUF_TYPE ? contentType : undefined;
 }
@@ -13,7 +16,8 @@ export function replyType(accept: string | undefined): WireType | undefined {
 }
 
 /**
- * Whether an `Accept` header allows `type`. Without a header, everything is allowed; a quality of 0 excludes a type.
+ * Whether an `Accept` header allows `type`. Without a header, everything is allowed; a quality of 0
+ * excludes a type.
  * Source: RFC 9110 section 12.5.1; the most specific range that matches decides.
  */
 export function accepts(header: string | undefined, type: string): boolean {

@@ -165,7 +165,9 @@ export class OperatorClient {
   }
 }
 
-/** Throws for an invalid URL, and for a redirect from https to http, which would expose the token. */
+/**
+ * Throws for an invalid URL, and for a redirect from https to http, which would expose the token.
+ */
 function redirectTarget(location: string, from: URL): URL {
   const to = URL.parse(location, from.href);
   if (to === null) throw new Error('the operator redirected to an invalid address');

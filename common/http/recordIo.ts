@@ -7,8 +7,8 @@
 const BEYOND_ASCII = /[^\u0000-\u007f]/g;
 
 /**
- * One record of JSON, in ASCII and without line feeds in the JSON: some old clients count characters instead of bytes, and
- * treat any line feed as the end of the length.
+ * One record of JSON, in ASCII and without line feeds in the JSON: some old clients count
+ * characters instead of bytes, and treat any line feed as the end of the length.
  */
 export function encodeJsonRecord(value: unknown): string {
   const ascii = asciiJson(value);

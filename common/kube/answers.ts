@@ -38,7 +38,8 @@ const ANSWERS: readonly AnswerRule[] = [
   { status: 403, says: /status unknown for quota/, means: 'undecided' },
   { status: 403, says: /exceeded quota: /, means: 'quotaExceeded' },
   { status: 403, says: /failed quota: /, means: 'invalid' },
-  // apiserver/pkg/admission/initializer and plugin/pkg/admission/serviceaccount: caches that are not up to date yet.
+  // apiserver/pkg/admission/initializer and plugin/pkg/admission/serviceaccount: caches that are
+  // not up to date yet.
   { status: 403, says: /not yet ready to handle request/, means: 'undecided' },
   { status: 403, says: /error looking up service account/, means: 'undecided' },
   // etcd, server/etcdserver/api/v3rpc/rpctypes/error.go
@@ -82,7 +83,8 @@ export function meaningOf(asked: RequestKind, answer: Answer): KubeErrorCode {
       candidate.says.test(message),
   );
   if (rule !== undefined) return rule.means;
-  // After a server error the outcome of a write is unknown, except for 503, which is sent before the request is handled.
+  // After a server error the outcome of a write is unknown, except for 503, which is sent before
+  // the request is handled.
   if (status >= 500) return isWrite && status !== 503 ? 'unknownOutcome' : 'unavailable';
   return BY_REASON[reason] ?? BY_STATUS[status] ?? 'badRequest';
 }

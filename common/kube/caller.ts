@@ -82,8 +82,8 @@ export class Caller {
   }
 
   /**
-   * Streams a 2xx response to `onData` until it is complete. The deadline covers the time until the headers arrive;
-   * after that only `call.signal` ends it.
+   * Streams a 2xx response to `onData` until it is complete. The deadline covers the time until the
+   * headers arrive; after that only `call.signal` ends it.
    */
   async stream(call: Call, onData: (chunk: Buffer) => void): Promise<void> {
     await this.#measured(call, async () => {

@@ -11,8 +11,9 @@ const KEEP_ALIVE_MS = 30_000;
 /**
  * Long-lived connection pools, one per purpose, replaced when certificates change.
  *
- * Uses HTTP/1.1: with HTTP/2 all watches would share one connection, and one stalled flow-control window or one reset
- * would end them all. Time-outs of undici are off, since each call has its own deadline.
+ * Uses HTTP/1.1: with HTTP/2 all watches would share one connection, and one stalled flow-control
+ * window or one reset would end them all. Time-outs of undici are off, since each call has its own
+ * deadline.
  */
 export class Connections {
   readonly #writeConnections: number;

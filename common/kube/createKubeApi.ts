@@ -322,7 +322,8 @@ function writeCall(
 }
 
 /**
- * Impersonating a group needs a permission for it, so groups that the server adds by itself are not sent.
+ * Impersonating a group needs a permission for it, so groups that the server adds by itself are not
+ * sent.
  * Source: Kubernetes `endpoints/filters/impersonation.go`.
  */
 function impersonation({

@@ -12,7 +12,10 @@ export type KubeConfigSource =
   /** Tries `KUBECONFIG`, `~/.kube/config`, and then the Pod's ServiceAccount files. */
   | { readonly kind: 'default' };
 
-/** How long a credential is used before files and exec plug-ins are read again. client-go does so within a minute. */
+/**
+ * How long a credential is used before files and exec plug-ins are read again. client-go does so
+ * within a minute.
+ */
 const FRESH_MS = 30_000;
 
 /**
@@ -69,7 +72,10 @@ export class Credentials {
     this.#clock = clock;
   }
 
-  /** Errors: `unauthorized` when a file cannot be read or a plug-in fails, and there is no earlier credential. */
+  /**
+   * Errors: `unauthorized` when a file cannot be read or a plug-in fails, and there is no earlier
+   * credential.
+   */
   async current(): Promise<Credential> {
     const held = this.#held;
     if (held !== undefined && this.#clock.monotonicMs() - held.readAtMs < FRESH_MS)

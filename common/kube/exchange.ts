@@ -37,8 +37,9 @@ export class ExchangeError extends Error {
 }
 
 /**
- * Runs one exchange over a connection of the pool. Uses undici's handler interface instead of `request`, because only a
- * handler knows when a request is written to a socket. Before that moment the request was certainly not carried out.
+ * Runs one exchange over a connection of the pool. Uses undici's handler interface instead of
+ * `request`, because only a handler knows when a request is written to a socket. Before that moment
+ * the request was certainly not carried out.
  *
  * Resolves when the response is complete.
  * Errors: `ExchangeError`, also for an abort (its cause is the signal's reason).

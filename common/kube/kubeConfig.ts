@@ -26,7 +26,10 @@ export interface TlsMaterial {
 export interface Credential {
   readonly headers: Readonly<Record<string, string>>;
   readonly tls: TlsMaterial;
-  /** Changes when new calls must not use existing connections, which were made with other certificates. */
+  /**
+   * Changes when new calls must not use existing connections, which were made with other
+   * certificates.
+   */
   readonly tlsFingerprint: string;
 }
 

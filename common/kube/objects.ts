@@ -90,7 +90,10 @@ export function pageOf<T extends KubeObject>(ref: ResourceRef, parsed: unknown):
   };
 }
 
-/** The namespace of an object's collection. Errors: `badRequest` when a namespaced object names none. */
+/**
+ * The namespace of an object's collection. Errors: `badRequest` when a namespaced object names
+ * none.
+ */
 export function namespaceOf(ref: ResourceRef, metadata: Partial<ObjectMeta>): string | undefined {
   if (!ref.namespaced) return undefined;
   if (metadata.namespace === undefined)

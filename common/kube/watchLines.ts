@@ -33,7 +33,10 @@ export class LineSplitter {
     if (start < text.length) this.#hold(text.slice(start));
   }
 
-  /** Characters of an unfinished line; more than zero at the end of a stream means that it was cut off. */
+  /**
+   * Characters of an unfinished line; more than zero at the end of a stream means that it was cut
+   * off.
+   */
   get pendingChars(): number {
     return this.#held;
   }

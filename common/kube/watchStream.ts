@@ -15,7 +15,10 @@ import { LineSplitter } from './watchLines.ts';
  */
 const MAX_LINE_CHARS = 16 * 1024 * 1024;
 
-/** The start of an event for an object that the server writes as a Go struct: event type, name and version. */
+/**
+ * The start of an event for an object that the server writes as a Go struct: event type, name and
+ * version.
+ */
 const HEAD =
   /^\{"type":"(?:ADDED|MODIFIED)","object":\{"kind":"\w+","apiVersion":"[^"\\]+","metadata":\{"name":"([^"\\]+)",(?:"generateName":"[^"\\]*",)?(?:"namespace":"([^"\\]+)",)?"uid":"([^"\\]+)","resourceVersion":"(\d+)"/;
 

@@ -50,7 +50,8 @@ const PURE = { currentDate: 0, tz: 'UTC', hashSeed: 'unused' };
 /**
  * Reads the five fields of a schedule, or a shorthand such as `@daily`.
  * Errors: a sentence that names the wrong field.
- * Source: crontab(5), as Kubernetes and Aurora read it; `L` for the last day of the month is an addition.
+ * Source: crontab(5), as Kubernetes and Aurora read it; `L` for the last day of the month is an
+ * addition.
  */
 export function readCronFields(schedule: string): Result<CronFields, string> {
   const known = SHORTHANDS[schedule];

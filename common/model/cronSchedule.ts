@@ -1,6 +1,8 @@
 import type { CronFields } from './cronFields.ts';
 
-/** A period in which the UTC offset of a time zone does not change; in minutes since 1970 in UTC. */
+/**
+ * A period in which the UTC offset of a time zone does not change; in minutes since 1970 in UTC.
+ */
 export interface ClockStretch {
   readonly startMin: number;
   /** Exclusive. */

@@ -29,7 +29,10 @@ export function stableJson(value: unknown): string {
   return JSON.stringify(value) ?? 'null';
 }
 
-/** True exactly when `stableJson` of both is the same, but faster. Ignores the order of keys and undefined fields. */
+/**
+ * True exactly when `stableJson` of both is the same, but faster. Ignores the order of keys and
+ * undefined fields.
+ */
 export function equalJson(left: unknown, right: unknown): boolean {
   if (left === right) return true;
   if (typeof left !== 'object' || typeof right !== 'object' || left === null || right === null)

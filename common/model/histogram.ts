@@ -5,7 +5,10 @@
 export interface Histogram {
   /** Weight of each bucket. Trailing empty buckets are omitted. */
   readonly weights: readonly number[];
-  /** The time at which a value weighs 1; older ones weigh less, newer ones more. 0 until the first value. */
+  /**
+   * The time at which a value weighs 1; older ones weigh less, newer ones more. 0 until the first
+   * value.
+   */
   readonly referenceMs: number;
 }
 
@@ -34,7 +37,10 @@ export function withValue(
   return { weights: next, referenceMs };
 }
 
-/** The value that `permille` of the weight does not exceed, rounded up to the end of its bucket; 0 without values. */
+/**
+ * The value that `permille` of the weight does not exceed, rounded up to the end of its bucket; 0
+ * without values.
+ */
 export function quantileOf({ weights }: Histogram, permille: number): number {
   const total = weights.reduce((sum, weight) => sum + weight, 0);
   if (total <= 0) return 0;

@@ -1,4 +1,7 @@
-/** A nominal type over `Base`: two ids of the same shape cannot be mixed up. Costs nothing at run time. */
+/**
+ * A nominal type over `Base`: two ids of the same shape cannot be mixed up. Costs nothing at run
+ * time.
+ */
 export type Brand<Base, Name extends string> = Base & { readonly __brand: Name };
 
 /** Name of the Kubernetes Node, and of the Agent object of the same name. */

@@ -1,7 +1,13 @@
-/** Every label, annotation and finalizer Mezzo writes, in one place. They are API: tools select on them. */
+/**
+ * Every label, annotation and finalizer Mezzo writes, in one place. They are API: tools select on
+ * them.
+ */
 export const LABEL = {
   framework: 'mezzo.dev/framework',
-  /** Role path with `/` as `.`, since label values hold no slash; the exact path is in `ANNOTATION.rolePath`. */
+  /**
+   * Role path with `/` as `.`, since label values hold no slash; the exact path is in
+   * `ANNOTATION.rolePath`.
+   */
   role: 'mezzo.dev/role',
   job: 'mezzo.dev/job',
   jobKind: 'mezzo.dev/job-kind',
@@ -22,30 +28,44 @@ export const ANNOTATION = {
   /** Framework id and task id exactly as their framework wrote them. */
   frameworkId: 'mezzo.dev/framework-id',
   taskId: 'mezzo.dev/task-id',
-  /** The launch that created an external framework's Pod, since a task id may be reused after its task has ended. */
+  /**
+   * The launch that created an external framework's Pod, since a task id may be reused after its
+   * task has ended.
+   */
   launch: 'mezzo.dev/launch',
   /** `TaskInfo.name` of an external framework's task. */
   taskName: 'mezzo.dev/task-name',
-  /** Labels and discovery information of an external framework's task, exactly as given, as JSON. */
+  /**
+   * Labels and discovery information of an external framework's task, exactly as given, as JSON.
+   */
   taskInfo: 'mezzo.dev/task-info',
-  /** Tasks of a group, in the order of their containers, as JSON: `[{id, name, labels?, discovery?}]`. */
+  /**
+   * Tasks of a group, in the order of their containers, as JSON:
+   * `[{id, name, labels?, discovery?}]`.
+   */
   taskGroup: 'mezzo.dev/task-group',
   /** Executor id a group of tasks was launched with, exactly as its framework wrote it. */
   executorId: 'mezzo.dev/executor-id',
   /** `ExecutorInfo` of a custom executor's Pod, as JSON; the Pod has no task of its own. */
   executorInfo: 'mezzo.dev/executor-info',
-  /** The part of an executor's initial resources that is charged to reservations; set once its tasks changed. */
+  /**
+   * The part of an executor's initial resources that is charged to reservations; set once its tasks
+   * changed.
+   */
   executorReserved: 'mezzo.dev/executor-reserved',
   /**
-   * Disk of the persistent volumes in an executor's Pod, as a JSON object of quantities. The Pod keeps them until it
-   * ends, whichever task added them.
+   * Disk of the persistent volumes in an executor's Pod, as a JSON object of quantities. The Pod
+   * keeps them until it ends, whichever task added them.
    */
   executorVolumes: 'mezzo.dev/executor-volumes',
   /** The last acknowledged state of an external framework's task. */
   acknowledged: 'mezzo.dev/acknowledged',
   /** The last acknowledged result of its health check or check. */
   acknowledgedHealth: 'mezzo.dev/acknowledged-health',
-  /** Containers of an external framework's Pod that were still running when the operator decided to end the Pod. */
+  /**
+   * Containers of an external framework's Pod that were still running when the operator decided to
+   * end the Pod.
+   */
   killing: 'mezzo.dev/killing',
   /**
    * Containers that had ended before their Pod was deleted. The deletion does not change their
@@ -53,11 +73,13 @@ export const ANNOTATION = {
    */
   endedFirst: 'mezzo.dev/ended-first',
   /**
-   * Non-revocable amounts of a revocable task as a JSON object of quantities. Its BestEffort Pod has no requests, but
-   * the ledger counts its memory.
+   * Non-revocable amounts of a revocable task as a JSON object of quantities. Its BestEffort Pod
+   * has no requests, but the ledger counts its memory.
    */
   resources: 'mezzo.dev/resources',
-  /** The part of the task's amounts that is charged to reservations, as a JSON object of quantities. */
+  /**
+   * The part of the task's amounts that is charged to reservations, as a JSON object of quantities.
+   */
   reserved: 'mezzo.dev/reserved',
   /** Names of the persistent volumes that the task uses, as a JSON list. */
   volumes: 'mezzo.dev/volumes',
@@ -66,9 +88,14 @@ export const ANNOTATION = {
   failures: 'mezzo.dev/failures',
   /** Why the Pod is being deleted: kill, preempt, restart, drain; written before the deletion. */
   intent: 'mezzo.dev/intent',
-  /** Set before the deletion that evicts the task: id of the preemption record in the preemptor's status. */
+  /**
+   * Set before the deletion that evicts the task: id of the preemption record in the preemptor's
+   * status.
+   */
   preemptedBy: 'mezzo.dev/preempted-by',
-  /** When the deletion was requested, since the end of a deletion overwrites the Pod's timestamps. */
+  /**
+   * When the deletion was requested, since the end of a deletion overwrites the Pod's timestamps.
+   */
   killedAt: 'mezzo.dev/killed-at',
   /** Why the task is being killed; written before its deletion. */
   killReason: 'mezzo.dev/kill-reason',
@@ -108,5 +135,7 @@ export const EXECUTOR_TASK_PREFIX = 'executor-task.mezzo.dev/';
 /** Keeps kube-scheduler from binding a Pod until its agent is set. */
 export const AGENT_GATE = 'mezzo.dev/agent';
 
-/** Holds a task's Pod until its end has been recorded and, for external frameworks, acknowledged. */
+/**
+ * Holds a task's Pod until its end has been recorded and, for external frameworks, acknowledged.
+ */
 export const TASK_FINALIZER = 'mezzo.dev/task';

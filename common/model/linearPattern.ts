@@ -1,11 +1,14 @@
 import { ok, type Result, refuse } from './result.ts';
 
 /**
- * Regular expressions in RE2 syntax that match in linear time: no look-around, no back references. The pattern is
- * compiled to a small program whose threads run in parallel over the text, so no pattern and no text makes a match slow.
- * Why not `re2js`: it matches ten times as fast, but knows the size of a pattern only after compiling it, which takes
- * 1.6 s for `a{1000}` written 585 times. It would also add 274 kB to the bundle, for code that runs once per agent.
- * Source: Mesos `docs/scheduler-http-api.md` (offer constraints use RE2, of at most 100 instructions).
+ * Regular expressions in RE2 syntax that match in linear time: no look-around, no back references.
+ * The pattern is compiled to a small program whose threads run in parallel over the text, so no
+ * pattern and no text makes a match slow.
+ * Why not `re2js`: it matches ten times as fast, but knows the size of a pattern only after
+ * compiling it, which takes 1.6 s for `a{1000}` written 585 times. It would also add 274 kB to the
+ * bundle, for code that runs once per agent.
+ * Source: Mesos `docs/scheduler-http-api.md` (offer constraints use RE2, of at most 100
+ * instructions).
  */
 
 type Span = readonly [first: number, last: number];
@@ -30,7 +33,9 @@ const MAX_NESTING = 50;
 const MAX_CODE_POINT = 0x10ffff;
 
 export interface LinearPattern {
-  /** True when the pattern matches all of `text`. Takes at most pattern length × text length steps. */
+  /**
+   * True when the pattern matches all of `text`. Takes at most pattern length × text length steps.
+   */
   matches(text: string): boolean;
 }
 
@@ -363,7 +368,10 @@ function run(program: readonly Instruction[], text: string): boolean {
   return [...threads].some((thread) => program[thread]?.kind === 'match');
 }
 
-/** Follows all instructions that consume no character and adds the resulting positions, each once per character. */
+/**
+ * Follows all instructions that consume no character and adds the resulting positions, each once
+ * per character.
+ */
 function follow(
   program: readonly Instruction[],
   start: number,

@@ -2,7 +2,10 @@ import { shortHash } from './hash.ts';
 
 const PLAIN_NAME = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 
-/** An object name derived from any text: the text itself if it is a valid name, else a readable part and a hash. */
+/**
+ * An object name derived from any text: the text itself if it is a valid name, else a readable part
+ * and a hash.
+ */
 export function objectNameFor(text: string): string {
   if (PLAIN_NAME.test(text)) return text;
   const slug = text

@@ -6,5 +6,8 @@ export const PRIVILEGES = ['privileged', 'host-path', 'host-network', 'capabilit
 
 export type Privilege = (typeof PRIVILEGES)[number];
 
-/** Resource of the permission: verb `use` on `taskprivileges.mezzo.dev`, with the privilege as resource name. */
+/**
+ * Resource of the permission: verb `use` on `taskprivileges.mezzo.dev`, with the privilege as
+ * resource name.
+ */
 export const PRIVILEGE_RESOURCE = 'taskprivileges';

@@ -1,6 +1,6 @@
 /**
- * Hashes a text to four 32-bit words (cyrb128). Spreads seeds that differ in one character over the whole
- * state; not for security.
+ * Hashes a text to four 32-bit words (cyrb128). Spreads seeds that differ in one character over the
+ * whole state; not for security.
  */
 function hashToWords(text: string): readonly [number, number, number, number] {
   let a = 1_779_033_703;
@@ -21,13 +21,18 @@ function hashToWords(text: string): readonly [number, number, number, number] {
   return [(a ^ b ^ c ^ d) >>> 0, (b ^ a) >>> 0, (c ^ a) >>> 0, (d ^ a) >>> 0];
 }
 
-/** Initial rounds to discard, so that similar seeds give different sequences from the first number on. */
+/**
+ * Initial rounds to discard, so that similar seeds give different sequences from the first number
+ * on.
+ */
 const WARM_UP_ROUNDS = 16;
 
 /**
- * A pure generator (sfc32) that meets the `Rng` port: the same seed gives the same sequence everywhere.
+ * A pure generator (sfc32) that meets the `Rng` port: the same seed gives the same sequence
+ * everywhere.
  *
- * Guarantees: `next` in [0, 1) with 32 random bits; `int(bound)` in [0, bound) for 1 ≤ bound ≤ 2^32.
+ * Guarantees: `next` in [0, 1) with 32 random bits; `int(bound)` in [0, bound) for 1 ≤ bound ≤
+ * 2^32.
  * Does not: serve secrets; anyone who knows the seed knows the sequence.
  */
 export function createSeededRng(seed: string): {

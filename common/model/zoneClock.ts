@@ -7,7 +7,10 @@ import type { ClockStretch } from './cronSchedule.ts';
  */
 export type ZoneClock = (atMin: number) => ClockStretch;
 
-/** The clock changes of a time zone, from the database of the runtime; undefined for an unknown zone. */
+/**
+ * The clock changes of a time zone, from the database of the runtime; undefined for an unknown
+ * zone.
+ */
 export function zoneClockOf(timeZone: string): ZoneClock | undefined {
   const known = clocks.get(timeZone);
   if (known !== undefined) return known;
@@ -44,7 +47,9 @@ function offsetAt(format: Intl.DateTimeFormat, atMin: number): number {
 const DAY_MIN = 24 * 60;
 const YEAR_MIN = 366 * DAY_MIN;
 
-/** Finds changes day by day, a year at a time, and caches them: computing an offset is expensive. */
+/**
+ * Finds changes day by day, a year at a time, and caches them: computing an offset is expensive.
+ */
 function createClock(offsetAtMin: (atMin: number) => number): ZoneClock {
   const years = new Map<number, readonly ClockStretch[]>();
   return (atMin) => {

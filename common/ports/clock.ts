@@ -6,7 +6,10 @@ export type CancelTimer = () => void;
  * so the whole operator can run under a simulated clock.
  */
 export interface Clock {
-  /** Wall clock, milliseconds since the epoch; may step backwards or forwards. For timestamps people read. */
+  /**
+   * Wall clock, milliseconds since the epoch; may step backwards or forwards. For timestamps people
+   * read.
+   */
   nowMs(): number;
   /** Monotonic milliseconds from an arbitrary origin. For durations, deadlines and leases. */
   monotonicMs(): number;
@@ -36,7 +39,9 @@ export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Prom
   });
 }
 
-/** Calls `act` every `intervalMs`. Returns a function that stops it, which `act` itself may call. */
+/**
+ * Calls `act` every `intervalMs`. Returns a function that stops it, which `act` itself may call.
+ */
 export function repeat(clock: Clock, intervalMs: number, act: () => void): CancelTimer {
   let cancel: CancelTimer = () => undefined;
   const plan = (): void => {

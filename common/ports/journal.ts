@@ -74,7 +74,8 @@ export interface RefusedEntry {
  */
 export interface Journal {
   /**
-   * Stores entries, skipping ids that are stored already. Resolves with the entries whose content the database refuses.
+   * Stores entries, skipping ids that are stored already. Resolves with the entries whose content
+   * the database refuses.
    * *Errors*: some may not be stored; repeating the call stores the rest.
    */
   append(entries: readonly JournalEntry[]): Promise<readonly RefusedEntry[]>;

@@ -4,7 +4,10 @@
  * contract suite (`test/contract`).
  */
 
-/** Addresses one kind: `{group: 'mezzo.dev', version: 'v1alpha1', plural: 'servicejobs', namespaced: true}`; core group is `''`. */
+/**
+ * Addresses one kind: `{group: 'mezzo.dev', version: 'v1alpha1', plural: 'servicejobs', namespaced:
+ * true}`; core group is `''`.
+ */
 export interface ResourceRef {
   readonly group: string;
   readonly version: string;
@@ -29,7 +32,10 @@ export interface SpecWriter {
   readonly time?: string;
 }
 
-/** Key of the `SpecWriter` in the metadata of Mezzo's own kinds. It is neither sent nor copied with the object. */
+/**
+ * Key of the `SpecWriter` in the metadata of Mezzo's own kinds. It is neither sent nor copied with
+ * the object.
+ */
 export const WRITTEN_BY: unique symbol = Symbol('writtenBy');
 
 export interface ObjectMeta {
@@ -48,7 +54,10 @@ export interface ObjectMeta {
   readonly ownerReferences?: readonly OwnerReference[];
 }
 
-/** Any object of the API. Objects that come out of the port are never mutated: they may be shared with the cache. */
+/**
+ * Any object of the API. Objects that come out of the port are never mutated: they may be shared
+ * with the cache.
+ */
 export interface KubeObject {
   readonly apiVersion?: string;
   readonly kind?: string;
@@ -59,7 +68,9 @@ export interface ListOptions {
   readonly namespace?: string;
   readonly limit?: number;
   readonly continueToken?: string;
-  /** Absent: the newest state (quorum read). `'0'`: whatever the server has cached, possibly old. */
+  /**
+   * Absent: the newest state (quorum read). `'0'`: whatever the server has cached, possibly old.
+   */
   readonly resourceVersion?: string;
   readonly labelSelector?: string;
   readonly fieldSelector?: string;
@@ -83,8 +94,8 @@ export interface WatchOptions {
   readonly labelSelector?: string;
   readonly fieldSelector?: string;
   /**
-   * Whether the caller has this version of an object already, from the reply to a write: then a bookmark of that version
-   * may replace the event, which saves parsing the object again.
+   * Whether the caller has this version of an object already, from the reply to a write: then a
+   * bookmark of that version may replace the event, which saves parsing the object again.
    */
   readonly isHeld?: (key: ObjectKey, uid: string, resourceVersion: string) => boolean;
 }
@@ -95,11 +106,14 @@ export type WatchEnd = { readonly kind: 'closed' };
 export type PatchType = 'merge' | 'json' | 'apply';
 
 export interface WriteOptions {
-  /** Aborts the call. An aborted write may still have happened: its error has `outcome: 'unknown'`. */
+  /**
+   * Aborts the call. An aborted write may still have happened: its error has `outcome: 'unknown'`.
+   */
   readonly signal?: AbortSignal;
   /**
-   * Checked just before the request is sent, after any wait for a turn or a connection. False: it is not sent and
-   * the call fails with `unavailable`. An earlier check could be stale after a pause of the process.
+   * Checked just before the request is sent, after any wait for a turn or a connection. False: it
+   * is not sent and the call fails with `unavailable`. An earlier check could be stale after a
+   * pause of the process.
    */
   readonly stillWanted?: () => boolean;
   readonly dryRun?: boolean;
@@ -195,8 +209,10 @@ export interface ObjectKey {
 
 /**
  * Closed set of failures, from HTTP status and `Status.reason`.
- * `unknownOutcome` for a write whose reply was lost (connection broke, deadline, abort): it may have happened.
- * `undecided`: an admission webhook or a quota check could not decide on a write; it has not happened.
+ * `unknownOutcome` for a write whose reply was lost (connection broke, deadline, abort): it may
+ * have happened.
+ * `undecided`: an admission webhook or a quota check could not decide on a write; it has not
+ * happened.
  * `quotaExceeded`: a ResourceQuota of the namespace has no room for it.
  * `disruptionForbidden`: a PodDisruptionBudget protects the Pod.
  */

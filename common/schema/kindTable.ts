@@ -33,7 +33,9 @@ export interface PrinterColumn {
 /** The definition of a kind: its names, schema, printer columns and subresources. */
 export interface KindEntry {
   readonly ref: ResourceRef;
-  /** Explicit, so that `kubectl get role`, `quota` and `cronjob` keep meaning the built-in kinds. */
+  /**
+   * Explicit, so that `kubectl get role`, `quota` and `cronjob` keep meaning the built-in kinds.
+   */
   readonly singular: string;
   readonly shortName: string;
   readonly schema: z.ZodType;

@@ -61,7 +61,9 @@ export const CONTROLLER_REVISIONS = grouped(
   true,
 );
 
-/** Reviews can only be created: the reply has the verdict in its `status`, and nothing is stored. */
+/**
+ * Reviews can only be created: the reply has the verdict in its `status`, and nothing is stored.
+ */
 export const TOKEN_REVIEWS = grouped('authentication.k8s.io', 'tokenreviews', 'TokenReview', false);
 export const SUBJECT_ACCESS_REVIEWS = grouped(
   'authorization.k8s.io',

@@ -3,7 +3,9 @@ import type { PodRules } from '../model/podRules.ts';
 import type { Taint } from '../model/taints.ts';
 import type { KubeObject } from '../ports/kubeApi.ts';
 
-/** The parts of built-in objects that Mezzo reads or writes, as JSON has them (times are strings). */
+/**
+ * The parts of built-in objects that Mezzo reads or writes, as JSON has them (times are strings).
+ */
 
 export interface ResourceRequirements {
   readonly requests?: { readonly [name: string]: string };
@@ -197,7 +199,10 @@ export interface Pod extends KubeObject {
     readonly message?: string;
     /** Guaranteed, Burstable or BestEffort. */
     readonly qosClass?: string;
-    /** The node that kube-scheduler tries first: it preempts Pods there, or another component set it. */
+    /**
+     * The node that kube-scheduler tries first: it preempts Pods there, or another component set
+     * it.
+     */
     readonly nominatedNodeName?: string;
     readonly podIP?: string;
     readonly podIPs?: readonly { readonly ip: string }[];

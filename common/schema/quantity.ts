@@ -26,8 +26,8 @@ const QUANTITY =
 const BYTE_RESOURCES: ReadonlySet<string> = new Set(['mem', 'disk']);
 
 /**
- * Parses a Kubernetes quantity into the integer unit of `name` (see `model/resources.ts`), rounding up
- * as Kubernetes does. Returns undefined for anything that is not a non-negative finite quantity.
+ * Parses a Kubernetes quantity into the integer unit of `name` (see `model/resources.ts`), rounding
+ * up as Kubernetes does. Returns undefined for anything that is not a non-negative finite quantity.
  */
 export function parseQuantity(name: string, text: string | number): number | undefined {
   const known = BYTE_RESOURCES.has(name) ? parsedBytes : parsedThousandths;

@@ -1,6 +1,7 @@
 /**
- * Ends the program quietly when the reader of its output closes the pipe, as in `mezzo job list | head -1`; otherwise Node
- * prints a stack trace. A later call replaces `end`, since `mezzo up` continues as another program.
+ * Ends the program quietly when the reader of its output closes the pipe, as in
+ * `mezzo job list | head -1`; otherwise Node prints a stack trace. A later call replaces `end`,
+ * since `mezzo up` continues as another program.
  */
 export function endWithReader(end: () => void = () => process.exit()): void {
   let hasEnded = false;

@@ -1,8 +1,10 @@
 import { KubeApiError, type KubeErrorCode } from '../ports/kubeApi.ts';
 
 /**
- * Every kind of error in the operator's work: answers of the API server, and refusals by the operator itself.
- * `notLeader`: this process may not write. `invalidObject`: only a change of an object in the cluster helps. `overloaded`:
+ * Every kind of error in the operator's work: answers of the API server, and refusals by the
+ * operator itself.
+ * `notLeader`: this process may not write. `invalidObject`: only a change of an object in the
+ * cluster helps. `overloaded`:
  * one of our own limits was reached. `bug`: any other error.
  */
 export type OperatorErrorCode =
@@ -12,7 +14,10 @@ export type OperatorErrorCode =
   | 'overloaded'
   | 'bug';
 
-/** The error type outside of pure functions. `retryable`: the same attempt may succeed later without a change by a user. */
+/**
+ * The error type outside of pure functions. `retryable`: the same attempt may succeed later without
+ * a change by a user.
+ */
 export class OperatorError extends Error {
   readonly code: OperatorErrorCode;
   readonly retryAfterMs: number | undefined;
@@ -71,7 +76,10 @@ export const REQUEUE_RULES = {
   bug: { kind: 'backOff' },
 } as const satisfies Record<OperatorErrorCode, RequeueRule>;
 
-/** Converts any thrown value to an OperatorError; unknown ones get the code `bug`. The original is the `cause`. */
+/**
+ * Converts any thrown value to an OperatorError; unknown ones get the code `bug`. The original is
+ * the `cause`.
+ */
 export function toOperatorError(error: unknown): OperatorError {
   if (error instanceof OperatorError) return error;
   if (error instanceof KubeApiError)

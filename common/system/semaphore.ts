@@ -42,7 +42,9 @@ export class Turns {
     return this.#waiting.length;
   }
 
-  /** Resolves when it is the caller's turn; rejects with the reason of the signal if aborted first. */
+  /**
+   * Resolves when it is the caller's turn; rejects with the reason of the signal if aborted first.
+   */
   wait(signal?: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.#waiting.length >= this.#maxLength) {

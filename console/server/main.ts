@@ -19,7 +19,10 @@ const PAGES = ['../web/dist', './console-pages'].map((path) =>
 );
 const GRACE_MS = 1_000;
 
-/** The only place that constructs adapters. Exit codes: 0 stopped on request, 1 fault, 2 wrong flags. */
+/**
+ * The only place that constructs adapters. Exit codes: 0 stopped on request, 1 fault, 2 wrong
+ * flags.
+ */
 const main = (argv: readonly string[]): Promise<number> =>
   runCommand(CONSOLE_COMMAND, argv, { parse: parseFlags, run });
 

@@ -14,7 +14,10 @@ const PAGES_DIR = join(HERE, 'dist');
 const FIRST_LOAD_BYTES = 90 * 1024;
 const TOTAL_BYTES = 200 * 1024;
 
-/** The files that a page needs before it shows anything: its script and what that imports statically. */
+/**
+ * The files that a page needs before it shows anything: its script and what that imports
+ * statically.
+ */
 function firstFiles(outputs) {
   const first = new Set();
   const add = (name) => {
@@ -29,7 +32,10 @@ function firstFiles(outputs) {
   return first;
 }
 
-/** Builds the pages into files with a hash of their content in their names, and an `index.html` that loads them. */
+/**
+ * Builds the pages into files with a hash of their content in their names, and an `index.html` that
+ * loads them.
+ */
 export async function buildPages(folder = PAGES_DIR) {
   const outDir = resolve(folder);
   await rm(outDir, { recursive: true, force: true });

@@ -13,7 +13,10 @@ const MARKS: readonly (readonly [RegExp, Mark])[] = [
   [/start|creat|rolling|launch|scheduled/i, 'starting'],
 ];
 
-/** Makes a reason readable: `UpdateRolledBack` as `Update rolled back`, `CREATE_VOLUMES` as `Create volumes`. */
+/**
+ * Makes a reason readable: `UpdateRolledBack` as `Update rolled back`, `CREATE_VOLUMES` as
+ * `Create volumes`.
+ */
 function reasonText(reason: string): string {
   const words = reason.replace(/([a-z0-9])([A-Z])/g, '$1 $2').replaceAll('_', ' ');
   return capital(words.toLowerCase());

@@ -4,7 +4,10 @@ import { zoneClockOf } from '../../common/model/zoneClock.ts';
 
 const MINUTE = 60_000;
 
-/** The next starts of a schedule, in milliseconds; none if it is invalid. Uses the same code as the operator. */
+/**
+ * The next starts of a schedule, in milliseconds; none if it is invalid. Uses the same code as the
+ * operator.
+ */
 export function nextStarts(
   schedule: string,
   timeZone: string,

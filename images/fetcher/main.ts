@@ -4,7 +4,10 @@ import { programVersion } from '../../common/system/programVersion.ts';
 import { fetchAll } from './fetchAll.ts';
 import { parseFetchSpec } from './fetchSpec.ts';
 
-/** The init container of tasks with URIs. Also writes errors to the termination log, which the kubelet reads. */
+/**
+ * The init container of tasks with URIs. Also writes errors to the termination log, which the
+ * kubelet reads.
+ */
 
 const TERMINATION_LOG = '/dev/termination-log';
 

@@ -57,7 +57,8 @@ async function downloadPackages(
     });
     if (first.code === 0) return;
   }
-  // The system's package lists may be empty (in a container image) or outdated, so fetch separate ones.
+  // The system's package lists may be empty (in a container image) or outdated, so fetch separate
+  // ones.
   const lists = join(stateDir, 'lists');
   const cache = join(stateDir, 'cache');
   await mkdir(join(lists, 'partial'), { recursive: true });

@@ -31,7 +31,9 @@ export interface GoRecipe {
   readonly packages: Readonly<Record<string, string>>;
   readonly ldflags?: string;
   readonly tags?: string;
-  /** Present when the build needs a C compiler and these Debian packages (unpacked, not installed). */
+  /**
+   * Present when the build needs a C compiler and these Debian packages (unpacked, not installed).
+   */
   readonly cgoDebian?: readonly string[];
 }
 

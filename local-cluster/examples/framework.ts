@@ -1,7 +1,8 @@
 import { parseArgs } from 'node:util';
 import { isTerminal, type Offer, SchedulerClient, shellTask, take } from '../../client/index.ts';
 
-// An external framework: it knows nothing of Kubernetes, and keeps one small task running through the scheduler API.
+// An external framework: it knows nothing of Kubernetes, and keeps one small task running through
+// the scheduler API.
 //   node local-cluster/examples/framework.ts --url http://127.0.0.1:5050
 
 const { values } = parseArgs({

@@ -47,9 +47,11 @@ const EPOCH = new Date(0);
 const OCI = 'application/vnd.oci.image';
 
 /**
- * Writes an image with one layer as a tar that containerd (`ctr images import`) and Docker (`docker load`) read.
+ * Writes an image with one layer as a tar that containerd (`ctr images import`) and Docker
+ * (`docker load`) read.
  *
- * Guarantees: the same files and spec give the same bytes (sorted names, time 0), so the image id is stable.
+ * Guarantees: the same files and spec give the same bytes (sorted names, time 0), so the image id
+ * is stable.
  */
 export async function buildImage(spec: ImageSpec, target: string): Promise<string> {
   await mkdir(dirname(target), { recursive: true });

@@ -9,8 +9,8 @@ import { buildImage } from './buildImage.ts';
 import { writeNodeRootfs } from './nodeRootfs.ts';
 
 /**
- * The image that fetches the URIs of framework tasks. It contains only the fetcher, so that other changes do not affect
- * it.
+ * The image that fetches the URIs of framework tasks. It contains only the fetcher, so that other
+ * changes do not affect it.
  */
 export const FETCHER_IMAGE = 'mezzo.local/fetcher:1';
 
@@ -18,7 +18,10 @@ export const FETCHER_IMAGE = 'mezzo.local/fetcher:1';
 const TIMEOUT_MS = 15 * 60_000;
 const PATH = '/usr/local/bin:/usr/bin:/bin';
 
-/** Returns the tar of the fetcher's image, built of the fetcher and this Node; rebuilds it when either changed. */
+/**
+ * Returns the tar of the fetcher's image, built of the fetcher and this Node; rebuilds it when
+ * either changed.
+ */
 export async function fetcherImage(): Promise<string> {
   const dir = join(cacheRoot(), 'images');
   await mkdir(dir, { recursive: true });

@@ -117,8 +117,8 @@ export async function cgroupProcesses(path: string): Promise<readonly number[]> 
 }
 
 /**
- * Kills every process in a cgroup, in its systemd slice, and below them; then removes the cgroups. Returns the number of
- * killed processes.
+ * Kills every process in a cgroup, in its systemd slice, and below them; then removes the cgroups.
+ * Returns the number of killed processes.
  */
 export async function killCgroup(path: string): Promise<number> {
   const killed = new Set<number>();

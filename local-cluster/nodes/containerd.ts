@@ -128,7 +128,9 @@ ${format.imageSettings}
 `;
 }
 
-/** Routed links (ptp) rather than a bridge: Services then work without the kernel's br_netfilter. */
+/**
+ * Routed links (ptp) rather than a bridge: Services then work without the kernel's br_netfilter.
+ */
 function cniConflist({ podCidr, packetFilter }: ContainerdOptions): string {
   return JSON.stringify({
     cniVersion: '1.0.0',

@@ -1,5 +1,5 @@
-// A kubelet changes these settings of the whole machine at its start. They are saved before the nodes of the first
-// cluster start, and restored when those of the last cluster are gone.
+// A kubelet changes these settings of the whole machine at its start. They are saved before the
+// nodes of the first cluster start, and restored when those of the last cluster are gone.
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -3,7 +3,10 @@ import { join } from 'node:path';
 import { adminAccess, createAll } from '../apiProbe.ts';
 import type { ControlPlane } from '../controlPlane.ts';
 
-/** The default storage class. kube-scheduler chooses a volume when it places the first Pod with the claim. */
+/**
+ * The default storage class. kube-scheduler chooses a volume when it places the first Pod with the
+ * claim.
+ */
 const STORAGE_CLASS = 'local';
 const VOLUMES_PER_NODE = 4;
 const CAPACITY = '1Gi';

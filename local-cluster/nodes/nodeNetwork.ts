@@ -1,12 +1,11 @@
 // The network of a cluster with real nodes:
 //
-//   this machine              fabric (namespace)            node i (namespace)
-//   mezzo<k> 10.S.255.1 ----- bridge 10.S.255.2 (DNS) ----- eth0 10.S.255.(10+i)
-//   route 10.S.i.0/24 via node i                            Pods 10.S.i.0/24
-//   route services via node 1                               kube-proxy's rules
+//   this machine fabric (namespace) node i (namespace) mezzo<k> 10.S.255.1 ----- bridge 10.S.255.2
+//   (DNS) ----- eth0 10.S.255.(10+i) route 10.S.i.0/24 via node i Pods 10.S.i.0/24 route services
+//   via node 1 kube-proxy's rules
 //
-// S = 200 + k. Forwarding, bridging and packet filters are only inside the namespaces: the machine's own settings do not
-// change, and everything disappears with the namespaces.
+// S = 200 + k. Forwarding, bridging and packet filters are only inside the namespaces: the
+// machine's own settings do not change, and everything disappears with the namespaces.
 
 import { ensureAssets } from '../assets/ensure.ts';
 import type { AssetOptions } from '../assets/types.ts';

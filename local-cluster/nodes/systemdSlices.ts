@@ -11,8 +11,9 @@ export type CgroupDriver = (typeof CGROUP_DRIVERS)[number];
 export const runsSystemd = (): boolean => existsSync('/run/systemd/system');
 
 /**
- * The slice for a cgroup: `/mezzo-1a/node-1` is `mezzo_1a-node_1.slice`. A dash separates a slice from its parent, so
- * dashes in names become underscores. Source: Kubernetes `pkg/kubelet/cm`, CgroupName.ToSystemd.
+ * The slice for a cgroup: `/mezzo-1a/node-1` is `mezzo_1a-node_1.slice`. A dash separates a slice
+ * from its parent, so dashes in names become underscores. Source: Kubernetes `pkg/kubelet/cm`,
+ * CgroupName.ToSystemd.
  */
 export function sliceOf(path: string): string {
   const parts = path.split('/').filter(Boolean);

@@ -75,7 +75,9 @@ export function tryExec(
   });
 }
 
-/** Runs a command and returns its standard output; throws `ExecError` unless it ends with code 0. */
+/**
+ * Runs a command and returns its standard output; throws `ExecError` unless it ends with code 0.
+ */
 export async function exec(
   command: string,
   args: readonly string[],

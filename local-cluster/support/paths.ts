@@ -16,7 +16,9 @@ export function platform(): { os: string; arch: string } {
   return { os: process.platform, arch: GO_ARCH[process.arch] ?? process.arch };
 }
 
-/** Folder for files that are kept between runs, outside of the repository (`MEZZO_CACHE` overrides). */
+/**
+ * Folder for files that are kept between runs, outside of the repository (`MEZZO_CACHE` overrides).
+ */
 export function cacheRoot(env: NodeJS.ProcessEnv = process.env): string {
   return resolve(env['MEZZO_CACHE'] ?? join(homedir(), '.cache', 'mezzo'));
 }

@@ -2,14 +2,15 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 
 /**
- * The start time of a process, as the system formats it; undefined when no process has this pid. Pid and start time
- * together identify a process, since pids are reused.
+ * The start time of a process, as the system formats it; undefined when no process has this pid.
+ * Pid and start time together identify a process, since pids are reused.
  */
 export function processStartTime(pid: number): string | undefined {
   try {
     if (process.platform === 'linux') {
       const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-      // The command name in parentheses may hold spaces; count fields after it. Start time is field 22.
+      // The command name in parentheses may hold spaces; count fields after it. Start time is field
+      // 22.
       const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
       return fields[0] === 'Z' ? undefined : fields[19];
     }

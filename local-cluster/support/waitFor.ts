@@ -9,7 +9,10 @@ export interface WaitOptions {
 
 const MAX_PAUSE_MS = 1_000;
 
-/** Repeats a check until it returns a value other than undefined; the error at the deadline contains its last error. */
+/**
+ * Repeats a check until it returns a value other than undefined; the error at the deadline contains
+ * its last error.
+ */
 export async function waitFor<T>(
   what: string,
   check: () => Promise<T | undefined> | T | undefined,

@@ -228,7 +228,9 @@ async function useCurrentContext(
   return { state, kubectl, nodes: [], mezzo: { operator } };
 }
 
-/** Copies the current context to a separate kubeconfig, so that a later switch has no effect here. */
+/**
+ * Copies the current context to a separate kubeconfig, so that a later switch has no effect here.
+ */
 async function freezeCurrentContext(
   dir: string,
   assets: AssetOptions,

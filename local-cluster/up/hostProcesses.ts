@@ -96,7 +96,8 @@ export async function startAgents(
           node.name,
           '--cgroup-root',
           node.cgroupRoot,
-          // Several nodes share this machine, so each counts only its own Pods. Short warm-up for revocable CPU.
+          // Several nodes share this machine, so each counts only its own Pods. Short warm-up for
+          // revocable CPU.
           '--node-usage',
           'cgroup-root',
           '--interval-seconds',
@@ -121,8 +122,8 @@ export async function startAgents(
 }
 
 /**
- * The agent's address for the node with this index, starting at 0. All agents of a cluster use the same port, so each
- * needs its own address. All are loopback, where callers need no credentials.
+ * The agent's address for the node with this index, starting at 0. All agents of a cluster use the
+ * same port, so each needs its own address. All are loopback, where callers need no credentials.
  */
 export const agentMesosHost = (index: number): string => `127.0.0.${index + 2}`;
 
@@ -141,7 +142,10 @@ function mesosArgs(index: number, node: RealNode, port: number | undefined): rea
   ];
 }
 
-/** The first agent's port for custom executors; it can be fixed, since each cluster has its own address. */
+/**
+ * The first agent's port for custom executors; it can be fixed, since each cluster has its own
+ * address.
+ */
 const FIRST_EXECUTOR_PORT = 5061;
 
 /**

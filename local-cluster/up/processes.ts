@@ -40,7 +40,10 @@ function isSame(record: PidRecord): boolean {
   return record.startTime !== '' && processStartTime(record.pid) === record.startTime;
 }
 
-/** Ends processes by SIGTERM, then by SIGKILL; resolves when all are gone and their pid files are removed. */
+/**
+ * Ends processes by SIGTERM, then by SIGKILL; resolves when all are gone and their pid files are
+ * removed.
+ */
 export async function endProcesses(
   processes: readonly FoundProcess[],
   graceMs: number,

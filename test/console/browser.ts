@@ -62,7 +62,10 @@ async function ensureBrowser(): Promise<string> {
 export const launchBrowser = async (): Promise<Browser> =>
   chromium.launch({ executablePath: await ensureBrowser(), args: SWITCHES });
 
-/** Collects the errors of a page, and what its content policy blocks. Failed requests are left out: the page shows them. */
+/**
+ * Collects the errors of a page, and what its content policy blocks. Failed requests are left out:
+ * the page shows them.
+ */
 export function faultsOf(page: Page): readonly string[] {
   const faults: string[] = [];
   page.on('pageerror', (error) => faults.push(error.stack ?? error.message));

@@ -9,7 +9,8 @@ import { WALKS, type Walk } from './walks.ts';
 
 /**
  * Uses the pages as people do, and checks each of them with axe-core in both themes:
- * `node test/console/check.ts [NAME …]`, where a part of a name is enough. Exit code 1 if something is wrong.
+ * `node test/console/check.ts [NAME …]`, where a part of a name is enough. Exit code 1 if something
+ * is wrong.
  */
 
 /** Long enough for a slow machine. */

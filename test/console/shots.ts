@@ -5,7 +5,10 @@ import { faultsOf, launchBrowser } from './browser.ts';
 import { startDemo } from './demo/demo.ts';
 import { openView, seeViews, VIEWS, type View } from './views.ts';
 
-/** Takes pictures of the pages: `node test/console/shots.ts OUT [--quick] [NAME …]`. Errors of the pages are printed. */
+/**
+ * Takes pictures of the pages: `node test/console/shots.ts OUT [--quick] [NAME …]`. Errors of the
+ * pages are printed.
+ */
 
 const WIDTHS = [
   [1_440, 900],

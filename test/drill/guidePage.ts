@@ -16,7 +16,10 @@ export interface Command {
 /** In tables and in runbook prose, inline code that starts with one of these words is a command. */
 const TYPED = /^(docker|git|helm|kubectl|mezzo|npm) /;
 
-/** The commands of all shell blocks and tables, in their order; with `inProse` also those in sentences. */
+/**
+ * The commands of all shell blocks and tables, in their order; with `inProse` also those in
+ * sentences.
+ */
 export function commandsIn(page: string, { inProse = false } = {}): readonly Command[] {
   const lines = page.split('\n');
   const commands: Command[] = [];

@@ -66,7 +66,10 @@ export class OperatorWatch {
   }
 }
 
-/** How long these processes have waited for a processor. Source: Linux `Documentation/scheduler/sched-stats.rst`. */
+/**
+ * How long these processes have waited for a processor. Source: Linux
+ * `Documentation/scheduler/sched-stats.rst`.
+ */
 async function waitedMs(pids: readonly number[]): Promise<number> {
   const texts = pids.map((pid) => readFile(`/proc/${pid}/schedstat`, 'latin1'));
   return (await Promise.all(texts)).reduce(

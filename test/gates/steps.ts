@@ -25,7 +25,10 @@ export interface Step {
   readonly isShown?: boolean;
   /** Whether it is needed to test a version of Kubernetes: `npm run test:versions` runs these. */
   readonly usesKubernetes?: boolean;
-  /** How its tests are counted: a gate is one check, jest and the simulation report their own figures. */
+  /**
+   * How its tests are counted: a gate is one check, jest and the simulation report their own
+   * figures.
+   */
   readonly counts: 'gate' | 'jest' | 'lastLine';
   readonly timeoutMinutes: number;
 }

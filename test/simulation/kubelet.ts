@@ -116,7 +116,9 @@ export class Kubelets {
     this.#machines.delete(name);
   }
 
-  /** Runs `act` after the delay, or when the node is back, unless it was removed or the Pod is gone. */
+  /**
+   * Runs `act` after the delay, or when the node is back, unless it was removed or the Pod is gone.
+   */
   #later(machine: Machine, run: Run, delayMs: number, act: () => void): void {
     const attempt = (): void => {
       if (this.#machines.get(machine.name) !== machine || machine.runs.get(run.uid) !== run) return;

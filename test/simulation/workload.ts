@@ -158,7 +158,8 @@ export class Workload {
 
   #addService(): void {
     const { rng } = this.#options;
-    // At most 4 jobs of 3 instances of 200m: within the limit of every role and half of three nodes.
+    // At most 4 jobs of 3 instances of 200m: within the limit of every role and half of three
+    // nodes.
     this.#createService(
       serviceJob(this.#name('service'), this.#anyRole(), 1 + rng.int(3), 100 + rng.int(101)),
     );

@@ -15,7 +15,9 @@ import type { FakeClock } from './fakeClock.ts';
 import { silentLog, TEST_CONFIG } from './frameworkHarness.ts';
 import { EventList, NO_METRICS, type OperatorWorld } from './operatorWorld.ts';
 
-/** The controllers of one process over a fake API server; nothing runs unless the test asks for it. */
+/**
+ * The controllers of one process over a fake API server; nothing runs unless the test asks for it.
+ */
 export class ControllersByHand {
   readonly events = new EventList();
   readonly set: ControllerSet;

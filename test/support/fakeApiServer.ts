@@ -53,8 +53,9 @@ export interface Sent {
 type MainOrStatus = { readonly subresource?: 'status' | 'resize' | undefined };
 
 /**
- * An API server in memory: the storage semantics of Kubernetes without the network. Calls are synchronous and
- * throw `KubeApiError`; `clientFor` in `fakeClient.ts` puts latency and faults in front of them.
+ * An API server in memory: the storage semantics of Kubernetes without the network. Calls are
+ * synchronous and throw `KubeApiError`; `clientFor` in `fakeClient.ts` puts latency and faults in
+ * front of them.
  *
  * Guarantees: objects handed out are deep-frozen and shared, never copied on read.
  * Does not: authenticate, run admission plug-ins, convert versions, check that a namespace exists.
@@ -87,7 +88,9 @@ export class FakeApiServer {
     return this.#compactedRv;
   }
 
-  /** Called after each commit, in order. For the garbage collector, kubelets, oracles and histories. */
+  /**
+   * Called after each commit, in order. For the garbage collector, kubelets, oracles and histories.
+   */
   onCommit(listener: (commit: Commit) => void): void {
     this.#listeners.push(listener);
   }
@@ -112,7 +115,10 @@ export class FakeApiServer {
     return this.#store(ref).objects.values();
   }
 
-  /** `asOfRv`: answer as a lagging replica would, from that older state (never older than the compaction). */
+  /**
+   * `asOfRv`: answer as a lagging replica would, from that older state (never older than the
+   * compaction).
+   */
   list(ref: ResourceRef, options: ListOptions, asOfRv?: number): ListPage<KubeObject> {
     const store = this.#store(ref);
     const matches = store.matcher(options);

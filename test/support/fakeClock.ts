@@ -4,7 +4,10 @@ import { type HeapTimer, TimerHeap } from './timerHeap.ts';
 /** The real `setImmediate`, taken before any test could replace it. */
 const realSetImmediate = globalThis.setImmediate;
 
-/** One turn of the real event loop: every promise continuation that is ready has run when it resolves. */
+/**
+ * One turn of the real event loop: every promise continuation that is ready has run when it
+ * resolves.
+ */
 const turn = (): Promise<void> => new Promise((resolve) => realSetImmediate(resolve));
 
 /** Where simulated time starts by default: 2026-01-01T00:00:00Z, a Thursday. */
@@ -26,8 +29,9 @@ export interface ProcessClockOptions {
 }
 
 /**
- * Simulated time. Nothing moves until `advance` or `runUntil` is awaited; timers then fire one at a time in the
- * order (time, sequence), and all promise continuations of one settle before the next fires.
+ * Simulated time. Nothing moves until `advance` or `runUntil` is awaited; timers then fire one at a
+ * time in the order (time, sequence), and all promise continuations of one settle before the next
+ * fires.
  * The clock itself is the world's view; `forProcess` gives each simulated process its own.
  */
 export class FakeClock implements Clock {
@@ -80,8 +84,8 @@ export class FakeClock implements Clock {
   }
 
   /**
-   * Runs until `predicate` holds (checked after each timer) or `limitMs` has passed; returns whether it held. Without any timer
-   * left time jumps to the limit.
+   * Runs until `predicate` holds (checked after each timer) or `limitMs` has passed; returns
+   * whether it held. Without any timer left time jumps to the limit.
    */
   async runUntil(predicate: () => boolean, limitMs = 3_600_000): Promise<boolean> {
     return this.#run(this.#elapsedMs + limitMs, predicate);

@@ -1,4 +1,7 @@
-/** One pending timer of a simulated clock. `atMs` is world time; `seq` breaks ties, so the order is total. */
+/**
+ * One pending timer of a simulated clock. `atMs` is world time; `seq` breaks ties, so the order is
+ * total.
+ */
 export interface HeapTimer {
   readonly atMs: number;
   readonly seq: number;
@@ -9,7 +12,10 @@ export interface HeapTimer {
 const before = (left: HeapTimer, right: HeapTimer): boolean =>
   left.atMs < right.atMs || (left.atMs === right.atMs && left.seq < right.seq);
 
-/** A binary heap of timers by (time, sequence). Cancelled timers are dropped when they reach the top. */
+/**
+ * A binary heap of timers by (time, sequence). Cancelled timers are dropped when they reach the
+ * top.
+ */
 export class TimerHeap {
   readonly #heap: HeapTimer[] = [];
 

@@ -30,7 +30,10 @@ interface SyntaxNode {
   readonly [part: string]: unknown;
 }
 
-/** Adds the names of the properties that a program reads: `a.name`, `a['name']`, `{ name }` and `'name' in a`. */
+/**
+ * Adds the names of the properties that a program reads: `a.name`, `a['name']`, `{ name }` and
+ * `'name' in a`.
+ */
 function noteReads(node: unknown, reads: Set<unknown>): void {
   if (typeof node !== 'object' || node === null) return;
   const { type, property, key, operator, left } = node as SyntaxNode;

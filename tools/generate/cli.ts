@@ -3,8 +3,8 @@ import { dirname, join } from 'node:path';
 import { GENERATED_FOLDERS, type GeneratedFile, generatedFiles } from './files.ts';
 
 /**
- * `npm run generate` writes the files generated from the schemas. `npm run generate -- --check` writes nothing; it names
- * the committed files that are stale, and then exits 1.
+ * `npm run generate` writes the files generated from the schemas. `npm run generate -- --check`
+ * writes nothing; it names the committed files that are stale, and then exits 1.
  */
 
 const ROOT = join(import.meta.dirname, '../..');

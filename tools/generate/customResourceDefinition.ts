@@ -12,7 +12,10 @@ export interface CustomResourceDefinition {
   readonly spec: { readonly [field: string]: unknown };
 }
 
-/** The CustomResourceDefinition of one kind. Guarantees: the same entry gives the same object, key order included. */
+/**
+ * The CustomResourceDefinition of one kind. Guarantees: the same entry gives the same object, key
+ * order included.
+ */
 export function customResourceDefinitionOf(entry: KindEntry): CustomResourceDefinition {
   const { group, version, plural, kind, namespaced } = entry.ref;
   return {

@@ -82,8 +82,8 @@ const CHECK_MS = 60_000;
 const MISSING_CGROUP_GRACE_MS = 60_000;
 
 /**
- * Reads the node's cgroups and sets the CPU limits of revocable Pods. It writes only changed limits, since each write
- * refills the quota of a Pod.
+ * Reads the node's cgroups and sets the CPU limits of revocable Pods. It writes only changed
+ * limits, since each write refills the quota of a Pod.
  */
 export class Actuator {
   readonly #options: ActuatorOptions;

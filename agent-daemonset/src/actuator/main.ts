@@ -20,7 +20,9 @@ import { LendingStatusWriter } from './lendingStatusWriter.ts';
 import { liftLimits } from './liftLimits.ts';
 import { runActuator } from './runActuator.ts';
 
-/** Exit codes: 0 after SIGTERM, SIGINT or `--lift-limits`, 1 after a failure, 2 for invalid flags. */
+/**
+ * Exit codes: 0 after SIGTERM, SIGINT or `--lift-limits`, 1 after a failure, 2 for invalid flags.
+ */
 const main = (args: readonly string[]): Promise<number> =>
   runCommand(ACTUATOR_COMMAND, args, { parse: parseFlags, run });
 

@@ -1,6 +1,9 @@
 import type { QosClass } from '../usage/cgroupLayout.ts';
 
-/** The CPU quota on a Pod's own cgroup. `foreign` was set by another program, which must also lift it. */
+/**
+ * The CPU quota on a Pod's own cgroup. `foreign` was set by another program, which must also lift
+ * it.
+ */
 export type CpuLimit =
   | { readonly kind: 'none' }
   | { readonly kind: 'ours'; readonly millis: number }
@@ -80,7 +83,9 @@ export const INITIAL_ACTUATOR_STATE: ActuatorState = {
 };
 
 export interface ActuatorConfig {
-  /** An owner whose tasks wait longer than this share of the time gets CPU back from the borrowers. */
+  /**
+   * An owner whose tasks wait longer than this share of the time gets CPU back from the borrowers.
+   */
   readonly waitPermille: number;
   /** How long no owner may wait before the budget is doubled. */
   readonly calmMs: number;

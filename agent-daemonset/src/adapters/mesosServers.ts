@@ -19,7 +19,10 @@ export interface MesosServers {
   close(): Promise<void>;
 }
 
-/** Starts the APIs for old clients and custom executors; `main.ts` loads this file only if one of them is enabled. */
+/**
+ * Starts the APIs for old clients and custom executors; `main.ts` loads this file only if one of
+ * them is enabled.
+ */
 export async function startMesosServers(
   config: AgentConfig,
   agent: NodeAgent,

@@ -66,7 +66,8 @@ function opened<T>(
 ): T | undefined {
   return attempt(() => {
     const path = join(root, ...parts);
-    // Opening a device can have side effects, so the type is checked before opening, and again afterwards.
+    // Opening a device can have side effects, so the type is checked before opening, and again
+    // afterwards.
     const before = lstatSync(path);
     if (!before.isFile() && !before.isDirectory() && !before.isSymbolicLink()) return undefined;
     const home = realpathSync(root);

@@ -77,7 +77,9 @@ const resetAfterGap = ({ rises }: EstimatorState): EstimatorState => ({
   rises,
 });
 
-/** One missed sample changes nothing; after `staleAfterMs` without data the warm-up starts again. */
+/**
+ * One missed sample changes nothing; after `staleAfterMs` without data the warm-up starts again.
+ */
 function withoutSample(
   state: EstimatorState,
   nowMs: number,

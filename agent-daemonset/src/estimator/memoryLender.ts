@@ -22,7 +22,10 @@ export interface MemoryLenderOptions {
   readonly config: MemoryConfig;
 }
 
-/** Estimates how much memory may be lent, from readings of the node and the operator's report on its Pods. */
+/**
+ * Estimates how much memory may be lent, from readings of the node and the operator's report on its
+ * Pods.
+ */
 export class MemoryLender {
   readonly #options: MemoryLenderOptions;
   #state = EMPTY_MEMORY_STATE;

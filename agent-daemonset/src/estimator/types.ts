@@ -35,7 +35,10 @@ export interface EstimatorConfig {
    * disables the check.
    */
   readonly pressureHoldPermille: number;
-  /** Whether unused CPU of Guaranteed Pods is revocable. CPUs that the kubelet pins (static CPU manager) never are. */
+  /**
+   * Whether unused CPU of Guaranteed Pods is revocable. CPUs that the kubelet pins (static CPU
+   * manager) never are.
+   */
   readonly lendGuaranteed: boolean;
   /**
    * Threads per core: 2 with hyper-threading. An idle thread counts as half a CPU if an owner uses

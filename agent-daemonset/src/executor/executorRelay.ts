@@ -54,7 +54,9 @@ interface Session extends Caller {
 const RETRY: BackOff = { firstMs: 500, longestMs: 2_000 };
 /** A stream that lasted this long resets the reconnect back-off. */
 const STABLE_MS = 30_000;
-/** How long a stopping agent waits to deliver updates; less than the 30 s grace period of its Pod. */
+/**
+ * How long a stopping agent waits to deliver updates; less than the 30 s grace period of its Pod.
+ */
 const LAST_DELIVERY_MS = 20_000;
 const LAST_DELIVERY_POLL_MS = 50;
 /** Maximum number of executors on one node. */
@@ -79,7 +81,10 @@ export class ExecutorRelay {
     this.#options = options;
   }
 
-  /** Keeps the agent's stream to the operator open until the signal aborts and waiting updates are delivered. */
+  /**
+   * Keeps the agent's stream to the operator open until the signal aborts and waiting updates are
+   * delivered.
+   */
   async run(signal: AbortSignal): Promise<void> {
     const over = new AbortController();
     const finish = async (): Promise<void> => {
@@ -127,8 +132,8 @@ export class ExecutorRelay {
     const key = keyOf(made.call);
     if (made.call.kind === 'SUBSCRIBE') return await this.#subscribe(key, made);
     const session = this.#sessions.get(key);
-    // The operator checks whether the executor is known and subscribed, and whether it may still report the end of its
-    // tasks.
+    // The operator checks whether the executor is known and subscribed, and whether it may still
+    // report the end of its tasks.
     if (session === undefined) return await this.#pass(made);
     if (session.peer !== made.peer || session.token !== made.token)
       return reply(401, 'This is not the caller who subscribed as this executor');

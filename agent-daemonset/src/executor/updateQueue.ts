@@ -24,7 +24,10 @@ const RETRY: BackOff = { firstMs: 200, longestMs: 2_000 };
 /** Status codes after which a retry is useless. */
 const FINAL: ReadonlySet<number> = new Set([400, 401]);
 
-/** Delivers the updates of one executor to the operator in order; retries each until the operator accepts it. */
+/**
+ * Delivers the updates of one executor to the operator in order; retries each until the operator
+ * accepts it.
+ */
 export class UpdateQueue {
   readonly pod: string;
   readonly #options: UpdateQueueOptions;

@@ -13,7 +13,9 @@ export interface AgentViews {
 const MAX_CONNECTIONS = 64;
 const TIMEOUT_MS = 10_000;
 
-/** Serves `GET /healthz`, `/usage` and `/metrics`; resolves when it listens. Reads no request body. */
+/**
+ * Serves `GET /healthz`, `/usage` and `/metrics`; resolves when it listens. Reads no request body.
+ */
 export async function startAgentServer(views: AgentViews, port: number): Promise<Listener> {
   const server = createServer(
     { headersTimeout: TIMEOUT_MS, requestTimeout: TIMEOUT_MS, maxHeaderSize: 8192 },

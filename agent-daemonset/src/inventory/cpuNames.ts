@@ -96,7 +96,10 @@ function armModels({ processors }: Cpuinfo): string | undefined {
   return byPart.length === 0 ? undefined : byPart.map(([, model]) => model).join(' + ');
 }
 
-/** s390 names the machine in the line of each CPU: `processor 0: version = 00,  identification = 279F25,  machine = 2817`. */
+/**
+ * s390 names the machine in the line of each CPU: `processor 0: version = 00, identification =
+ * 279F25, machine = 2817`.
+ */
 function machineType(cpuinfo: Cpuinfo): string | undefined {
   return /machine = ([0-9]+)/.exec(cpuinfo.first('processor 0') ?? '')?.[1];
 }

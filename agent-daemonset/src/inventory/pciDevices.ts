@@ -30,7 +30,9 @@ const VENDORS: { readonly [id: string]: { readonly name: string; readonly displa
   cabc: { name: 'Cambricon' },
 };
 
-/** Drivers of accelerators with a meaningless PCI class (08 "system peripheral", ff "unassigned"). */
+/**
+ * Drivers of accelerators with a meaningless PCI class (08 "system peripheral", ff "unassigned").
+ */
 const ACCELERATOR_DRIVERS: ReadonlySet<string> = new Set([
   'apex',
   'gasket',
@@ -40,7 +42,10 @@ const ACCELERATOR_DRIVERS: ReadonlySet<string> = new Set([
   'tenstorrent',
 ]);
 
-/** GPUs and other computing devices on the PCI bus, by address. Everything else on the bus is left out. */
+/**
+ * GPUs and other computing devices on the PCI bus, by address. Everything else on the bus is left
+ * out.
+ */
 export function inspectPciDevices(
   files: HostFiles,
   paths: HostPaths,

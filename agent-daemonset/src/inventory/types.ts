@@ -21,7 +21,9 @@ export type NicInventory = z.infer<typeof NicSchema>;
 export type KernelInventory = z.infer<typeof KernelSchema>;
 export type HardwareInventory = z.infer<typeof HardwareSchema>;
 
-/** Where the host's filesystems are mounted, as the agent sees them (`/host/proc` in a container). */
+/**
+ * Where the host's filesystems are mounted, as the agent sees them (`/host/proc` in a container).
+ */
 export interface HostPaths {
   readonly proc: string;
   readonly sys: string;

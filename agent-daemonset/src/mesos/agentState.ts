@@ -3,8 +3,8 @@ import type { UsageSample } from '../usage/usageSample.ts';
 import { directoryOf } from './taskPath.ts';
 
 /**
- * The state of a Mesos agent in JSON, limited to what one caller may see. Source: Mesos `src/slave/http.cpp`,
- * `src/common/http.cpp`.
+ * The state of a Mesos agent in JSON, limited to what one caller may see. Source: Mesos
+ * `src/slave/http.cpp`, `src/common/http.cpp`.
  */
 
 export function agentState(view: AgentView, node: string, startedMs: number): object {

@@ -34,7 +34,10 @@ export function streamOf(log: Buffer, stream: LogStream): Buffer {
 
 const NEW_LINE = Buffer.from('\n');
 
-/** Files of one container's log, oldest first: rotated ones that are not compressed, then `<restart>.log`. */
+/**
+ * Files of one container's log, oldest first: rotated ones that are not compressed, then
+ * `<restart>.log`.
+ */
 export function logFilesInOrder(names: readonly string[]): readonly string[] {
   const keyed = names.flatMap((name) => {
     const match = /^(\d{1,9})\.log(?:\.(\d{8}-\d{6}))?$/.exec(name);

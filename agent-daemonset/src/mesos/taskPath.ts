@@ -1,9 +1,15 @@
 import type { AgentViewTask } from '../../../common/schema/http/agentView.ts';
 
-/** Where old clients expect sandboxes. Source: Mesos `src/slave/paths.cpp`, below the default `--work_dir`. */
+/**
+ * Where old clients expect sandboxes. Source: Mesos `src/slave/paths.cpp`, below the default
+ * `--work_dir`.
+ */
 const WORK_DIR = '/var/lib/mesos/slaves';
 
-/** The sandbox path of a task in `/state`; its last part is the container id, here the uid of the Pod. */
+/**
+ * The sandbox path of a task in `/state`; its last part is the container id, here the uid of the
+ * Pod.
+ */
 export function directoryOf(node: string, task: AgentViewTask): string {
   return `${WORK_DIR}/${node}/frameworks/${task.framework}/executors/${task.id}/runs/${task.podUid}`;
 }
@@ -16,7 +22,8 @@ export interface TaskPlace {
 }
 
 /**
- * Resolves a client's path to a task and a path in its sandbox; undefined when it is outside of the sandboxes of `tasks`.
+ * Resolves a client's path to a task and a path in its sandbox; undefined when it is outside of the
+ * sandboxes of `tasks`.
  * `runs/latest` is the newest Pod of the task.
  */
 export function placeOf(

@@ -28,8 +28,8 @@ export type FileContents =
   | { readonly kind: 'directory' };
 
 /**
- * A task's sandbox as a Mesos agent shows it: its files, and its output in `stdout` and `stderr`. Other containers of
- * the Pod have their own directories with the same two files.
+ * A task's sandbox as a Mesos agent shows it: its files, and its output in `stdout` and `stderr`.
+ * Other containers of the Pod have their own directories with the same two files.
  */
 export class TaskSandbox {
   readonly #files: TaskFiles;
@@ -40,7 +40,10 @@ export class TaskSandbox {
     this.#roots = roots;
   }
 
-  /** The entries of a directory, or the file itself; undefined when it does not exist or is forbidden. */
+  /**
+   * The entries of a directory, or the file itself; undefined when it does not exist or is
+   * forbidden.
+   */
   browse(place: TaskPlace): readonly FileFacts[] | undefined {
     const log = this.#logAt(place);
     if (log?.kind === 'stream') {

@@ -7,9 +7,14 @@ import type {
 
 /** The relay's connection to the operator. */
 export interface OperatorLink {
-  /** Forwards a call of an executor and returns the operator's response; undefined while the operator is unavailable. */
+  /**
+   * Forwards a call of an executor and returns the operator's response; undefined while the
+   * operator is unavailable.
+   */
   call(call: RelayedCall): Promise<RelayReply | undefined>;
-  /** Opens the agent's stream; resolves with the reason when it has ended or could not be opened. */
+  /**
+   * Opens the agent's stream; resolves with the reason when it has ended or could not be opened.
+   */
   follow(
     hello: RelayHello,
     onCommand: (command: RelayCommand) => void,

@@ -14,9 +14,9 @@ export interface FileFacts {
 /**
  * Files of tasks in read-only mounts of the node, each below its own root.
  *
- * Guarantees: reads nothing outside `root`, even if the task creates links meanwhile; opens only regular files and
- * directories; listings and reads are bounded. `parts` are single names: no separators, no `.` or `..`. Undefined when
- * the path does not exist or must not be read.
+ * Guarantees: reads nothing outside `root`, even if the task creates links meanwhile; opens only
+ * regular files and directories; listings and reads are bounded. `parts` are single names: no
+ * separators, no `.` or `..`. Undefined when the path does not exist or must not be read.
  */
 export interface TaskFiles {
   list(root: string, parts: readonly string[]): readonly FileFacts[] | undefined;

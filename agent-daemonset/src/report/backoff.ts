@@ -27,7 +27,10 @@ export class Backoff {
     this.#failures = 0;
   }
 
-  /** Returns the delay before the next attempt; `retryAfterMs` is the delay that the server asked for. */
+  /**
+   * Returns the delay before the next attempt; `retryAfterMs` is the delay that the server asked
+   * for.
+   */
   failed(retryAfterMs: number | undefined): number {
     this.#failures += 1;
     const delayMs = Math.max(

@@ -17,7 +17,8 @@ export interface UsageReporterOptions {
 }
 
 /**
- * Posts the newest sample, one at a time. A report that cannot be sent is dropped, since the next one replaces it.
+ * Posts the newest sample, one at a time. A report that cannot be sent is dropped, since the next
+ * one replaces it.
  */
 export class UsageReporter {
   readonly #options: UsageReporterOptions;

@@ -6,7 +6,10 @@ import type { Estimate } from '../estimator/types.ts';
 import type { UsageSample } from '../usage/usageSample.ts';
 import { AGENT_METRICS, type AgentMetric } from './metricTable.ts';
 
-/** The agent's metrics. Label values are bounded: uids by the Pods of one node, the rest by closed sets. */
+/**
+ * The agent's metrics. Label values are bounded: uids by the Pods of one node, the rest by closed
+ * sets.
+ */
 export class AgentMetrics {
   readonly registry = new Registry();
   readonly #podCpu = this.#gauge('mezzo_agent_pod_cpu_cores');

@@ -92,13 +92,18 @@ function findKubepods(files: HostFiles, mount: string, cgroupRoot: string): stri
   return found.length > 1 ? (found.find(used) ?? found[0]) : found[0];
 }
 
-/** Every Pod's cgroup, in a fixed order. Assumes `layout` is current; a missing directory counts as empty. */
+/**
+ * Every Pod's cgroup, in a fixed order. Assumes `layout` is current; a missing directory counts as
+ * empty.
+ */
 export function listPodCgroups(files: HostFiles, layout: CgroupLayout): readonly PodCgroup[] {
   const root = layout.kind === 'v1' ? layout.cpuUsageRoot : layout.root;
   return podCgroupsBelow(files, root, layout.kubepods);
 }
 
-/** The cgroup of a container below its Pod's, as containerd and CRI-O name it with either driver. */
+/**
+ * The cgroup of a container below its Pod's, as containerd and CRI-O name it with either driver.
+ */
 const CONTAINER = /^(?:crio-)?[0-9a-f]{64}$|\.scope$/;
 
 /** Returns the container cgroup directories inside a Pod's cgroup directory. */
@@ -108,7 +113,9 @@ export const containersIn = (files: HostFiles, directory: string): readonly stri
     .filter((name) => CONTAINER.test(name))
     .map((name) => `${directory}/${name}`);
 
-/** The directory of the BestEffort Pods below the roots of the layout; undefined if there is none. */
+/**
+ * The directory of the BestEffort Pods below the roots of the layout; undefined if there is none.
+ */
 export function bestEffortDirectory(files: HostFiles, layout: CgroupLayout): string | undefined {
   const root = layout.kind === 'v1' ? layout.cpuUsageRoot : layout.root;
   const name = files

@@ -11,9 +11,9 @@ export interface CpuReading {
 const MIN_SPAN_MS = 100;
 
 /**
- * CPU usage between two readings in thousandths of a CPU. Undefined without an earlier reading, for too short a span,
- * and when the counter went backwards (the cgroup was created again). Never above `capacityMillis`, when that is known,
- * since clock errors can cause larger jumps.
+ * CPU usage between two readings in thousandths of a CPU. Undefined without an earlier reading, for
+ * too short a span, and when the counter went backwards (the cgroup was created again). Never above
+ * `capacityMillis`, when that is known, since clock errors can cause larger jumps.
  */
 export function cpuMillisBetween(
   earlier: CpuReading | undefined,

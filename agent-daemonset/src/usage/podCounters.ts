@@ -11,7 +11,10 @@ export interface PodCounters {
   readonly workingSetBytes: number | undefined;
   /** CPU request as the kubelet wrote it into the cgroup; 0 for a Pod without one. */
   readonly requestMillis: number | undefined;
-  /** Share of the last 10 s in which some task waited for a CPU; absent on v1 and for Pods with a CPU limit. */
+  /**
+   * Share of the last 10 s in which some task waited for a CPU; absent on v1 and for Pods with a
+   * CPU limit.
+   */
   readonly cpuPressurePermille: number | undefined;
 }
 
@@ -121,9 +124,10 @@ function requestOfShares(shares: number | undefined): number | undefined {
 }
 
 /**
- * The kubelet writes a Pod's weight as 1 + (shares − 2) × 9999 / 262142. (The logarithmic formula of newer
- * runtimes is for the cgroups of containers, which are not read here.) Each weight covers 26 values of shares; the
- * lowest is used, so that the request is never overstated. `cpu.idle` reads as weight 0.
+ * The kubelet writes a Pod's weight as 1 + (shares − 2) × 9999 / 262142. (The logarithmic formula
+ * of newer runtimes is for the cgroups of containers, which are not read here.) Each weight covers
+ * 26 values of shares; the lowest is used, so that the request is never overstated. `cpu.idle`
+ * reads as weight 0.
  * Source: Kubernetes 1.36 `pkg/kubelet/cm`, getCPUWeight.
  */
 function sharesOfWeight(weight: number | undefined): number | undefined {

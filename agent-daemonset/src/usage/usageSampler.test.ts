@@ -218,8 +218,8 @@ describe('CPUs that the kubelet pinned', () => {
         return podsOf(sampler.sample()).get(GUARANTEED_UID)?.pinnedMillis;
       };
       expect(pinnedBy('2-3\n')).toBe(2000);
-      // The cases: the shared cpuset of unpinned Pods; then a node with no pinned Pods, on cgroup v2
-      // and on v1.
+      // The cases: the shared cpuset of unpinned Pods; then a node with no pinned Pods, on cgroup
+      // v2 and on v1.
       expect([pinnedBy('0-2\n'), pinnedBy('\n'), pinnedBy('0-3\n')]).toEqual([
         undefined,
         undefined,

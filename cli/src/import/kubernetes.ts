@@ -116,7 +116,10 @@ function serviceSpec(spec: Fields, { role }: Choices, findings: Findings): Spec 
   };
 }
 
-/** How many instances are replaced at a time, and how many extra ones may run; percentages are rounded as for a Deployment. */
+/**
+ * How many instances are replaced at a time, and how many extra ones may run; percentages are
+ * rounded as for a Deployment.
+ */
 function strategyOf(strategy: Fields, instances: number): object {
   if (strategy.text('type') === 'Recreate')
     return { batchSize: Math.max(1, instances), maxSurge: 0 };

@@ -213,7 +213,10 @@ function variablesOf(
   return given;
 }
 
-/** How many instances an update may stop at a time; when none may stop, Marathon starts new tasks first. */
+/**
+ * How many instances an update may stop at a time; when none may stop, Marathon starts new tasks
+ * first.
+ */
 function updateOf(app: Fields, instances: number, delaySeconds: number): object {
   const least = app.at('upgradeStrategy').number('minimumHealthCapacity') ?? 1;
   const stoppable = instances - Math.ceil(instances * least);

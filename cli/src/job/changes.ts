@@ -54,7 +54,10 @@ export const abort: DecideChange = ({ status }) => {
   };
 };
 
-/** Without `--to` the target is the last good revision before the current one, or else the previous one. */
+/**
+ * Without `--to` the target is the last good revision before the current one, or else the previous
+ * one.
+ */
 export const rollback: DecideChange = ({ metadata, status }, { options }) => {
   if (options['undo'] === true)
     return { patch: update({ revision: null }), done: 'it follows its template again' };

@@ -25,7 +25,9 @@ export function differences(before: unknown, after: unknown, path = ''): readonl
   return inner.length === 0 ? [{ path, before, after }] : inner;
 }
 
-/** Undefined for values that are compared as a whole: scalars, and lists whose items have no names. */
+/**
+ * Undefined for values that are compared as a whole: scalars, and lists whose items have no names.
+ */
 function fieldsOf(value: unknown): Fields | undefined {
   if (value === null || typeof value !== 'object') return undefined;
   if (!Array.isArray(value)) return value as Fields;

@@ -9,7 +9,10 @@ type Spec = JobObject['spec'] & { readonly [field: string]: unknown };
  */
 const TEMPLATE = ['template', 'podTemplate', 'tier', 'constraints'] as const;
 
-/** The effect of a change on the instances of a job, in a sentence. `before` is undefined for a new job. */
+/**
+ * The effect of a change on the instances of a job, in a sentence. `before` is undefined for a new
+ * job.
+ */
 export function effectOf(before: JobObject | undefined, after: JobObject): string {
   const wanted = after.spec.instances ?? 1;
   if (before === undefined) return `is new: ${countOf(wanted)} will start`;

@@ -64,7 +64,8 @@ export async function copyThere(
   const words = ['node', '/app/operator.mjs', 'journal', 'copy', from, to];
   const args = [...home.argsOf('exec', host.pod, ...flags), '--', ...words];
   const program = spawn('kubectl', args);
-  // Wait for both: when the program fails, the transfer breaks off, and the program's message has the reason.
+  // Wait for both: when the program fails, the transfer breaks off, and the program's message has
+  // the reason.
   const [said, carried] = await Promise.allSettled([stderrOf(program), carry(program)]);
   if (said.status === 'rejected') throw said.reason as Error;
   if (carried.status === 'rejected') throw carried.reason as Error;

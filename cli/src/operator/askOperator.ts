@@ -151,7 +151,8 @@ async function send(
       ...(body === undefined ? {} : { 'content-type': 'application/json' }),
     },
     signal: AbortSignal.timeout(MAX_MS),
-    // The port forward ends at the right Pod, whose certificate is for the name of the Service, not for 127.0.0.1.
+    // The port forward ends at the right Pod, whose certificate is for the name of the Service, not
+    // for 127.0.0.1.
     rejectUnauthorized: false,
   };
   const request = url.protocol === 'https:' ? requestTls : requestPlain;

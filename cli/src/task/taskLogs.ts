@@ -80,7 +80,10 @@ export const livesOf = (task: PodObject): readonly ContainerRun[] =>
       container: name,
     }));
 
-/** Follows current and new tasks until the job was deleted or has ended; false if some logs could not be read. */
+/**
+ * Follows current and new tasks until the job was deleted or has ended; false if some logs could
+ * not be read.
+ */
 async function follow(
   cluster: Cluster,
   job: JobObject,

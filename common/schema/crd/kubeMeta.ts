@@ -1,6 +1,9 @@
 import type { z } from 'zod';
 
-/** A validation rule the API server runs itself (CEL). The message says what to do, not only what is wrong. */
+/**
+ * A validation rule the API server runs itself (CEL). The message says what to do, not only what is
+ * wrong.
+ */
 export interface CelRule {
   readonly rule: string;
   readonly message: string;
@@ -16,12 +19,18 @@ export interface CelRule {
  */
 export interface KubeMeta {
   readonly description?: string;
-  /** Filled in by the API server. The zod type stays optional: objects older than the default lack it. */
+  /**
+   * Filled in by the API server. The zod type stays optional: objects older than the default lack
+   * it.
+   */
   readonly default?: unknown;
   readonly rules?: readonly CelRule[];
   readonly maxProperties?: number;
   readonly minProperties?: number;
-  /** Server-side apply merges a list by these fields (`map`), by value (`set`), or replaces it (`atomic`). */
+  /**
+   * Server-side apply merges a list by these fields (`map`), by value (`set`), or replaces it
+   * (`atomic`).
+   */
   readonly list?: 'atomic' | 'set' | { readonly keys: readonly string[] };
   /**
    * Preserves fields that the schema does not declare. Fields may be null only inside such an
@@ -32,7 +41,8 @@ export interface KubeMeta {
 
 /**
  * Metadata for `.meta(…)`; `z.toJSONSchema` copies it into the schema as it is.
- * Guarantees: only the keys that were given are set, so metadata of a reused schema is refined, not erased.
+ * Guarantees: only the keys that were given are set, so metadata of a reused schema is refined, not
+ * erased.
  */
 export function kube(meta: KubeMeta): z.GlobalMeta {
   const { rules, list, keepsUnknown, ...plain } = meta;

@@ -14,7 +14,10 @@ import {
 } from './fields.ts';
 import { kube } from './kubeMeta.ts';
 
-/** Disk of a reservation that has been made a persistent volume. Source: Mesos `docs/persistent-volume.md`. */
+/**
+ * Disk of a reservation that has been made a persistent volume. Source: Mesos
+ * `docs/persistent-volume.md`.
+ */
 const VolumeSpec = z
   .object({
     id: patterned(

@@ -31,7 +31,10 @@ const SentQuery = z.object({
   limit: z.int().min(1).max(10_000),
 });
 
-/** The methods of `Journal`. Entries are validated one by one, so that a bad one does not block the others. */
+/**
+ * The methods of `Journal`. Entries are validated one by one, so that a bad one does not block the
+ * others.
+ */
 export const SentCall = z.discriminatedUnion('method', [
   z.object({ method: z.literal('append'), entries: z.array(z.unknown()).readonly() }),
   z.object({ method: z.literal('read'), query: SentQuery }),

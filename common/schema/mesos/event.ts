@@ -12,7 +12,10 @@ export interface WirePorts {
   readonly allocation_info?: { readonly role: string };
 }
 
-/** Mesos v1 scheduler events in JSON. Source: Mesos `include/mesos/v1/scheduler/scheduler.proto`, `Event`. */
+/**
+ * Mesos v1 scheduler events in JSON. Source: Mesos `include/mesos/v1/scheduler/scheduler.proto`,
+ * `Event`.
+ */
 
 export interface WireId {
   readonly value: string;

@@ -1,7 +1,10 @@
 import { z } from 'zod';
 import { optionalEnum } from './lenient.ts';
 
-/** The constraints an agent must meet to be offered to a framework. Source: Mesos `scheduler.proto`, `OfferConstraints`. */
+/**
+ * The constraints an agent must meet to be offered to a framework. Source: Mesos `scheduler.proto`,
+ * `OfferConstraints`.
+ */
 
 const Text = z.object({ value: z.string() });
 const Pattern = z.object({ regex: z.string() });

@@ -7,8 +7,8 @@ import type { WireObject } from './proto/types.ts';
 import { MesosResource } from './resource.ts';
 
 /**
- * Mesos v1 operator calls, from JSON or protobuf. The codec has checked types and required fields; here each call becomes a
- * variant of `OperatorCall`.
+ * Mesos v1 operator calls, from JSON or protobuf. The codec has checked types and required fields;
+ * here each call becomes a variant of `OperatorCall`.
  * Source: Mesos `src/master/validation.cpp`, `master::call::validate`.
  */
 

@@ -168,7 +168,9 @@ function readScalar(resource: MesosResource): Result<Resources, string> {
 const RESOURCE_NAME = /^[A-Za-z0-9]([A-Za-z0-9./_-]{0,61}[A-Za-z0-9])?$/;
 
 export interface OfferedAmounts extends TaskAmounts {
-  /** The parts of `resources` that come from reservations, each with its levels, outermost first. */
+  /**
+   * The parts of `resources` that come from reservations, each with its levels, outermost first.
+   */
   readonly reserved: readonly {
     readonly resources: Resources;
     readonly levels: readonly WireReservation[];
@@ -187,8 +189,8 @@ export interface WireVolume {
 }
 
 /**
- * The resources of an offer in the form its framework reads. Without RESERVATION_REFINEMENT, refined reservations are
- * left out: the older form cannot express them.
+ * The resources of an offer in the form its framework reads. Without RESERVATION_REFINEMENT,
+ * refined reservations are left out: the older form cannot express them.
  */
 export function resourcesToMesos(offered: OfferedAmounts, form: ResourceForm): WireResource[] {
   const unreserved = subtract(

@@ -24,8 +24,8 @@ export interface ActivityQuery {
 }
 
 /**
- * Splits the parameters of `api/activity`: those for the journal, and those that the console applies itself. Throws
- * `Refused`.
+ * Splits the parameters of `api/activity`: those for the journal, and those that the console
+ * applies itself. Throws `Refused`.
  */
 export function splitQuery(given: URLSearchParams): ActivityQuery {
   const query = new URLSearchParams(given);

@@ -42,7 +42,8 @@ export async function readJournal({
     const taken = await Promise.all(page.entries.map(async (entry) => await takes(entry)));
     entries.push(...page.entries.filter((_entry, index) => taken[index]));
     if (page.next === undefined) return { entries };
-    // Returns all matches of the last page, even if they are more than requested: the next read starts after that page.
+    // Returns all matches of the last page, even if they are more than requested: the next read
+    // starts after that page.
     if (entries.length >= enough || pages === MAX_PAGES) return { entries, next: page.next };
     asked.set('after', page.next);
   }

@@ -4,7 +4,10 @@ import type { ApiContext, Handler } from './context.ts';
 
 const MAX_READ = 64;
 
-/** Why a framework gets no more offers. Cached, as the operator must check every agent for each reply. */
+/**
+ * Why a framework gets no more offers. Cached, as the operator must check every agent for each
+ * reply.
+ */
 export function offerReasonsHandler({ visibilities, feed, clock, operator }: ApiContext): Handler {
   const reads = new SharedReads<string>(clock, MAX_READ);
   return async ({ session, query, request, response }) => {

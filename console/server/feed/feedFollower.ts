@@ -25,7 +25,10 @@ const SILENT_MS = 45_000;
 /** Retry quickly: there is only one client, and users should see a new leader soon. */
 const RETRY: BackOff = { firstMs: 500, longestMs: 2_000 };
 
-/** Keeps the rows of the operator's feed up to date. Reconnects after an interruption, to the current leader. */
+/**
+ * Keeps the rows of the operator's feed up to date. Reconnects after an interruption, to the
+ * current leader.
+ */
 export class FeedFollower {
   readonly #options: FollowerOptions;
   readonly #rows = new FeedRows();

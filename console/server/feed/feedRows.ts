@@ -22,8 +22,9 @@ type Tables = { readonly [Table in FeedTable]: Map<string, AnyRow> };
 type Update = Extract<FeedRecord, { readonly table: FeedTable }>;
 
 /**
- * The rows of the operator's feed. If the operator cannot resume after an interruption, it sends all rows again. They are
- * collected separately, and only differences become changes, so that browsers do not notice a new leader.
+ * The rows of the operator's feed. If the operator cannot resume after an interruption, it sends
+ * all rows again. They are collected separately, and only differences become changes, so that
+ * browsers do not notice a new leader.
  */
 export class FeedRows {
   #tables: Tables = emptyTables();
@@ -31,7 +32,10 @@ export class FeedRows {
   #next: Tables | undefined;
   /** Updates since the last position. */
   #waiting: Update[] = [];
-  /** For each table, the index of each known column in the received rows: the operator may have another version. */
+  /**
+   * For each table, the index of each known column in the received rows: the operator may have
+   * another version.
+   */
   #places: ColumnIndexes = {};
   #position: string | undefined;
   readonly #shared = new SharedValues();
@@ -46,7 +50,10 @@ export class FeedRows {
     return this.#tables as unknown as TableMaps;
   }
 
-  /** Applies a record. Returns the changes that it completes; undefined while the batch is incomplete. */
+  /**
+   * Applies a record. Returns the changes that it completes; undefined while the batch is
+   * incomplete.
+   */
   take(record: FeedRecord): RowChanges | undefined {
     if ('columns' in record) {
       this.#places = placesOf(record.columns);

@@ -1,4 +1,6 @@
-/** Ring buffer with the means of a few figures per time step; a figure without measurements is NaN. */
+/**
+ * Ring buffer with the means of a few figures per time step; a figure without measurements is NaN.
+ */
 export class Ring {
   readonly #stepMs: number;
   readonly #steps: number;
@@ -35,7 +37,9 @@ export class Ring {
     }
   }
 
-  /** The means of one figure from the step of `fromMs` to that of `toMs`; null if there are none. */
+  /**
+   * The means of one figure from the step of `fromMs` to that of `toMs`; null if there are none.
+   */
   read(index: number, fromMs: number, toMs: number): readonly (number | null)[] {
     const values: (number | null)[] = [];
     for (let step = Math.floor(fromMs / this.#stepMs); step * this.#stepMs <= toMs; step += 1)

@@ -10,7 +10,10 @@ export interface SamplerOptions {
   readonly history: HistoryBook;
 }
 
-/** Records the feed twice a minute, except while the operator does not answer. Returns a function that stops it. */
+/**
+ * Records the feed twice a minute, except while the operator does not answer. Returns a function
+ * that stops it.
+ */
 export const startSampler = ({ clock, feed, history }: SamplerOptions): CancelTimer =>
   repeat(clock, MEASURED_EVERY_MS, () => {
     if (feed.state.operator === 'live') sample(feed.tables, history, clock.nowMs());

@@ -39,7 +39,10 @@ export class ChangeLog {
     }
   }
 
-  /** The changes since a revision, with the previous values of the rows; undefined if they were dropped. */
+  /**
+   * The changes since a revision, with the previous values of the rows; undefined if they were
+   * dropped.
+   */
   since(revision: number): RowChanges | undefined {
     if (revision < this.#oldest || revision > this.#revision) return undefined;
     const all: ChangingRows = new Map();

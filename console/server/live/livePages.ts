@@ -89,7 +89,10 @@ export class LivePages {
     return `${this.#options.epoch}-${revision}-${shortHash(visibility.key, 8)}`;
   }
 
-  /** Sends the changes since the position, then each new one. Returns a function to call when the stream closes. */
+  /**
+   * Sends the changes since the position, then each new one. Returns a function to call when the
+   * stream closes.
+   */
   open(stream: EventStream, { session, visibility, selection, since }: OpenRequest): () => void {
     this.#sendState(stream);
     const revision = this.#revisionAt(since, visibility);
@@ -183,7 +186,10 @@ export class LivePages {
     }
   }
 
-  /** If permissions cannot be checked, the previous ones stay valid, so that pages keep working without the API server. */
+  /**
+   * If permissions cannot be checked, the previous ones stay valid, so that pages keep working
+   * without the API server.
+   */
   async #review(page: Page): Promise<void> {
     const { visibilities } = this.#options;
     const visibility = await visibilities.of(page.session).catch(() => page.visibility);

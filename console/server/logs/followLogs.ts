@@ -111,8 +111,8 @@ class LineBatcher {
   #lines: LogLine[] = [];
   #chars = 0;
   /**
-   * The time up to which the browser has the log of each Pod. One per Pod, as nodes have separate clocks and logs arrive
-   * at different times.
+   * The time up to which the browser has the log of each Pod. One per Pod, as nodes have separate
+   * clocks and logs arrive at different times.
    */
   readonly #reached: Map<string, number | undefined>;
   #cancel: CancelTimer | undefined;

@@ -6,7 +6,10 @@ import { fairSharesOf, waitsByRole } from '../../roleShares.ts';
 import type { Capacity, RoleShare } from '../../wire.ts';
 import { orderedResources } from '../../words/amounts.ts';
 
-/** Capacity of the agents by resource: total = allocated + offered + idle. Use is measured for some resources only. */
+/**
+ * Capacity of the agents by resource: total = allocated + offered + idle. Use is measured for some
+ * resources only.
+ */
 export function decideCapacity(
   agents: readonly FeedRows['agents'][],
 ): readonly Omit<Capacity, 'lastHour'>[] {

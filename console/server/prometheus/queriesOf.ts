@@ -17,7 +17,10 @@ export interface Query {
 const quoted = (text: string): string => JSON.stringify(text);
 const literal = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
-/** Metrics and labels of an object such as `job:ServiceJob/shop/checkout`; undefined if it is of another kind. */
+/**
+ * Metrics and labels of an object such as `job:ServiceJob/shop/checkout`; undefined if it is of
+ * another kind.
+ */
 function selectorOf(of: string): readonly [prefix: string, labels: string] | undefined {
   const kind = of.split(':', 1)[0] ?? '';
   const name = of.slice(kind.length + 1);

@@ -22,7 +22,10 @@ interface Matrix {
   };
 }
 
-/** The history of an object such as `role:eng`; undefined if Prometheus has none. Throws if it does not answer. */
+/**
+ * The history of an object such as `role:eng`; undefined if Prometheus has none. Throws if it does
+ * not answer.
+ */
 export async function readRange(
   prometheus: Prometheus,
   of: string,

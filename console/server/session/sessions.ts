@@ -35,7 +35,10 @@ const SENT_IDLE_MS = 30 * 60_000;
 const SWEEP_MS = 60_000;
 const MAX_SESSIONS = 4_096;
 const MAX_TOKEN_LENGTH = 16_384;
-/** How long a refused token is remembered: a page left open behind a proxy keeps sending its old token. */
+/**
+ * How long a refused token is remembered: a page left open behind a proxy keeps sending its old
+ * token.
+ */
 const REFUSED_MS = 60_000;
 const MAX_REFUSED = 4_096;
 

@@ -64,7 +64,10 @@ type Mark = Pick<Task, 'created' | 'task'>;
 const isAfter = (task: Mark, mark: Mark): boolean =>
   task.created === mark.created ? task.task > mark.task : task.created < mark.created;
 
-/** The number of rows before the position, and the last of them; an invalid position means the start. */
+/**
+ * The number of rows before the position, and the last of them; an invalid position means the
+ * start.
+ */
 function positionOf(after = ''): readonly [before: number, mark: Mark | undefined] {
   const [, before, created, task] = /^(\d{1,9})\/(\d{1,15})\/(.+)$/.exec(after) ?? [];
   return task === undefined ? [0, undefined] : [Number(before), { created: Number(created), task }];

@@ -69,7 +69,9 @@ const PlanView = ({ plan }: { readonly plan: Plan }) => (
   </>
 );
 
-/** Shows the changes of an action and its kubectl command, and asks for a message before it runs. */
+/**
+ * Shows the changes of an action and its kubectl command, and asks for a message before it runs.
+ */
 export function ActionForm(props: { readonly action: Action; readonly close: () => void }) {
   const { action, close } = props;
   const fields = action.fields ?? [];

@@ -12,7 +12,10 @@ const MERGE = 'application/merge-patch+json';
 
 export const CHANGED_SINCE = 'somebody else has changed this object; review it, then try again';
 
-/** Reports a change, and offers to undo it for half a minute. `back` throws if it cannot be undone any more. */
+/**
+ * Reports a change, and offers to undo it for half a minute. `back` throws if it cannot be undone
+ * any more.
+ */
 export function showDone(done: string, back: () => Promise<unknown>): void {
   showToast(done, async () => {
     try {

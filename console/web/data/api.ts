@@ -105,7 +105,10 @@ export async function logIn(request: SessionRequest): Promise<void> {
   session.value = who;
 }
 
-/** Logs in with the one-time code in the link of a local cluster, and removes the code from the address. */
+/**
+ * Logs in with the one-time code in the link of a local cluster, and removes the code from the
+ * address.
+ */
 export async function logInByLink(): Promise<void> {
   const code = new URLSearchParams(location.hash.slice(1)).get('code');
   if (code === null) return findSession();

@@ -44,5 +44,7 @@ export function podPath(task: string): string {
   return `api/v1/namespaces/${namespace}/pods/${name}`;
 }
 
-/** Full name for kubectl, `servicejobs.mezzo.dev`: `role` and `cronjob` alone mean built-in kinds. */
+/**
+ * Full name for kubectl, `servicejobs.mezzo.dev`: `role` and `cronjob` alone mean built-in kinds.
+ */
 export const kubectlKind = (kind: Kind): string => `${KINDS[kind].plural}.${KINDS[kind].group}`;

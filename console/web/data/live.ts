@@ -76,7 +76,10 @@ function close(): void {
   stream = undefined;
 }
 
-/** Loads missing tables, then follows them. Tables that are requested meanwhile are loaded in the same run. */
+/**
+ * Loads missing tables, then follows them. Tables that are requested meanwhile are loaded in the
+ * same run.
+ */
 function sync(): void {
   if (!session.peek() || isResting || isRunning) return;
   isRunning = true;
@@ -228,7 +231,9 @@ export function useRows<Name extends Table>(
     : (tables.get(name)?.all as ReadonlyMap<string, FeedRows[Name]>);
 }
 
-/** The tasks that match a filter; a page follows one filter at a time. `revision` changes with them. */
+/**
+ * The tasks that match a filter; a page follows one filter at a time. `revision` changes with them.
+ */
 export function useTasks(filter: string): {
   readonly list: TaskList | undefined;
   readonly revision: number;
@@ -247,7 +252,10 @@ export function useTasks(filter: string): {
 
 export const tableRevision = (name: FeedTable): number => revisionOf(name).value;
 
-/** Closes the connection of a tab that has been hidden for half a minute, and resumes when it is shown again. */
+/**
+ * Closes the connection of a tab that has been hidden for half a minute, and resumes when it is
+ * shown again.
+ */
 export function restWhileHidden(): void {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const rest = (): void => {

@@ -5,11 +5,17 @@ interface Listener {
   readonly reset: () => void;
   readonly state: (state: LiveEvents['state']) => void;
   readonly open: () => void;
-  /** The stream was interrupted. `isOver`: the server refused it, and the browser will not reconnect. */
+  /**
+   * The stream was interrupted. `isOver`: the server refused it, and the browser will not
+   * reconnect.
+   */
   readonly lost: (isOver: boolean) => void;
 }
 
-/** Opens the only stream of a page: browsers allow six connections to a server, for all tabs together. */
+/**
+ * Opens the only stream of a page: browsers allow six connections to a server, for all tabs
+ * together.
+ */
 export function openStream(url: string, listener: Listener): () => void {
   const source = new EventSource(url);
   const on = <Name extends keyof LiveEvents>(

@@ -35,7 +35,9 @@ export interface BarParts {
   readonly limit?: number;
 }
 
-/** Parts and marks in percent of the bar. Parts are cut at its end; marks beyond it are left out. */
+/**
+ * Parts and marks in percent of the bar. Parts are cut at its end; marks beyond it are left out.
+ */
 export function decideBar(amounts: BarAmounts): BarParts {
   const { total, allocated, offered = 0, guaranteed = 0, limit } = amounts;
   if (total <= 0) return { used: 0, held: 0, offered: 0 };

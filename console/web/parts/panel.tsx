@@ -19,8 +19,8 @@ function moveInside(panel: HTMLElement): void {
 }
 
 /**
- * A panel below its button; on a phone, at the bottom. Escape and a click outside close it, and the focus returns to the
- * previous element.
+ * A panel below its button; on a phone, at the bottom. Escape and a click outside close it, and the
+ * focus returns to the previous element.
  */
 export function Panel(props: {
   readonly label: string;

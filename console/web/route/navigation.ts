@@ -21,7 +21,10 @@ export function setQuery(changes: { readonly [name: string]: string | undefined 
   read();
 }
 
-/** Opens a link. A choice on the same page, such as a tab, adds no history entry and does not scroll. */
+/**
+ * Opens a link. A choice on the same page, such as a tab, adds no history entry and does not
+ * scroll.
+ */
 export function openHref(href: string): void {
   const isSamePage = new URL(href, location.href).pathname === location.pathname;
   if (isSamePage) history.replaceState(null, '', href);

@@ -283,7 +283,8 @@ export class IncrementalAllocator {
   }
 
   /**
-   * Explains why a framework was not offered agents in its roles, from the state after the last run. Visits every agent.
+   * Explains why a framework was not offered agents in its roles, from the state after the last
+   * run. Visits every agent.
    */
   whyNot(id: FrameworkId): readonly HeldBack[] {
     const framework = this.#frameworks.get(id);

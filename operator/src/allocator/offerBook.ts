@@ -46,7 +46,10 @@ export interface Unavailability {
  * too slow.
  */
 export interface OfferBook {
-  /** The leader's epoch. Offers of other epochs are unknown, so an accept of a former leader's offer is refused. */
+  /**
+   * The leader's epoch. Offers of other epochs are unknown, so an accept of a former leader's offer
+   * is refused.
+   */
   readonly epoch: number;
   nextSequence: number;
   /** Offers in the order in which they were issued, oldest first. */

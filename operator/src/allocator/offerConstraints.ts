@@ -1,6 +1,8 @@
 import { type LinearPattern, linearPattern } from '../../../common/model/linearPattern.ts';
 
-/** What a constraint checks: an attribute of the agent (the first of that name), or its location. */
+/**
+ * What a constraint checks: an attribute of the agent (the first of that name), or its location.
+ */
 export type ConstraintSelector =
   | { readonly attribute: string }
   | { readonly pseudo: 'HOSTNAME' | 'REGION' | 'ZONE' };

@@ -28,7 +28,10 @@ export interface AllocatorAgent {
   readonly revocable: Resources;
   readonly reservations: readonly AgentReservation[];
   readonly attributes: Readonly<Record<string, string>>;
-  /** False: the agent is not offered (frozen, not ready, dedicated to others). Its tasks still count. */
+  /**
+   * False: the agent is not offered (frozen, not ready, dedicated to others). Its tasks still
+   * count.
+   */
   readonly schedulable: boolean;
   readonly unschedulableReason?: string;
   /**
@@ -86,7 +89,9 @@ export interface AllocatorFramework {
    * `revocable` capability.
    */
   readonly tiers?: readonly Tier[];
-  /** Replaces `AllocateOptions.minAllocatable` for this framework; an empty list accepts any offer. */
+  /**
+   * Replaces `AllocateOptions.minAllocatable` for this framework; an empty list accepts any offer.
+   */
   readonly minAllocatable?: readonly Resources[];
   /** Replaces `minAllocatable` in one role. */
   readonly minAllocatableByRole?: Readonly<Record<string, readonly Resources[]>>;
@@ -106,14 +111,20 @@ export interface Allocation {
   readonly role: RolePath;
   readonly resources: Resources;
   readonly revocable: Resources;
-  /** The part of `resources` that is charged to reservations of `role` or of its ancestors (nearest role first). */
+  /**
+   * The part of `resources` that is charged to reservations of `role` or of its ancestors (nearest
+   * role first).
+   */
   readonly reserved?: Resources;
   /**
    * IDs of the allocation's volumes. They are included in `reserved`, except shared volumes, which
    * count towards no total.
    */
   readonly volumes?: readonly string[];
-  /** The part of an offer that came from a hold. The hold is listed too, so this part must not be counted twice. */
+  /**
+   * The part of an offer that came from a hold. The hold is listed too, so this part must not be
+   * counted twice.
+   */
   readonly fromHold?: Resources;
   readonly kind: 'task' | 'offer' | 'hold';
   /** The tier of a task. Default: production. */

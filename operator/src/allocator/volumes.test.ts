@@ -24,7 +24,9 @@ const task = (more: Partial<Allocation>): Allocation => ({
   ...more,
 });
 
-/** One agent of 4 cpus and 100 disk; 40 of the disk are reserved for the role, in the parts given. */
+/**
+ * One agent of 4 cpus and 100 disk; 40 of the disk are reserved for the role, in the parts given.
+ */
 function offersOf(
   reservations: readonly AgentReservation[],
   allocations: readonly Allocation[] = [],

@@ -63,7 +63,10 @@ export function createApp(options: AppOptions): RequestListener & Pick<Express, 
   return Object.assign(listener, { router: app.router });
 }
 
-/** Serves `/path/` as `/path`, which the Mesos command line requires. Source: Mesos `3rdparty/libprocess/src/process.cpp`. */
+/**
+ * Serves `/path/` as `/path`, which the Mesos command line requires. Source: Mesos
+ * `3rdparty/libprocess/src/process.cpp`.
+ */
 const withoutLastSlash = (url = '/'): string => url.replace(/^([^?]*[^/?])\/(?=\?|$)/, '$1');
 
 /**

@@ -23,7 +23,9 @@ export interface JournalStoreOptions {
 /** Maximum request size. It exceeds a batch in which every entry has the maximum length. */
 const MAX_BYTES = 32 * 1024 * 1024;
 
-/** Serves one journal to all operators of a cluster. Calls correspond to the methods of `Journal`. */
+/**
+ * Serves one journal to all operators of a cluster. Calls correspond to the methods of `Journal`.
+ */
 export function createJournalStoreApp(options: JournalStoreOptions): RequestListener {
   const { client, log } = options;
   const guard = createGuard({ ...options, limits: DEFAULT_LIMITS });

@@ -97,7 +97,10 @@ function readCapacity(allocatable: Allocatable): Resources {
   return resources(offered);
 }
 
-/** Hardware and labels of the node, overridden by the attributes of its Agent object; always contains `hostname`. */
+/**
+ * Hardware and labels of the node, overridden by the attributes of its Agent object; always
+ * contains `hostname`.
+ */
 export function attributesOf(node: Node, agent: AgentObject | undefined): Record<string, string> {
   return {
     hostname: node.metadata.name,

@@ -7,7 +7,9 @@ import { isSpecChange } from '../runtime/controller.ts';
 export const isCapacityChange = (event: CacheEvent<AgentObject>): boolean =>
   isSpecChange(event) || isFieldChange(event, (agent) => agent.status?.revocable);
 
-/** True if a Quota's spec changed, or its effective amounts did because it was accepted or refused. */
+/**
+ * True if a Quota's spec changed, or its effective amounts did because it was accepted or refused.
+ */
 export const isQuotaChange = (event: CacheEvent<QuotaObject>): boolean =>
   isSpecChange(event) || isFieldChange(event, (quota) => quota.status?.inEffect);
 

@@ -43,12 +43,17 @@ export function ledgerOf(pods: readonly Pod[], assumed: readonly Pod[]): Ledger 
   return { tasks, foreign, podCount };
 }
 
-/** Identifies a launch: a framework may reuse a task id, and so the name of a Pod, while the old Pod still exists. */
+/**
+ * Identifies a launch: a framework may reuse a task id, and so the name of a Pod, while the old Pod
+ * still exists.
+ */
 export function launchKeyOf({ metadata: { namespace = '', name, annotations } }: Pod): string {
   return `${namespace}/${name}/${annotations?.[ANNOTATION.launch] ?? ''}`;
 }
 
-/** As in Kubernetes, resources are free when the phase is terminal, not when the object is deleted. */
+/**
+ * As in Kubernetes, resources are free when the phase is terminal, not when the object is deleted.
+ */
 export function hasEnded(pod: Pod): boolean {
   return pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed' || neverRuns(pod);
 }

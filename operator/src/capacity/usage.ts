@@ -8,7 +8,10 @@ export interface PodUsage {
   readonly memoryBytes: number;
 }
 
-/** Usage of running Pods as node agents measured it. In memory only, since it is outdated within seconds. */
+/**
+ * Usage of running Pods as node agents measured it. In memory only, since it is outdated within
+ * seconds.
+ */
 export interface UsageBoard {
   /**
    * Records a node's report. `nodeMillis` is the node's total CPU usage, including processes

@@ -33,7 +33,10 @@ interface Report {
 }
 
 const MAX_ENTRIES = 50_000;
-/** Entries per batch. Copying them to the thread of the journal blocks the event loop for a millisecond or two. */
+/**
+ * Entries per batch. Copying them to the thread of the journal blocks the event loop for a
+ * millisecond or two.
+ */
 const BATCH = 500;
 const FLUSH_MS = 1_000;
 const RETRY_MS = 5_000;
@@ -45,9 +48,9 @@ const SLOW_MS = 2_000;
 const STOP_MS = 2_000;
 
 /**
- * Collects entries and writes them in batches. `record` never throws or waits: while the journal is slow or unavailable,
- * entries wait here. Entries beyond the limit are lost, as are those that the database refuses; the journal then gets an
- * entry about the gap.
+ * Collects entries and writes them in batches. `record` never throws or waits: while the journal is
+ * slow or unavailable, entries wait here. Entries beyond the limit are lost, as are those that the
+ * database refuses; the journal then gets an entry about the gap.
  */
 export class JournalBuffer {
   readonly #options: JournalBufferOptions;

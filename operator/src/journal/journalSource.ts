@@ -78,8 +78,8 @@ export class JournalSource {
   }
 
   /**
-   * Records tasks and specs as they are now, since they may have changed while there was no leader, and then each change. Returns
-   * a function that stops it. Assumes that the caches are complete.
+   * Records tasks and specs as they are now, since they may have changed while there was no leader,
+   * and then each change. Returns a function that stops it. Assumes that the caches are complete.
    */
   follow(world: World): () => void {
     const stops = [

@@ -98,7 +98,9 @@ const FIRST_EPOCH = 1;
 /** A delete call returns after this time even if no watch has reported the deletion. */
 const SEEN_WITHIN_MS = 1_000;
 
-/** The whole operator without sockets, files and signals; `main.ts` and the simulation both run it. */
+/**
+ * The whole operator without sockets, files and signals; `main.ts` and the simulation both run it.
+ */
 export function createOperator(options: OperatorOptions): Operator {
   return new OperatorProcess(options);
 }

@@ -37,7 +37,10 @@ export interface OperatorConfig {
   readonly watchStaleMs: number;
   /** How long the use of a job is measured before it is reported as oversized. */
   readonly sizingWindowMs: number;
-  /** Persistent volumes of frameworks: where they are on agents, and the image of the Pods that manage their folders. */
+  /**
+   * Persistent volumes of frameworks: where they are on agents, and the image of the Pods that
+   * manage their folders.
+   */
   readonly volumes: Pick<VolumeConfig, 'root' | 'image'>;
   /** URLs of the webhooks that are allowed to gate updates, including their subpaths. */
   readonly updateWebhooks: readonly string[];

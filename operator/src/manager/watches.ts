@@ -20,7 +20,9 @@ import { withEarlierEnds } from '../tasks/endedFirst.ts';
 import { jobOfPod } from '../tasks/jobOfPod.ts';
 
 export interface WatchesOptions {
-  /** A watch without an event or bookmark for this long is closed, and everything is listed again. */
+  /**
+   * A watch without an event or bookmark for this long is closed, and everything is listed again.
+   */
   readonly silentLimitMs: number;
   readonly api: KubeApi;
   readonly clock: Clock;
@@ -78,8 +80,8 @@ export class Watches {
   }
 
   /**
-   * Lists everything again and waits for it. A new leader does this before its first decision: the last writes of its
-   * predecessor may not have reached the watches yet.
+   * Lists everything again and waits for it. A new leader does this before its first decision: the
+   * last writes of its predecessor may not have reached the watches yet.
    */
   async refresh(): Promise<boolean> {
     await this.stop();
@@ -110,7 +112,10 @@ export class Watches {
     this.#caches.get(keyOf(ref))?.cache.observe(object);
   }
 
-  /** Resolves when the cache shows the object as deleted or being deleted, and after `withinMs` at the latest. */
+  /**
+   * Resolves when the cache shows the object as deleted or being deleted, and after `withinMs` at
+   * the latest.
+   */
   async whenGone(ref: ResourceRef, key: ObjectKey, withinMs: number): Promise<void> {
     const cache = this.#caches.get(keyOf(ref))?.cache;
     const isHeld = (): boolean => {

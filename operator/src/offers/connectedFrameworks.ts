@@ -44,7 +44,9 @@ export class ConnectedFrameworks {
     this.touch(registration.id);
   }
 
-  /** Returns the roles that are no longer suppressed; undefined when the framework is not connected. */
+  /**
+   * Returns the roles that are no longer suppressed; undefined when the framework is not connected.
+   */
   replace(registration: FrameworkRegistration): ReadonlySet<RolePath> | undefined {
     const found = this.#connected.get(registration.id);
     if (found === undefined) return undefined;
@@ -112,7 +114,10 @@ export class ConnectedFrameworks {
     return this.#connected.keys();
   }
 
-  /** The framework as the allocator sees it, inactive while backed off; undefined when it is not connected. */
+  /**
+   * The framework as the allocator sees it, inactive while backed off; undefined when it is not
+   * connected.
+   */
   forAllocator(id: FrameworkId, isBackedOff: boolean): AllocatorFramework | undefined {
     const found = this.#connected.get(id);
     if (found === undefined) return undefined;

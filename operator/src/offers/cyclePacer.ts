@@ -13,7 +13,10 @@ interface CyclePacerOptions extends Pick<SchedulingOptions, 'clock' | 'batchMs' 
 /** Minimum delay before a cycle, so that simultaneous changes share one cycle. */
 const MIN_BATCH_MS = 1;
 
-/** Decides when cycles run, and runs them in slices, so that other work gets at least half of the time. */
+/**
+ * Decides when cycles run, and runs them in slices, so that other work gets at least half of the
+ * time.
+ */
 export class CyclePacer {
   readonly #options: CyclePacerOptions;
   /** The cycle under way. */
@@ -79,7 +82,8 @@ export class CyclePacer {
     this.#batch = undefined;
     if (this.#steps !== undefined) onDone(this.#busyMs);
     this.#steps = undefined;
-    // The pause is at least as long as the cycle's work: half of the time stays for everything else.
+    // The pause is at least as long as the cycle's work: half of the time stays for everything
+    // else.
     this.#restUntilMs = Math.max(startedMs + batchMs, nowMs + this.#busyMs);
     this.#fallbackTimer?.();
     this.#fallbackTimer = clock.setTimer(untilNextMs(), () => this.trigger());

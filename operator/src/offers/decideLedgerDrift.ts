@@ -195,7 +195,10 @@ const MODEL_NAMES: { readonly [kube: string]: string } = {
 const modelName = (name: string): string => MODEL_NAMES[name] ?? name;
 const amountOf = (name: string, text: string): number =>
   unitsOf(name, parseQuantity(modelName(name), text) ?? 0);
-/** Revocable capacity is counted in whole milli-CPUs and bytes, other extended resources in thousandths. */
+/**
+ * Revocable capacity is counted in whole milli-CPUs and bytes, other extended resources in
+ * thousandths.
+ */
 const unitsOf = (name: string, amount: number): number =>
   name === REVOCABLE_CPU || name === REVOCABLE_MEMORY ? amount / 1000 : amount;
 

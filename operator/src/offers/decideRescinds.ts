@@ -49,10 +49,11 @@ type Rule = (
 ) => readonly OutstandingOffer[];
 
 /**
- * The rules for rescinding offers after a change. Mesos rescinds every offer the change may concern; Mezzo only those
- * that could do harm, newest first: a framework should not lose an offer without need.
- * Source: Mesos `Master::updateWeights`, `Master::QuotaHandler::rescindOffers`, `Master::updateSlave`,
- * `Master::updateUnavailability`.
+ * The rules for rescinding offers after a change. Mesos rescinds every offer the change may
+ * concern; Mezzo only those that could do harm, newest first: a framework should not lose an offer
+ * without need.
+ * Source: Mesos `Master::updateWeights`, `Master::QuotaHandler::rescindOffers`,
+ * `Master::updateSlave`, `Master::updateUnavailability`.
  */
 const RESCIND_RULES = {
   AgentClosed: { mesos: onClosedAgents, mezzo: onClosedAgents },
@@ -185,7 +186,10 @@ const partOf = (
   return (weights.get(path) ?? 1000) / all;
 };
 
-/** Paths of one level that share resources: those with frameworks or allocations, in the role or in its sub-roles. */
+/**
+ * Paths of one level that share resources: those with frameworks or allocations, in the role or in
+ * its sub-roles.
+ */
 function siblingsIn(snapshot: AllocatorSnapshot, group: string): ReadonlySet<string> {
   const paths = new Set<string>();
   const note = (role: RolePath): void => {

@@ -38,7 +38,10 @@ export class LaunchRoom {
     this.#places = places;
   }
 
-  /** Returns the resources of the task that come from reservations and volumes, or why it may not start. */
+  /**
+   * Returns the resources of the task that come from reservations and volumes, or why it may not
+   * start.
+   */
   take(launch: LaunchRequest): Result<Resources, RefusedLaunch> {
     const { task } = launch;
     const [agent, places] = [this.#agent, this.#places];

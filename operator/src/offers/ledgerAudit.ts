@@ -16,7 +16,10 @@ export interface LedgerAuditOptions {
   readonly pods: () => readonly Pod[];
   /** Computes the ledger that the allocator would have for these Pods. */
   readonly ledgerOf: (pods: readonly Pod[]) => Ledger;
-  /** Checks the allocator's ledger, which receives only changes. Resolves with the errors it found and repaired. */
+  /**
+   * Checks the allocator's ledger, which receives only changes. Resolves with the errors it found
+   * and repaired.
+   */
   readonly allocator: () => Promise<readonly string[]>;
   /** Replaces the cache of Pods by a new list. */
   readonly relist: () => Promise<unknown>;
@@ -45,7 +48,10 @@ const PAGE = 500;
 /** Maximum number of differences that are logged individually. */
 const LOGGED = 20;
 
-/** Compares the ledger with the Pods periodically: a difference is a bug that is counted, logged and repaired. */
+/**
+ * Compares the ledger with the Pods periodically: a difference is a bug that is counted, logged and
+ * repaired.
+ */
 export function createLedgerAudit(options: LedgerAuditOptions): LedgerAudit {
   return new Audit(options);
 }

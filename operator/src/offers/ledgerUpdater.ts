@@ -50,8 +50,8 @@ export interface LedgerChanges {
 /**
  * Keeps the allocator's ledger up to date: passes on the changes before each run.
  *
- * The ledger changes only between runs. Changes that arrive during a run wait here or in the agent cache, so that a run
- * sees one consistent state. Reasons are those of the last run.
+ * The ledger changes only between runs. Changes that arrive during a run wait here or in the agent
+ * cache, so that a run sees one consistent state. Reasons are those of the last run.
  */
 export class LedgerUpdater {
   readonly #options: LedgerUpdaterOptions;
@@ -75,7 +75,10 @@ export class LedgerUpdater {
     this.#waiting.push({ kind: 'clear', framework, ...(roles === undefined ? {} : { roles }) });
   }
 
-  /** Passes the changes on to the ledger, and notes them in `changes`. Must be complete before the next run. */
+  /**
+   * Passes the changes on to the ledger, and notes them in `changes`. Must be complete before the
+   * next run.
+   */
   *update(changes: LedgerChanges): Generator<void, void> {
     const { agentCache, specs, takeFrameworks, framework } = this.#options;
     const frameworks = new Set(takeFrameworks());

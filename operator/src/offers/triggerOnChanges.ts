@@ -2,7 +2,9 @@ import { isCapacityChange, isQuotaChange } from '../capacity/changes.ts';
 import { isSpecChange } from '../runtime/controller.ts';
 import type { World } from '../runtime/world.ts';
 
-/** Calls `trigger` for each change that may alter an allocation. Returns a function that stops it. */
+/**
+ * Calls `trigger` for each change that may alter an allocation. Returns a function that stops it.
+ */
 export function triggerOnChanges(world: World, trigger: () => void): () => void {
   const stops = [
     world.pods.subscribe(trigger),

@@ -15,11 +15,13 @@ import type { VolumeOperation } from '../reservations/planVolume.ts';
 import type { LaunchFailure } from '../tasks/launcher.ts';
 
 /**
- * The interface between the allocation cycle and frameworks: the same for Mezzo's own job scheduler and
- * external frameworks.
+ * The interface between the allocation cycle and frameworks: the same for Mezzo's own job scheduler
+ * and external frameworks.
  */
 
-/** Resources of one agent, offered to one framework in one role until it answers or the offer ends. */
+/**
+ * Resources of one agent, offered to one framework in one role until it answers or the offer ends.
+ */
 export type Offer = OutstandingOffer;
 
 /** How a framework registers with the allocation cycle. */
@@ -63,7 +65,10 @@ export interface FrameworkCallbacks {
    * deleted.
    */
   onLaunched?(task: TaskId): void;
-  /** The Pod of an accepted launch could not be created; nothing runs and its resources are free again. */
+  /**
+   * The Pod of an accepted launch could not be created; nothing runs and its resources are free
+   * again.
+   */
   onLaunchFailed(task: TaskId, failure: LaunchFailure): void;
 }
 
@@ -155,7 +160,10 @@ export interface Scheduling {
    * them. A newly registered framework has no closed roles.
    */
   closeRoles(framework: FrameworkId, roles: readonly RolePath[]): void;
-  /** Ends every outstanding offer without RESCIND (the stream is gone) and stops offering until `register` again. */
+  /**
+   * Ends every outstanding offer without RESCIND (the stream is gone) and stops offering until
+   * `register` again.
+   */
   unregister(framework: FrameworkId): void;
   /** Empty `roles` means all. */
   suppress(framework: FrameworkId, roles: readonly RolePath[]): void;
@@ -184,7 +192,9 @@ export interface Scheduling {
   cluster(): SeenCluster;
   /** Reservations by name, including those being written: offers may already contain them. */
   reservations(): ReadonlyMap<string, ReservationObject>;
-  /** Unknown ids are ignored. The framework is not asked about the same agent again for `refuseMs`. */
+  /**
+   * Unknown ids are ignored. The framework is not asked about the same agent again for `refuseMs`.
+   */
   answerInverseOffers(
     framework: FrameworkId,
     offers: readonly OfferId[],

@@ -3,7 +3,8 @@ import type { PlacementConstraint } from '../../../common/model/job.ts';
 type Attributes = Readonly<Record<string, string>>;
 
 /**
- * The first of `constraints` that an agent with these `attributes` breaks; undefined when the agent is allowed.
+ * The first of `constraints` that an agent with these `attributes` breaks; undefined when the agent
+ * is allowed.
  * `sameJobPerValue` counts live instances of the job by value of one attribute (for `MaxPerValue`).
  */
 export function brokenConstraint(

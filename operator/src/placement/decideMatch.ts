@@ -70,7 +70,10 @@ function quotaOf({ tiers, kept }: MatchInput): QuotaUse | undefined {
   return { roles: tiers.roles, consumed: new Map(), kept: [], ...kept, tierUse: tiers.use };
 }
 
-/** Production first, then priority, then waiting time. The name comes last, so that the order is total. */
+/**
+ * Production first, then priority, then waiting time. The name comes last, so that the order is
+ * total.
+ */
 export function byUrgency(left: PendingTask, right: PendingTask): number {
   return (
     TIER_RANK[right.group.tier] - TIER_RANK[left.group.tier] ||

@@ -157,7 +157,9 @@ const FIT_CHECKS: readonly FitCheck[] = [
 
 const POD_LIMIT = 'PodLimitReached';
 
-/** A taint closes an agent only for tasks that do not tolerate it. The Pod limit has its own check. */
+/**
+ * A taint closes an agent only for tasks that do not tolerate it. The Pod limit has its own check.
+ */
 function whyClosed(agent: Host['agent'], { placement }: TaskGroup): string | undefined {
   const { unschedulableReason: reason = 'AgentUnschedulable', taints } = agent;
   if (taints === undefined) return reason === POD_LIMIT ? undefined : reason;

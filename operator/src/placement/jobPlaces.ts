@@ -7,7 +7,9 @@ import type { Simulation } from './simulation.ts';
 
 export const ZONE = 'topology.kubernetes.io/zone';
 
-/** A host that fails one of these checks fails it for all further tasks. The cheapest come first. */
+/**
+ * A host that fails one of these checks fails it for all further tasks. The cheapest come first.
+ */
 const ONCE_PER_GROUP = checksReading('resources', 'agent');
 /** These checks run only for a host that ranks above the best one so far. */
 const PER_TASK = checksReading('podCount', 'otherPods', 'resources');

@@ -71,9 +71,9 @@ interface Board {
 }
 
 /**
- * Binds reservations to agents, oldest first. A bound reservation stays on its agent while it fits there; new ones go to
- * agents with free unreserved capacity, in order of name. A refinement uses the resources of its parent, on the parent's
- * agents.
+ * Binds reservations to agents, oldest first. A bound reservation stays on its agent while it fits
+ * there; new ones go to agents with free unreserved capacity, in order of name. A refinement uses
+ * the resources of its parent, on the parent's agents.
  * Guarantees: reservations never exceed an agent's capacity in total, nor refinements their parent.
  */
 export function bindReservations(input: BindInput): ReadonlyMap<string, Binding> {
@@ -231,7 +231,10 @@ function shortfallMessage(
   };
 }
 
-/** The agents of the previous binding, split into present agents and missing ones that may come back. */
+/**
+ * The agents of the previous binding, split into present agents and missing ones that may come
+ * back.
+ */
 function formerAgents(
   { input, agents }: Board,
   { status }: ReservationObject,
@@ -264,8 +267,8 @@ function matchingAgents(
 }
 
 /**
- * Resources of an agent available to a reservation. Resources it already has may be in use by tasks; additional ones must
- * be free.
+ * Resources of an agent available to a reservation. Resources it already has may be in use by
+ * tasks; additional ones must be free.
  */
 function availableOn(
   board: Board,
@@ -284,13 +287,19 @@ function availableOn(
   return max(min(parseResources(status?.resources ?? spec.resources), open ?? {}), unused);
 }
 
-/** The capacity that provides the disk for a source of a volume: its reservation, or the agent if that is gone. */
+/**
+ * The capacity that provides the disk for a source of a volume: its reservation, or the agent if
+ * that is gone.
+ */
 const openOf = (board: Board, source: VolumeSource, agent: string): Map<string, Resources> => {
   const own = board.unrefined.get(source.reservation);
   return own?.has(agent) === true ? own : board.open;
 };
 
-/** Disk available from a volume's sources. It may be in use, since the framework held it when it created the volume. */
+/**
+ * Disk available from a volume's sources. It may be in use, since the framework held it when it
+ * created the volume.
+ */
 function volumeRoom(
   board: Board,
   volume: Pick<ReservationObject, 'spec'>,
@@ -336,7 +345,10 @@ function take(board: Board, reservation: ReservationObject, binding: Binding): v
   board.unrefined.set(metadata.name, own);
 }
 
-/** Number of ancestors of a reservation; a cycle counts as very deep, so that its members find no bound parent. */
+/**
+ * Number of ancestors of a reservation; a cycle counts as very deep, so that its members find no
+ * bound parent.
+ */
 function depthOf(
   byName: ReadonlyMap<string, ReservationObject>,
   reservation: ReservationObject,

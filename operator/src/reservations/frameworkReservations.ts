@@ -41,13 +41,17 @@ export type OperationResult =
   | { readonly kind: 'failed'; readonly message: string };
 
 /**
- * Writes the reservation and volume operations of frameworks. A change counts as soon as it is accepted: otherwise its
- * resources would be offered to other frameworks before the object is bound.
+ * Writes the reservation and volume operations of frameworks. A change counts as soon as it is
+ * accepted: otherwise its resources would be offered to other frameworks before the object is
+ * bound.
  */
 export interface FrameworkReservations {
   /** Reservations by name, from the cache and with all pending changes applied. */
   current(): ReadonlyMap<string, ReservationObject>;
-  /** Writes a plan; `done` is called once, later. `record`: the operation to report, stored on the last object written. */
+  /**
+   * Writes a plan; `done` is called once, later. `record`: the operation to report, stored on the
+   * last object written.
+   */
   apply(
     plan: AcceptedPlan,
     done: (result: OperationResult) => void,
@@ -200,7 +204,10 @@ class Writer implements FrameworkReservations {
     });
   }
 
-  /** Deletes the reservation, or keeps it without resources until its operation records are acknowledged. */
+  /**
+   * Deletes the reservation, or keeps it without resources until its operation records are
+   * acknowledged.
+   */
   async #undo(name: string, from: Resources, kept: StoredRecord | undefined): Promise<void> {
     const { kube, signal } = this.#options;
     await this.#retry(['notFound'], async () => {
@@ -276,7 +283,10 @@ interface PendingChange {
   seen: boolean;
 }
 
-/** True when the status, from which resources are counted, has been updated, or the object was changed again. */
+/**
+ * True when the status, from which resources are counted, has been updated, or the object was
+ * changed again.
+ */
 function isOver(now: ReservationObject, changing: PendingChange): boolean {
   const { left } = changing;
   if (isEmpty(left)) return false;

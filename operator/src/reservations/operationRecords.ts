@@ -5,7 +5,9 @@ import { isDestroyed } from './volumeObjects.ts';
 /** An operation with an id, whose outcome must be reported to its framework. */
 export interface OperationRecord {
   readonly framework: string;
-  /** Namespace and name of the framework's object; without that object, the record can be dropped. */
+  /**
+   * Namespace and name of the framework's object; without that object, the record can be dropped.
+   */
   readonly object: string;
   /** Unique name of the operation, also used for the objects it creates. */
   readonly operation: string;
@@ -15,13 +17,17 @@ export interface OperationRecord {
 
 /** A record as stored on an object that the operation wrote. */
 export interface StoredRecord extends OperationRecord {
-  /** Set on the first of several objects: the operation is finished only if another object has a record without `begun`. */
+  /**
+   * Set on the first of several objects: the operation is finished only if another object has a
+   * record without `begun`.
+   */
   readonly begun?: true;
 }
 
 /**
- * Operations that wrote the object and are not acknowledged by their frameworks yet, as a JSON list. The record and the
- * change of the object are one write, so that a crash leaves both or neither.
+ * Operations that wrote the object and are not acknowledged by their frameworks yet, as a JSON
+ * list. The record and the change of the object are one write, so that a crash leaves both or
+ * neither.
  */
 export const UNACKNOWLEDGED = 'mezzo.dev/unacknowledged-operations';
 /** Marks a Reservation that is unreserved and exists only for its unacknowledged operations. */

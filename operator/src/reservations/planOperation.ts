@@ -49,8 +49,8 @@ export interface OfferPool {
 }
 
 /**
- * Reduces an object to `left`. With nothing left, a reservation is deleted and a volume marked as destroyed. Fails if the
- * object has changed since planning.
+ * Reduces an object to `left`. With nothing left, a reservation is deleted and a volume marked as
+ * destroyed. Fails if the object has changed since planning.
  */
 export interface ReservationChange {
   readonly object: ReservationObject;
@@ -98,7 +98,10 @@ export function stackOf(
   return steps;
 }
 
-/** Plans the changes of Reservation objects and the remaining offers. Object names are derived from the operation only. */
+/**
+ * Plans the changes of Reservation objects and the remaining offers. Object names are derived from
+ * the operation only.
+ */
 export function planOperation(
   pool: OfferPool,
   operation: ReservationOperation,
@@ -170,7 +173,10 @@ interface DrawResult {
   readonly left: readonly ReservedPart[];
 }
 
-/** Takes amounts from the parts with exactly this stack, in order of their reservation names; never from volumes. */
+/**
+ * Takes amounts from the parts with exactly this stack, in order of their reservation names; never
+ * from volumes.
+ */
 export function draw(
   pool: OfferPool,
   wanted: Resources,
@@ -244,7 +250,10 @@ export function joined(parts: readonly ReservedPart[]): readonly ReservedPart[] 
   }));
 }
 
-/** The role of each level must be strictly below that of the previous level. Source: Mesos `docs/reservation.md`. */
+/**
+ * The role of each level must be strictly below that of the previous level. Source: Mesos
+ * `docs/reservation.md`.
+ */
 function stackFault(stack: ReservationStack): string | undefined {
   for (const [index, step] of stack.entries()) {
     const above = stack[index - 1]?.role;

@@ -45,7 +45,10 @@ export interface VolumeRequest {
   readonly stack: ReservationStack;
 }
 
-/** An operation on persistent volumes in accepted offers of one agent; applies to all of its volumes or none. */
+/**
+ * An operation on persistent volumes in accepted offers of one agent; applies to all of its volumes
+ * or none.
+ */
 export type VolumeOperation = {
   /** Unique name of the operation, which makes it idempotent. */
   readonly operation: string;
@@ -83,7 +86,8 @@ type AcceptedPlan = Extract<OperationPlan, { kind: 'planned' }>;
 
 /**
  * Plans the changes of the Reservation objects of volumes, and the remaining offers.
- * Source: Mesos `src/master/validation.cpp`, `operation::validate` of `Create`, `Destroy`, `GrowVolume`, `ShrinkVolume`.
+ * Source: Mesos `src/master/validation.cpp`, `operation::validate` of `Create`, `Destroy`,
+ * `GrowVolume`, `ShrinkVolume`.
  */
 export function planVolume(
   pool: OfferPool,
@@ -276,7 +280,10 @@ function mismatch(
     : `is ${shared ? 'not ' : ''}shared`;
 }
 
-/** Returns the disk of a volume to its reservations, or to the unreserved resources if a reservation is gone. */
+/**
+ * Returns the disk of a volume to its reservations, or to the unreserved resources if a reservation
+ * is gone.
+ */
 function giveBack(
   pool: OfferPool,
   sources: readonly VolumeSource[],

@@ -38,7 +38,10 @@ const RECONCILES_PER_SECOND = 20;
 /** Maximum number of missing agents listed in a status. */
 const MAX_MISSING = 1_000;
 
-/** Binds Reservation objects to agents and keeps the binding in their status, where it survives a restart. */
+/**
+ * Binds Reservation objects to agents and keeps the binding in their status, where it survives a
+ * restart.
+ */
 export function createReservationController(options: ReservationOptions): Controller {
   const { world } = options;
   const figures = rememberFor(options.clock, FIGURES_MS, () => gather(options));
@@ -49,7 +52,8 @@ export function createReservationController(options: ReservationOptions): Contro
       const reservation = world.reservations.get({ name });
       if (reservation === undefined) return { kind: 'awaitChange' };
       let view = figures();
-      // A new or changed binding is decided from current data; the cached view only refreshes figures.
+      // A new or changed binding is decided from current data; the cached view only refreshes
+      // figures.
       if (!isAsBound(reservation, view.bindings.get(name))) view = gather(options);
       const binding = view.bindings.get(name);
       if (binding === undefined) return { kind: 'awaitChange' };

@@ -6,7 +6,10 @@ import type { AgentReservation } from '../allocator/types.ts';
 import { reservesResources } from './operationRecords.ts';
 import { isVolume, sourcesOf, volumeSize } from './volumeObjects.ts';
 
-/** Reservations on each agent, for the allocator. Resources of refinements and volumes are not counted for their parents. */
+/**
+ * Reservations on each agent, for the allocator. Resources of refinements and volumes are not
+ * counted for their parents.
+ */
 export function reservedByAgent(
   reservations: readonly ReservationObject[],
 ): ReadonlyMap<string, readonly AgentReservation[]> {

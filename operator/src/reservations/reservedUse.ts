@@ -4,8 +4,8 @@ import type { AgentReservation } from '../allocator/types.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 
 /**
- * Resources that tasks use of each reservation, by its id, over all agents. A task is charged to the reservation of the
- * nearest role first, as in the allocator.
+ * Resources that tasks use of each reservation, by its id, over all agents. A task is charged to
+ * the reservation of the nearest role first, as in the allocator.
  */
 export function usedByReservation(
   reserved: ReadonlyMap<string, readonly AgentReservation[]>,

@@ -4,7 +4,9 @@ import { formatQuantity, parseQuantity } from '../../../common/schema/quantity.t
 
 /** Fields and annotations of a persistent volume on its Reservation object. */
 
-/** Marks a destroyed volume: its disk is back in its reservations, its data are still to be removed. */
+/**
+ * Marks a destroyed volume: its disk is back in its reservations, its data are still to be removed.
+ */
 export const DESTROYED = 'mezzo.dev/volume-destroyed';
 /** Marks a volume whose folder exists on its agent. */
 export const FOLDER_MADE = 'mezzo.dev/volume-folder';

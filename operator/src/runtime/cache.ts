@@ -5,7 +5,10 @@ import type { Logger } from '../../../common/ports/logger.ts';
 import { cacheKey, type Indexer, ObjectIndex } from './objectIndex.ts';
 import { compareVersions, newestVersion } from './resourceVersion.ts';
 
-/** A change of the cache. A recreated object (same key, new uid) is reported as `deleted`, then `added`. */
+/**
+ * A change of the cache. A recreated object (same key, new uid) is reported as `deleted`, then
+ * `added`.
+ */
 export type CacheEvent<T> =
   | { readonly kind: 'added'; readonly object: T }
   | { readonly kind: 'modified'; readonly object: T; readonly previous: T }
@@ -20,7 +23,8 @@ export type CacheHandler<T> = (event: CacheEvent<T>) => void;
 export interface CacheOptions<T extends KubeObject> {
   readonly log: Logger;
   /**
-   * Validates and trims an object before it is stored; if it throws, the object is skipped, counted and logged.
+   * Validates and trims an object before it is stored; if it throws, the object is skipped, counted
+   * and logged.
    * Must keep name, namespace, uid and resourceVersion. `former`: the stored version.
    */
   readonly decode?: (raw: KubeObject, former: T | undefined) => T;
@@ -47,7 +51,9 @@ export interface Unreadable {
 
 export interface CacheStats {
   readonly objects: number;
-  /** Objects whose newest version could not be decoded; an older good version stays in the cache. */
+  /**
+   * Objects whose newest version could not be decoded; an older good version stays in the cache.
+   */
   readonly poisoned: number;
   readonly poisonSkips: number;
   readonly handlerErrors: number;
@@ -69,17 +75,26 @@ export type HistoryStep =
 export interface CacheReader<T> {
   readonly size: number;
   get(key: ObjectKey): T | undefined;
-  /** All objects, in any order. Returns the same array until something changes, so results can be cached by it. */
+  /**
+   * All objects, in any order. Returns the same array until something changes, so results can be
+   * cached by it.
+   */
   list(): readonly T[];
   byIndex(name: string, value: string): readonly T[];
   /**
-   * True while the newest version of an object cannot be decoded. Then `get` returns an older version, a substitute or
-   * nothing, and a missing object may still exist.
+   * True while the newest version of an object cannot be decoded. Then `get` returns an older
+   * version, a substitute or nothing, and a missing object may still exist.
    */
   isUnreadable(key: ObjectKey): boolean;
-  /** Calls `handler` for each stored object and each later change; returns a function that unsubscribes. */
+  /**
+   * Calls `handler` for each stored object and each later change; returns a function that
+   * unsubscribes.
+   */
   subscribe(handler: CacheHandler<T>): () => void;
-  /** Calls `handler` only for later changes, for subscribers that read the stored objects at their own pace. */
+  /**
+   * Calls `handler` only for later changes, for subscribers that read the stored objects at their
+   * own pace.
+   */
   subscribeToChanges(handler: CacheHandler<T>): () => void;
 }
 
@@ -89,8 +104,9 @@ const MAX_TOMBSTONES = 10_000;
 /**
  * The latest objects of one kind, updated by a reflector and by our own writes.
  *
- * Guarantees: an older version never replaces a newer one; our own writes are visible immediately (`observe`,
- * `observeDeleted`), and late events or replies do not revert them; a handler that throws does not affect others.
+ * Guarantees: an older version never replaces a newer one; our own writes are visible immediately
+ * (`observe`, `observeDeleted`), and late events or replies do not revert them; a handler that
+ * throws does not affect others.
  * Assumes: one reflector feeds it; resource versions of the kind are comparable.
  */
 export class Cache<T extends KubeObject> implements CacheReader<T> {
@@ -309,7 +325,10 @@ export class Cache<T extends KubeObject> implements CacheReader<T> {
     }
   }
 
-  /** Handlers may write and so change the cache again: those events are delivered after this one has reached all handlers. */
+  /**
+   * Handlers may write and so change the cache again: those events are delivered after this one has
+   * reached all handlers.
+   */
   #notify(event: CacheEvent<T>): void {
     this.#undelivered.push(event);
     if (this.#isDelivering) return;

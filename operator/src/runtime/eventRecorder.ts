@@ -56,7 +56,8 @@ const subjectKey = ({ regarding }: EventInput): string =>
 const MAX_QUEUED = 1_000;
 const MAX_SERIES = 4_096;
 /**
- * A repetition within this time increases the count of the stored event; a later one is a new event. Source: client-go events v1.
+ * A repetition within this time increases the count of the stored event; a later one is a new
+ * event. Source: client-go events v1.
  */
 const SERIES_QUIET_MS = 6 * 60_000;
 /** Minimum interval between updates of the count. */
@@ -65,8 +66,8 @@ const ATTEMPTS = 3;
 const RETRY_MS = 1_000;
 
 /**
- * Records `events.k8s.io/v1` events. Best effort: it never throws or waits, and drops events (counted) rather than use more
- * memory or delay the caller.
+ * Records `events.k8s.io/v1` events. Best effort: it never throws or waits, and drops events
+ * (counted) rather than use more memory or delay the caller.
  */
 export class EventRecorder {
   readonly #options: EventRecorderOptions;

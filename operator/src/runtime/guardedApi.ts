@@ -18,8 +18,9 @@ export interface GuardedApiOptions {
 /**
  * A KubeApi that writes only while this process leads.
  *
- * Guarantees: leadership is checked when a write is requested and again before it is sent; a write in progress is aborted
- * when the term ends (its outcome is then unknown); a written object is in the cache before the call returns.
+ * Guarantees: leadership is checked when a write is requested and again before it is sent; a write
+ * in progress is aborted when the term ends (its outcome is then unknown); a written object is in
+ * the cache before the call returns.
  * Errors: those of the port, and `OperatorError` `notLeader`.
  */
 export function createGuardedApi(options: GuardedApiOptions): KubeApi {

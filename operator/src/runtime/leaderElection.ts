@@ -49,9 +49,15 @@ export interface LeaderElectionOptions {
   readonly leaseDurationMs?: number;
   readonly renewDeadlineMs?: number;
   readonly retryPeriodMs?: number;
-  /** While false, the lease is neither taken nor renewed: a leader without working watches must step down. */
+  /**
+   * While false, the lease is neither taken nor renewed: a leader without working watches must step
+   * down.
+   */
   readonly healthy?: () => boolean;
-  /** Returns the namespace of an older Mezzo, which takes precedence: while there is one, this process does not lead. */
+  /**
+   * Returns the namespace of an older Mezzo, which takes precedence: while there is one, this
+   * process does not lead.
+   */
   readonly olderMezzo?: (signal: AbortSignal) => Promise<string | undefined>;
   readonly onStartedLeading: (epoch: number) => void;
   /**
@@ -73,10 +79,11 @@ const MIN_PAUSE_MS = 100;
 /**
  * Leader election on a Lease with the semantics of client-go.
  *
- * Guarantees: `isLeader` is false from `renewDeadlineMs` after the *start* of the last successful renewal on, by the
- * monotonic clock and regardless of timers; others may take the lease `leaseDurationMs` after they saw it renewed.
- * Does not fence: the lease may expire between the check and the arrival of a write, so every write also has its own
- * precondition.
+ * Guarantees: `isLeader` is false from `renewDeadlineMs` after the *start* of the last successful
+ * renewal on, by the monotonic clock and regardless of timers; others may take the lease
+ * `leaseDurationMs` after they saw it renewed.
+ * Does not fence: the lease may expire between the check and the arrival of a write, so every write
+ * also has its own precondition.
  */
 export class LeaderElection implements Leadership {
   readonly #options: LeaderElectionOptions;
@@ -125,7 +132,10 @@ export class LeaderElection implements Leadership {
     this.#running ??= this.#run();
   }
 
-  /** Ends the term immediately, then releases the lease, so that a standby need not wait for its expiry. */
+  /**
+   * Ends the term immediately, then releases the lease, so that a standby need not wait for its
+   * expiry.
+   */
   async stop(): Promise<void> {
     const wasLeading = this.#state.kind === 'leading';
     this.#end('stopped');
@@ -154,15 +164,19 @@ export class LeaderElection implements Leadership {
   }
 
   /**
-   * The address of the current leader, to which a standby redirects callers. Never our own unless we lead: after a restart,
-   * the lease may still name this address, and callers would be redirected in a circle.
+   * The address of the current leader, to which a standby redirects callers. Never our own unless
+   * we lead: after a restart, the lease may still name this address, and callers would be
+   * redirected in a circle.
    */
   leaderAddress(): string | undefined {
     const isHere = this.#leaderAddress === this.#claim.address;
     return isHere && this.#state.kind !== 'leading' ? undefined : this.#leaderAddress;
   }
 
-  /** Stores an annotation on the lease, with the next renewal, release or attempt to lead, so that any later leader sees it. */
+  /**
+   * Stores an annotation on the lease, with the next renewal, release or attempt to lead, so that
+   * any later leader sees it.
+   */
   note(annotation: string, value: string): void {
     this.#notes = { ...this.#notes, [annotation]: value };
     this.#hasUnwrittenNotes = true;
@@ -186,7 +200,8 @@ export class LeaderElection implements Leadership {
       if (this.#isEnded()) break;
       // Jitter, so that standbys do not all try to take the lease at the same time.
       const spread = this.#state.kind === 'standby' ? 1 + rng.next() / 2 : 1;
-      // A leader measures from start to start, so that a slow server leaves enough of the renew deadline.
+      // A leader measures from start to start, so that a slow server leaves enough of the renew
+      // deadline.
       const elapsedMs = this.#state.kind === 'leading' ? clock.monotonicMs() - startMs : 0;
       try {
         await sleep(

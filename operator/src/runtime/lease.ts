@@ -24,7 +24,10 @@ export interface LeaseClaim {
   readonly leaseDurationMs: number;
 }
 
-/** The lease for a new holder. Each change of holder increases the number of transitions, which is the epoch. */
+/**
+ * The lease for a new holder. Each change of holder increases the number of transitions, which is
+ * the epoch.
+ */
 export function acquiredLease(held: Lease | undefined, claim: LeaseClaim, nowMs: number): Lease {
   const now = microTime(nowMs);
   const { [LEADER_ADDRESS_ANNOTATION]: _formerAddress, ...annotations } =
@@ -59,15 +62,19 @@ export function notedLease(lease: Lease, notes: Readonly<Record<string, string>>
   return { ...lease, metadata: { ...lease.metadata, annotations } };
 }
 
-/** The lease without a holder, so that others can take it immediately. Source: client-go `LeaderElector.release`. */
+/**
+ * The lease without a holder, so that others can take it immediately. Source: client-go
+ * `LeaderElector.release`.
+ */
 export function releasedLease(held: Lease, nowMs: number): Lease {
   const { holderIdentity: _holder, ...spec } = held.spec ?? {};
   return { ...held, spec: { ...spec, leaseDurationSeconds: 1, renewTime: microTime(nowMs) } };
 }
 
 /**
- * Decides when the lease of another process may be taken: after its duration has passed since we last saw it change, by our
- * monotonic clock. The timestamps in the lease are from the holder's clock and are never compared.
+ * Decides when the lease of another process may be taken: after its duration has passed since we
+ * last saw it change, by our monotonic clock. The timestamps in the lease are from the holder's
+ * clock and are never compared.
  */
 export class LeaseObserver {
   #record = '';

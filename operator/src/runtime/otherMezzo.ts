@@ -19,7 +19,8 @@ export interface OtherMezzoOptions {
 const SILENT_MS = 60_000;
 
 /**
- * Returns the namespace of a running Mezzo that was installed in the cluster before this one, since both would run every job.
+ * Returns the namespace of a running Mezzo that was installed in the cluster before this one, since
+ * both would run every job.
  * Does not: find a Mezzo whose lease the operator may not list.
  */
 export function createOlderMezzoCheck(

@@ -50,7 +50,10 @@ export class Quarantine {
     );
   }
 
-  /** Continues a quarantine that the lease records, whether a former leader, a standby or a user wrote it. */
+  /**
+   * Continues a quarantine that the lease records, whether a former leader, a standby or a user
+   * wrote it.
+   */
   resume(): void {
     const { clock, log, quarantineMs, lease } = this.#options;
     const noted = lease.noted(ANNOTATION);
@@ -67,7 +70,8 @@ export class Quarantine {
 }
 
 /**
- * A KubeApi that deletes no Pods while in quarantine. After a restore of etcd, recently created jobs may be missing:
+ * A KubeApi that deletes no Pods while in quarantine. After a restore of etcd, recently created
+ * jobs may be missing:
  * deleting their Pods would stop healthy tasks.
  */
 export function quarantinedApi(api: KubeApi, inQuarantine: () => boolean): KubeApi {

@@ -5,7 +5,10 @@ import {
   schemaFaultOf,
 } from '../../../common/schema/schemaFault.ts';
 
-/** An object that does not match the schema of this operator: another version wrote it, or it was edited without validation. */
+/**
+ * An object that does not match the schema of this operator: another version wrote it, or it was
+ * edited without validation.
+ */
 export class UnreadableObject extends Error {
   readonly fault: SchemaFault;
 
@@ -17,7 +20,8 @@ export class UnreadableObject extends Error {
 }
 
 /**
- * Validates objects of Mezzo's kinds before they enter the cache. Returns them unchanged, without a copy.
+ * Validates objects of Mezzo's kinds before they enter the cache. Returns them unchanged, without a
+ * copy.
  * Errors: throws `UnreadableObject`.
  */
 export function readObject(ref: ResourceRef): (raw: KubeObject) => KubeObject {
@@ -35,7 +39,8 @@ const isBadSpec = (error: unknown): boolean =>
   !(error instanceof UnreadableObject) || error.fault.part === 'spec';
 
 /**
- * Substitutes for invalid objects whose absence would allow what they forbid. Invalid objects of other kinds are left out:
+ * Substitutes for invalid objects whose absence would allow what they forbid. Invalid objects of
+ * other kinds are left out:
  * nothing new starts for them, and running tasks stay.
  */
 const SUBSTITUTES: { readonly [plural: string]: Substitute } = {
@@ -46,7 +51,10 @@ const SUBSTITUTES: { readonly [plural: string]: Substitute } = {
     const limits = isBadSpec(error) ? { cpus: '0', mem: '0' } : undefined;
     return withParts(raw, limits === undefined ? spec : { role: spec.role, limits });
   },
-  /** The freeze may be in the invalid part, so the agent counts as frozen. If only the report is invalid, nothing is lent. */
+  /**
+   * The freeze may be in the invalid part, so the agent counts as frozen. If only the report is
+   * invalid, nothing is lent.
+   */
   agents: (raw, error) =>
     withParts(raw, isBadSpec(error) ? { freeze: true } : (raw as { spec?: object }).spec),
 };

@@ -1,6 +1,9 @@
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 
-/** Records events on objects (`kubectl describe`, `kubectl events`). Best effort: may drop events, never blocks. */
+/**
+ * Records events on objects (`kubectl describe`, `kubectl events`). Best effort: may drop events,
+ * never blocks.
+ */
 export interface Recorder {
   event(object: KubeObject, type: 'Normal' | 'Warning', reason: string, note: string): void;
 }

@@ -26,9 +26,13 @@ export interface ReflectorOptions<T extends KubeObject> {
   readonly labelSelector?: string;
   readonly fieldSelector?: string;
   readonly pageSize?: number;
-  /** A watch without an event or bookmark for this long is closed, and all objects are listed again. */
+  /**
+   * A watch without an event or bookmark for this long is closed, and all objects are listed again.
+   */
   readonly silentLimitMs?: number;
-  /** Called when the server was restored from a backup, after the cache was replaced by the list. */
+  /**
+   * Called when the server was restored from a backup, after the cache was replaced by the list.
+   */
   readonly onHistoryWentBackwards?: (step: HistoryStep & { readonly kind: 'backward' }) => void;
 }
 
@@ -48,13 +52,18 @@ const SILENT_LIMIT_MS = 5 * 60_000;
 const RETRY: BackOff = { firstMs: 800, longestMs: 10_000, jitter: [1, 2] };
 const MIN_WATCH_SECONDS = 300;
 const WATCH_SPREAD_SECONDS = 301;
-/** A watch that ends sooner without an event counts as a failure; otherwise a broken server would be called in a tight loop. */
+/**
+ * A watch that ends sooner without an event counts as a failure; otherwise a broken server would be
+ * called in a tight loop.
+ */
 const USEFUL_AFTER_MS = 1_000;
 
 /**
- * Keeps a cache up to date with the objects of one kind: lists them in pages, then watches from there.
+ * Keeps a cache up to date with the objects of one kind: lists them in pages, then watches from
+ * there.
  *
- * Guarantees: every error is retried with a back-off; after `stop` no watch is open and the cache no longer changes.
+ * Guarantees: every error is retried with a back-off; after `stop` no watch is open and the cache
+ * no longer changes.
  */
 export class Reflector<T extends KubeObject> {
   readonly #options: ReflectorOptions<T>;
@@ -102,7 +111,10 @@ export class Reflector<T extends KubeObject> {
     return this.#hasSynced;
   }
 
-  /** Monotonic time of the last sign that the cache is current: a complete list, an event, or a bookmark. */
+  /**
+   * Monotonic time of the last sign that the cache is current: a complete list, an event, or a
+   * bookmark.
+   */
   lastEventMonotonicMs(): number {
     return this.#lastEventMonotonicMs;
   }
@@ -243,8 +255,8 @@ export class Reflector<T extends KubeObject> {
   }
 
   /**
-   * After an outage the server may have been restored from a backup. It accepts a watch from a version in its future, but
-   * sends no events, so its current version is checked first.
+   * After an outage the server may have been restored from a backup. It accepts a watch from a
+   * version in its future, but sends no events, so its current version is checked first.
    */
   async #isBehind(resourceVersion: string): Promise<boolean> {
     const { api, ref } = this.#options;
@@ -272,7 +284,9 @@ export class Reflector<T extends KubeObject> {
     return { kind: 'watchSilent' };
   }
 
-  /** Silence is normal for a kind that does not change; it is a fault if the list has newer objects. */
+  /**
+   * Silence is normal for a kind that does not change; it is a fault if the list has newer objects.
+   */
   #warnIfMissed(items: readonly KubeObject[]): void {
     const seen = this.#silentAtVersion;
     if (seen === undefined) return;

@@ -3,8 +3,8 @@ import type { KubeApi, KubeObject, ResourceRef } from '../../../common/ports/kub
 
 /**
  * Writes `status` when it differs from that of the object; returns the current object.
- * Guarantees: no write without a change; the write requires the resourceVersion from which the decision was made, so a stale
- * decision fails with `conflict` and is repeated.
+ * Guarantees: no write without a change; the write requires the resourceVersion from which the
+ * decision was made, so a stale decision fails with `conflict` and is repeated.
  */
 export async function writeStatus<T extends KubeObject & { readonly status?: unknown }>(
   kube: KubeApi,

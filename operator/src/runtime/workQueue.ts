@@ -29,7 +29,10 @@ export interface WorkQueueOptions {
   readonly concurrency: number;
   /** What to do after a failure; `failures`: number of failures in a row, this one included. */
   readonly onFailure?: (error: OperatorError, failures: number) => RequeueRule;
-  /** Keys of one group are processed in order, and groups take turns. Default: the part before the first slash. */
+  /**
+   * Keys of one group are processed in order, and groups take turns. Default: the part before the
+   * first slash.
+   */
   readonly groupOf?: (key: string) => string;
   readonly retry?: BackOff;
   /** A failed key waits for its full back-off, even if it is added again. */

@@ -13,7 +13,9 @@ import type {
 } from '../../../common/schema/mezzoKinds.ts';
 import type { CacheReader } from './cache.ts';
 
-/** Caches of everything that the operator watches. Reads never block; writes go to the API server. */
+/**
+ * Caches of everything that the operator watches. Reads never block; writes go to the API server.
+ */
 export interface World {
   readonly nodes: CacheReader<Node>;
   /** Empty if the operator lacks permission to read namespaces. */

@@ -37,7 +37,8 @@ export class OfferPace {
 
   ask(role: RolePath): void {
     const nowMs = this.#clock.monotonicMs();
-    // Jobs that find no room are offered all agents every few seconds. These offers must not delay the request of a new job.
+    // Jobs that find no room are offered all agents every few seconds. These offers must not delay
+    // the request of a new job.
     if (nowMs - this.#requestedMs >= MAX_REST_MS)
       this.#restUntilMs = Math.min(this.#restUntilMs, nowMs);
     const restMs = this.#restUntilMs - nowMs;

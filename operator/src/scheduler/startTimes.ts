@@ -19,7 +19,10 @@ interface WantedTask {
 /** Maximum number of starting Pods that are tracked. When it is reached, the oldest is dropped. */
 const MAX_STARTING = 50_000;
 
-/** Measures how long instances of jobs take to get an agent, and to run. Ignores starts that a former leader began. */
+/**
+ * Measures how long instances of jobs take to get an agent, and to run. Ignores starts that a
+ * former leader began.
+ */
 export class StartTimes {
   readonly #tools: Tools;
   /** When each pending task could have started, by job key and Pod name. */

@@ -15,7 +15,9 @@ interface Options
   readonly loop: Pick<AllocationLoop, 'scheduling' | 'state'>;
 }
 
-/** Connects the scheduler to the allocation cycle, and measures how long its tasks take to start. */
+/**
+ * Connects the scheduler to the allocation cycle, and measures how long its tasks take to start.
+ */
 export function wireScheduler(options: Options): WorkloadScheduler {
   const { world, clock, log, metrics, workloads, holds } = options;
   const { scheduling, state: allocation } = options.loop;

@@ -43,7 +43,10 @@ export const isGated = ({ spec }: Pod): boolean =>
 export const foreignGateOf = ({ spec }: Pod): string | undefined =>
   spec.schedulingGates?.find(({ name }) => name !== AGENT_GATE)?.name;
 
-/** True for a Pod that was deleted before it had a node: it is never bound, and no kubelet will report its end. */
+/**
+ * True for a Pod that was deleted before it had a node: it is never bound, and no kubelet will
+ * report its end.
+ */
 export const neverRuns = (pod: Pod): boolean =>
   pod.metadata.deletionTimestamp !== undefined && !hasNode(pod);
 

@@ -51,7 +51,8 @@ export function graceSecondsOf({ spec }: PodTemplateSpec, isCalled = false): num
 
 /**
  * The Pod of one instance of a job, complete except for `spec.nodeName`.
- * Guarantees: labels and annotations that identify the instance come from Mezzo, whatever the template contains.
+ * Guarantees: labels and annotations that identify the instance come from Mezzo, whatever the
+ * template contains.
  */
 export function buildTaskPod(input: JobTaskInput): Pod {
   const { task, template } = input;
@@ -195,7 +196,10 @@ export function groupLabels({
   };
 }
 
-/** A role path as a label value, which begins and ends with a letter or digit: `eng/web` → `eng.web`, `*` → `default`. */
+/**
+ * A role path as a label value, which begins and ends with a letter or digit: `eng/web` →
+ * `eng.web`, `*` → `default`.
+ */
 export function roleLabel(role: string): string {
   return role === '*'
     ? 'default'

@@ -95,7 +95,10 @@ export function startedAtOf(state: ContainerState | undefined): string | undefin
   return startedMs !== undefined && startedMs > 0 ? ended.startedAt : undefined;
 }
 
-/** True when restarts, its last state or the acknowledged state show that the container ran; ignores its current state. */
+/**
+ * True when restarts, its last state or the acknowledged state show that the container ran; ignores
+ * its current state.
+ */
 export function hasRun(pod: Pod, container: string): boolean {
   const { lastState, restartCount = 0 } = statusOf(pod, container) ?? {};
   const marked = pod.metadata.annotations?.[annotationOf(ANNOTATION.acknowledged, container)];

@@ -27,7 +27,9 @@ const AGENT_FAULTS: ReadonlySet<string> = new Set(['Unknown', CONTAINER_UNKNOWN]
  */
 export const KILL_CODES: ReadonlySet<number> = new Set([137, 143]);
 
-/** The last crash in a Pod whose containers are restarted in place; undefined when there was none. */
+/**
+ * The last crash in a Pod whose containers are restarted in place; undefined when there was none.
+ */
 export function lastCrashOf({ spec, status }: Pod): Crash | undefined {
   if (status?.phase === 'Succeeded' || status?.phase === 'Failed') return undefined;
   const ends = (

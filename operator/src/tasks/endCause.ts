@@ -130,7 +130,9 @@ function wasContainerStopped(pod: Pod, container: string): boolean {
     : isAfterDeletion(pod, finishedMs);
 }
 
-/** Returns true if a Pod ended because it was stopped. `last` is the state of its last container. */
+/**
+ * Returns true if a Pod ended because it was stopped. `last` is the state of its last container.
+ */
 function wasPodStopped(pod: Pod, last: ContainerState | undefined, why: PodReason): boolean {
   // To keep a task's logs, Mezzo stops it by its deadline instead of deleting its Pod.
   if (pod.metadata.deletionTimestamp === undefined || hasPodEndedFirst(pod))

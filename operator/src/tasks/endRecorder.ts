@@ -21,8 +21,8 @@ export interface EndRecorderOptions {
 const RECORD_DELAY_MS = 1_000;
 
 /**
- * Records on a Pod that its task had ended before the deletion (`withEarlierEnds`), so that the next leader knows too. Keys
- * are `namespace/name`.
+ * Records on a Pod that its task had ended before the deletion (`withEarlierEnds`), so that the
+ * next leader knows too. Keys are `namespace/name`.
  */
 export function createEndRecorder({ world, kube }: EndRecorderOptions): Controller {
   const seen = new WeakSet<Pod>();

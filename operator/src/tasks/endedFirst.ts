@@ -22,7 +22,10 @@ export function withEarlierEnds(pod: Pod, former: Pod | undefined): Pod {
   };
 }
 
-/** True for a container that had ended before its Pod was deleted, so that the deletion did not cause its end. */
+/**
+ * True for a container that had ended before its Pod was deleted, so that the deletion did not
+ * cause its end.
+ */
 export const hasEndedFirst = ({ metadata }: Pod, container: string): boolean =>
   metadata.annotations?.[ANNOTATION.endedFirst]?.split(',').includes(container) ?? false;
 

@@ -18,7 +18,9 @@ export interface Launch {
   readonly task: TaskId;
   /** The complete Pod, including `spec.nodeName`. */
   readonly pod: Pod;
-  /** Resources that defaults and webhooks will add to its requests; counted until the Pod exists. */
+  /**
+   * Resources that defaults and webhooks will add to its requests; counted until the Pod exists.
+   */
   readonly added?: Resources | undefined;
   readonly impersonate?: string | undefined;
   /** See `LaunchRequest.instead`. */
@@ -93,7 +95,10 @@ export const CONCURRENT_CREATIONS = 24;
  * time or never. The server aborts writes after 34 s and responds at that point.
  */
 const WRITE_LIMIT_MS = 15_000;
-/** A launch fails when the API server does not answer for this long; its resources are offered again. */
+/**
+ * A launch fails when the API server does not answer for this long; its resources are offered
+ * again.
+ */
 const UNAVAILABLE_LIMIT_MS = 30_000;
 
 /**
@@ -235,7 +240,8 @@ async function createOrFind(
   const seen = options.cached(launch.pod);
   if (seen !== undefined && isSameSlot(seen, launch.pod)) return { kind: 'created', pod: seen };
   const tried = await tryOnce(options, launch);
-  // A refusal after a lost reply does not mean that the first attempt failed: quotas are checked before names.
+  // A refusal after a lost reply does not mean that the first attempt failed: quotas are checked
+  // before names.
   return tried.kind === 'failed' && inDoubt ? await findOut(options, launch, tried) : tried;
 }
 
@@ -256,7 +262,9 @@ interface ServerFault {
   readonly message: string;
 }
 
-/** Searches for the Pod instead of creating it again, until it is certain that it was not created. */
+/**
+ * Searches for the Pod instead of creating it again, until it is certain that it was not created.
+ */
 async function findAfterFault(
   options: LauncherOptions,
   launch: Launch,

@@ -20,8 +20,8 @@ function readTime(text: string): number {
 }
 
 /**
- * When the first container started. Not `status.startTime`, which a kubelet also sets when it refuses a Pod: a refusal must
- * not count as a run.
+ * When the first container started. Not `status.startTime`, which a kubelet also sets when it
+ * refuses a Pod: a refusal must not count as a run.
  */
 export function startOf(pod: Pod): number | undefined {
   let firstMs: number | undefined;
@@ -31,7 +31,10 @@ export function startOf(pod: Pod): number | undefined {
   return firstMs;
 }
 
-/** Undefined for a container that could not be started, for which the kubelet writes the year 1970 or 1. */
+/**
+ * Undefined for a container that could not be started, for which the kubelet writes the year 1970
+ * or 1.
+ */
 function startedMs(state: ContainerStatus['state']): number | undefined {
   const ms = timeOf(state?.running?.startedAt ?? state?.terminated?.startedAt);
   return ms !== undefined && ms > 0 ? ms : undefined;

@@ -34,9 +34,9 @@ const SERVER_UNAVAILABLE = ['tooManyRequests', 'unavailable', 'unauthorized'] as
 const deleted = new WeakSet<Pod>();
 
 /**
- * Stops tasks of one namespace whose jobs were deleted. Removes their finalizers first, so that each Pod disappears once its
- * kubelet is done, without further writes. Deletes many Pods per request, which costs the API server a quarter less than single
- * requests.
+ * Stops tasks of one namespace whose jobs were deleted. Removes their finalizers first, so that
+ * each Pod disappears once its kubelet is done, without further writes. Deletes many Pods per
+ * request, which costs the API server a quarter less than single requests.
  * Guarantees: a Pod that cannot be deleted does not block others.
  * Errors: as `tryEach`.
  */
@@ -74,7 +74,8 @@ function labelledJobUid(pod: Pod): string | undefined {
 }
 
 /**
- * Deletes Pods of a job with one request, selected by labels: other Pods with these labels belong to the same deleted job.
+ * Deletes Pods of a job with one request, selected by labels: other Pods with these labels belong
+ * to the same deleted job.
  * Output: false when each must be deleted separately.
  */
 async function deleteTogether(

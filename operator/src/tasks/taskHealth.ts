@@ -23,8 +23,8 @@ export interface HealthVerdict {
 }
 
 /**
- * The result for a running container; undefined while there is none. A container that was never ready is not unhealthy: its
- * check has not run yet, or is still in its grace period.
+ * The result for a running container; undefined while there is none. A container that was never
+ * ready is not unhealthy: its check has not run yet, or is still in its grace period.
  */
 export function verdictOf(pod: Pod, container: string): HealthVerdict | undefined {
   const probe = specOf(pod, container)?.readinessProbe;
@@ -52,7 +52,10 @@ function wasReady(pod: Pod, container: string): boolean {
   return startedMs !== undefined && changedMs !== undefined && changedMs > startedMs;
 }
 
-/** Kubernetes reports whether a check passed, not its result: exit codes and HTTP statuses of failures are unknown. */
+/**
+ * Kubernetes reports whether a check passed, not its result: exit codes and HTTP statuses of
+ * failures are unknown.
+ */
 function checkStatusOf(probe: Probe, passing: boolean): WireCheckStatus {
   if (probe.tcpSocket !== undefined) return { type: 'TCP', tcp: { succeeded: passing } };
   if (probe.httpGet !== undefined) return { type: 'HTTP', http: {} };

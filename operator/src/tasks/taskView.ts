@@ -136,7 +136,10 @@ function readTask(pod: Pod): TaskView {
   };
 }
 
-/** The resources of a task: its requests, or the annotation of a revocable task, which has no requests. */
+/**
+ * The resources of a task: its requests, or the annotation of a revocable task, which has no
+ * requests.
+ */
 function taskAmounts(pod: Pod): { resources: Resources; revocable: Resources } {
   const requested = splitRevocable(podRequests(pod));
   const annotated = pod.metadata.annotations?.[ANNOTATION.resources];
@@ -201,7 +204,9 @@ function terminalTime(pod: Pod): number {
   return Math.max(endedMs, timeOf(pod.metadata.creationTimestamp) ?? 0);
 }
 
-/** The only sign of when an evicted Pod ended: its containers are gone before their state is read. */
+/**
+ * The only sign of when an evicted Pod ended: its containers are gone before their state is read.
+ */
 function unreadySince({ status }: Pod): number | undefined {
   const unready = status?.conditions?.find(
     (condition) => condition.type === 'Ready' && condition.status === 'False',

@@ -13,8 +13,8 @@ import type { Intent } from './rules/podState.ts';
 import { DELETED_BY_OTHERS, STOP_DEADLINE_SECONDS, type TaskView } from './taskView.ts';
 
 /**
- * Value for the `managedFields` of a Pod that will be deleted soon. The API server then no longer tracks who wrote which
- * field, which makes the last writes considerably cheaper.
+ * Value for the `managedFields` of a Pod that will be deleted soon. The API server then no longer
+ * tracks who wrote which field, which makes the last writes considerably cheaper.
  * Source: Kubernetes, Server-Side Apply, "Clearing managedFields".
  */
 const UNTRACKED = [{}] as const;
@@ -50,9 +50,15 @@ export interface KillTaskOrder {
   readonly nowMs: number;
   readonly annotations?: { readonly [key: string]: string };
   readonly graceSeconds?: number;
-  /** Stops a started task by the deadline of its Pod instead of a deletion, so that its logs stay as long as the Pod. */
+  /**
+   * Stops a started task by the deadline of its Pod instead of a deletion, so that its logs stay as
+   * long as the Pod.
+   */
   readonly keepsLogs?: boolean;
-  /** Only writes the reason and removes the task from the Services of its job; a later order stops it. */
+  /**
+   * Only writes the reason and removes the task from the Services of its job; a later order stops
+   * it.
+   */
   readonly leavesFirst?: boolean;
   /** Called when the task may be stopped, before any change. */
   readonly onAllowed?: () => Promise<void>;
@@ -60,7 +66,10 @@ export interface KillTaskOrder {
 
 export type KillOutcome =
   | { readonly kind: 'stopped' }
-  /** A PodDisruptionBudget, a webhook or a missing permission prevents it for now; nothing was changed. */
+  /**
+   * A PodDisruptionBudget, a webhook or a missing permission prevents it for now; nothing was
+   * changed.
+   */
   | { readonly kind: 'blocked'; readonly message: string };
 
 /**
@@ -148,8 +157,8 @@ async function writeKillReason(
 }
 
 /**
- * Clears the kill reason and returns the task to the Services of its job. If interrupted, the next reconcile stops the task
- * or clears it again.
+ * Clears the kill reason and returns the task to the Services of its job. If interrupted, the next
+ * reconcile stops the task or clears it again.
  */
 async function clearKillReason(kube: Pick<KubeApi, 'patch'>, pod: Pod): Promise<void> {
   const { uid, resourceVersion } = pod.metadata;
@@ -193,7 +202,10 @@ export async function explainDeletion(
   }
 }
 
-/** Shortens the grace period of a task that is being stopped; Kubernetes counts it from the first request. */
+/**
+ * Shortens the grace period of a task that is being stopped; Kubernetes counts it from the first
+ * request.
+ */
 export async function shortenGracePeriod(
   kube: Pick<KubeApi, 'delete'>,
   pod: Pod,
@@ -244,7 +256,9 @@ const isDeletedForGood = ({ metadata }: Pod): boolean =>
  */
 const done = new WeakSet<Pod>();
 
-/** Removes Mezzo's finalizer from a Pod; resolves to the changed Pod, or undefined when it is gone. */
+/**
+ * Removes Mezzo's finalizer from a Pod; resolves to the changed Pod, or undefined when it is gone.
+ */
 export async function removeTaskFinalizer(
   kube: Pick<KubeApi, 'patch'>,
   pod: Pod,
@@ -276,7 +290,10 @@ const hasUnusedKillReason = ({ metadata, status }: Pod): boolean =>
   metadata.annotations?.[ANNOTATION.killedAt] !== undefined &&
   status?.reason !== 'DeadlineExceeded';
 
-/** True when the Pod is gone or was replaced by another one with the same name, so that nothing is left to do. */
+/**
+ * True when the Pod is gone or was replaced by another one with the same name, so that nothing is
+ * left to do.
+ */
 export function isGoneOrReplaced(error: unknown): boolean {
   return (
     isKubeError(error, 'notFound') ||

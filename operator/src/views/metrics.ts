@@ -139,7 +139,10 @@ export function createMetrics(figures = processFigures): PromMetrics {
   };
 }
 
-/** Removes the series of frameworks that are gone: otherwise every restart of a framework without an id would add more. */
+/**
+ * Removes the series of frameworks that are gone: otherwise every restart of a framework without an
+ * id would add more.
+ */
 async function forgetOthers(counter: Counter, known: ReadonlySet<string>): Promise<void> {
   const { values } = await counter.get();
   for (const { labels } of values)

@@ -35,7 +35,10 @@ export interface ChartCluster extends TestCluster {
 
 const HELM_TIMEOUT_MS = 6 * 60_000;
 
-/** Real kubelets with the image built from local files, and the scheduler that Deployments and DaemonSets need. */
+/**
+ * Real kubelets with the image built from local files, and the scheduler that Deployments and
+ * DaemonSets need.
+ */
 export async function startChartCluster(options: TestClusterOptions = {}): Promise<ChartCluster> {
   const binaries = await ensureAssets(['helm', 'helm3']);
   const scratch = await mkdtemp(join(tmpdir(), 'mezzo-chart-e2e-'));

@@ -10,8 +10,8 @@ import { until } from '../until.ts';
 import { type FrameworkPod, type HostMezzo } from './hostMezzo.ts';
 
 /**
- * Custom executors on a real kubelet: one of our own that speaks JSON, and mesos-go's, which speaks protobuf and reads the
- * environment. The agent and the operator are killed in the middle.
+ * Custom executors on a real kubelet: one of our own that speaks JSON, and mesos-go's, which speaks
+ * protobuf and reads the environment. The agent and the operator are killed in the middle.
  */
 
 const MINUTE = 60_000;

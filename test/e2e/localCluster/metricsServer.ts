@@ -19,7 +19,10 @@ const GROUP = 'metrics.k8s.io';
  */
 export const ROUTED_BY_ENDPOINTS = '--enable-aggregator-routing=true';
 
-/** Starts metrics-server, which gives autoscalers the usage of Pods, and resolves when it has read the nodes. */
+/**
+ * Starts metrics-server, which gives autoscalers the usage of Pods, and resolves when it has read
+ * the nodes.
+ */
 export async function startMetricsServer(cluster: TestCluster): Promise<ManagedProcess> {
   const { dir, advertiseAddress, kubeconfigPath, pki } = cluster;
   const { 'metrics-server': command } = await ensureAssets([NAME]);

@@ -147,7 +147,7 @@ describe('jobs', () => {
     [['job', 'abort', 'web'], 1, 'no update is under way'],
     [['job', 'scale', 'web', 'many'], 2, 'whole number'],
     [['job', 'scale', 'web'], 2, "missing required argument 'instances'"],
-    [['job', 'list', '-o', 'xml'], 2, 'json and yaml'],
+    [['job', 'list', '-o', 'xml'], 2, 'json or yaml'],
     [['job', 'list', '--context', 'nosuch'], 1, 'kubectl config get-contexts'],
   ])('%j exits with code %i and explains the error', async (args, code, said) => {
     const result = await run(...args);

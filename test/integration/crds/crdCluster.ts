@@ -13,7 +13,9 @@ export interface CrdCluster {
   readonly api: RawApi;
   readonly kubeconfigPath: string;
   readonly kubectlPath: string;
-  /** True if the policy that converts `cpus: 0.5` is installed; servers before 1.34 lack its kind. */
+  /**
+   * True if the policy that converts `cpus: 0.5` is installed; servers before 1.34 lack its kind.
+   */
   readonly convertsFractions: boolean;
   /** Runs kubectl and returns its result for any exit code. Warnings are on standard error. */
   kubectl(args: readonly string[]): Promise<ExecResult>;

@@ -37,7 +37,10 @@ async function kubectl(...args: readonly string[]): Promise<string> {
   return stdout;
 }
 
-/** Stores the first accepted example of a kind under `name`, with `status` where given, and returns its path. */
+/**
+ * Stores the first accepted example of a kind under `name`, with `status` where given, and returns
+ * its path.
+ */
 async function store(kind: string, name: string, status?: object): Promise<string> {
   const example = accepted.find((candidate) => candidate.ref.kind === kind);
   const object = example?.objects[0];

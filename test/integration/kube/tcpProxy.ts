@@ -6,7 +6,10 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
  */
 export type ProxyMode = 'pass' | 'refuse' | 'stall' | 'stallReplies';
 
-/** A TCP proxy between a client and the API server, so that the network can fail; TLS passes through untouched. */
+/**
+ * A TCP proxy between a client and the API server, so that the network can fail; TLS passes through
+ * untouched.
+ */
 export class TcpProxy {
   readonly #server: Server;
   readonly #targetPort: number;

@@ -377,7 +377,8 @@ describe('a job that cannot run reports the reason', () => {
     );
     await all.remove(SERVICE_JOBS, 'typo');
     await all.cluster.kubectl(['delete', 'node', 'bare', '--wait=false']);
-    // Kubernetes checks every 20 s for Pods without a node, and waits 40 s for the node to come back.
+    // Kubernetes checks every 20 s for Pods without a node, and waits 40 s for the node to come
+    // back.
     await eventually(
       'the Pod of a node that is gone to go too',
       async () => ((await all.podsOf('typo')).length === 0 ? true : undefined),

@@ -3,7 +3,8 @@ import { kubeError } from './errors.ts';
 import { equalJson, isMap } from './json.ts';
 
 /**
- * Server-side apply, simplified: ownership per leaf, lists are atomic (Kubernetes merges some lists by key).
+ * Server-side apply, simplified: ownership per leaf, lists are atomic (Kubernetes merges some lists
+ * by key).
  * A path is the JSON of its field names.
  */
 export type Owners = Map<string, Set<string>>;

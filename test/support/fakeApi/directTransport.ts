@@ -15,7 +15,10 @@ import {
  */
 export type Authorizer = (what: string) => string | undefined;
 
-/** A perfect network: every call is answered within the same turn, no fault ever. For unit and contract tests. */
+/**
+ * A perfect network: every call is answered within the same turn, no fault ever. For unit and
+ * contract tests.
+ */
 class DirectTransport implements Transport {
   readonly #clock: Clock;
   readonly #refusal: Authorizer;

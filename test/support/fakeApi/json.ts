@@ -4,7 +4,10 @@
  */
 const frozen = new WeakSet<object>();
 
-/** A deep-frozen copy as JSON would make it: `undefined` fields vanish. Parts that are frozen already are shared. */
+/**
+ * A deep-frozen copy as JSON would make it: `undefined` fields vanish. Parts that are frozen
+ * already are shared.
+ */
 export function frozenCopy<T>(value: T): T {
   if (typeof value !== 'object' || value === null || frozen.has(value)) return value;
   const copy = Array.isArray(value)
@@ -28,7 +31,10 @@ export function isMap(value: unknown): value is { readonly [name: string]: unkno
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Equality of JSON values; the order of fields does not count, an absent field equals an undefined one. */
+/**
+ * Equality of JSON values; the order of fields does not count, an absent field equals an undefined
+ * one.
+ */
 export function equalJson(left: unknown, right: unknown): boolean {
   if (left === right) return true;
   if (Array.isArray(left)) {

@@ -28,7 +28,10 @@ import type { FieldReader } from './selectors.ts';
 /** How the API server treats one kind. */
 export interface KindOptions {
   readonly ref: ResourceRef;
-  /** The kind has `/status`: plain writes leave status alone, writes to `/status` touch nothing else. */
+  /**
+   * The kind has `/status`: plain writes leave status alone, writes to `/status` touch nothing
+   * else.
+   */
   readonly statusSubresource?: boolean;
   /** Status given at creation is kept (Nodes). */
   readonly keepsStatusOnCreate?: boolean;

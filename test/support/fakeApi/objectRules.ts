@@ -119,7 +119,10 @@ export function apiTypeOf({ ref }: KindOptions): { apiVersion: string; kind: str
   };
 }
 
-/** The state after a write through the main resource or `/status`; the same object when nothing changes. */
+/**
+ * The state after a write through the main resource or `/status`; the same object when nothing
+ * changes.
+ */
 export function writtenObject(
   options: KindOptions,
   old: KubeObject,

@@ -19,7 +19,10 @@ interface JsonPatchOperation {
   readonly value?: unknown;
 }
 
-/** JSON patch (RFC 6902). Errors: `invalid` when a test fails or a path is missing, `badRequest` for a malformed patch. */
+/**
+ * JSON patch (RFC 6902). Errors: `invalid` when a test fails or a path is missing, `badRequest` for
+ * a malformed patch.
+ */
 export function jsonPatch(target: unknown, patch: unknown): unknown {
   if (!Array.isArray(patch)) throw kubeError('badRequest', 'a JSON patch is a list of operations');
   return (patch as readonly JsonPatchOperation[]).reduce(applyOperation, target);

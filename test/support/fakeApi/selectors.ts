@@ -15,7 +15,10 @@ const EXISTENCE = /^\s*(!?)\s*([^\s!=,()]+)\s*$/;
 
 const parsedLabels = new Map<string, Matches>();
 
-/** Parses a label selector: `a=b, c!=d, e in (f, g), h notin (i), j, !k`. Errors: `badRequest` names the bad part. */
+/**
+ * Parses a label selector: `a=b, c!=d, e in (f, g), h notin (i), j, !k`. Errors: `badRequest` names
+ * the bad part.
+ */
 export function labelMatcher(selector: string | undefined): Matches {
   if (selector === undefined || selector.trim() === '') return EVERYTHING;
   const known = parsedLabels.get(selector);
@@ -56,7 +59,10 @@ const METADATA_FIELDS: { readonly [path: string]: FieldReader } = {
   'metadata.namespace': ({ metadata }) => metadata.namespace ?? '',
 };
 
-/** Parses a field selector over the kind's selectable fields. Errors: `badRequest` for any other field. */
+/**
+ * Parses a field selector over the kind's selectable fields. Errors: `badRequest` for any other
+ * field.
+ */
 export function fieldMatcher(
   selector: string | undefined,
   readers: { readonly [path: string]: FieldReader },

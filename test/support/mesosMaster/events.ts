@@ -8,8 +8,8 @@ import type { TierAmounts } from '../../../operator/src/allocator/types.ts';
 export type PortRanges = readonly (readonly [first: number, last: number])[];
 
 /**
- * Reserved capacity of one reservation. `stack` is the refinement from the outermost role to the owner
- * (`['a', 'a/b']`); a plain reservation has one entry.
+ * Reserved capacity of one reservation. `stack` is the refinement from the outermost role to the
+ * owner (`['a', 'a/b']`); a plain reservation has one entry.
  */
 export interface ReservedPart {
   readonly stack: readonly RolePath[];
@@ -26,7 +26,10 @@ export interface VolumePart {
   readonly sizeBytes: number;
 }
 
-/** Resources by sort. Absent parts are empty; amounts as `Resources` (milli-cpu, bytes, thousandths). */
+/**
+ * Resources by sort. Absent parts are empty; amounts as `Resources` (milli-cpu, bytes,
+ * thousandths).
+ */
 export interface Parts {
   /** Unreserved and not revocable. */
   readonly resources?: Resources;

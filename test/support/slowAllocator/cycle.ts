@@ -146,7 +146,10 @@ export function quotaTreeOf(
   return tree;
 }
 
-/** One ledger per agent, in order of agent id, so that the outcome does not depend on the order of the snapshot. */
+/**
+ * One ledger per agent, in order of agent id, so that the outcome does not depend on the order of
+ * the snapshot.
+ */
 export function ledgersOf(snapshot: AllocatorSnapshot): readonly AgentLedger[] {
   const byAgent = Map.groupBy(snapshot.allocations, (allocation) => allocation.agent);
   return snapshot.agents

@@ -19,8 +19,9 @@ interface SorterNode {
  * Orders clients by weighted dominant resource fairness, as a tree of paths.
  *
  * A client that also has children becomes a virtual leaf `.` below its node, always of weight 1.
- * Children are ordered by share (largest fraction of any resource, divided by the node's weight), then by how often
- * they were allocated something, then by path; the result is the pre-order walk of the active leaves.
+ * Children are ordered by share (largest fraction of any resource, divided by the node's weight),
+ * then by how often they were allocated something, then by path; the result is the pre-order walk
+ * of the active leaves.
  * Does not: lower the allocation count when something is given back (neither does Mesos).
  * Source: Mesos `sorter/drf/sorter.cpp`.
  */
@@ -32,7 +33,9 @@ export class DrfSorter {
   private readonly hierarchical: boolean;
   private sorted: readonly string[] | undefined;
 
-  /** `totals`: cluster amounts that count for fairness. `weightsMilli`: by path; absent means 1000. */
+  /**
+   * `totals`: cluster amounts that count for fairness. `weightsMilli`: by path; absent means 1000.
+   */
   constructor(options: {
     readonly totals: ReadonlyMap<string, number>;
     readonly weightsMilli: ReadonlyMap<string, number>;

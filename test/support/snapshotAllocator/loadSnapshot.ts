@@ -16,7 +16,8 @@ import type { AllocateOptions, AllocatorSnapshot } from '../../../operator/src/a
 /**
  * Loads a ledger from a snapshot; the order of the snapshot's lists does not matter.
  *
- * Accepts as facts: amounts above an agent's total, guarantees above limits, allocations on agents that are gone.
+ * Accepts as facts: amounts above an agent's total, guarantees above limits, allocations on agents
+ * that are gone.
  */
 export function loadSnapshot(
   snapshot: AllocatorSnapshot,

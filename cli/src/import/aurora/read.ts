@@ -180,7 +180,10 @@ export class Reader {
     return structOf(name, {});
   }
 
-  /** `os.getenv('USER')` and `os.environ['USER']`: skipped, since the environment here is not that of the job. */
+  /**
+   * `os.getenv('USER')` and `os.environ['USER']`: skipped, since the environment here is not that
+   * of the job.
+   */
   #environment(): undefined {
     while (this.#takes('.') || this.#next.kind === 'name')
       if (this.#next.kind === 'name') this.#at += 1;

@@ -73,7 +73,10 @@ export interface Handover {
     /** Merge patch for the object's spec. */
     readonly spec: object;
   }[];
-  /** Services that select other Pods as well. They stay unchanged, since the Pods of the job have the same labels. */
+  /**
+   * Services that select other Pods as well. They stay unchanged, since the Pods of the job have
+   * the same labels.
+   */
   readonly shared: readonly string[];
 }
 

@@ -8,7 +8,9 @@ import type { WireObject } from './types.ts';
 
 interface Golden {
   readonly json: WireObject & { readonly type: string };
-  /** Written by protobufjs 7 from the proto files of Apache Mesos 1.11, not by the code under test. */
+  /**
+   * Written by protobufjs 7 from the proto files of Apache Mesos 1.11, not by the code under test.
+   */
   readonly hex: string;
 }
 const GOLDEN = JSON.parse(

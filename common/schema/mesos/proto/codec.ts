@@ -12,7 +12,10 @@ export interface MessageCodec {
   toProto(value: WireObject): Buffer;
 }
 
-/** Creates codecs for the messages of one schema, by name. Its tables may be split over several files. */
+/**
+ * Creates codecs for the messages of one schema, by name. Its tables may be split over several
+ * files.
+ */
 export function createCodecs(...parts: readonly WireTables[]): (message: string) => MessageCodec {
   const lookUp = linkSchema(parts);
   return (name) => {

@@ -156,7 +156,10 @@ function wireOf(field: Field): number {
 const isPacked = (field: Field, wire: number): boolean =>
   wire === WIRE.bytes && wireOf(field) !== WIRE.bytes;
 
-/** A known field number with another wire type counts as an unknown field, as in every protobuf reader. */
+/**
+ * A known field number with another wire type counts as an unknown field, as in every protobuf
+ * reader.
+ */
 function isExpected(field: Field, wire: number): boolean {
   if (field.label === 'map') return wire === WIRE.bytes || wire === wireOf(field);
   return wire === wireOf(field) || (field.label === 'repeated' && isPacked(field, wire));

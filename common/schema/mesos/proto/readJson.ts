@@ -25,7 +25,10 @@ export function readJson(type: MessageType, json: unknown): Result<Draft, string
   }
 }
 
-/** Path of the value that is being read: field names and list indices. Joined only for an error message. */
+/**
+ * Path of the value that is being read: field names and list indices. Joined only for an error
+ * message.
+ */
 type PathSteps = (string | number)[];
 
 function pathOf(steps: PathSteps): string {

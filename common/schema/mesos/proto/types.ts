@@ -1,6 +1,6 @@
 /**
- * Descriptions of wire messages: one table per message, one line per field. They are data, so that one reader and one
- * writer serve all messages, in JSON and in protobuf.
+ * Descriptions of wire messages: one table per message, one line per field. They are data, so that
+ * one reader and one writer serve all messages, in JSON and in protobuf.
  */
 
 export type ScalarType =
@@ -32,7 +32,10 @@ export interface WireTables {
   readonly enums: EnumTables;
 }
 
-/** A message in its JSON form, with `bytes` in base64: the result of both readers and the input of both writers. */
+/**
+ * A message in its JSON form, with `bytes` in base64: the result of both readers and the input of
+ * both writers.
+ */
 export type WireObject = { readonly [field: string]: unknown };
 
 export interface EnumType {

@@ -32,7 +32,10 @@ export interface Why {
   readonly title: string;
   /** The rest of the operator's message, unchanged: `kubectl describe` shows the same. */
   readonly text: string;
-  /** The role whose limit is the cause: the page then shows the jobs that use it, instead of the agents. */
+  /**
+   * The role whose limit is the cause: the page then shows the jobs that use it, instead of the
+   * agents.
+   */
   readonly limit?: { readonly role: string; readonly resource: string };
   readonly rows: readonly WhyRow[];
 }

@@ -14,7 +14,8 @@ const MEASURED: ReadonlySet<string> = new Set(['cpus', 'mem', 'gpus', 'disk']);
 export type Needs = { readonly [resource: string]: string | number };
 
 /**
- * The filter for the agents that fail a check; undefined if their rows do not show it. `needs`: requests of one instance.
+ * The filter for the agents that fail a check; undefined if their rows do not show it. `needs`:
+ * requests of one instance.
  */
 export function filterFor(check: string, needs: Needs): string | undefined {
   const [kind = '', resource = ''] = check.split(':', 2);

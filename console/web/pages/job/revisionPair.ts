@@ -2,7 +2,8 @@ import { equalJson } from '../../../../common/model/hash.ts';
 import type { KeptRevision } from '../../parts/yaml/keptRevision.ts';
 
 /**
- * Why there is no difference to show: the revision is the first one, a template was deleted, or only config has changed.
+ * Why there is no difference to show: the revision is the first one, a template was deleted, or
+ * only config has changed.
  */
 export type NoComparison = 'first' | 'forgotten' | 'config';
 

@@ -10,7 +10,10 @@ export interface StrandedCpu {
   readonly median: number;
 }
 
-/** Free CPU that cannot be used, since the free memory of its agent is too little for the median task. */
+/**
+ * Free CPU that cannot be used, since the free memory of its agent is too little for the median
+ * task.
+ */
 export function strandedCpu(agents: Iterable<AgentRow>): StrandedCpu {
   const open = [...agents].filter(({ closed }) => closed === undefined);
   // Uses the mean of each agent, as the size of single tasks is unknown here.

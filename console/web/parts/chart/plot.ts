@@ -29,7 +29,10 @@ interface PlotOptions {
   readonly setPoint: (index: number | undefined) => void;
 }
 
-/** Draws use and allocation over time, from zero, with gaps. Returns a function that removes the chart. */
+/**
+ * Draws use and allocation over time, from zero, with gaps. Returns a function that removes the
+ * chart.
+ */
 export function plot(
   place: HTMLElement,
   { history, resource, limit, setPoint }: PlotOptions,

@@ -98,7 +98,9 @@ function useOrder<T>(props: GridProps<T>, sort: Sort | undefined, view: Scrolled
   return { byKey, keys: order.current.keys, changed: order.current.changed };
 }
 
-/** Caches the elements of unchanged rows, which Preact then skips: scrolling draws only new rows. */
+/**
+ * Caches the elements of unchanged rows, which Preact then skips: scrolling draws only new rows.
+ */
 function useDrawnRows<T>(byKey: ReadonlyMap<string, T>, columns: readonly Column<T>[]) {
   const former = useRef(
     new Map<string, { readonly row: T; readonly place: number; readonly drawn: VNode }>(),
@@ -143,7 +145,10 @@ function passingRow<T>(row: T | undefined, [first]: readonly Column<T>[], slot: 
   );
 }
 
-/** Fills the height of rows that are not drawn. It has one cell, as `colspan` would show hidden columns again. */
+/**
+ * Fills the height of rows that are not drawn. It has one cell, as `colspan` would show hidden
+ * columns again.
+ */
 const Spacer = ({ rows, height }: { rows: number; height: number }) =>
   rows <= 0 ? null : (
     <tr class="spacer" aria-hidden="true">

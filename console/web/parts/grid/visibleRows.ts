@@ -7,7 +7,10 @@ export interface View {
   readonly height: number;
 }
 
-/** The range of rows to draw, from `from` up to but not including `to`. All rows have the same height. */
+/**
+ * The range of rows to draw, from `from` up to but not including `to`. All rows have the same
+ * height.
+ */
 export function visibleRows(
   count: number,
   rowHeight: number,

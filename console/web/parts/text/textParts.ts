@@ -32,14 +32,20 @@ const kindOf = ({ colour, isBold }: Style): string =>
     .filter((name) => name !== '')
     .join(' ');
 
-/** Visible form of a control character: its Unicode picture, or a name for those that change the text direction. */
+/**
+ * Visible form of a control character: its Unicode picture, or a name for those that change the
+ * text direction.
+ */
 function picture(sign: string): string {
   const code = sign.charCodeAt(0);
   if (code < 0x20) return String.fromCharCode(0x2400 + code);
   return code === 0x7f ? '␡' : `⟨U+${code.toString(16).toUpperCase().padStart(4, '0')}⟩`;
 }
 
-/** Splits a log line into parts: terminal colours become kinds, and control characters become visible. */
+/**
+ * Splits a log line into parts: terminal colours become kinds, and control characters become
+ * visible.
+ */
 export function textParts(line: string): readonly TextPart[] {
   const parts: TextPart[] = [];
   let style = PLAIN;

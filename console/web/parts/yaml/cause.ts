@@ -5,7 +5,9 @@ type Metadata = Open & { readonly annotations?: { readonly [name: string]: strin
 
 const metadataOf = (content: Open): Metadata => (content['metadata'] ?? {}) as Metadata;
 
-/** Removes the reason of the last change from an object, since it does not apply to the next one. */
+/**
+ * Removes the reason of the last change from an object, since it does not apply to the next one.
+ */
 export function withoutCause(content: Open): Open {
   const { annotations = {}, ...metadata } = metadataOf(content);
   const { [CHANGE_CAUSE]: _cause, [CHANGE_CAUSE_AT]: _at, ...others } = annotations;
@@ -13,7 +15,10 @@ export function withoutCause(content: Open): Open {
   return { ...content, metadata: { ...metadata, ...(isBare ? {} : { annotations: others }) } };
 }
 
-/** Adds the reason of a change to an object, in the annotation that kubectl and the revisions of a job use. */
+/**
+ * Adds the reason of a change to an object, in the annotation that kubectl and the revisions of a
+ * job use.
+ */
 export function withCause(content: Open, message: string): Open {
   const cause = message.trim();
   if (cause === '') return content;

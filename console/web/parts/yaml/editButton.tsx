@@ -26,7 +26,9 @@ interface DryRunResult {
   readonly lines: readonly (DiffLine | undefined)[];
 }
 
-/** Edits an object as YAML: the API server validates it, the changes are shown, then it is written. */
+/**
+ * Edits an object as YAML: the API server validates it, the changes are shown, then it is written.
+ */
 function Editor({ object: newest, kind, close }: EditProps & { readonly close: () => void }) {
   const yaml = useYaml();
   // Pin the version being edited, because the page keeps receiving updates.

@@ -18,7 +18,10 @@ export const PoolKind = { unreserved: 0, revocable: 1, reserved: 2, volume: 3 } 
  */
 export const Need = { revocable: 1, shared: 2, gpu: 4 } as const;
 
-/** Which clients may be offered an agent. Its free resources count for guarantees only when it is open to all. */
+/**
+ * Which clients may be offered an agent. Its free resources count for guarantees only when it is
+ * open to all.
+ */
 export const Openness = { closed: 0, open: 1, toTolerant: 2 } as const;
 
 /**

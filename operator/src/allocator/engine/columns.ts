@@ -48,7 +48,8 @@ export class VectorSpace {
 
   /** Converts a row to `Resources`, keeping only positive amounts. */
   write(from: Float64Array, base: number): Resources {
-    // Most rows have cpus, mem and perhaps disk; an object literal is several times faster than adding names one by one.
+    // Most rows have cpus, mem and perhaps disk; an object literal is several times faster than
+    // adding names one by one.
     const cpus = from[base] as number;
     const mem = from[base + 1] as number;
     const disk = from[base + 2] as number;

@@ -6,7 +6,9 @@ const UNKNOWN = 0;
 const ADMITTED = 1;
 const REFUSED = 2;
 
-/** Caches which agents satisfy the offer constraints of frameworks, until their attributes change. */
+/**
+ * Caches which agents satisfy the offer constraints of frameworks, until their attributes change.
+ */
 export class ConstraintTable {
   readonly #agents: AgentTable;
   /**

@@ -158,7 +158,10 @@ export class Core {
     if (eligible) this.ledger.noteMinimum(role, clients.minimum[client] as number);
   }
 
-  /** The pool of a reservation, of a volume or of revocable capacity; `NONE` when the agent has none. */
+  /**
+   * The pool of a reservation, of a volume or of revocable capacity; `NONE` when the agent has
+   * none.
+   */
   findPool(agent: number, kind: number, reservationId = ''): number {
     const { agents, pools } = this.ledger;
     let pool = agents.firstPool[agent] as number;

@@ -19,7 +19,8 @@ export type Stage = 'guarantees' | 'rest' | 'uncapped';
 /**
  * Visits agents one by one and offers their free resources to clients in the order of the sorters.
  *
- * Roles are sorted when the visit of an agent begins, frameworks when the visit of their role begins, as in Mesos.
+ * Roles are sorted when the visit of an agent begins, frameworks when the visit of their role
+ * begins, as in Mesos.
  * Source: Mesos `hierarchical.cpp`, `__generateOffers`.
  */
 export class Cycle {

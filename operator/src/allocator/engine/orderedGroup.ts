@@ -4,8 +4,9 @@ import type { ShareTable } from './shareTable.ts';
 /**
  * Members of one level of a sorter, kept in order.
  *
- * A charge only marks a member, so that walks over `members` are not disturbed. `reorder` moves the marked ones (binary
- * search and one block move each), or sorts all when many were charged or the cluster's totals changed.
+ * A charge only marks a member, so that walks over `members` are not disturbed. `reorder` moves the
+ * marked ones (binary search and one block move each), or sorts all when many were charged or the
+ * cluster's totals changed.
  */
 export class OrderedGroup {
   members = new Int32Array(4);

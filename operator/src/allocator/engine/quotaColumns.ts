@@ -213,7 +213,8 @@ export class QuotaColumns {
         unmet[at] = lacking;
         unmetBelow[above + k] = (unmetBelow[above + k] as number) + change;
       }
-      // Consumption was charged to all roles above, so continue there even when this row is unchanged.
+      // Consumption was charged to all roles above, so continue there even when this row is
+      // unchanged.
       if (!changed && row === role && this.guaranteed.size === 0) return;
     }
   }

@@ -2,7 +2,8 @@ import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { NONE, ROOT, type RoleTree } from './roleTree.ts';
 
 /**
- * Roles in a weighted random order: a role's chance is its weight among its siblings, times its parent's.
+ * Roles in a weighted random order: a role's chance is its weight among its siblings, times its
+ * parent's.
  * Source: Mesos `sorter/random/sorter.cpp` (weighted shuffle: draw u^(1/weight), largest first).
  */
 export function randomOrder(

@@ -15,9 +15,11 @@ const CLOSED = 2;
 /**
  * The roles as a tree of shares.
  *
- * A role with clients that also has sub-roles keeps its own clients in a *virtual leaf* `.` of weight 1 below it.
- * Only nodes with an eligible client below them are in a group. A node is *closed* when its limit has no room for any
- * offer of unreserved resources; closed nodes are in a separate group, which most walks skip.
+ * A role with clients that also has sub-roles keeps its own clients in a *virtual leaf* `.` of
+ * weight 1 below it.
+ * Only nodes with an eligible client below them are in a group. A node is *closed* when its limit
+ * has no room for any offer of unreserved resources; closed nodes are in a separate group, which
+ * most walks skip.
  * Source: Mesos `sorter/drf/sorter.cpp` for the tree; closed groups are Mezzo's.
  */
 export class RoleTree {
@@ -129,7 +131,10 @@ export class RoleTree {
     }
   }
 
-  /** Moves a role between the open and the closed group; a role without eligible clients is in neither. */
+  /**
+   * Moves a role between the open and the closed group; a role without eligible clients is in
+   * neither.
+   */
   setClosed(role: number, isClosed: boolean): void {
     if (this.#place[role] !== ABSENT) this.#setPlace(role, isClosed ? CLOSED : OPEN);
   }

@@ -5,7 +5,9 @@ import { Openness } from './agentTable.ts';
 import type { Core } from './core.ts';
 import type { Stage } from './cycle.ts';
 
-/** The phases of a run, in order. One step prepares something, visits one agent or makes one offer. */
+/**
+ * The phases of a run, in order. One step prepares something, visits one agent or makes one offer.
+ */
 type Phase = 'candidates' | 'names' | 'order' | Stage | 'offers' | 'done';
 
 const NEXT_PHASE = {

@@ -4,9 +4,9 @@ import type { PreemptionCandidate, PreemptionRule, RunningTask } from './types.t
 /**
  * The rule that allows the candidate to preempt the task, if any.
  *
- * A production candidate may preempt any lower tier, in every role. Within one tier it may preempt only tasks of the
- * same role with a strictly lower priority. A preemptible candidate never preempts a production task; a revocable one
- * preempts nothing.
+ * A production candidate may preempt any lower tier, in every role. Within one tier it may preempt
+ * only tasks of the same role with a strictly lower priority. A preemptible candidate never
+ * preempts a production task; a revocable one preempts nothing.
  * Source: Aurora `PreemptionVictimFilter`.
  */
 export function ruleFor(

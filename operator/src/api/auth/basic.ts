@@ -1,7 +1,10 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { AuthOutcome, CredentialCheck } from './types.ts';
 
-/** Secrets of the principals for HTTP Basic, by name; read for each check, so that a changed Secret takes effect. */
+/**
+ * Secrets of the principals for HTTP Basic, by name; read for each check, so that a changed Secret
+ * takes effect.
+ */
 export type BasicSecrets = () => ReadonlyMap<string, string>;
 
 const digestOf = (text: string): Buffer => createHash('sha256').update(text).digest();

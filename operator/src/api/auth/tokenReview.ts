@@ -34,7 +34,10 @@ export interface TokenReviewOptions {
   readonly audience: string;
 }
 
-/** Checks bearer tokens with the API server. Results are cached by digest: 60 s for valid tokens, 5 s for invalid ones. */
+/**
+ * Checks bearer tokens with the API server. Results are cached by digest: 60 s for valid tokens, 5
+ * s for invalid ones.
+ */
 export function createTokenReview(options: TokenReviewOptions): CredentialCheck {
   const cache = new ExpiringCache<AuthOutcome>(options.clock, MAX_CACHED);
   return {

@@ -81,8 +81,8 @@ export class FeedReaders {
   }
 
   /**
-   * Opens the stream. Sends the changes since `position`, or everything if that is unknown. Throws `ReviewUnavailable`,
-   * before anything is sent, if permissions cannot be reviewed.
+   * Opens the stream. Sends the changes since `position`, or everything if that is unknown. Throws
+   * `ReviewUnavailable`, before anything is sent, if permissions cannot be reviewed.
    */
   async add(response: ServerResponse, principal: Principal, position?: string): Promise<void> {
     this.#opening += 1;
@@ -186,7 +186,10 @@ export class FeedReaders {
     }
   }
 
-  /** Disconnects a reader whose permissions have changed: when it reconnects, it gets the right rows. */
+  /**
+   * Disconnects a reader whose permissions have changed: when it reconnects, it gets the right
+   * rows.
+   */
   async #reviewAgain({ visibility, stream }: Reader, rules: readonly AccessScope[]): Promise<void> {
     try {
       const now = await feedVisibilityFor(rules, stream.principal, this.#options.access);

@@ -46,8 +46,10 @@ interface SchedulerContext {
 export type Endpoint = (request: IncomingMessage, response: ServerResponse) => boolean;
 
 /**
- * The Mesos v1 scheduler endpoint. Checks run in the order of Mesos `src/master/http.cpp`, `Master::Http::scheduler`.
- * Not an express route, since for thousands of small calls per second a router would cost more than the handler.
+ * The Mesos v1 scheduler endpoint. Checks run in the order of Mesos `src/master/http.cpp`,
+ * `Master::Http::scheduler`.
+ * Not an express route, since for thousands of small calls per second a router would cost more than
+ * the handler.
  */
 export function schedulerEndpoint(context: RouteContext): Endpoint {
   const { clock, limits } = context;
@@ -155,8 +157,8 @@ function changesClaim(
 }
 
 /**
- * Removes the principal that an anonymous caller sent. It is not authenticated, so it is neither checked nor used: the
- * caller acts as the shared anonymous principal.
+ * Removes the principal that an anonymous caller sent. It is not authenticated, so it is neither
+ * checked nor used: the caller acts as the shared anonymous principal.
  * Source: Mesos `scheduler::call::validate`, which compares authenticated principals only.
  */
 function withoutPrincipal(call: Call): Call {

@@ -38,7 +38,8 @@ export type Guard = (
 
 /**
  * Authenticates the caller; on failure it sends 401, 429 or 503 and returns undefined.
- * Addresses with too many failures are refused without a check, to protect the API server from reviews.
+ * Addresses with too many failures are refused without a check, to protect the API server from
+ * reviews.
  */
 export function createGuard({ authenticator, clock, limits }: GuardOptions): Guard {
   const failures = limitOf(clock, limits.failuresPerSecond);

@@ -4,7 +4,10 @@ import type { RouteContext } from '../context.ts';
 import { methodNotAllowed } from '../errors.ts';
 import { answeredElsewhere, createGuard } from './guard.ts';
 
-/** The state of the leader, for the console. Unlike `/metrics`, it does not visit every job and agent. */
+/**
+ * The state of the leader, for the console. Unlike `/metrics`, it does not visit every job and
+ * agent.
+ */
 export function healthRoutes(context: RouteContext): Router {
   const guard = createGuard(context);
   const router = Router({ strict: true, caseSensitive: true });

@@ -46,7 +46,10 @@ export function journalRoutes(context: RouteContext): Router {
   return router;
 }
 
-/** The visible part of a page, which may be empty although there is a next page. Undefined when an error was sent. */
+/**
+ * The visible part of a page, which may be empty although there is a next page. Undefined when an
+ * error was sent.
+ */
 async function seenPart(
   context: RouteContext,
   { entries, next }: JournalPage,

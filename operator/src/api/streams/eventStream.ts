@@ -32,7 +32,9 @@ const DRAIN_MS = 10_000;
 /** Maximum number of offers per event, which amounts to a few hundred kilobytes. */
 const OFFERS_PER_EVENT = 256;
 
-/** Splits an event into parts that are written separately: many offers become several OFFERS events. */
+/**
+ * Splits an event into parts that are written separately: many offers become several OFFERS events.
+ */
 function partsOf(event: SchedulerEvent, mediaType: WireType): readonly Part[] {
   const encode = ENCODERS[mediaType];
   if (event.type !== 'OFFERS') return [{ records: 1, encode: () => encode(event) }];

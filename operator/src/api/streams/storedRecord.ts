@@ -46,8 +46,8 @@ export const storedAsIs = (record: Buffer): StoredRecord => ({
 });
 
 /**
- * Packs the parts, ASCII or bytes, into one compressed RecordIO record: a description of a whole cluster shrinks to a
- * tenth of its size. Yields to the event loop between two pieces.
+ * Packs the parts, ASCII or bytes, into one compressed RecordIO record: a description of a whole
+ * cluster shrinks to a tenth of its size. Yields to the event loop between two pieces.
  */
 export async function packRecord(parts: Iterable<string | Buffer>): Promise<StoredRecord> {
   const pieces: PackedPiece[] = [];

@@ -40,7 +40,10 @@ interface Opening extends Pick<StreamReader, 'principal' | 'onClose'> {
  */
 const MAX_READERS = 1_000;
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
-/** Factor by which a burst may exceed `bufferBytes`, since an update of a large cluster takes any reader some time. */
+/**
+ * Factor by which a burst may exceed `bufferBytes`, since an update of a large cluster takes any
+ * reader some time.
+ */
 const BURST_FACTOR = 8;
 /** A reader that receives nothing for this long while records are queued is disconnected. */
 const STALLED_MS = 60_000;

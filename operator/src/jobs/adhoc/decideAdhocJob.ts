@@ -25,7 +25,9 @@ export interface AdhocJobFacts extends JobFacts<Spec, Status> {
   readonly startedAtMs: number | undefined;
 }
 
-/** The next steps for one AdhocJob: every instance runs to completion once; failed ones are retried. */
+/**
+ * The next steps for one AdhocJob: every instance runs to completion once; failed ones are retried.
+ */
 export function decideAdhocJob(facts: AdhocJobFacts): JobPlan<Status> {
   const desired = facts.spec.instances ?? 1;
   const timedOut = hasTimedOut(facts);
@@ -128,8 +130,9 @@ function statusOf(
 }
 
 /**
- * The number of failed runs of all instances. Each Pod carries the count of its predecessors. When an instance ends, the
- * same status write adds its count to `settledFailures`, since its Pods may be deleted afterwards.
+ * The number of failed runs of all instances. Each Pod carries the count of its predecessors. When
+ * an instance ends, the same status write adds its count to `settledFailures`, since its Pods may
+ * be deleted afterwards.
  */
 function failuresOf(
   { tasks, status }: AdhocJobFacts,

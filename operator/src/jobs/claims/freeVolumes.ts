@@ -4,7 +4,10 @@ import type {
 } from '../../../../common/schema/kubeObjects.ts';
 import { parseQuantity } from '../../../../common/schema/quantity.ts';
 
-/** Volumes that a claim may get when its storage class creates none. Does not: evaluate the claim's selector. */
+/**
+ * Volumes that a claim may get when its storage class creates none. Does not: evaluate the claim's
+ * selector.
+ */
 export function freeVolumes(
   claim: PersistentVolumeClaim,
   volumes: readonly PersistentVolume[],

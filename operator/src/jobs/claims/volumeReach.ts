@@ -24,7 +24,10 @@ const termsOf = ({ spec }: PersistentVolume) => spec.nodeAffinity?.required?.nod
 export const isReachedFromAll = (volume: PersistentVolume): boolean =>
   termsOf(volume) === undefined && topologyOf(volume).length === 0;
 
-/** Whether a node can mount a volume. Source: Kubernetes `plugins/volumebinding` and `plugins/volumezone`. */
+/**
+ * Whether a node can mount a volume. Source: Kubernetes `plugins/volumebinding` and
+ * `plugins/volumezone`.
+ */
 export function isReachedFrom(volume: PersistentVolume, node: Place): boolean {
   const terms = termsOf(volume);
   if (terms !== undefined && !matchesNode(terms, node)) return false;

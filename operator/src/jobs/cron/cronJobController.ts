@@ -109,7 +109,10 @@ function cronJobOfRun({ metadata: { namespace = '', labels } }: AdhocJobObject):
   return name === undefined ? [] : [`${namespace}/${name}`];
 }
 
-/** Reports a missing permission on the CronJob. The rest of its status stays, since the decision was not applied. */
+/**
+ * Reports a missing permission on the CronJob. The rest of its status stays, since the decision was
+ * not applied.
+ */
 async function reportForbidden(
   { kube }: CronJobOptions,
   { cron, nowMs }: CronFacts,

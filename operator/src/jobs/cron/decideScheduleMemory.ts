@@ -51,7 +51,8 @@ function isChanged(
   observedSchedule: string,
 ): boolean {
   if (status?.observedSchedule !== undefined) return status.observedSchedule !== observedSchedule;
-  // Without a recorded schedule, as in older releases, the generation shows whether the spec has changed.
+  // Without a recorded schedule, as in older releases, the generation shows whether the spec has
+  // changed.
   const seen = Math.max(status?.observedGeneration ?? 1, 1);
   return (metadata.generation ?? 1) > seen;
 }

@@ -28,13 +28,15 @@ export interface RunView extends CronRun {
 export interface CronRuns {
   /** The runs, newest first. */
   readonly runs: readonly RunView[];
-  /** Runs whose AdhocJob was deleted while their Pods still run, so a new run must not start yet. */
+  /**
+   * Runs whose AdhocJob was deleted while their Pods still run, so a new run must not start yet.
+   */
   readonly vanished: readonly CronRun[];
 }
 
 /**
- * The runs of a CronJob, read from their objects and Pods, since the list in its status may be stale after a change of
- * leader.
+ * The runs of a CronJob, read from their objects and Pods, since the list in its status may be
+ * stale after a change of leader.
  */
 export function gatherCronRuns(world: World, cron: CronJobObject, nowMs: number): CronRuns {
   const runs = world.adhocJobs

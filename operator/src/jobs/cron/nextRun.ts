@@ -4,7 +4,9 @@ import { nextFire } from '../../../../common/model/cronSchedule.ts';
 import { ok, type Result, refuse } from '../../../../common/model/result.ts';
 import { zoneClockOf } from '../../../../common/model/zoneClock.ts';
 
-/** The first time after `afterMs` (exclusive) at which a schedule fires; undefined if there is none. */
+/**
+ * The first time after `afterMs` (exclusive) at which a schedule fires; undefined if there is none.
+ */
 export type NextRun = (afterMs: number) => number | undefined;
 
 /**

@@ -46,7 +46,10 @@ const namesOf = (snapshots: readonly ConfigSnapshot[]): string =>
 
 const CALLER = /User "(?:system:serviceaccount:(?<account>[^"]+)|(?<user>[^"]+))"/;
 
-/** The commands that let Mezzo read only these objects; secrets and config maps need one command each. */
+/**
+ * The commands that let Mezzo read only these objects; secrets and config maps need one command
+ * each.
+ */
 function howToAllow(unreadable: readonly ConfigSnapshot[], namespace: string): string {
   const [first] = unreadable;
   const refusal = first?.forbidden ?? '';

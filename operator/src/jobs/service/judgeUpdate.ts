@@ -137,7 +137,9 @@ function hasFailedWatch(facts: ServiceJobFacts, task: TaskView, deadlineMs: numb
   return ranMs < watchMsOf(facts, isUnhealthy, deadlineMs);
 }
 
-/** How long a task must have worked. Longer if its health check failed, which takes time to notice. */
+/**
+ * How long a task must have worked. Longer if its health check failed, which takes time to notice.
+ */
 function watchMsOf({ spec }: ServiceJobFacts, isUnhealthy: boolean, deadlineMs: number): number {
   const watchMs = (spec.update?.watchSeconds ?? 10) * 1000;
   return isUnhealthy ? Math.max(watchMs, deadlineMs) : watchMs;

@@ -13,7 +13,10 @@ const NOT_PULLED: ReadonlySet<string> = new Set(['ErrImagePull', 'ImagePullBackO
 export const troubleOf = (facts: ServiceJobFacts, task: TaskView): string =>
   lostImage(facts, [task]) ?? describeTrouble(task);
 
-/** Why a rollback cannot continue: an earlier image cannot be pulled any more, since registries delete old ones. */
+/**
+ * Why a rollback cannot continue: an earlier image cannot be pulled any more, since registries
+ * delete old ones.
+ */
 export function lostImage(
   facts: ServiceJobFacts,
   tasks: readonly TaskView[] = facts.tasks,

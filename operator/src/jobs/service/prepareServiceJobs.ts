@@ -30,7 +30,10 @@ type Preparation = Required<
   Pick<JobControllerOptions<ServiceJobObject, ServiceJobReads>, 'prepare' | 'forget'>
 >;
 
-/** The steps that only a ServiceJob needs: its Services, revisions and config, and the webhook of its update. */
+/**
+ * The steps that only a ServiceJob needs: its Services, revisions and config, and the webhook of
+ * its update.
+ */
 export function prepareServiceJobs(
   { kube, clock, world }: JobContext,
   { log, causes, sizing, webhook = NO_WEBHOOK, updateWebhooks }: PreparationOptions,

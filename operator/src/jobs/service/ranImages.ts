@@ -5,8 +5,9 @@ import type { RevisionSpec } from '../shared/revision.ts';
 const DIGEST = /@sha256:[0-9a-f]{64}$/;
 
 /**
- * The images of a template with the digests that one of its Pods runs: `app:latest@sha256:…`. Omits images that cannot be
- * pulled by digest, since they were loaded onto the node or came from another registry.
+ * The images of a template with the digests that one of its Pods runs: `app:latest@sha256:…`. Omits
+ * images that cannot be pulled by digest, since they were loaded onto the node or came from another
+ * registry.
  */
 export function ranImages(spec: RevisionSpec, { spec: pod, status }: Pod): readonly string[] {
   const { containers, initContainers = [] } = podTemplateOf(spec).spec;

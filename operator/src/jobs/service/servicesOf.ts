@@ -46,8 +46,9 @@ export function portsInUse({ live, template }: Backends): readonly (readonly Off
 }
 
 /**
- * The Services of a job: one address for all ready instances, and a DNS name for each instance. Kubernetes updates their
- * endpoints. An instance leaves them before it gets SIGTERM (`DRAIN_SECONDS`).
+ * The Services of a job: one address for all ready instances, and a DNS name for each instance.
+ * Kubernetes updates their endpoints. An instance leaves them before it gets SIGTERM
+ * (`DRAIN_SECONDS`).
  * `current`: the ports that the Services have now.
  */
 export function servicesOf(

@@ -134,7 +134,10 @@ const questionOf = ({ metadata, spec, status }: ServiceJobObject): object => ({
   image: imagesOf(spec),
 });
 
-/** Only status 200 with `{"allowed": true}` or `false` decides; after any other answer the call is repeated. */
+/**
+ * Only status 200 with `{"allowed": true}` or `false` decides; after any other answer the call is
+ * repeated.
+ */
 function verdictOf({ status, body }: WebhookAnswer): {
   readonly allowed?: boolean | undefined;
   readonly text: string;

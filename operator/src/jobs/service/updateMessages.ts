@@ -11,7 +11,10 @@ import type { ServiceJobFacts, UpdateStatus } from './types.ts';
 
 type Revisions = NonNullable<ServiceJobFacts['status']['revisions']>;
 
-/** `status.revisions`, newest first. `isProven`: all instances run the target template and have been ready for long enough. */
+/**
+ * `status.revisions`, newest first. `isProven`: all instances run the target template and have been
+ * ready for long enough.
+ */
 export function revisionsStatus(facts: ServiceJobFacts, isProven: boolean): Revisions | undefined {
   const { status, templates, templateHash } = facts;
   const before = status.revisions;

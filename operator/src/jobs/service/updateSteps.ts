@@ -12,7 +12,10 @@ export type StepEnd =
 
 type Step = NonNullable<NonNullable<ServiceJobFacts['spec']['update']>['steps']>[number];
 
-/** The current step of the update. A rollback has no steps, nor has a template that all instances ran before. */
+/**
+ * The current step of the update. A rollback has no steps, nor has a template that all instances
+ * ran before.
+ */
 export function stepOf(facts: ServiceJobFacts): Step | undefined {
   const own = ownUpdate(facts);
   const isKnown = facts.templates?.good?.hash === askedHashOf(facts);

@@ -32,7 +32,10 @@ const KILL_SENTENCES = {
   InstanceDone: 'the instance has already finished',
 } as const satisfies Record<KillWhy, string>;
 
-/** Decides which Pods of a job to create, kill and release. A job with a fault starts nothing and keeps its running tasks. */
+/**
+ * Decides which Pods of a job to create, kill and release. A job with a fault starts nothing and
+ * keeps its running tasks.
+ */
 export function decideCommon<Spec, Status>(
   facts: JobFacts<Spec, Status>,
   options: {

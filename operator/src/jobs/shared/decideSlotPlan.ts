@@ -4,7 +4,10 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import type { SlotPod } from './rules/slots.ts';
 import type { DemandSlot, JobTemplate } from './types.ts';
 
-/** `<job>-<hash of the job's uid>-<instance>-<generation>`: the same decision always gives the same name. */
+/**
+ * `<job>-<hash of the job's uid>-<instance>-<generation>`: the same decision always gives the same
+ * name.
+ */
 export function podNameOf(
   jobName: string,
   uidHash: string,

@@ -145,7 +145,8 @@ async function reconcileKey<T extends JobObject>(
   const { namespace, name } = parseKey(key);
   const jobKey = jobKeyOf(options.kind, namespace, name);
   if (options.cache.isUnreadable({ namespace, name })) {
-    // The job still exists: its Pods keep running, and nothing is started or stopped until it can be read.
+    // The job still exists: its Pods keep running, and nothing is started or stopped until it can
+    // be read.
     setPending(options, jobKey, []);
     return { kind: 'awaitChange' };
   }
@@ -265,7 +266,8 @@ async function reconcileJob<T extends JobObject>(
       { uid: facts.uid, propagationPolicy: 'Background' },
     );
   }
-  // Everything else is done. Without this error the permission would count as granted, and the job would retry immediately.
+  // Everything else is done. Without this error the permission would count as granted, and the job
+  // would retry immediately.
   if (prepared === undefined)
     throw new OperatorError(
       'forbidden',

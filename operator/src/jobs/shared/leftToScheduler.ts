@@ -16,7 +16,10 @@ export function isLeftToScheduler(template: JobTemplateFields, trial: Trial | un
   return isGated || hasDevices || needsFeature(spec) || (spec.volumes ?? []).some(isInlineDisk);
 }
 
-/** Features that only some kubelets have. Source: Kubernetes `component-helpers/nodedeclaredfeatures`. */
+/**
+ * Features that only some kubelets have. Source: Kubernetes
+ * `component-helpers/nodedeclaredfeatures`.
+ */
 const needsFeature = ({
   hostNetwork,
   hostUsers,

@@ -27,7 +27,10 @@ export const configName = ({ kind, name }: Pick<NamedConfig, 'kind' | 'name'>): 
 const listOf = <T>(list: readonly T[] | undefined): readonly T[] =>
   Array.isArray(list) ? list.filter((entry) => entry !== null) : [];
 
-/** The config maps and secrets that a template names, each once; without the secrets for pulling images. */
+/**
+ * The config maps and secrets that a template names, each once; without the secrets for pulling
+ * images.
+ */
 export function namedConfig({ spec }: PodTemplateSpec): readonly NamedConfig[] {
   const { initContainers = [], containers, volumes = [] } = spec;
   const all = [...initContainers, ...containers];

@@ -22,8 +22,8 @@ export interface Revision {
 }
 
 /**
- * Defaults of fields that were added to `template` after the first release. Without them an older job would seem to have
- * changed, so every new default belongs here.
+ * Defaults of fields that were added to `template` after the first release. Without them an older
+ * job would seem to have changed, so every new default belongs here.
  */
 export const LATER_DEFAULTS: Rules = {};
 

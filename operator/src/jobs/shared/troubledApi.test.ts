@@ -48,8 +48,8 @@ test.each<[string, KubeApiError]>([
     const job = all.api.get(SERVICE_JOBS, { name: 'shop', namespace: 'apps' }) as ServiceJobObject;
     expect(job.status?.pending?.summary).toContain(fault.message);
     isDown = false;
-    // Wait for the maximum back-off, plus the 15 s during which the Pod of a failed create may still
-    // appear.
+    // Wait for the maximum back-off, plus the 15 s during which the Pod of a failed create may
+    // still appear.
     await clock.advance(66_000 + 15_000 + 1_000);
     expect([...all.api.all(PODS)]).toHaveLength(1);
   },

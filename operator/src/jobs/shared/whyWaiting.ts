@@ -40,7 +40,9 @@ export function whyWaiting(facts: Facts, { slots, queue }: WaitingInstances): st
     .join('; ');
 }
 
-/** True if some instance may start now and passes all checks, so that it only waits for an offer. */
+/**
+ * True if some instance may start now and passes all checks, so that it only waits for an offer.
+ */
 export const isQueued = (facts: Facts, { slots }: WaitingInstances): boolean =>
   (facts.fault ?? facts.rejection) === undefined &&
   facts.pendingReport?.fits !== false &&

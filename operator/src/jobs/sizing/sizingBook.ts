@@ -177,7 +177,10 @@ export class SizingBook {
     };
   }
 
-  /** The highest recent memory use of an instance of the job; undefined until a whole period was measured. */
+  /**
+   * The highest recent memory use of an instance of the job; undefined until a whole period was
+   * measured.
+   */
   memoryPeakOf(jobKey: string): number | undefined {
     const history = this.#known(jobKey)?.history;
     if (history === undefined || history.peaks.length < 2) return undefined;
@@ -292,7 +295,10 @@ export class SizingBook {
     return cpus > 0 && Math.max(nodeMillis, ofPods) >= 0.95 * cpus;
   }
 
-  /** Reports a few times per period, and immediately when the reported suggestion has become too low. */
+  /**
+   * Reports a few times per period, and immediately when the reported suggestion has become too
+   * low.
+   */
   #maybeReport({ kind, key }: Subject, nowMs: number): void {
     const entry = this.#entries.get(key);
     if (entry === undefined) return;

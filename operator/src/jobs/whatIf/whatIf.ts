@@ -157,7 +157,10 @@ function startClaimed(simulation: Simulation, request: StartRequest): StartResul
   };
 }
 
-/** If only one agent can mount a claim, the first instance decides which; the others must fit there too. */
+/**
+ * If only one agent can mount a claim, the first instance decides which; the others must fit there
+ * too.
+ */
 function startAll(
   simulation: Simulation,
   { world, group, pending, claims }: StartRequest,

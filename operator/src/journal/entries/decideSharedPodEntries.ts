@@ -43,7 +43,8 @@ const isExecutorPod = ({ metadata }: Pod): boolean =>
   metadata.annotations?.[ANNOTATION.executorInfo] !== undefined;
 
 /**
- * The journal entries for tasks that share a Pod, in a custom executor or a group; none for other Pods.
+ * The journal entries for tasks that share a Pod, in a custom executor or a group; none for other
+ * Pods.
  * *Guarantees*: an entry has the same id in every process that sees the same state.
  */
 export function decideSharedPodEntries(change: PodChange): readonly JournalEntry[] {

@@ -50,7 +50,8 @@ export function placeOf(text: string): JournalPlace | undefined {
   if (!/^[A-Za-z][A-Za-z0-9+.-]+:/.test(text)) return { kind: 'file', path: text };
   if (HTTP.test(text)) return URL.canParse(text) ? { kind: 'http', url: text } : undefined;
   const [start, scheme = '', authority = ''] = POSTGRES.exec(text) ?? [];
-  // A later @ means that the password contains / ? or #, and part of it would be read as host or database.
+  // A later @ means that the password contains / ? or #, and part of it would be read as host or
+  // database.
   if (start === undefined || text.slice(scheme.length + authority.length).includes('@'))
     return undefined;
   // The host may be empty and given as a parameter instead:

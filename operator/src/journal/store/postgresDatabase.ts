@@ -8,7 +8,10 @@ import type { JournalPlace } from './journalPlace.ts';
 /** Maximum number of connections per thread. One thread writes and the other reads. */
 const CONNECTIONS = 3;
 const CONNECT_MS = 5_000;
-/** A connection without data for this long is closed, even while a query waits: its server may be gone. */
+/**
+ * A connection without data for this long is closed, even while a query waits: its server may be
+ * gone.
+ */
 const SILENT_MS = 30_000;
 
 type PostgresPlace = Extract<JournalPlace, { kind: 'postgres' }>;
@@ -46,7 +49,10 @@ export function postgresDialect(place: PostgresPlace): PostgresDialect {
 
 const readPassword = (path: string): string => readFileSync(path, 'utf8').replace(/\r?\n$/, '');
 
-/** Data exceptions, broken constraints, exceeded limits. Source: PostgreSQL documentation, appendix A, error codes. */
+/**
+ * Data exceptions, broken constraints, exceeded limits. Source: PostgreSQL documentation, appendix
+ * A, error codes.
+ */
 const REFUSALS: ReadonlySet<string> = new Set(['22', '23', '54']);
 
 /** True if the error was caused by the data being written. */

@@ -30,7 +30,10 @@ const THREAD = import.meta.url.endsWith('.ts') ? './thread.ts' : './journal.mjs'
 /** Maximum number of pending calls. Further calls are rejected. */
 const MAX_CALLS = 100;
 
-/** A journal that is written in one thread and read in another, so that searches do not delay writes. */
+/**
+ * A journal that is written in one thread and read in another, so that searches do not delay
+ * writes.
+ */
 export const createThreadJournal = (place: JournalPlace): Journal => new TwoThreadJournal(place);
 
 class TwoThreadJournal implements Journal {

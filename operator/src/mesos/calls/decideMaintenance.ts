@@ -13,9 +13,11 @@ import { creation, refuseAs } from './planning.ts';
 import type { CallPlan, CallRefusal, PlannedWrite } from './types.ts';
 
 /**
- * Translates the maintenance calls to MaintenanceWindow objects. As in Mesos, a schedule evicts no tasks: its windows have
- * the mode Freeze. START_MAINTENANCE changes the mode to Drain; STOP_MAINTENANCE removes the machines from the windows.
- * Source: Mesos `src/master/maintenance.cpp`, `validation`; `src/master/http.cpp`, `_startMaintenance`.
+ * Translates the maintenance calls to MaintenanceWindow objects. As in Mesos, a schedule evicts no
+ * tasks: its windows have the mode Freeze. START_MAINTENANCE changes the mode to Drain;
+ * STOP_MAINTENANCE removes the machines from the windows.
+ * Source: Mesos `src/master/maintenance.cpp`, `validation`; `src/master/http.cpp`,
+ * `_startMaintenance`.
  */
 
 /** Maximum duration that a MaintenanceWindow can store. It represents a window without an end. */
@@ -93,7 +95,10 @@ function readWindow(
   return ok({ agents: agents.value, startMs, durationSeconds });
 }
 
-/** The agents of the machines; a machine is identified by host name or address and may appear only once. */
+/**
+ * The agents of the machines; a machine is identified by host name or address and may appear only
+ * once.
+ */
 function readMachines(
   machines: readonly Machine[],
   view: ClusterView,

@@ -12,7 +12,9 @@ import { gatherClusterView } from '../state/gatherClusterView.ts';
 import type { ClusterView } from '../state/types.ts';
 import { decideQuota, decideSetQuota } from './decideQuota.ts';
 
-/** One agent of 4 CPUs; a task of `a/x` holds one of them, and neither `a` nor `a/x` has an object. */
+/**
+ * One agent of 4 CPUs; a task of `a/x` holds one of them, and neither `a` nor `a/x` has an object.
+ */
 let all: OperatorWorld;
 let clock: FakeClock;
 let operator: ControllersByHand;

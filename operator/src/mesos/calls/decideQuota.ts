@@ -23,8 +23,10 @@ interface WantedQuota {
 }
 
 /**
- * UPDATE_QUOTA: writes the Quota object of each role, all or none. Without guarantees and limits the object is deleted.
- * Unlike in Mesos, nested roles can have quotas too. Source: Mesos `src/master/quota_handler.cpp`, `update`.
+ * UPDATE_QUOTA: writes the Quota object of each role, all or none. Without guarantees and limits
+ * the object is deleted.
+ * Unlike in Mesos, nested roles can have quotas too. Source: Mesos `src/master/quota_handler.cpp`,
+ * `update`.
  */
 export function decideQuota(
   { force, quota_configs }: OperatorCallOf<'UPDATE_QUOTA'>['body'],
@@ -113,7 +115,10 @@ function overcommitFault(wanted: readonly WantedQuota[], view: ClusterView): str
   return undefined;
 }
 
-/** The sum over top-level roles; each counts with the larger of its own guarantee and the sum of its children's. */
+/**
+ * The sum over top-level roles; each counts with the larger of its own guarantee and the sum of its
+ * children's.
+ */
 function guaranteedAtTheTop(guarantees: ReadonlyMap<string, Resources>): Resources {
   const children = new Map<string, Set<string>>();
   for (const role of guarantees.keys()) {
@@ -165,7 +170,10 @@ function quotaWrite(
 const unlessEmpty = (field: string, of: Resources): object =>
   Object.keys(of).length === 0 ? {} : { [field]: formatResources(of) };
 
-/** A merge patch keeps missing names, so removed names, and a map that becomes empty, are set to null. */
+/**
+ * A merge patch keeps missing names, so removed names, and a map that becomes empty, are set to
+ * null.
+ */
 function replaced(
   before: ViewedRole['limits'],
   after: Resources,
@@ -176,7 +184,8 @@ function replaced(
 }
 
 /**
- * SET_QUOTA, deprecated in Mesos: sets guarantee and limit to the same value, which may be below the role's consumption.
+ * SET_QUOTA, deprecated in Mesos: sets guarantee and limit to the same value, which may be below
+ * the role's consumption.
  * Source: Mesos `src/master/quota_handler.cpp`, `_set` and `__set`.
  */
 export function decideSetQuota(

@@ -22,7 +22,10 @@ import { BUCKETS, type ClusterView, type ViewedAgent } from '../state/types.ts';
 import { creation, refuseAs } from './planning.ts';
 import type { CallPlan, CallRefusal, PlannedWrite } from './types.ts';
 
-/** RESERVE_RESOURCES and UNRESERVE_RESOURCES on Reservation objects. Source: Mesos `src/master/validation.cpp`, `reserve`. */
+/**
+ * RESERVE_RESOURCES and UNRESERVE_RESOURCES on Reservation objects. Source: Mesos
+ * `src/master/validation.cpp`, `reserve`.
+ */
 
 interface WantedReservation {
   readonly role: string;

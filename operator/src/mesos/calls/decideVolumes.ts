@@ -16,8 +16,8 @@ import { refuseAs } from './planning.ts';
 import type { CallPlan, PlannedWrite } from './types.ts';
 
 /**
- * CREATE_VOLUMES, DESTROY_VOLUMES, GROW_VOLUME and SHRINK_VOLUME on resources that no task uses; offers with them are
- * rescinded. Source: Mesos `src/master/http.cpp`, `Master::Http::_operation`.
+ * CREATE_VOLUMES, DESTROY_VOLUMES, GROW_VOLUME and SHRINK_VOLUME on resources that no task uses;
+ * offers with them are rescinded. Source: Mesos `src/master/http.cpp`, `Master::Http::_operation`.
  */
 
 export type VolumeCall = OperatorCallOf<

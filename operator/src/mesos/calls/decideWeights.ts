@@ -8,7 +8,10 @@ import type { ClusterView } from '../state/types.ts';
 import { creation, refuseAs } from './planning.ts';
 import type { CallPlan, PlannedWrite } from './types.ts';
 
-/** UPDATE_WEIGHTS: the weight of each role's Role object. Source: Mesos `src/master/weights_handler.cpp`. */
+/**
+ * UPDATE_WEIGHTS: the weight of each role's Role object. Source: Mesos
+ * `src/master/weights_handler.cpp`.
+ */
 export function decideWeights(
   { weight_infos }: OperatorCallOf<'UPDATE_WEIGHTS'>['body'],
   view: ClusterView,

@@ -210,7 +210,10 @@ function follow({ world }: FrameworkHubOptions, parts: HubParts): () => void {
   };
 }
 
-/** False once its framework is completed or deleted; an object that cannot be read counts as existing. */
+/**
+ * False once its framework is completed or deleted; an object that cannot be read counts as
+ * existing.
+ */
 function isAwaited(
   { framework, object }: OperationRecord,
   registry: Registry,

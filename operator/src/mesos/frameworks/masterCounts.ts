@@ -11,7 +11,10 @@ import { tasksOf } from './accept/decideOperations.ts';
 import { UnreachableAgents } from './status/unreachableAgents.ts';
 import type { CallCounts, JudgedCalls } from './types.ts';
 
-/** Counters since the start of a term. Source of names and meanings: Mesos `src/master/metrics.cpp`, `docs/monitoring.md`. */
+/**
+ * Counters since the start of a term. Source of names and meanings: Mesos `src/master/metrics.cpp`,
+ * `docs/monitoring.md`.
+ */
 const COUNTER_NAMES = [
   'messages_register_framework',
   'messages_reregister_framework',

@@ -2,15 +2,17 @@ import { hash } from 'node:crypto';
 import type { FrameworkId, TaskId } from '../../../../common/model/ids.ts';
 
 /**
- * Names of Kubernetes objects for Mesos ids. Ids may contain upper case, `_`, `.`, spaces and 255 characters; names may
- * not. Ids are never derived from names; they are stored in annotations.
+ * Names of Kubernetes objects for Mesos ids. Ids may contain upper case, `_`, `.`, spaces and 255
+ * characters; names may not. Ids are never derived from names; they are stored in annotations.
  */
 
 const ALPHABET = 'abcdefghijklmnopqrstuvwxyz234567';
 const HASH_LENGTH = 12;
 const DNS_LABEL = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 
-/** 60 bits of SHA-256 in lower-case base 32, so that ids with colliding names cannot be constructed. */
+/**
+ * 60 bits of SHA-256 in lower-case base 32, so that ids with colliding names cannot be constructed.
+ */
 function hashOf(text: string): string {
   const hex = hash('sha256', text, 'hex');
   let letters = '';
@@ -29,25 +31,34 @@ function slugOf(text: string, maxLength: number): string {
   return slug === '' ? 'x' : slug;
 }
 
-/** Name of a task's Pod: readable start of the task id, then a hash of framework id and task id. A DNS label. */
+/**
+ * Name of a task's Pod: readable start of the task id, then a hash of framework id and task id. A
+ * DNS label.
+ */
 export function taskPodName(framework: FrameworkId, task: TaskId): string {
   return `${slugOf(task, 50)}-${hashOf(`${framework}\u0000${task}`)}`;
 }
 
-/** Name of a group's Pod. It depends on all task ids, since the id of an ended task may be reused while the group runs. */
+/**
+ * Name of a group's Pod. It depends on all task ids, since the id of an ended task may be reused
+ * while the group runs.
+ */
 export function groupPodName(framework: FrameworkId, tasks: readonly TaskId[]): string {
   return `${slugOf(tasks[0] ?? '', 50)}-${hashOf([framework, ...tasks].join('\u0000'))}`;
 }
 
-/** Name of a framework's object and value of its Pods' framework label: the id itself if it is a DNS label. */
+/**
+ * Name of a framework's object and value of its Pods' framework label: the id itself if it is a DNS
+ * label.
+ */
 export function frameworkObjectName(framework: FrameworkId): string {
   if (DNS_LABEL.test(framework)) return framework;
   return `${slugOf(framework, 50)}-${hashOf(framework)}`;
 }
 
 /**
- * The uuid of a status update, derived from the Pod and the step, so that acknowledgements stay valid after a restart of
- * the operator.
+ * The uuid of a status update, derived from the Pod and the step, so that acknowledgements stay
+ * valid after a restart of the operator.
  */
 export function updateUuid(podUid: string, step: string): string {
   const hex = hash('sha256', `${podUid}\u0000${step}`, 'hex');

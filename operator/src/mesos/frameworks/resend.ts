@@ -1,7 +1,10 @@
 import { type BackOff, backOffMs } from '../../../../common/model/backOff.ts';
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 
-/** Time to wait for an acknowledgement before an update is sent again. Source: Mesos `src/slave/constants.hpp`. */
+/**
+ * Time to wait for an acknowledgement before an update is sent again. Source: Mesos
+ * `src/slave/constants.hpp`.
+ */
 const RESEND: BackOff = { firstMs: 10_000, longestMs: 600_000 };
 
 /** An update that waits for its acknowledgement. */
@@ -11,7 +14,10 @@ export interface PendingUpdate {
   cancel: CancelTimer | undefined;
 }
 
-/** Sends an update now and repeats it until `stopResending`; `deliver` returns false when the framework is not connected. */
+/**
+ * Sends an update now and repeats it until `stopResending`; `deliver` returns false when the
+ * framework is not connected.
+ */
 export function resendUntilAcknowledged(
   clock: Clock,
   owed: PendingUpdate,

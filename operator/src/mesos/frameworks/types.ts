@@ -24,7 +24,10 @@ export interface EventSink {
   send(event: SchedulerEvent): void;
   /** Closes the stream after everything sent so far. */
   end(): void;
-  /** Closes the connection without the final chunk, so that the client assumes a failed master and reconnects. */
+  /**
+   * Closes the connection without the final chunk, so that the client assumes a failed master and
+   * reconnects.
+   */
   cut(reason: string): void;
 }
 

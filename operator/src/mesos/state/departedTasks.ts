@@ -7,8 +7,8 @@ import { viewedTasks } from './gatherTasks.ts';
 import { BUCKETS, type ViewedTask } from './types.ts';
 
 /**
- * Tasks that a change removes from the cluster view, each in its final state. A task whose end is acknowledged quickly
- * can disappear between two snapshots, so its end would otherwise be missed.
+ * Tasks that a change removes from the cluster view, each in its final state. A task whose end is
+ * acknowledged quickly can disappear between two snapshots, so its end would otherwise be missed.
  */
 export function departedTasks(event: CacheEvent<Pod>, usage: UsageBoard): readonly ViewedTask[] {
   switch (event.kind) {

@@ -201,7 +201,10 @@ function viewedReservation(
   };
 }
 
-/** Mezzo's own job scheduler, which is listed as a framework while it has tasks; it has no object and no stream. */
+/**
+ * Mezzo's own job scheduler, which is listed as a framework while it has tasks; it has no object
+ * and no stream.
+ */
 function jobsFramework(input: ClusterViewInput, own: readonly ViewedTask[]): ViewedFramework[] {
   const offers = input.outstanding(JOBS_FRAMEWORK);
   if (own.length === 0 && offers.length === 0) return [];

@@ -57,7 +57,9 @@ export function viewedRoles(
     .toSorted((left, right) => (left.role < right.role ? -1 : 1));
 }
 
-/** The quota from the object, so that a write can be read back before the allocator has applied it. */
+/**
+ * The quota from the object, so that a write can be read back before the allocator has applied it.
+ */
 function viewedQuota(
   quota: QuotaObject | undefined,
 ): Pick<ViewedRole, 'quotaObject' | 'quotaAsked' | 'guarantees' | 'limits'> {

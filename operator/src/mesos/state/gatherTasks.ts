@@ -101,7 +101,8 @@ function groupTask(
     id: member.task,
     name: member.name,
     ...portsOf(container === undefined ? [] : hostPortsOf(pod, [container])),
-    // Revocable containers have no requests, so the first task shows the resources of the whole Pod.
+    // Revocable containers have no requests, so the first task shows the resources of the whole
+    // Pod.
     ...splitRevocable(requests),
     ...(isFirst && isEmpty(requests)
       ? { resources: task.resources, revocable: task.revocable }
@@ -182,7 +183,10 @@ function sharedOf(pod: Pod, task: TaskView, container: string) {
   };
 }
 
-/** Labels and discovery information as sent by the framework; omitted if the annotation cannot be parsed. */
+/**
+ * Labels and discovery information as sent by the framework; omitted if the annotation cannot be
+ * parsed.
+ */
 function readTaskInfo(
   text: string | undefined,
   index?: number,

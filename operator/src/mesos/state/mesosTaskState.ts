@@ -1,7 +1,10 @@
 import type { TaskState } from '../../../../common/model/taskState.ts';
 import type { MesosTaskState } from '../../../../common/schema/mesos/event.ts';
 
-/** Maps Mezzo's task states to Mesos's, which has only one state before the start and one while a task is being killed. */
+/**
+ * Maps Mezzo's task states to Mesos's, which has only one state before the start and one while a
+ * task is being killed.
+ */
 export const MESOS_STATES = {
   INIT: 'TASK_STAGING',
   THROTTLED: 'TASK_STAGING',

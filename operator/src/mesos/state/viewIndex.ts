@@ -1,6 +1,9 @@
 import { BUCKETS, type ClusterView, type ViewedOffer, type ViewedTask } from './types.ts';
 
-/** Indexes a view by agent and framework: scanning all tasks for each agent would take seconds in a large cluster. */
+/**
+ * Indexes a view by agent and framework: scanning all tasks for each agent would take seconds in a
+ * large cluster.
+ */
 export interface ViewIndex {
   readonly liveOn: (agent: string) => readonly ViewedTask[];
   readonly liveOf: (framework: string) => readonly ViewedTask[];

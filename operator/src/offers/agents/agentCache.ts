@@ -87,7 +87,10 @@ export class AgentCache {
     return this.#version;
   }
 
-  /** Calls the follower for each agent now, and after each change of a record; returns a function that stops it. */
+  /**
+   * Calls the follower for each agent now, and after each change of a record; returns a function
+   * that stops it.
+   */
   follow(follower: (agent: AgentId) => void): () => void {
     for (const agent of this.#records.keys()) follower(agent);
     this.#followers.add(follower);
@@ -162,7 +165,9 @@ export class AgentCache {
     return new Set([...this.#records.keys(), ...names]);
   }
 
-  /** True when a change of the agent was missed: its record is outdated, and was not invalidated. */
+  /**
+   * True when a change of the agent was missed: its record is outdated, and was not invalidated.
+   */
   isWrong(agent: AgentId): boolean {
     const nowMs = this.#sources.clock.nowMs();
     // Changes caused only by the passage of time are detected by the next `detectChanges`.

@@ -2,7 +2,10 @@ import type { LabelRequirement, LabelSelector } from '../../../../common/model/p
 
 type Labels = Readonly<Record<string, string>>;
 
-/** Whether the labels meet all conditions; an absent selector selects nothing. Source: Kubernetes `LabelSelectorAsSelector`. */
+/**
+ * Whether the labels meet all conditions; an absent selector selects nothing. Source: Kubernetes
+ * `LabelSelectorAsSelector`.
+ */
 export function selects(selector: LabelSelector | undefined, labels: Labels): boolean {
   if (selector === undefined) return false;
   const { matchLabels = {}, matchExpressions = [] } = selector;

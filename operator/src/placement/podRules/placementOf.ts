@@ -86,8 +86,8 @@ const preferredTerms = (
   }));
 
 /**
- * Without namespaces and a namespace selector, a term applies to the namespace of the Pod. Source: Kubernetes
- * `getNamespacesFromPodAffinityTerm`.
+ * Without namespaces and a namespace selector, a term applies to the namespace of the Pod. Source:
+ * Kubernetes `getNamespacesFromPodAffinityTerm`.
  */
 function podTerm(term: PodAffinityTerm, { namespace, labels }: Owner): PodTerm {
   const { topologyKey, labelSelector, namespaceSelector, matchLabelKeys, mismatchLabelKeys } = term;
@@ -143,7 +143,10 @@ const sameLabels = (
     return value === undefined ? [] : [{ key, operator, values: [value] }];
   });
 
-/** With hostNetwork, all ports of containers are host ports. Source: Kubernetes `GetHostPorts`, `defaultHostNetworkPorts`. */
+/**
+ * With hostNetwork, all ports of containers are host ports. Source: Kubernetes `GetHostPorts`,
+ * `defaultHostNetworkPorts`.
+ */
 function hostPortsOf({ hostNetwork, containers, initContainers }: PodRules): readonly HostPort[] {
   const sidecars = (initContainers ?? []).filter(
     (container) => container.restartPolicy === 'Always',

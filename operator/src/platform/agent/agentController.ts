@@ -55,8 +55,8 @@ export interface AgentControllerOptions extends LostOptions {
 const REFRESH_MS = 15_000;
 
 /**
- * Creates one Agent object per Node, and updates its status and the revocable capacity that the node publishes. Keys are
- * node names.
+ * Creates one Agent object per Node, and updates its status and the revocable capacity that the
+ * node publishes. Keys are node names.
  */
 export function createAgentController(options: AgentControllerOptions): Controller {
   const { nodes, agents } = options.world;

@@ -19,8 +19,9 @@ export interface LostOptions {
 }
 
 /**
- * Declares the tasks of a node lost once Kubernetes has reported it not ready for `lostAfterMs`. Jobs then replace them
- * (`decideSlots`), and frameworks get a status update. New tasks avoid the node earlier (`decideSuspects`).
+ * Declares the tasks of a node lost once Kubernetes has reported it not ready for `lostAfterMs`.
+ * Jobs then replace them (`decideSlots`), and frameworks get a status update. New tasks avoid the
+ * node earlier (`decideSuspects`).
  */
 export async function maybeDeclareLost(options: LostOptions, node: Node): Promise<void> {
   const sinceMs = notReadySinceMs(node);
@@ -37,7 +38,10 @@ export function notReadySinceMs(node: Node): number | undefined {
   return timeOf(ready.lastTransitionTime);
 }
 
-/** Live tasks on a node that are not declared lost yet. Omits tasks that are not bound to it, which may still start elsewhere. */
+/**
+ * Live tasks on a node that are not declared lost yet. Omits tasks that are not bound to it, which
+ * may still start elsewhere.
+ */
 function losable(pods: readonly Pod[]): readonly Pod[] {
   return pods.filter((pod) => isCreatedByMezzo(pod) && hasNode(pod) && !taskViewOf(pod).terminal);
 }

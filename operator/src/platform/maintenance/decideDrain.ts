@@ -44,8 +44,9 @@ export interface DrainStep {
 /**
  * Decides which tasks to evict from which agents.
  *
- * Guarantees: while jobs are honoured, no job loses more ready instances than it may, over all agents together; at most
- * `concurrency` agents are drained at the same time; an eviction is repeated until the task leaves.
+ * Guarantees: while jobs are honoured, no job loses more ready instances than it may, over all
+ * agents together; at most `concurrency` agents are drained at the same time; an eviction is
+ * repeated until the task leaves.
  */
 export function decideDrain({
   agents,

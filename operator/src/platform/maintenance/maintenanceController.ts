@@ -52,7 +52,10 @@ const IDLE_STATE = { Scheduled: 'Waiting', Done: 'Released' } as const;
 /** Maximum number of agents listed in a status. */
 const MAX_LISTED_AGENTS = 1_000;
 
-/** Freezes the agents of an active window. In mode Drain it also evicts their tasks, from a few agents at a time. */
+/**
+ * Freezes the agents of an active window. In mode Drain it also evicts their tasks, from a few
+ * agents at a time.
+ */
 export function createMaintenanceController(options: MaintenanceOptions): Controller {
   let last: Promise<unknown> = Promise.resolve();
   // Two windows that decide at the same time could both take the last instance that a job may lose.

@@ -199,7 +199,10 @@ function firstFault(
 
 const format = formatQuantity;
 
-/** Guarantees over the tree of roles. A role is owed its own guarantee, or the sum of those below it if that is larger. */
+/**
+ * Guarantees over the tree of roles. A role is owed its own guarantee, or the sum of those below it
+ * if that is larger.
+ */
 export class GuaranteeTree {
   readonly #values: ReadonlyMap<string, QuotaValues>;
   readonly #below = new Map<string, Resources>();

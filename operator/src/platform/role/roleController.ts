@@ -40,7 +40,10 @@ interface Context extends RoleControllerOptions {
   readonly tierUse: () => TierUse;
 }
 
-/** Interval of status updates, since shares and consumption change with every task. Metrics are current at every scrape. */
+/**
+ * Interval of status updates, since shares and consumption change with every task. Metrics are
+ * current at every scrape.
+ */
 const REFRESH_MS = 5_000;
 /** Maximum number of status updates per second. With many roles, the intervals grow. */
 const CHECKS_PER_SECOND = 20;

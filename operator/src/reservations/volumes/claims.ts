@@ -2,7 +2,9 @@ import type { KubeObject, OwnerReference } from '../../../../common/ports/kubeAp
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import { claimName, persistentVolumeName, VOLUME_LABEL } from './volumeNames.ts';
 
-/** Kubernetes objects of a volume: a PersistentVolume and a claim for each namespace that uses it. */
+/**
+ * Kubernetes objects of a volume: a PersistentVolume and a claim for each namespace that uses it.
+ */
 
 export interface PersistentVolumeObject extends KubeObject {
   readonly spec?: {
@@ -71,7 +73,10 @@ export function persistentVolume(volume: ClaimedVolume, claimUid?: string): Pers
 
 const HOSTNAME = 'kubernetes.io/hostname';
 
-/** Claim and PersistentVolume refer to each other by name, so that neither can be bound to anything else. */
+/**
+ * Claim and PersistentVolume refer to each other by name, so that neither can be bound to anything
+ * else.
+ */
 export function persistentVolumeClaim(volume: ClaimedVolume): ClaimObject {
   const { name, sizeBytes, namespace, owner } = volume;
   return {
@@ -91,7 +96,10 @@ export function persistentVolumeClaim(volume: ClaimedVolume): ClaimObject {
   };
 }
 
-/** All Pods that use a volume run on its agent, so access from one node is enough for shared volumes too. */
+/**
+ * All Pods that use a volume run on its agent, so access from one node is enough for shared volumes
+ * too.
+ */
 const SHARED_FIELDS = {
   accessModes: ['ReadWriteOnce'],
   storageClassName: '',

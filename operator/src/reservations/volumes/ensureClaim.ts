@@ -13,8 +13,9 @@ import {
 import { claimName, persistentVolumeName } from './volumeNames.ts';
 
 /**
- * Creates the claim of a volume in one namespace, and its PersistentVolume. If either was deleted, it is created again,
- * since the data still exist. False while deleted objects are still being removed.
+ * Creates the claim of a volume in one namespace, and its PersistentVolume. If either was deleted,
+ * it is created again, since the data still exist. False while deleted objects are still being
+ * removed.
  * Assumes that no container is running with the claim.
  */
 export async function ensureClaim(kube: KubeApi, claimed: ClaimedVolume): Promise<boolean> {

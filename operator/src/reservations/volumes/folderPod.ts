@@ -15,8 +15,8 @@ export interface VolumeConfig {
 const MOUNTED = '/volumes';
 
 /**
- * Tasks of any user can write to the folder, but its parent is closed to other users of the node. The name of the volume
- * is passed as an argument and is never part of the script.
+ * Tasks of any user can write to the folder, but its parent is closed to other users of the node.
+ * The name of the volume is passed as an argument and is never part of the script.
  */
 const SCRIPTS = {
   make: `chmod 0700 ${MOUNTED} && mkdir -p "${MOUNTED}/$1" && chmod 0777 "${MOUNTED}/$1"`,
@@ -24,8 +24,8 @@ const SCRIPTS = {
 } as const satisfies Record<FolderWork, string>;
 
 /**
- * A short-lived Pod on the agent of a volume. It runs as root, which owns the folders, and mounts only the folder of all
- * volumes. It requests no resources, so that it runs on full agents too.
+ * A short-lived Pod on the agent of a volume. It runs as root, which owns the folders, and mounts
+ * only the folder of all volumes. It requests no resources, so that it runs on full agents too.
  */
 export function folderPod(
   work: FolderWork,

@@ -53,10 +53,11 @@ const SOON: WorkResult = { kind: 'requeueAfter', delayMs: 1_000 };
 const RETRY: WorkResult = { kind: 'requeueAfter', delayMs: 5_000 };
 
 /**
- * Creates volumes on their agents: a folder, and claims in the namespaces of the tasks that use it. Removes all of them
- * when the volume is destroyed.
+ * Creates volumes on their agents: a folder, and claims in the namespaces of the tasks that use it.
+ * Removes all of them when the volume is destroyed.
  *
- * Guarantees: data are removed only after the object is marked as destroyed; each step can be repeated after a crash.
+ * Guarantees: data are removed only after the object is marked as destroyed; each step can be
+ * repeated after a crash.
  */
 export function createVolumeController(options: VolumeControllerOptions): Controller {
   const { world } = options;
@@ -143,7 +144,8 @@ async function keep(
   await patchMetadata(kube, object, {
     annotations: { [FOLDER_MADE]: 'true' },
   });
-  // The folder Pod is deleted after the cache shows this change; until then it proves that the work is done.
+  // The folder Pod is deleted after the cache shows this change; until then it proves that the work
+  // is done.
   return AWAIT;
 }
 
@@ -165,7 +167,8 @@ async function remove(
     const work = await workOnFolder(options, object, 'remove');
     if (work !== 'done') return work;
   }
-  // Wait for the framework's acknowledgement; until then the folder Pod proves that the data are removed.
+  // Wait for the framework's acknowledgement; until then the folder Pod proves that the data are
+  // removed.
   if (recordsOn(object).length > 0) return AWAIT;
   await dropPod(options, object, 'remove');
   const rest = finalizers.filter((finalizer) => finalizer !== VOLUME_FINALIZER);
@@ -174,8 +177,8 @@ async function remove(
 }
 
 /**
- * Deletes the claims and PersistentVolumes of a volume. Kubernetes keeps them while ended Pods exist, which does no harm,
- * since names and folder are never reused.
+ * Deletes the claims and PersistentVolumes of a volume. Kubernetes keeps them while ended Pods
+ * exist, which does no harm, since names and folder are never reused.
  */
 async function dropClaims(kube: KubeApi, volume: string): Promise<void> {
   const labelSelector = `${VOLUME_LABEL}=${volume}`;

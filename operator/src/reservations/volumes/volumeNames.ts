@@ -1,6 +1,8 @@
 import { shortHash } from '../../../../common/model/hash.ts';
 
-/** Names derived from the name of a volume, so that repeated attempts create each object only once. */
+/**
+ * Names derived from the name of a volume, so that repeated attempts create each object only once.
+ */
 
 /** Label with the name of the volume, on all objects created for it. */
 export const VOLUME_LABEL = 'mezzo.dev/volume';

@@ -50,8 +50,8 @@ export function evictionCheck(
 
 /**
  * Builds the input of the preemption decision for one waiting task.
- * Open preemptions count as completed: their victims are gone and their capacity is held. Otherwise two waiting tasks
- * could choose the same victim.
+ * Open preemptions count as completed: their victims are gone and their capacity is held. Otherwise
+ * two waiting tasks could choose the same victim.
  */
 export function gatherPreemption(
   task: PendingTask,

@@ -197,8 +197,8 @@ function presentState(
 }
 
 /**
- * A changed tier or priority applies immediately, also to running tasks. Only whether a task is revocable is fixed when
- * its Pod is created.
+ * A changed tier or priority applies immediately, also to running tasks. Only whether a task is
+ * revocable is fixed when its Pod is created.
  */
 function rankNow(workloads: Workloads): (task: TaskView) => Rank {
   const byUid = new Map<string, Workload | undefined>();

@@ -15,9 +15,10 @@ const OPEN: ReadonlySet<Preemption['phase']> = new Set(['Intended', 'Evicting', 
 export const isOpen = (record: Preemption): boolean => OPEN.has(record.phase);
 
 /**
- * Capacity that open preemptions hold for their instances; derived from the objects, so it survives a restart.
- * Capacity that live victims still use is not held yet: the hold grows as they end, so that nothing is charged twice to
- * an agent or a role's limit.
+ * Capacity that open preemptions hold for their instances; derived from the objects, so it survives
+ * a restart.
+ * Capacity that live victims still use is not held yet: the hold grows as they end, so that nothing
+ * is charged twice to an agent or a role's limit.
  */
 export function holdsOf(world: World, workloads: Workloads): readonly CapacityHold[] {
   return claimsOf(world, workloads).map(({ hold, victims }) => ({

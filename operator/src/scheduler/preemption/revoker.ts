@@ -127,8 +127,8 @@ export class Revoker {
   }
 
   /**
-   * Evicts the first task that may be evicted; a PodDisruptionBudget protects only its own tasks. Stops after any other
-   * error: the eviction may have succeeded, and the actuator asks again.
+   * Evicts the first task that may be evicted; a PodDisruptionBudget protects only its own tasks.
+   * Stops after any other error: the eviction may have succeeded, and the actuator asks again.
    */
   async #revoke(node: string, need: Need): Promise<void> {
     const { log } = this.#options;

@@ -4,8 +4,8 @@ import type { CapacityHold } from '../../capacity/capacityHold.ts';
 const HOLD_MS = 10_000;
 
 /**
- * Capacity held for a task after offers were rescinded for it: for seconds, and in memory only. Capacity freed by victims
- * is recorded in the status of the preempting job instead.
+ * Capacity held for a task after offers were rescinded for it: for seconds, and in memory only.
+ * Capacity freed by victims is recorded in the status of the preempting job instead.
  */
 export class TransientHolds {
   readonly #clock: Clock;

@@ -201,7 +201,10 @@ const JOB_ENDINGS = {
   }),
 } as const satisfies Record<EndCause, Ending>;
 
-/** Reasons of a container whose program could not be started; the message is the runtime's. Source: containerd, CRI-O. */
+/**
+ * Reasons of a container whose program could not be started; the message is the runtime's. Source:
+ * containerd, CRI-O.
+ */
 const START_ERRORS: ReadonlySet<string> = new Set(['StartError', 'ContainerCannotRun']);
 
 function exitMessage(pod: Pod): string {

@@ -1,6 +1,9 @@
 import { TASK_STATES, type TaskState } from '../../../../common/model/taskState.ts';
 
-/** The side effects of a transition, in the order in which they must happen: record first, notify last. */
+/**
+ * The side effects of a transition, in the order in which they must happen: record first, notify
+ * last.
+ */
 export const EFFECT_ORDER = [
   'countFailure',
   'saveState',
@@ -71,7 +74,8 @@ const LEAVING_FOR_OTHERS = {
 const ENDED = { DELETED: DELETE } as const satisfies Partial<Record<Target, Transition>>;
 
 /**
- * The allowed transitions of every state, with their side effects. Every other transition is illegal.
+ * The allowed transitions of every state, with their side effects. Every other transition is
+ * illegal.
  * Source: Aurora `TaskStateMachine.java`; Mezzo adds the return from PREEMPTING and DRAINING.
  */
 export const TASK_LIFECYCLE = {
@@ -178,8 +182,9 @@ export function step(state: TaskState, to: Target): TransitionResult {
 }
 
 /**
- * True when a task in `from` may next be observed in `to`, by one step or by several, since a watch may show only the
- * last of several changes. The state of a zombie is allowed here; `step` handles it.
+ * True when a task in `from` may next be observed in `to`, by one step or by several, since a watch
+ * may show only the last of several changes. The state of a zombie is allowed here; `step` handles
+ * it.
  */
 export function isReachable(from: TaskState, to: TaskState): boolean {
   return REACHABLE[from].has(to);

@@ -102,7 +102,8 @@ export class AgentRows {
   }
 
   /**
-   * Offers are visible with their framework. Mezzo's own job scheduler has no object, so its offers are visible with the agents.
+   * Offers are visible with their framework. Mezzo's own job scheduler has no object, so its offers
+   * are visible with the agents.
    */
   #accessTo({ framework }: Offer): AccessScope {
     if (framework === JOBS_FRAMEWORK) return { ref: AGENTS };

@@ -16,7 +16,8 @@ import { ZONE } from '../../placement/jobPlaces.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
-// Builds the rows of the feed from the objects they show. Readers see these rows change with their objects.
+// Builds the rows of the feed from the objects they show. Readers see these rows change with their
+// objects.
 
 /** Maximum length of a task's or job's message in a row. The object has the full text. */
 const MAX_MESSAGE_LENGTH = 300;

@@ -37,8 +37,8 @@ export class FeedChanges {
 }
 
 /**
- * Recent changes, for readers that reconnect after a short break. It stores which rows changed, not how: readers get the
- * current rows.
+ * Recent changes, for readers that reconnect after a short break. It stores which rows changed, not
+ * how: readers get the current rows.
  */
 export class FeedHistory {
   readonly #maxChanges: number;

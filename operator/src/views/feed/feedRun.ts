@@ -40,7 +40,10 @@ const CHANGES_KEPT = 10_000;
 /** The usage on each agent is read once in this many updates. */
 const USE_TURNS = 30;
 
-/** Keeps the rows of the feed up to date. Events only mark rows; once a second, all marked rows are updated, in slices. */
+/**
+ * Keeps the rows of the feed up to date. Events only mark rows; once a second, all marked rows are
+ * updated, in slices.
+ */
 export class FeedRun {
   /** Unique id of this run. A reader's position is only valid within one run. */
   readonly id: string;

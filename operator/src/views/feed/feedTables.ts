@@ -7,7 +7,10 @@ import {
 } from '../../../../common/schema/http/feed.ts';
 import { FeedChanges } from './feedChanges.ts';
 
-/** The access rules in use. Rows with equal rules share one object, so that only a few rules must be evaluated. */
+/**
+ * The access rules in use. Rows with equal rules share one object, so that only a few rules must be
+ * evaluated.
+ */
 class FeedAccesses {
   readonly #known = new Map<string, { readonly access: AccessScope; rows: number }>();
 

@@ -20,7 +20,10 @@ export type CallWriter = (
 const MAX_TRIES = 5;
 const PAUSE: BackOff = { firstMs: 50, longestMs: 400 };
 
-/** Carries out the writes of all routes in sequence, since each is planned from the result of the previous one. */
+/**
+ * Carries out the writes of all routes in sequence, since each is planned from the result of the
+ * previous one.
+ */
 export function createCallWriter(context: RouteContext): CallWriter {
   let last: Promise<unknown> = Promise.resolve();
   return async (call, principal) => {

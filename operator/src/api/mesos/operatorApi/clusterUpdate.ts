@@ -36,7 +36,10 @@ interface UpdateOptions {
   readonly heartbeatSeconds: number;
 }
 
-/** A view of the cluster and the events since the previous one, encoded once for all callers with the same permissions. */
+/**
+ * A view of the cluster and the events since the previous one, encoded once for all callers with
+ * the same permissions.
+ */
 export class ClusterUpdate {
   readonly view: ClusterView;
   readonly #change: ObservedChange;
@@ -49,7 +52,10 @@ export class ClusterUpdate {
     this.#options = options;
   }
 
-  /** The SUBSCRIBED event with all that the caller may see. Rejects with `ReviewUnavailable` if permissions cannot be reviewed. */
+  /**
+   * The SUBSCRIBED event with all that the caller may see. Rejects with `ReviewUnavailable` if
+   * permissions cannot be reviewed.
+   */
   async snapshot(principal: Principal, type: WireType): Promise<StoredRecord> {
     const visibility = await this.#visibility('view', this.view, principal);
     return await this.#once(`snapshot ${type} ${visibility.key}`, () =>

@@ -50,7 +50,10 @@ export function diffEvents(
 
 const keyOfTask = (task: ViewedTask): string => `${task.podUid} ${task.id}`;
 
-/** Final states that were not reported yet; a task that started and ended between the two views gets both events. */
+/**
+ * Final states that were not reported yet; a task that started and ended between the two views gets
+ * both events.
+ */
 function departures(
   { added, kept, removed }: Comparison<ViewedTask>,
   departed: readonly ViewedTask[],

@@ -14,7 +14,10 @@ import { quantities, scalars, together, written } from './legacyResources.ts';
 import { AGENT_CAPABILITIES, type MasterFacts } from './masterFacts.ts';
 import { agentResources, heldResources, inBothForms } from './wireResources.ts';
 
-/** JSON of the read endpoints, in Mesos's format. Source: Mesos `src/master/readonly_handler.cpp`, `src/common/http.cpp`. */
+/**
+ * JSON of the read endpoints, in Mesos's format. Source: Mesos `src/master/readonly_handler.cpp`,
+ * `src/common/http.cpp`.
+ */
 
 const seconds = (ms: number | undefined): number => (ms ?? 0) / 1000;
 
@@ -204,7 +207,10 @@ function agentCounts(agents: readonly ViewedAgent[]): object {
   };
 }
 
-/** States counted in `/state-summary`. Source: Mesos `src/master/readonly_handler.cpp`, `stateSummary`. */
+/**
+ * States counted in `/state-summary`. Source: Mesos `src/master/readonly_handler.cpp`,
+ * `stateSummary`.
+ */
 const SUMMARISED = [
   'TASK_STAGING',
   'TASK_STARTING',

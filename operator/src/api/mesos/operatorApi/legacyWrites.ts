@@ -15,8 +15,8 @@ import { answeredElsewhere, createGuard, tooManyRequests } from '../../routes/gu
 import { type CallWriter, statusOfWrite } from './callWriter.ts';
 
 /**
- * The write endpoints of a Mesos master that are older than its operator API. Each is translated into a call of that API
- * and then handled in the same way.
+ * The write endpoints of a Mesos master that are older than its operator API. Each is translated
+ * into a call of that API and then handled in the same way.
  * Source: Mesos `src/master/http.cpp`, `quota_handler.cpp`, `weights_handler.cpp`.
  */
 
@@ -127,7 +127,10 @@ const PATHS_WITH_READ_ENDPOINT: ReadonlySet<string> = new Set([
 
 type Method = Lowercase<Endpoint['method']>;
 
-/** Old write endpoints, each also under `/master`. Must come before the read endpoints, which share some paths. */
+/**
+ * Old write endpoints, each also under `/master`. Must come before the read endpoints, which share
+ * some paths.
+ */
 export function legacyWriteRoutes(context: RouteContext, write: CallWriter): Router {
   const guard = createGuard(context);
   const limit = limitOf(context.clock, WRITES_PER_SECOND);

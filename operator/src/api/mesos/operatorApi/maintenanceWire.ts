@@ -5,7 +5,10 @@ import type {
   ViewedWindow,
 } from '../../../mesos/state/types.ts';
 
-/** JSON of Mesos's `maintenance.Schedule` and `maintenance.ClusterStatus`, the same in both versions of its API. */
+/**
+ * JSON of Mesos's `maintenance.Schedule` and `maintenance.ClusterStatus`, the same in both versions
+ * of its API.
+ */
 
 export interface WireMachine {
   readonly hostname: string;

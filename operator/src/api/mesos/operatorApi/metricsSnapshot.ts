@@ -25,7 +25,8 @@ export interface SnapshotInput {
 type Snapshot = { [key: string]: number };
 
 /**
- * `/metrics/snapshot`: the metrics of a Mesos master. Metrics that Mezzo does not have are omitted, not zero.
+ * `/metrics/snapshot`: the metrics of a Mesos master. Metrics that Mezzo does not have are omitted,
+ * not zero.
  * Source: Mesos `docs/monitoring.md`, `src/master/metrics.cpp`.
  */
 export function metricsSnapshot(input: SnapshotInput): Snapshot {

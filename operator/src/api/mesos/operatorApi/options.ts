@@ -24,6 +24,9 @@ export interface OperatorApiOptions {
   /** Flags of this process as given, without secrets. */
   readonly flags: { readonly [name: string]: string };
   readonly logLevel: string;
-  /** Calls the listener after every change of tasks, agents and frameworks; returns a function that unsubscribes. */
+  /**
+   * Calls the listener after every change of tasks, agents and frameworks; returns a function that
+   * unsubscribes.
+   */
   readonly onChange: (listener: ClusterListener) => () => void;
 }

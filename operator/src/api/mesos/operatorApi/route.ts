@@ -50,7 +50,10 @@ interface Caller {
   readonly response: Response;
 }
 
-/** The Mesos v1 operator API. Checks run in the order of Mesos `src/master/http.cpp`, `Master::Http::api`. */
+/**
+ * The Mesos v1 operator API. Checks run in the order of Mesos `src/master/http.cpp`,
+ * `Master::Http::api`.
+ */
 export function operatorRoutes(
   context: RouteContext,
   subscribers: Subscribers,
@@ -145,7 +148,8 @@ function sendReply(response: Response, mediaType: WireType, reply: WireObject): 
     mediaType === JSON_TYPE
       ? Buffer.from(JSON.stringify(reply), 'utf8')
       : OPERATOR_REPLY_CODEC.toProto(reply);
-  // Bypasses express, which would add a charset to the content type: Mesos's clients compare the whole header.
+  // Bypasses express, which would add a charset to the content type: Mesos's clients compare the
+  // whole header.
   response.writeHead(200, { 'Content-Type': mediaType, 'Content-Length': body.length });
   response.end(body);
 }

@@ -89,7 +89,10 @@ export class Subscribers {
     return this.#readers.waitingBytes;
   }
 
-  /** Opens the stream. Throws `ReviewUnavailable`, before anything is sent, if permissions cannot be reviewed. */
+  /**
+   * Opens the stream. Throws `ReviewUnavailable`, before anything is sent, if permissions cannot be
+   * reviewed.
+   */
   async add(response: ServerResponse, principal: Principal, mediaType: WireType): Promise<void> {
     const update = await this.#updateForSnapshot();
     const missed: ClusterUpdate[] = [];

@@ -91,7 +91,10 @@ export function visibleFramework(
   };
 }
 
-/** The visible part of the cluster. Agents, roles and windows of visible tasks and offers are visible too. */
+/**
+ * The visible part of the cluster. Agents, roles and windows of visible tasks and offers are
+ * visible too.
+ */
 export function visiblePart(view: ClusterView, visibility: Visibility): ClusterView {
   const tasks = view.tasks.filter((task) => visibility.task(task));
   const frameworks = view.frameworks

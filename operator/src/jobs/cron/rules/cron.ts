@@ -8,8 +8,9 @@ export type CatchUp =
   | { readonly kind: 'all'; readonly most: number };
 
 /**
- * `active`: it runs, or may still start. `stuck`: it has not started and will not, since its image cannot be pulled or
- * its template has been corrected. `ending`: it is being stopped, but some tasks may still run.
+ * `active`: it runs, or may still start. `stuck`: it has not started and will not, since its image
+ * cannot be pulled or its template has been corrected. `ending`: it is being stopped, but some
+ * tasks may still run.
  */
 export type CronRunState = 'active' | 'stuck' | 'ending' | 'ended';
 

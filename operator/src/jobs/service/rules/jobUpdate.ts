@@ -39,7 +39,9 @@ export interface UpdateInput {
   readonly before: Absences;
   /** Instances without a Pod that failed on the target template and wait for their back-off. */
   readonly throttled: ReadonlySet<number>;
-  /** Instances whose failure on the target template is tolerated: the update continues without them. */
+  /**
+   * Instances whose failure on the target template is tolerated: the update continues without them.
+   */
   readonly tolerated?: ReadonlySet<number>;
   /** Instances without a Pod that restart with their old template until it is their turn. */
   readonly behind?: ReadonlySet<number>;
@@ -79,7 +81,10 @@ interface UpdateCounts {
   readonly failed: number;
 }
 
-/** Every instance has been ready on the target template for long enough, except those whose failure is tolerated. */
+/**
+ * Every instance has been ready on the target template for long enough, except those whose failure
+ * is tolerated.
+ */
 interface RolledForward extends UpdateCounts {
   readonly kind: 'RolledForward';
 }
@@ -93,7 +98,10 @@ interface Rolling extends UpdateCounts {
   /** Instances being updated, which delay the update of healthy instances. */
   readonly waitingFor: readonly number[];
   readonly absences: Absences;
-  /** When the next updated instance has been ready for long enough; absent when only an event can change the decision. */
+  /**
+   * When the next updated instance has been ready for long enough; absent when only an event can
+   * change the decision.
+   */
   readonly nextWakeMs?: number;
 }
 

@@ -30,7 +30,10 @@ export interface SlotPod {
   readonly failures: number;
 }
 
-/** `service`: every ended instance is replaced. `completion`: FINISHED stays finished, FAILED is retried. */
+/**
+ * `service`: every ended instance is replaced. `completion`: FINISHED stays finished, FAILED is
+ * retried.
+ */
 export type RestartPolicy =
   | { readonly kind: 'service' }
   | {

@@ -9,7 +9,10 @@ export interface Peak {
   readonly killedAtBytes: number;
 }
 
-/** The usage of a job's instances, in periods of measured time; time without measurements does not count. */
+/**
+ * The usage of a job's instances, in periods of measured time; time without measurements does not
+ * count.
+ */
 export interface UseHistory {
   /** Peak usage of instances past their start-up, one entry per period, current period first. */
   readonly peaks: readonly Peak[];

@@ -112,7 +112,10 @@ export class OfferCalls {
     return own;
   }
 
-  /** A call is ignored if it names any role that the framework is not subscribed to. Source: Mesos `Master::suppress`. */
+  /**
+   * A call is ignored if it names any role that the framework is not subscribed to. Source: Mesos
+   * `Master::suppress`.
+   */
   #areOwn(id: FrameworkId, roles: readonly string[]): boolean {
     const own = this.#options.frameworkOf(id)?.profile.roles ?? [];
     return roles.every((role) => own.includes(rolePath(role)));

@@ -13,7 +13,10 @@ export interface OperationStatusesOptions {
   readonly clock: Clock;
   /** Sends one status; false when the framework is not connected. */
   readonly deliver: (framework: FrameworkId, status: WireOperationStatus) => boolean;
-  /** Stores the changed `failures` of a framework, then calls `onStored`. Finished operations are stored on their objects. */
+  /**
+   * Stores the changed `failures` of a framework, then calls `onStored`. Finished operations are
+   * stored on their objects.
+   */
   readonly store: (framework: FrameworkId) => void;
   /**
    * Called when the operation is acknowledged or its framework has completed, so its records can be
@@ -52,13 +55,16 @@ const MAX_REMEMBERED = 1_000;
  */
 const MAX_ACKNOWLEDGED = 10_000;
 
-/** The uuid of an operation's status, derived from the operation, so that it is the same after a restart. */
+/**
+ * The uuid of an operation's status, derived from the operation, so that it is the same after a
+ * restart.
+ */
 export const operationUuid = (framework: string, operation: string): string =>
   updateUuid(framework, operation);
 
 /**
- * Status updates of operations that have an id. An outcome is resent until it is acknowledged, by the next master too; a
- * refusal by the master itself has no uuid and is sent once.
+ * Status updates of operations that have an id. An outcome is resent until it is acknowledged, by
+ * the next master too; a refusal by the master itself has no uuid and is sent once.
  * Source: Mesos `docs/operation-reconciliation.md`.
  */
 export class OperationStatuses {

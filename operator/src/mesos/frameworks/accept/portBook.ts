@@ -45,8 +45,8 @@ export interface OpenPorts {
 }
 
 /**
- * Assigns the ports of agents to offers: as in Mesos, an offer contains all free ports, and no port is in two
- * offers. Kept in memory only, like offers; ports in use are read from the Pods.
+ * Assigns the ports of agents to offers: as in Mesos, an offer contains all free ports, and no port
+ * is in two offers. Kept in memory only, like offers; ports in use are read from the Pods.
  */
 export class PortBook {
   readonly #options: PortBookOptions;

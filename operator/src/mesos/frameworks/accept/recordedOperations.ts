@@ -34,8 +34,8 @@ const INTERRUPTED =
   'the operator stopped during the operation, which may be partly done; check the next offers';
 
 /**
- * Reads the operation records on Reservation objects: reports operations that the previous master finished, and removes
- * the records of acknowledged ones.
+ * Reads the operation records on Reservation objects: reports operations that the previous master
+ * finished, and removes the records of acknowledged ones.
  */
 export class RecordedOperations {
   readonly #options: RecordedOperationsOptions;

@@ -32,7 +32,9 @@ export class VolumeBook {
     return [...this.#volumes.values()];
   }
 
-  /** Applies an operation that precedes the next launch; if it is refused, that launch fails too. */
+  /**
+   * Applies an operation that precedes the next launch; if it is refused, that launch fails too.
+   */
   note(asked: RequestedVolumes, operation: string): void {
     switch (asked.kind) {
       case 'createVolumes': {

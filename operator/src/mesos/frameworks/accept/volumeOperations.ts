@@ -23,7 +23,8 @@ type Requester = Pick<AcceptContext, 'principal' | 'seesShared'>;
 /**
  * Parses an operation on persistent volumes.
  * Errors: a message with the operation and the volume, for OPERATION_ERROR.
- * Source: Mesos `src/master/validation.cpp`, `operation::validate` of `Create`, `Destroy`, `GrowVolume`, `ShrinkVolume`.
+ * Source: Mesos `src/master/validation.cpp`, `operation::validate` of `Create`, `Destroy`,
+ * `GrowVolume`, `ShrinkVolume`.
  */
 export function volumesAsked(
   type: VolumeOperationType,

@@ -27,7 +27,10 @@ import {
 
 /** Resources of an executor's Pod while its tasks start and end. */
 
-/** Resources that can be resized while a container runs. Source: Kubernetes, "Resize CPU and Memory Resources". */
+/**
+ * Resources that can be resized while a container runs. Source: Kubernetes, "Resize CPU and Memory
+ * Resources".
+ */
 export const RESIZED = { cpus: 'cpu', mem: 'memory' } as const;
 /**
  * Minimum requests. Removing a request would change the Pod's QoS class, which Kubernetes forbids.
@@ -98,7 +101,10 @@ export function resizePatch(
 export const isShrinkRefused = (message: string): boolean =>
   message.includes('memory limits cannot be decreased');
 
-/** Annotations for the ledger: resources that Pod requests cannot express, and those charged to reservations. */
+/**
+ * Annotations for the ledger: resources that Pod requests cannot express, and those charged to
+ * reservations.
+ */
 export function ledgerAnnotations(
   pod: Pod,
   view: Holdings,
@@ -142,7 +148,10 @@ function reservedAnnotations(
   };
 }
 
-/** The patch of the annotation for resources that Pod requests cannot express; undefined when it is up to date. */
+/**
+ * The patch of the annotation for resources that Pod requests cannot express; undefined when it is
+ * up to date.
+ */
 function countedAnnotation(
   pod: Pod,
   view: Holdings,
@@ -163,7 +172,10 @@ export type ResizeState =
   /** The kubelet will never apply the resize. */
   | { readonly kind: 'refused'; readonly message: string };
 
-/** Whether the resize of the Pod has been applied. Source: Kubernetes KEP-1287, conditions of a Pod's resize. */
+/**
+ * Whether the resize of the Pod has been applied. Source: Kubernetes KEP-1287, conditions of a
+ * Pod's resize.
+ */
 export function resizeStateOf(pod: Pod): ResizeState {
   const pending = pod.status?.conditions?.find(
     (condition) => condition.type === 'PodResizePending' && condition.status === 'True',

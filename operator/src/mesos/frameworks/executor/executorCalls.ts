@@ -44,7 +44,8 @@ const taken = (events: readonly ExecutorEvent[] = []): Reply => ({ status: 202, 
 const RETRY_MESSAGE = 'The update cannot be recorded now; send it again';
 
 /**
- * Answers the calls of executors. A status update is stored on the executor's Pod before it is acknowledged.
+ * Answers the calls of executors. A status update is stored on the executor's Pod before it is
+ * acknowledged.
  * Source of HTTP statuses and messages: Mesos `src/slave/http.cpp`, `Http::executor`.
  */
 export class ExecutorCalls {
@@ -166,7 +167,10 @@ export class ExecutorCalls {
     return events === undefined ? refused(503, RETRY_MESSAGE) : taken(events);
   }
 
-  /** Writes an update to the Pod and acknowledges it; undefined when the executor must send it again later. */
+  /**
+   * Writes an update to the Pod and acknowledges it; undefined when the executor must send it again
+   * later.
+   */
   async #record(
     entry: ExecutorEntry,
     status: ExecutorStatus,

@@ -74,7 +74,10 @@ export const hasExecutorEnded = ({ pod, gone }: Pick<ExecutorEntry, 'pod' | 'gon
 export const isExecutorAlive = (entry: ExecutorEntry): boolean =>
   !hasExecutorEnded(entry) && entry.pod.metadata.deletionTimestamp === undefined;
 
-/** The next update of the executor that its framework has not acknowledged; undefined when there is none. */
+/**
+ * The next update of the executor that its framework has not acknowledged; undefined when there is
+ * none.
+ */
 export function recordedStatus(entry: ExecutorEntry, task: TaskId): StoredStatus | undefined {
   const stored = entry.view.tasks.get(task);
   const followed = entry.tasks.get(task);
@@ -85,7 +88,10 @@ export function recordedStatus(entry: ExecutorEntry, task: TaskId): StoredStatus
 /** The facts about an executor that decide how its tasks ended. */
 export type EndedExecutor = Pick<ExecutorEntry, 'agent' | 'executor' | 'gone' | 'pod' | 'view'>;
 
-/** The terminal status of a task whose executor ended without sending one; undefined while the executor runs. */
+/**
+ * The terminal status of a task whose executor ended without sending one; undefined while the
+ * executor runs.
+ */
 export function endStatus(entry: EndedExecutor, task: TaskId): StoredStatus | undefined {
   const { pod, gone, view } = entry;
   const stored = view.tasks.get(task);

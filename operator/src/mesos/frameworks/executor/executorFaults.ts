@@ -10,8 +10,10 @@ import { jsonBytes, newTask } from './executorRecord.ts';
 const MAX_TASK_BYTES = 65_536;
 
 /**
- * Why a task of a custom executor is invalid, with the name of the field; undefined when it is valid.
- * Source of the checks: Mesos `src/master/validation.cpp`, `task::internal::validateTask` and `executor::validate`.
+ * Why a task of a custom executor is invalid, with the name of the field; undefined when it is
+ * valid.
+ * Source of the checks: Mesos `src/master/validation.cpp`, `task::internal::validateTask` and
+ * `executor::validate`.
  */
 export function executorTaskFault(
   info: TaskInfo,

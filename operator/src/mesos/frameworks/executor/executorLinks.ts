@@ -57,7 +57,10 @@ export class ExecutorLinks {
     };
   }
 
-  /** Resolves when the agent of the node connects, or after a time-out; undefined if it is connected. */
+  /**
+   * Resolves when the agent of the node connects, or after a time-out; undefined if it is
+   * connected.
+   */
   arrival(node: string): Promise<void> | undefined {
     if (this.#links.has(node)) return undefined;
     const known = this.#arrivals.get(node);
@@ -90,7 +93,10 @@ export class ExecutorLinks {
     return link === undefined ? undefined : session;
   }
 
-  /** Sends an event to the executor, without a guarantee of delivery; false when the agent is not connected. */
+  /**
+   * Sends an event to the executor, without a guarantee of delivery; false when the agent is not
+   * connected.
+   */
   send(node: string, pod: string, event: ExecutorEvent): boolean {
     const link = this.#links.get(node);
     if (link?.sessions.has(pod) !== true) return false;

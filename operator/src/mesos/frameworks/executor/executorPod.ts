@@ -15,7 +15,10 @@ import { podBase, type TranslatedTask } from '../pod/taskToPod.ts';
 import { portsIn } from './executorPorts.ts';
 import { newTask, taskKey } from './executorRecord.ts';
 
-/** Source: Mesos `src/slave/constants.hpp`, `DEFAULT_EXECUTOR_SHUTDOWN_GRACE_PERIOD` and its neighbours. */
+/**
+ * Source: Mesos `src/slave/constants.hpp`, `DEFAULT_EXECUTOR_SHUTDOWN_GRACE_PERIOD` and its
+ * neighbours.
+ */
 const SHUTDOWN_GRACE_SECONDS = 5;
 const RECOVERY_TIMEOUT = '15mins';
 const SUBSCRIPTION_BACKOFF_MAX = '2secs';
@@ -32,8 +35,8 @@ export interface ExecutorFacts {
 }
 
 /**
- * The Pod of a custom executor with its first task, complete except for its node. The executor's command and container
- * are translated and checked like those of a task.
+ * The Pod of a custom executor with its first task, complete except for its node. The executor's
+ * command and container are translated and checked like those of a task.
  * Errors: a message with the field, for TASK_ERROR with REASON_TASK_INVALID.
  */
 export function executorToPod(
@@ -190,7 +193,8 @@ function environment(
     MESOS_SLAVE_PID: `slave(1)@${endpoint}`,
     MESOS_AGENT_ENDPOINT: endpoint,
     MESOS_HTTP_COMMAND_EXECUTOR: '0',
-    // Always set: the operator's records outlive the agent even if the framework does not enable checkpoints.
+    // Always set: the operator's records outlive the agent even if the framework does not enable
+    // checkpoints.
     MESOS_CHECKPOINT: '1',
     MESOS_RECOVERY_TIMEOUT: RECOVERY_TIMEOUT,
     MESOS_SUBSCRIPTION_BACKOFF_MAX: SUBSCRIPTION_BACKOFF_MAX,

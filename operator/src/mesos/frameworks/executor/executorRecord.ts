@@ -20,11 +20,14 @@ import { taskPodName } from '../names.ts';
 import { frameworkOf } from '../status/taskRecord.ts';
 
 /**
- * The record of a custom executor and its tasks. It is stored on the executor's Pod, one annotation per task, so that
- * it survives restarts of the operator and the agent.
+ * The record of a custom executor and its tasks. It is stored on the executor's Pod, one annotation
+ * per task, so that it survives restarts of the operator and the agent.
  */
 
-/** A status that its framework has not acknowledged; other fields from the executor are stored unchanged. */
+/**
+ * A status that its framework has not acknowledged; other fields from the executor are stored
+ * unchanged.
+ */
 const StoredStatus = z.looseObject({
   task_id: z.object({ value: z.string() }),
   state: z.enum(MESOS_TASK_STATES),

@@ -62,7 +62,10 @@ export interface ExecutorUpdatesOptions {
  */
 const LAST_UPDATES_MS = 6_000;
 
-/** Watches the Pods of custom executors and sends task updates to frameworks: in order, until acknowledged. */
+/**
+ * Watches the Pods of custom executors and sends task updates to frameworks: in order, until
+ * acknowledged.
+ */
 export class ExecutorUpdates implements PodFollower {
   readonly #options: ExecutorUpdatesOptions;
   /** Executors by Pod uid. */

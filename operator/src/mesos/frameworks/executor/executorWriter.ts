@@ -18,7 +18,10 @@ import {
   type StoredTask,
 } from './executorRecord.ts';
 
-/** Changes the record in place; false when it would get too large. Must be repeatable, since it runs again after a conflict. */
+/**
+ * Changes the record in place; false when it would get too large. Must be repeatable, since it runs
+ * again after a conflict.
+ */
 export type RecordEdit = (tasks: Map<TaskId, StoredTask>, view: ExecutorView) => boolean;
 
 export type EditResult =
@@ -55,8 +58,9 @@ interface Queue {
 const RETRY: BackOff = { firstMs: 200, longestMs: 10_000 };
 
 /**
- * Writes the records of executors, one write at a time per Pod; changes that arrive meanwhile are merged into the next
- * write. Retries through conflicts, lost replies and outages of the API server until the change is stored.
+ * Writes the records of executors, one write at a time per Pod; changes that arrive meanwhile are
+ * merged into the next write. Retries through conflicts, lost replies and outages of the API server
+ * until the change is stored.
  */
 export class ExecutorWriter {
   readonly #options: ExecutorWriterOptions;

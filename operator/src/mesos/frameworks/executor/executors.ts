@@ -283,7 +283,10 @@ export class Executors {
     });
   }
 
-  /** The events to send to the executor now, in order; marks them as sent. Empty while it is not connected. */
+  /**
+   * The events to send to the executor now, in order; marks them as sent. Empty while it is not
+   * connected.
+   */
   #takePendingEvents(entry: ExecutorEntry): readonly ExecutorEvent[] {
     const session = this.#sessionOf(entry);
     if (session === undefined || !isExecutorAlive(entry)) return [];

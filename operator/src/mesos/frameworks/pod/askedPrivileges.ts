@@ -14,8 +14,9 @@ const PLACEHOLDER_RESOURCES: TaskInfo['resources'] = [
 const PLACEHOLDER_PLACE = { id: frameworkId(''), namespace: '', objectName: '', objectUid: '' };
 
 /**
- * The privileges that the tasks request. The tasks are translated as if all privileges were granted, and each request
- * is recorded. A task that is invalid for another reason needs no privilege.
+ * The privileges that the tasks request. The tasks are translated as if all privileges were
+ * granted, and each request is recorded. A task that is invalid for another reason needs no
+ * privilege.
  */
 export function privilegesAsked(infos: readonly TaskInfo[]): ReadonlySet<Privilege> {
   const privileges = new AskedPrivileges();
@@ -37,7 +38,9 @@ export function privilegesAsked(infos: readonly TaskInfo[]): ReadonlySet<Privile
 
 const SERVICE_ACCOUNT = /^system:serviceaccount:([^:]+):[^:]+$/;
 
-/** The principal with this name; for a service account, with the groups that follow from the name. */
+/**
+ * The principal with this name; for a service account, with the groups that follow from the name.
+ */
 export function principalNamed(name: string): Principal {
   const namespace = SERVICE_ACCOUNT.exec(name)?.[1];
   const groups = ['system:authenticated'];

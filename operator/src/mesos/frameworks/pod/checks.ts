@@ -21,10 +21,12 @@ const MAX_SECONDS = 1_000_000;
 /**
  * Probes of a task.
  *
- * A health check becomes three probes: a startup probe that ignores failures during the grace period, a readiness probe
- * that reports each change of health immediately, and a liveness probe that kills the container after
- * `consecutive_failures`. A check becomes a readiness probe, whose result is only reported.
- * Differences to Mesos: whole seconds, rounded up; the probes use the address of the Pod, not 127.0.0.1.
+ * A health check becomes three probes: a startup probe that ignores failures during the grace
+ * period, a readiness probe that reports each change of health immediately, and a liveness probe
+ * that kills the container after `consecutive_failures`. A check becomes a readiness probe, whose
+ * result is only reported.
+ * Differences to Mesos: whole seconds, rounded up; the probes use the address of the Pod, not
+ * 127.0.0.1.
  */
 export function probesOf({ health_check: health, check }: TaskInfo): Translated<Probes> {
   if (health !== undefined && check !== undefined)

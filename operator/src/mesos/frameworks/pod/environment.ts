@@ -12,7 +12,8 @@ const SECRET_NAME = /^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/;
 const SECRET_KEY = /^[-._a-zA-Z0-9]{1,253}$/;
 
 /**
- * The environment of a task: its own variables, then those that Mesos sets for every task, which cannot be overridden.
+ * The environment of a task: its own variables, then those that Mesos sets for every task, which
+ * cannot be overridden.
  * For duplicate names the last value wins, since Kubernetes requires unique names.
  * Like Mesos, it sets no `PORT` variables: frameworks do that themselves.
  * Source: Mesos `src/slave/slave.cpp`, `executorEnvironment`; `src/launcher/executor.cpp`.

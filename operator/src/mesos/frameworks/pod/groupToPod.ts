@@ -15,8 +15,9 @@ const SHARED = 'shared';
 const MAX_TASKS = 64;
 
 /**
- * One Pod with a container per task, for LAUNCH_GROUP. Its tasks start together, share a network and, on request, a
- * folder. When one of them fails or is killed, the others are killed too, as by Mesos's default executor.
+ * One Pod with a container per task, for LAUNCH_GROUP. Its tasks start together, share a network
+ * and, on request, a folder. When one of them fails or is killed, the others are killed too, as by
+ * Mesos's default executor.
  * The executor itself has no process here and uses no resources.
  *
  * Output: `task` is the first task's id. Errors: as for `taskToPod`, with the id of the task.

@@ -21,9 +21,10 @@ export interface PersistentVolumes {
 }
 
 /**
- * The mounts for the persistent volumes among a task's resources. The name of the claim is derived only from the accepted
- * offers, never from input of the client.
- * Source: Mesos `src/master/validation.cpp`, `validateUniquePersistenceID`; `docs/persistent-volume.md`.
+ * The mounts for the persistent volumes among a task's resources. The name of the claim is derived
+ * only from the accepted offers, never from input of the client.
+ * Source: Mesos `src/master/validation.cpp`, `validateUniquePersistenceID`;
+ * `docs/persistent-volume.md`.
  */
 export function persistentVolumesOf(
   info: TaskInfo,

@@ -25,7 +25,10 @@ export interface PodContext {
 /** A value, or an error message with the field, for TASK_ERROR with REASON_TASK_INVALID. */
 export type Translated<T> = Result<T, string>;
 
-/** Path of the sandbox in a task's container. Source: Mesos `src/slave/flags.cpp`, `sandbox_directory`. */
+/**
+ * Path of the sandbox in a task's container. Source: Mesos `src/slave/flags.cpp`,
+ * `sandbox_directory`.
+ */
 export const SANDBOX = '/mnt/mesos/sandbox';
 
 /** A name that is a DNS label. */

@@ -133,7 +133,10 @@ const isStoredTask = (value: unknown): value is StoredTask =>
   'name' in value &&
   typeof value.name === 'string';
 
-/** A task's own labels with a prefix, so that no selector of a Service or policy matches them by accident. */
+/**
+ * A task's own labels with a prefix, so that no selector of a Service or policy matches them by
+ * accident.
+ */
 function taskLabels(info: TaskInfo): { [key: string]: string } {
   const labels: { [key: string]: string } = {};
   for (const { key, value = '' } of info.labels?.labels.slice(0, MAX_LABELS) ?? []) {

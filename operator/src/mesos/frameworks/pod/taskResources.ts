@@ -12,7 +12,10 @@ import { containerResources } from '../../../tasks/buildTaskPod.ts';
 import type { Translated } from './podContext.ts';
 import { PORTS } from './ports.ts';
 
-/** The resources of a task, without ports and shared volumes. An amount may be zero, but the list must not be empty. */
+/**
+ * The resources of a task, without ports and shared volumes. An amount may be zero, but the list
+ * must not be empty.
+ */
 export function amountsOf(info: TaskInfo): Translated<TaskAmounts> {
   if (info.resources.length === 0)
     return refuse('resources: the task uses no resources; name at least one');
@@ -22,7 +25,10 @@ export function amountsOf(info: TaskInfo): Translated<TaskAmounts> {
   );
 }
 
-/** Resources that can have a limit. Source: Mesos `src/master/validation.cpp`, `validateResourceLimits`. */
+/**
+ * Resources that can have a limit. Source: Mesos `src/master/validation.cpp`,
+ * `validateResourceLimits`.
+ */
 const LIMITED = { cpus: 'cpu', mem: 'memory' } as const;
 
 const isLimited = (name: string): name is keyof typeof LIMITED => Object.hasOwn(LIMITED, name);

@@ -32,8 +32,9 @@ const NAMES = {
 /**
  * The Pod of one task, complete except for its node.
  *
- * Guarantees: built from a constant restricted base, to which only checked fields are added. Privileges and host access
- * therefore require a permission of the framework's principal; service accounts and arbitrary labels cannot be set.
+ * Guarantees: built from a constant restricted base, to which only checked fields are added.
+ * Privileges and host access therefore require a permission of the framework's principal; service
+ * accounts and arbitrary labels cannot be set.
  * Errors: a message with the field, for TASK_ERROR with REASON_TASK_INVALID.
  */
 export function taskToPod(info: TaskInfo, context: PodContext): Translated<TranslatedTask> {

@@ -61,7 +61,10 @@ export class CompletedFrameworks {
   }
 }
 
-/** Newest first: frameworks that completed during this process, then earlier ones by their last subscription. */
+/**
+ * Newest first: frameworks that completed during this process, then earlier ones by their last
+ * subscription.
+ */
 function latestFirst(
   objects: readonly FrameworkObject[],
   order: readonly FrameworkId[],

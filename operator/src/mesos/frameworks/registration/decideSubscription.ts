@@ -40,7 +40,8 @@ export type SubscriptionVerdict =
 
 /**
  * Whether a framework may subscribe; permissions are reviewed by the caller.
- * Source: Mesos `src/master/master.cpp`, `Master::subscribe`; a refusal is an ERROR event, not a status code.
+ * Source: Mesos `src/master/master.cpp`, `Master::subscribe`; a refusal is an ERROR event, not a
+ * status code.
  */
 export function decideSubscription(input: SubscriptionInput): SubscriptionVerdict {
   const message = refusalOf(input);
@@ -57,8 +58,10 @@ export type UpdateVerdict =
   | { readonly kind: 'updated'; readonly profile: FrameworkProfile };
 
 /**
- * Whether a connected framework may change its FrameworkInfo; permissions are reviewed by the caller.
- * Source: Mesos `src/master/master.cpp`, `Master::updateFramework`: all or nothing, and some fields never change.
+ * Whether a connected framework may change its FrameworkInfo; permissions are reviewed by the
+ * caller.
+ * Source: Mesos `src/master/master.cpp`, `Master::updateFramework`: all or nothing, and some fields
+ * never change.
  */
 export function decideUpdate(
   input: Omit<SubscriptionInput, 'known'>,

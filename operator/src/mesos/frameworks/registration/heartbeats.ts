@@ -10,8 +10,8 @@ interface Round {
 }
 
 /**
- * Sends the heartbeats of all event streams. Streams that were opened at nearly the same time share a round, so that
- * thousands of idle subscribers need only some tens of timers per interval.
+ * Sends the heartbeats of all event streams. Streams that were opened at nearly the same time share
+ * a round, so that thousands of idle subscribers need only some tens of timers per interval.
  *
  * Guarantees: at most `intervalMs` before the first heartbeat of a stream and between any two.
  */

@@ -73,7 +73,10 @@ export class Lifecycle {
     });
   }
 
-  /** Registers a framework from its object, which the previous master or a user created, and waits for it to connect. */
+  /**
+   * Registers a framework from its object, which the previous master or a user created, and waits
+   * for it to connect.
+   */
   recover(object: FrameworkObject): void {
     const { clock, config, registry, operations, saves } = this.#options;
     const place = placeOf(object);

@@ -25,7 +25,8 @@ export const NO_OFFER_RULES: OfferRules = { constraints: {}, minAllocatableByRol
 /**
  * Parses the offer constraints and offer filters of a framework.
  * Errors: a message with the role and the field.
- * Source: Mesos `src/master/allocator/mesos/offer_constraints_filter.cpp`, `src/common/validation.cpp`.
+ * Source: Mesos `src/master/allocator/mesos/offer_constraints_filter.cpp`,
+ * `src/common/validation.cpp`.
  */
 export function offerRulesOf(
   info: FrameworkInfo,

@@ -131,8 +131,8 @@ const failedIn = (
   }));
 
 /**
- * How long a framework recovered after a restart may take to reconnect: the rest of its failover time-out, and at least
- * the grace period, since it could not reconnect while there was no master.
+ * How long a framework recovered after a restart may take to reconnect: the rest of its failover
+ * time-out, and at least the grace period, since it could not reconnect while there was no master.
  */
 export function recoveryDelayMs(
   object: FrameworkObject,

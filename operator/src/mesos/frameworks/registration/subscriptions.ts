@@ -25,7 +25,10 @@ export type SubscribeOutcome =
   | {
       readonly kind: 'accepted';
       readonly streamId: string;
-      /** Opens the session on a stream whose headers have been sent; returns a function to call when the stream closes. */
+      /**
+       * Opens the session on a stream whose headers have been sent; returns a function to call when
+       * the stream closes.
+       */
       readonly attach: (sink: EventSink) => () => void;
     }
   /** The refusal is sent as a single ERROR event, and the stream is then closed. */
@@ -63,7 +66,10 @@ export interface SubscriptionsOptions
   readonly offerEvents: (registration: Registration) => FrameworkCallbacks;
 }
 
-/** Handles SUBSCRIBE calls: new frameworks, reconnections, and failovers to another scheduler process. */
+/**
+ * Handles SUBSCRIBE calls: new frameworks, reconnections, and failovers to another scheduler
+ * process.
+ */
 export class Subscriptions {
   readonly #options: SubscriptionsOptions;
   readonly #heartbeats: Heartbeats;

@@ -18,11 +18,14 @@ import { type HealthVerdict, verdictOf } from '../../../tasks/taskHealth.ts';
 import { ENDINGS, type EndingRule } from './endings.ts';
 
 /**
- * The status updates of a task, derived from its Pod. `updatesOf` lists all updates up to now, in order. The last
- * acknowledged step and health result are therefore enough to know which ones are still to be sent.
+ * The status updates of a task, derived from its Pod. `updatesOf` lists all updates up to now, in
+ * order. The last acknowledged step and health result are therefore enough to know which ones are
+ * still to be sent.
  */
 
-/** Steps of a task, in the order of their updates. `health` is repeated whenever the result changes. */
+/**
+ * Steps of a task, in the order of their updates. `health` is repeated whenever the result changes.
+ */
 export const UPDATE_STEPS = ['starting', 'running', 'health', 'killing', 'ended'] as const;
 export type UpdateStep = (typeof UPDATE_STEPS)[number];
 

@@ -125,7 +125,10 @@ const GATHER_MS = 250;
 /** Maximum delay of acknowledgements while launches are waiting. */
 const MAX_GATHER_MS = 30_000;
 
-/** Brings Pods to their desired state; retries through lost replies, conflicts and outages of the API server. */
+/**
+ * Brings Pods to their desired state; retries through lost replies, conflicts and outages of the
+ * API server.
+ */
 export class PodWriter {
   readonly #options: PodWriterOptions;
   readonly #desired = new Map<string, DesiredPod>();

@@ -40,7 +40,10 @@ export class Reachability {
     this.#options = options;
   }
 
-  /** Processes a change of a node; returns its agent if that has become unreachable or reachable again. */
+  /**
+   * Processes a change of a node; returns its agent if that has become unreachable or reachable
+   * again.
+   */
   observe(change: Pick<CacheEvent<Node>, 'kind' | 'object'>): AgentId | undefined {
     const agent = agentId(change.object.metadata.name);
     const hasChanged = this.#agents.observe(agent, change);
@@ -62,7 +65,8 @@ export class Reachability {
     if (who.kind !== 'known') return;
     const partitionAware = who.capabilities.has('PARTITION_AWARE');
     const sinceMs = this.#agents.sinceMs(agent);
-    // TASK_LOST is terminal for this framework, so the task must not continue when the agent returns.
+    // TASK_LOST is terminal for this framework, so the task must not continue when the agent
+    // returns.
     if (!partitionAware && sinceMs !== undefined)
       writer.request(pod, {
         kill: { graceSeconds: undefined, reason: 'its agent was unreachable' },

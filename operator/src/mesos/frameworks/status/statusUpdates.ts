@@ -41,8 +41,9 @@ export interface StatusUpdatesOptions {
 }
 
 /**
- * Sends the status updates of tasks, derived from their Pods: in order per task, at least once, each only after the
- * previous one is acknowledged. Acknowledgements are stored on the Pod, so a restart resends only what is missing.
+ * Sends the status updates of tasks, derived from their Pods: in order per task, at least once,
+ * each only after the previous one is acknowledged. Acknowledgements are stored on the Pod, so a
+ * restart resends only what is missing.
  */
 export class StatusUpdates implements PodFollower {
   readonly #options: StatusUpdatesOptions;
@@ -129,7 +130,10 @@ export class StatusUpdates implements PodFollower {
     return record !== undefined;
   }
 
-  /** Ends the tasks of one executor. A task without a group has its own executor, whose id is the task id. */
+  /**
+   * Ends the tasks of one executor. A task without a group has its own executor, whose id is the
+   * task id.
+   */
   shutDown(
     framework: FrameworkId,
     executor: string,

@@ -13,7 +13,10 @@ export interface TaskCallsOptions extends Pick<FrameworkHubOptions, 'counts'> {
   readonly pods: Pick<StatusUpdates, 'shutDown'>;
   readonly masterUpdates: Pick<MasterUpdates, 'send'>;
   readonly isThere: (agent: string) => boolean;
-  /** True shortly after a restart, when Pods that the previous master launched may not be in the cache yet. */
+  /**
+   * True shortly after a restart, when Pods that the previous master launched may not be in the
+   * cache yet.
+   */
   readonly isQuiet: () => boolean;
   /** Called when a counter in the framework's status has changed. */
   readonly onCounted: (id: FrameworkId) => void;

@@ -12,7 +12,10 @@ export interface TasksOptions {
   readonly reachability: Reachability;
 }
 
-/** The single entry point for the status of a framework's tasks and for calls about them, wherever they run. */
+/**
+ * The single entry point for the status of a framework's tasks and for calls about them, wherever
+ * they run.
+ */
 export class Tasks {
   readonly #options: TasksOptions;
   readonly #all: readonly TaskFollower[];
