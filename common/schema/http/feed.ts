@@ -49,7 +49,7 @@ interface JobRow extends Omit<FeedSums, 'offered'>, VersionedRow {
   readonly update?: string | undefined;
   /** True if the job's update is paused or its schedule is suspended. */
   readonly paused: boolean;
-  /** When the job's instances became pending. */
+  /** When the job's instances became pending. Absent while `spec.parallelism` holds them back. */
   readonly waitingSince?: number | undefined;
   /** Human-readable reason why instances are pending. */
   readonly why?: string | undefined;

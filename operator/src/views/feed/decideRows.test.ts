@@ -69,6 +69,19 @@ test.each<[FeedTable, string, object]>([
   expect(FEED_COLUMNS[table]).toEqual(expect.arrayContaining(Object.keys(row)));
 });
 
+test.each([
+  ['does not wait while its parallelism is used up', 3, undefined],
+  ['waits while its parallelism allows another instance', 4, 5_000],
+  ['without a parallelism waits', undefined, 5_000],
+])('an AdhocJob with pending instances %s', (_what, parallelism, waitingSince) => {
+  const status = {
+    counts: { desired: 9, starting: 1, running: 1, killing: 1, pending: 6 },
+    pending: { instances: 6, since: '1970-01-01T00:00:05Z', summary: '' },
+  };
+  const job = { metadata, spec: { ...spec, instances: 9, parallelism }, status };
+  expect(adhocJobRow(job, SUMS).waitingSince).toBe(waitingSince);
+});
+
 test("an agent's zone and rack come from its node labels or Agent attributes", () => {
   const ofNode = agentIn({ 'topology.kubernetes.io/zone': 'eu1-a', rack: 'r17' });
   expect(ofNode).toMatchObject({ zone: 'eu1-a', rack: 'r17' });

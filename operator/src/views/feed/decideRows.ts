@@ -150,10 +150,16 @@ export const adhocJobRow = (
 ): FeedRows['jobs'] => ({
   ...jobBase('AdhocJob', metadata, spec, sums),
   counts: status?.counts,
-  waitingSince: timeOf(status?.pending?.since),
+  waitingSince: isAtParallelism(spec, status) ? undefined : timeOf(status?.pending?.since),
   why: status?.pending?.summary.slice(0, MAX_MESSAGE_LENGTH),
   result: status?.result,
 });
+
+/** True if as many instances are live as `spec.parallelism` allows. */
+function isAtParallelism(spec: AdhocJobObject['spec'], status: AdhocJobObject['status']): boolean {
+  const { assigned = 0, starting = 0, running = 0, killing = 0 } = status?.counts ?? {};
+  return assigned + starting + running + killing >= (spec.parallelism ?? Infinity);
+}
 
 /** Builds a CronJob's row. Tasks are counted on its AdhocJobs instead. */
 export const cronJobRow = (
