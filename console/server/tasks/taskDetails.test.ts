@@ -29,9 +29,14 @@ const entry = (
   pod: string,
   minute: number,
   status: string,
-  { job = JOB, message = '', ...details }: { readonly [field: string]: string | number } = {},
+  {
+    job = JOB,
+    message = '',
+    uid = pod,
+    ...details
+  }: { readonly [field: string]: string | number } = {},
 ): ActivityEntry => ({
-  id: `${pod}/${status}`,
+  id: `task/${uid}/${status}`,
   timestamp: new Date(minute * MINUTE).toISOString(),
   kind: 'task',
   namespace: 'shop',
@@ -85,6 +90,29 @@ test('treats a terminal state as the latest, even if its node timestamp is earli
     lastWords: 'giving up',
     attempts: [{ state: 'FAILED', message: 'exit code 3' }],
   });
+});
+
+const EARLIER_POD = [
+  entry('web-0-0', 10.01, 'KILLED', { uid: 'earlier', lastLines: 'shutting down' }),
+  entry('web-0-0', 2, 'RUNNING', { uid: 'earlier' }),
+];
+
+test.each([
+  ['exists', row('web-0-0')],
+  ['was deleted', undefined],
+])('leaves out an earlier Pod of the same name when the latest one %s', (_when, live) => {
+  const entries = [entry('web-0-0', 10, 'RUNNING'), ...EARLIER_POD];
+  const facts = { task: 'shop/web-0-0', row: live, siblings: [], entries };
+  expect(decideTaskDetails(facts)).toMatchObject({
+    steps: [{ state: 'RUNNING', time: 10 * MINUTE }],
+    attempts: [{ state: 'RUNNING' }],
+    lastWords: null,
+  });
+});
+
+test('leaves out an earlier Pod of the same name before the journal has the new one', () => {
+  const facts = { task: 'shop/web-0-0', row: row('web-0-0'), siblings: [], entries: EARLIER_POD };
+  expect(decideTaskDetails(facts)).toMatchObject({ steps: [], lastWords: null });
 });
 
 test('a framework task has no other attempts, and is matched by Pod name rather than task id', () => {

@@ -13,12 +13,9 @@ export interface TaskFacts {
 }
 
 /** A task with the other tasks of its instance; undefined if it is unknown. */
-export function decideTaskDetails({
-  task,
-  row,
-  siblings,
-  entries: unsorted,
-}: TaskFacts): TaskDetails | undefined {
+export function decideTaskDetails(facts: TaskFacts): TaskDetails | undefined {
+  const { task, row, siblings } = facts;
+  const unsorted = withoutEarlierPods(facts);
   // Sort terminal states first. Their timestamps come from the node in whole seconds, so an earlier
   // entry may appear newer.
   const entries = unsorted.toSorted((left, right) => Number(isEnd(right)) - Number(isEnd(left)));
@@ -47,6 +44,29 @@ export function decideTaskDetails({
     lastWords: typeof lastLines === 'string' ? lastLines : row?.message || own?.message || null,
   };
 }
+
+/** Pod names recur after an update or a drain. Keeps the entries of the latest Pod of each name. */
+function withoutEarlierPods({ task, row, entries }: TaskFacts): readonly ActivityEntry[] {
+  const latest = new Map<string, { readonly uid: string; readonly sinceMs: number }>();
+  for (const [name, named] of Map.groupBy(entries, nameOf))
+    for (const [uid, ofPod] of Map.groupBy(named, podUidOf)) {
+      const sinceMs = Math.min(...ofPod.map(({ timestamp }) => Date.parse(timestamp)));
+      // Rows have no UID, and the journal may not have the row's Pod yet. Clocks differ, so the time
+      // alone does not prove that a Pod is an earlier one.
+      const isReplaced =
+        name === task &&
+        row !== undefined &&
+        sinceMs < row.created &&
+        ofPod.some(isEnd) &&
+        !TASK_ENDS.has(row.state);
+      if (!isReplaced && sinceMs > (latest.get(name)?.sinceMs ?? -1))
+        latest.set(name, { uid, sinceMs });
+    }
+  return entries.filter((entry) => latest.get(nameOf(entry))?.uid === podUidOf(entry));
+}
+
+/** The id of a task's entry begins with `task/UID/`. */
+const podUidOf = ({ id }: ActivityEntry): string => id.split('/')[1] ?? '';
 
 const isEnd = ({ status }: ActivityEntry): boolean => TASK_ENDS.has(status);
 
