@@ -196,6 +196,14 @@ const READING: readonly Walk[] = [
     },
   },
   {
+    name: 'the heading of the role bars names no single resource',
+    go: async (page, { url }) => {
+      await page.goto(url);
+      const headings = await text(page, 'thead:has-text("Fair share")');
+      assert.match(headings, /Dominant resource/i);
+    },
+  },
+  {
     name: 'markup and control characters in a log are shown as text',
     go: async (page, { url, cluster }) => {
       await page.goto(`${url}${failedTask(cluster)}`);

@@ -185,9 +185,7 @@ const Roles = ({ roles }: Pick<Overview, 'roles'>) => (
           >
             Fair share
           </th>
-          <th scope="col">
-            {roles[0] === undefined ? '' : resourceName(roles[0].resource)} of the cluster
-          </th>
+          <th scope="col">Dominant resource</th>
           <th scope="col" class="right">
             Pending
           </th>
