@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert';
 import type { Page } from 'playwright-core';
+import type { Overview } from '../../console/wire.ts';
 import { GUEST } from './demo/cluster.ts';
 import type { Demo, DemoConsole } from './demo/demo.ts';
 import { failedTask, fiveLogs, JOB, type Setting } from './views.ts';
@@ -12,6 +13,12 @@ export interface Walk extends Setting {
 
 const text = (page: Page, selector: string): Promise<string> =>
   page.locator(selector).first().innerText();
+
+/** Preact runs effects after the next frame, and their changes are drawn in the frame after that. */
+const afterEffects = (page: Page): Promise<unknown> =>
+  page.evaluate(`(async () => {
+    for (let frames = 0; frames < 4; frames += 1) await new Promise(requestAnimationFrame);
+  })()`);
 
 const LOGINS: readonly Walk[] = [
   {
@@ -193,6 +200,25 @@ const READING: readonly Walk[] = [
       await page.waitForSelector('[role=alert]:has-text("has not answered")');
       await restart();
       await page.waitForSelector('[role=alert]', { state: 'detached' });
+    },
+  },
+  {
+    name: 'a late overview does not hide an outage of the operator',
+    scene: 'away',
+    go: async (page, { url }) => {
+      const outage = page.locator('[role=alert]:has-text("The operator has not answered")');
+      await page.route('**/api/overview', async (route) => {
+        const overview = (await (await route.fetch()).json()) as Overview;
+        await outage.waitFor();
+        const counts = { ...overview.counts, jobs: 987 };
+        await route.fulfill({
+          json: { ...overview, counts, state: { operator: 'live', since: 0 } },
+        });
+      });
+      await page.goto(`${url}jobs`);
+      await page.waitForSelector('.rail:has-text("987")');
+      await afterEffects(page);
+      assert.equal(await outage.count(), 1);
     },
   },
   {

@@ -3,7 +3,7 @@ import { useEffect, useState } from 'preact/hooks';
 import type { Overview } from '../../wire.ts';
 import { Toasts } from '../actions/toasts.tsx';
 import { loginFault, session } from '../data/api.ts';
-import { operatorState } from '../data/live.ts';
+import { maybeSetOperatorState } from '../data/live.ts';
 import { useLoaded } from '../data/loaded.ts';
 import { OverviewContext } from '../data/overview.ts';
 import { KEY_HELP } from '../keys/decideKey.ts';
@@ -82,8 +82,7 @@ function Shell() {
   const Page = PAGES[shown.page];
   const place = Object.values(shown.params).join('/');
   useEffect(() => {
-    // Update the operator state here too, for pages without live rows.
-    if (overview.data) operatorState.value = overview.data.state;
+    if (overview.data) maybeSetOperatorState(overview.data.state);
   }, [overview.data]);
   useEffect(() => {
     document.title = `${titleOf(shown)} · Mezzo`;

@@ -203,6 +203,14 @@ function connect(): void {
   stream = { query, close: closeStream };
 }
 
+/**
+ * Sets the operator's state from a polled response, for pages without live rows. A stream takes
+ * precedence: the response may be older, and the stream sends each change only once.
+ */
+export function maybeSetOperatorState(state: OperatorState): void {
+  if (stream === undefined) operatorState.value = state;
+}
+
 /** Stops following tables that no page has shown for a while. */
 function forgetUnused(): void {
   for (const [table, users] of wanted)
