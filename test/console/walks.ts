@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert';
-import type { Page } from 'playwright-core';
+import type { Page, Route } from 'playwright-core';
 import type { Overview } from '../../console/wire.ts';
 import { GUEST } from './demo/cluster.ts';
 import type { Demo, DemoConsole } from './demo/demo.ts';
@@ -53,6 +53,33 @@ const LOGINS: readonly Walk[] = [
       await page.waitForSelector('[role=dialog]', { state: 'detached' });
       await page.waitForSelector('main table [data-row]');
       assert.match(page.url(), /tab=timeline$/);
+    },
+  },
+  {
+    name: 'a late refusal of the former session does not end the new one',
+    user: null,
+    go: async (page, { url }) => {
+      const logIn = async (): Promise<void> => {
+        await page.fill('input[type=password]', 'good');
+        await page.click('button[type=submit]');
+        await page.waitForSelector('input[type=password]', { state: 'detached' });
+      };
+      const held = new Promise<Route>((hold) => {
+        void page.route('**/api/snapshot?*', hold, { times: 1 });
+      });
+      await page.goto(`${url}${JOB}`);
+      await logIn();
+      const snapshot = await held;
+      await page.waitForSelector('.tabs');
+      await page.evaluate(async () => {
+        await fetch('/console/api/session', { method: 'DELETE' });
+      });
+      await page.dispatchEvent('.tabs a:has-text("Timeline")', 'click');
+      await logIn();
+      const reconnected = page.waitForResponse('**/api/live?*');
+      await snapshot.fulfill({ status: 401, json: { error: 'log in' } });
+      assert.equal((await reconnected).status(), 200);
+      assert.equal(await page.locator('[role=dialog]').count(), 0);
     },
   },
   {

@@ -12,6 +12,9 @@ export const loginFault = signal('');
 
 const RETRY_MS = 3_000;
 
+/** Number of logins on this page. A 401 for a request from before the latest one ends no session. */
+let logins = 0;
+
 /** An error response, with the server's message. */
 export class ApiError extends Error {
   readonly status: number;
@@ -45,6 +48,7 @@ export interface Call {
  */
 export async function ask(path: string, options: Call = {}): Promise<Response> {
   const { method = 'GET', body, contentType = 'application/json', signal: stop } = options;
+  const loginsBefore = logins;
   const response = await fetch(`${BASE}${path}`, {
     method,
     credentials: 'same-origin',
@@ -59,7 +63,8 @@ export async function ask(path: string, options: Call = {}): Promise<Response> {
       'the console does not answer; it may be restarting, or your network may be down',
     );
   });
-  if (response.status === 401 && path !== 'api/session') session.value = null;
+  const isLogin = path === 'api/session' && method === 'POST';
+  if (response.status === 401 && !isLogin && logins === loginsBefore) session.value = null;
   if (!response.ok) throw await refusalOf(response);
   return response;
 }
@@ -82,8 +87,7 @@ export async function findSession(): Promise<void> {
   try {
     session.value = await call<Session>('api/session');
   } catch (error) {
-    if (error instanceof ApiError && error.status === 401) session.value = null;
-    else if (session.peek() === undefined) {
+    if (session.peek() === undefined) {
       loginFault.value = errorMessage(error);
       setTimeout(() => void findSession(), RETRY_MS);
       return;
@@ -101,6 +105,7 @@ let lastUser: string | undefined;
 export async function logIn(request: SessionRequest): Promise<void> {
   const who = await call<Session>('api/session', { method: 'POST', body: request });
   if (lastUser !== undefined && lastUser !== who.user) location.reload();
+  logins += 1;
   loginFault.value = '';
   session.value = who;
 }

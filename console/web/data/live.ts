@@ -5,7 +5,7 @@ import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { FeedRows, FeedTable } from '../../../common/schema/http/feed.ts';
 import type { OperatorState, Snapshot, TableChange, TasksPage } from '../../wire.ts';
 import { BASE } from '../route/route.ts';
-import { ApiError, call, findSession, session } from './api.ts';
+import { call, findSession, session } from './api.ts';
 import { Rows } from './rows.ts';
 import { openStream } from './stream.ts';
 import { TaskList } from './taskList.ts';
@@ -98,8 +98,8 @@ async function run(): Promise<void> {
     liveFailure.value = undefined;
   } catch (error) {
     liveFailure.value = errorMessage(error);
-    // After a 401 the next login calls this again.
-    if (!(error instanceof ApiError && error.status === 401)) syncLater();
+    // Also after a 401, because the user may have logged in again while the request was under way.
+    syncLater();
   } finally {
     isRunning = false;
   }
