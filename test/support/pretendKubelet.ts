@@ -177,7 +177,7 @@ class PretendRun {
     const now = this.#api.peek(PODS, { name, namespace }) as Pod | undefined;
     const isOver = /Succeeded|Failed/.test(now?.status?.phase ?? '');
     if (now === undefined || now.metadata.uid !== uid || isOver) return;
-    const was = now.status?.conditions?.find((one) => one.type === 'ContainersReady');
+    const was = now.status?.conditions?.find(({ type }) => type === 'ContainersReady');
     const next = { status: ready ? 'True' : 'False', lastTransitionTime: this.#now() };
     const condition = was?.status === next.status ? was : { type: 'ContainersReady', ...next };
     const status = {

@@ -58,9 +58,9 @@ function UserMenu() {
                 applyTheme(THEMES.find((candidate) => candidate === currentTarget.value))
               }
             >
-              {THEMES.map((one) => (
-                <option key={one} value={one}>
-                  {one === 'system' ? 'System default' : capital(one)}
+              {THEMES.map((choice) => (
+                <option key={choice} value={choice}>
+                  {choice === 'system' ? 'System default' : capital(choice)}
                 </option>
               ))}
             </select>

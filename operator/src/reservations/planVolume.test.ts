@@ -70,18 +70,18 @@ function written(
     spec: { ...object.spec, resources },
     status: { agents: ['a'] },
   });
-  return [...objects, ...creates.map((created) => bound(created))].map((one) => {
-    const change = changes.find((each) => each.object.metadata.name === one.metadata.name);
-    if (change === undefined) return one;
+  return [...objects, ...creates.map((created) => bound(created))].map((stored) => {
+    const change = changes.find((each) => each.object.metadata.name === stored.metadata.name);
+    if (change === undefined) return stored;
     const isGone = Object.keys(change.left).length === 0;
     if (isGone)
-      return { ...one, metadata: { ...one.metadata, annotations: { [DESTROYED]: 'true' } } };
+      return { ...stored, metadata: { ...stored.metadata, annotations: { [DESTROYED]: 'true' } } };
     const from = (change.sources ?? []).map(({ reservation, bytes }) => ({
       reservation,
       disk: String(bytes),
     }));
-    const spec = { ...one.spec, resources: { disk: String(change.left['disk']) } };
-    return bound({ ...one, spec: { ...spec, volume: { ...one.spec.volume!, from } } });
+    const spec = { ...stored.spec, resources: { disk: String(change.left['disk']) } };
+    return bound({ ...stored, spec: { ...spec, volume: { ...stored.spec.volume!, from } } });
   });
 }
 

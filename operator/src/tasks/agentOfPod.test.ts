@@ -64,7 +64,7 @@ test.each<[string, Pod, string | undefined]>([
   const ledger = ledgerOf([pod], []);
   expect(agentOfPod(pod)).toBe(agent);
   expect(POD_INDEXERS.node(pod)).toEqual(agents);
-  expect([...ledger.podCount]).toEqual(agents.map((one) => [one, 1]));
+  expect([...ledger.podCount]).toEqual(agents.map((name) => [name, 1]));
   expect(driftOfAmounts([pod], ledger)).toEqual([]);
 });
 

@@ -92,9 +92,10 @@ function isChosen(selector: LabelSelector | undefined, labels: Labels = {}): boo
 function portsOf({ spec }: Candidate): readonly string[] {
   return (spec?.containers ?? [])
     .flatMap((container) => container.ports ?? [])
-    .flatMap((one) => {
-      const port = one.hostPort ?? (spec?.hostNetwork === true ? one.containerPort : undefined);
-      return port === undefined ? [] : [`${one.protocol ?? 'TCP'} ${port}`];
+    .flatMap((declared) => {
+      const port =
+        declared.hostPort ?? (spec?.hostNetwork === true ? declared.containerPort : undefined);
+      return port === undefined ? [] : [`${declared.protocol ?? 'TCP'} ${port}`];
     });
 }
 
